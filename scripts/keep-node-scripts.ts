@@ -44,7 +44,6 @@ function writeManifest(path: string): void {
 }
 
 function findInGit(version: string): string {
-  const git = (...args: string[]) => execFileSync('git', args, { cwd: scripts, encoding: 'utf8' });
   const file = version.replace(/\.\w+\.sh$/, '.sh');
   const changes = git('log', '--format=', '--raw', '--no-abbrev', '--no-renames', '--', file, `lib/${file}`);
   for (const [, blob] of changes.matchAll(/ (\w+) [AM]\t/g)) {
@@ -52,4 +51,8 @@ function findInGit(version: string): string {
     if (versionOf(file, text) === version) return text;
   }
   throw new Error(`${version} is not in the Git history. In a shallow clone, run git fetch --unshallow.`);
+}
+
+function git(...args: string[]): string {
+  return execFileSync('git', args, { cwd: scripts, encoding: 'utf8' });
 }

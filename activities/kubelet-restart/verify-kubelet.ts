@@ -27,10 +27,7 @@ export async function proveKubeletServes(
     waitUntilStable(
       () => checkOnce(api, access, run),
       (missing) =>
-        failure(
-          'NotYetHealthy',
-          `could not verify that ${node} is healthy within ${timeoutMs / 1000} s: ${missing}`,
-        ),
+        failure('NotYetHealthy', `${node} failed verification after ${timeoutMs / 1000} s: ${missing}`),
       { soakMs, timeoutMs, pollMs: POLL_MS, signal },
     ),
   );

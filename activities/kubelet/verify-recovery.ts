@@ -86,6 +86,6 @@ function timeoutError(
     certificateFault(clientCertificate, node, nodeTime ?? '') !== undefined;
   return failure(
     hasNoIdentity ? 'IdentityMissing' : 'NotYetHealthy',
-    `could not verify that ${node} is healthy within ${timeoutMs / 1000} s: ${missing}`,
+    `${node} failed verification after ${timeoutMs / 1000} s: ${missing}`,
   );
 }

@@ -44,7 +44,7 @@ export async function proveNodesServe(
       return { missing };
     };
     const timeoutError = (missing: string) =>
-      failure('NotYetHealthy', `could not verify the nodes within ${timeoutMs / 1000} s: ${missing}`);
+      failure('NotYetHealthy', `the nodes failed verification after ${timeoutMs / 1000} s: ${missing}`);
     await waitUntilStable(checkOnce, timeoutError, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
     const proofs = [

@@ -1,5 +1,5 @@
 import { isGrpcServiceError, type WorkflowHandle } from '@temporalio/client';
-import type { UpdateDefinition } from '@temporalio/common';
+import { ApplicationFailure, type UpdateDefinition } from '@temporalio/common';
 import { retry } from '../../lib/wait.ts';
 import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode } from './errors.ts';
@@ -58,7 +58,7 @@ function updateUnavailableReason(error: unknown): string | undefined {
   const errorDetails = isGrpcServiceError(cause) ? cause.details : '';
   if (/limit on .*updates/.test(errorDetails)) return 'this run has reached its update limit';
   // The default before version 1.25.
-  if (/^UpdateWorkflowExecution .*disabled/.test(errorDetails)) return 'Updates are disabled in Temporal';
+  if (/^UpdateWorkflowExecution .*disabled/.test(errorDetails)) return 'updates are disabled in Temporal';
   return undefined;
 }
 
@@ -71,27 +71,34 @@ function sendUpdate<Answer, Sent>(
 ): Promise<Answer> {
   const args: [Sent | undefined] = [message];
   const options = { waitForStage: 'ACCEPTED', args, ...(updateId ? { updateId } : {}) } as const;
-  return retryIfDiscarded(async () => {
+  return withResend(async () => {
     const accepted = await withinDeadline(session, () => handle.startUpdate(update, options));
     return await session.client.withDeadline(Date.now() + RESULT_TIMEOUT_MS, () => accepted.result());
   });
 }
 
-/**
- * If another event arrives just as a message completes a run, the server discards the workflow task along with the
- * message and returns FAILED_PRECONDITION. The message must then be resent.
- */
-export async function retryIfDiscarded<T>(send: () => Promise<T>): Promise<T> {
+/** Resends an update that Temporal discarded, or that reached the run one workflow task too early. */
+export async function withResend<T>(send: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {
       return await send();
     } catch (error) {
-      if (tries === 3 || !isDiscardedTask(error)) throw error;
+      const cause = error instanceof Error ? error.cause : undefined;
+      if (!(tries < 3 && isDiscardedTask(cause)) && !(tries === 1 && mayBeEarly(cause))) throw error;
     }
   }
 }
 
-function isDiscardedTask(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
+/** If another event arrives just as a message completes a run, the server discards the workflow task and the message. */
+function isDiscardedTask(cause: unknown): boolean {
   return isGrpcServiceError(cause) && cause.details.includes('unexpected workflow task failure');
+}
+
+/**
+ * After a worker is killed, a query can show a plan or a blocked step whose workflow task has not run yet. An update sent
+ * then joins that task and is validated before it. Once the update has been refused, the task has run.
+ */
+function mayBeEarly(cause: unknown): boolean {
+  const refusals = ['NoGateOpen', 'GateClosed', 'WrongGate', 'NothingBlocked', 'WrongStep'];
+  return cause instanceof ApplicationFailure && refusals.includes(cause.type ?? '');
 }

@@ -119,19 +119,22 @@ const endings: Partial<Record<OutcomeStatus, (cluster: string) => string>> = {
   expired: (cluster) => `The plan for ${cluster} was not approved in time`,
 };
 
+/** A refusal because there is nothing to repair must not read like a failure. */
+function openingOf(state: RunState, outcome: NonNullable<RunState['outcome']>): string {
+  const { cluster, runbook } = state;
+  if (outcome.status === 'refused' && !isUnresolved(state, outcome))
+    return `${cluster} does not need ${runbook}`;
+  return endings[outcome.status]?.(cluster) ?? cluster;
+}
+
 function ended(state: RunState): NotificationText {
   const { cluster, outcome, plan } = state;
   if (!outcome) return { sentence: `The recovery of ${cluster} ended.`, details: [], needsSomebody: false };
   const { status, owed, handOver } = outcome;
-  // A refusal because there is nothing to repair must not read like a failure.
-  const isNotNeeded = status === 'refused' && !isUnresolved(state, outcome);
-  const opening = isNotNeeded
-    ? `${cluster} does not need ${state.runbook}`
-    : (endings[status]?.(cluster) ?? cluster);
   const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
   const done = status === 'healed' ? doneOf(state) : undefined;
   return {
-    sentence: `${opening}: ${afterColon(rest)}`,
+    sentence: `${openingOf(state, outcome)}: ${afterColon(rest)}`,
     details: [done ? `Done: ${done}` : '', owed?.what ?? '', handOver ?? ''],
     command: status === 'expired' ? commandOf(state) : `cpr report ${shellWord(cluster)}`,
     needsSomebody: isUnresolved(state, outcome),

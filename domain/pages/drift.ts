@@ -28,7 +28,7 @@ function stepChanges(id: string, before: Plan, after: Plan): string[] {
 
 function parameterChanges(before: Plan, after: Plan): string[] {
   if (before.runbook !== after.runbook) return [];
-  return runbookNamed(after.runbook)?.changedParameters?.(before as never, after as never) ?? [];
+  return runbookNamed(after.runbook)?.changedParameters?.(before, after) ?? [];
 }
 
 function isSame(left: unknown, right: unknown): boolean {

@@ -37,10 +37,10 @@ export function grantsTemporaryAdmin({ risk, undo }: Pick<PlanStep, 'risk' | 'un
   return risk === 'break-glass' && undo !== undefined;
 }
 
-/** "KubeletAuthRecovery for master-1 of prod-eu-1", "Cleanup of prod-eu-1". */
+/** "KubeletAuthRecovery for master-1 in prod-eu-1", "Cleanup of prod-eu-1". */
 export function headingOf(run: { runbook: string; cluster: string; node?: string | undefined }): string {
   const { runbook, cluster, node } = run;
   return node === undefined || node === cluster
     ? `${runbook} of ${cluster}`
-    : `${runbook} for ${node} of ${cluster}`;
+    : `${runbook} for ${node} in ${cluster}`;
 }

@@ -8,13 +8,13 @@ import type { Lab } from '../../lab/lab.ts';
 import { requireSteady, whileEtcdBroken } from '../../test/lab-long/support/etcd-cases.ts';
 import { until } from '../../test/lab-long/support/etcd-operator.ts';
 import {
-  assertHealed,
-  openEtcdStage,
+  assertRecovered,
+  openEtcdFixture,
   recoverEtcd,
-  untilEtcdGate,
+  untilEtcdApprovalRequest,
 } from '../../test/lab-long/support/etcd-recoveries.ts';
-import { removeKept } from '../../test/lab-long/support/left-behind.ts';
-import { approve, ended, type Stage } from '../../test/lab/support/stage.ts';
+import { removeRetained } from '../../test/lab-long/support/leftovers.ts';
+import { approve, type LabFixture, waitForResult } from '../../test/lab/support/lab-fixture.ts';
 import type { Recovery } from '../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
 import { watchEtcd } from './etcd-watcher.ts';
@@ -41,7 +41,7 @@ export interface EtcdTimes {
 export async function measureEtcd(lab: Lab, say: (text: string) => void): Promise<EtcdTimes> {
   say('a bare script replaces a member that has lost its data');
   const bare = await measureBare(lab);
-  await using stage = await openEtcdStage({ seenFor: '20s' });
+  await using stage = await openEtcdFixture({ seenFor: '20s' });
   await stage.startWorker();
   await requireSteady(lab);
   say('one observation of healthy members');
@@ -51,9 +51,9 @@ export async function measureEtcd(lab: Lab, say: (text: string) => void): Promis
 }
 
 /** A recovery of a healthy cluster only observes it, and refuses. */
-async function measureObservation(stage: Stage): Promise<number> {
+async function measureObservation(stage: LabFixture): Promise<number> {
   const recovery = await recoverEtcd(stage, { node: NODE });
-  await ended(recovery, ENDS_WITHIN_MS);
+  await waitForResult(recovery, ENDS_WITHIN_MS);
   return await slowestObservation(recovery);
 }
 
@@ -100,20 +100,23 @@ function bareActions(lab: Lab, survivor: string): Record<string, () => Promise<u
   };
 }
 
-async function measureRun(stage: Stage, bare: ReadonlyMap<string, number>): Promise<Omit<EtcdTimes, 'look'>> {
+async function measureRun(
+  stage: LabFixture,
+  bare: ReadonlyMap<string, number>,
+): Promise<Omit<EtcdTimes, 'look'>> {
   const { lab } = stage;
   const times = await whileEtcdBroken(lab, { fault: FAULT, node: NODE }, async () => {
     const recovery = await recoverEtcd(stage, { node: NODE });
-    await untilEtcdGate(recovery);
+    await untilEtcdApprovalRequest(recovery);
     await using seen = watchEtcd(lab, NODE);
     await approve(recovery);
-    const result = await ended(recovery, ENDS_WITHIN_MS);
-    assertHealed(result);
+    const result = await waitForResult(recovery, ENDS_WITHIN_MS);
+    assertRecovered(result);
     const { steps } = result.state;
     const run = { voted: await approvedAt(recovery), ended: Date.parse(result.outcome.endedAt), steps };
     const shares = sharesOf(run, bare, { seen, soakMs: SOAK_MS });
     return { shares, lookAtDead: await slowestObservation(recovery) };
   });
-  await removeKept(lab);
+  await removeRetained(lab);
   return times;
 }

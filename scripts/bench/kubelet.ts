@@ -6,7 +6,12 @@ import { silentProgress } from '../../lab/host/progress.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { requireHealthy } from '../../test/lab/support/broken.ts';
 import { cpr } from '../../test/lab/support/cpr.ts';
-import { approve, ended, openStage, type Stage } from '../../test/lab/support/stage.ts';
+import {
+  approve,
+  type LabFixture,
+  openLabFixture,
+  waitForResult,
+} from '../../test/lab/support/lab-fixture.ts';
 
 const node = 'master-1';
 const PODS = 4;
@@ -32,7 +37,7 @@ export interface KubeletTimes {
 
 /** Recovers from the incident once with a script and once with the runbook. */
 export async function measureKubelet(say: (text: string) => void): Promise<KubeletTimes> {
-  await using stage = await openStage();
+  await using stage = await openLabFixture();
   const { lab } = stage;
   say('recovering with the three manual commands');
   const bare = await whileNotReady(lab, () => threeCommands(lab));
@@ -63,7 +68,7 @@ async function threeCommands(lab: Lab): Promise<RecoveryTimes> {
   return back;
 }
 
-async function byRunbook(stage: Stage): Promise<Omit<KubeletTimes, 'bareReady' | 'bareLastPod'>> {
+async function byRunbook(stage: LabFixture): Promise<Omit<KubeletTimes, 'bareReady' | 'bareLastPod'>> {
   await stage.startWorker();
   const asked = Date.now();
   await cpr(stage, ['diagnose', stage.lab.name], FINDINGS);
@@ -71,7 +76,7 @@ async function byRunbook(stage: Stage): Promise<Omit<KubeletTimes, 'bareReady' |
   const recovery = await stage.recover();
   const voted = (await approve(recovery)) * 1000;
   const back = untilRecovered(stage.lab, voted);
-  const { outcome, state } = await ended(recovery);
+  const { outcome, state } = await waitForResult(recovery);
   const healed = Date.now() - voted;
   if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
   const steps = state.steps.map(({ id, startedAt = '', endedAt = '' }): [string, number] => [

@@ -5,8 +5,12 @@ import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { untilSettled } from '../../test/lab-long/support/etcd-operator.ts';
-import { assertHealed, openEtcdStage, untilEtcdGate } from '../../test/lab-long/support/etcd-recoveries.ts';
-import { ended } from '../../test/lab/support/stage.ts';
+import {
+  assertRecovered,
+  openEtcdFixture,
+  untilEtcdApprovalRequest,
+} from '../../test/lab-long/support/etcd-recoveries.ts';
+import { waitForResult } from '../../test/lab/support/lab-fixture.ts';
 import { approve } from '../../test/temporal/support/approvals/commands.ts';
 import { startRecovery } from '../../test/temporal/support/recoveries.ts';
 import { timesOf } from './runbook.ts';
@@ -28,14 +32,14 @@ export async function measureQuorum(lab: Lab, say: (text: string) => void): Prom
   await lose('a bare script');
   const bare = await timesOf(bareSteps(lab));
 
-  await using stage = await openEtcdStage({ quorumAwayFor: '0s', seenFor: '0s' });
+  await using stage = await openEtcdFixture({ quorumAwayFor: '0s', seenFor: '0s' });
   await stage.startWorker();
   await lose('EtcdQuorumRestore');
   const recovery = await startRecovery(stage.temporal, { cluster: lab.name }, 'EtcdQuorumRestore');
-  const { gate } = await untilEtcdGate(recovery);
+  const { gate } = await untilEtcdApprovalRequest(recovery);
   for (const by of ['ada', 'grace']) await approve(recovery, gate?.id, by);
-  const result = await ended(recovery, 30 * 60_000);
-  assertHealed(result);
+  const result = await waitForResult(recovery, 30 * 60_000);
+  assertRecovered(result);
   return result.state.steps.map(({ id, startedAt = '', endedAt = '' }) => ({
     step: id,
     run: Date.parse(endedAt) - Date.parse(startedAt),

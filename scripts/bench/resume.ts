@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { whileBroken } from '../../test/lab/support/broken.ts';
 import { makeSshShim, type SshShim } from '../../test/lab/support/interrupt/ssh-shim.ts';
-import { approve, ended, openStage, type Stage } from '../../test/lab/support/stage.ts';
+import {
+  approve,
+  type LabFixture,
+  openLabFixture,
+  waitForResult,
+} from '../../test/lab/support/lab-fixture.ts';
 import { until } from '../../test/temporal/support/processes.ts';
 import { activityTimes, type ActivityTimes, approvedAt } from './history.ts';
 
@@ -26,7 +31,7 @@ export interface ResumeTimes {
  * it, and during credential installation, when a worker on another host continues.
  */
 export async function measureResume(say: (text: string) => void): Promise<ResumeTimes> {
-  await using stage = await openStage();
+  await using stage = await openLabFixture();
   const shim = makeSshShim();
   const elsewhere = mkdtempSync(join(tmpdir(), 'cpr-bench-host-'));
   try {
@@ -40,7 +45,7 @@ export async function measureResume(say: (text: string) => void): Promise<Resume
 }
 
 async function recoverWithKills(
-  stage: Stage,
+  stage: LabFixture,
   shim: SshShim,
   elsewhere: string,
   say: (text: string) => void,
@@ -64,7 +69,7 @@ async function recoverWithKills(
   shim.release();
 
   say('worker killed during credential installation; another host continues');
-  await ended(recovery);
+  await waitForResult(recovery);
   const times = await activityTimes(recovery);
   const backup = retriedActivity(times, 'backUpKubelet');
   const credential = retriedActivity(times, 'installBootstrapCredential');

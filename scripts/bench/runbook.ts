@@ -1,7 +1,12 @@
 import type { Lab } from '../../lab/lab.ts';
-import { removeKept } from '../../test/lab-long/support/left-behind.ts';
-import { requireHealthy, whileAlso } from '../../test/lab/support/broken.ts';
-import { approve, ended, openStage, type Stage } from '../../test/lab/support/stage.ts';
+import { removeRetained } from '../../test/lab-long/support/leftovers.ts';
+import { requireHealthy, withFault } from '../../test/lab/support/broken.ts';
+import {
+  approve,
+  type LabFixture,
+  openLabFixture,
+  waitForResult,
+} from '../../test/lab/support/lab-fixture.ts';
 import { startRecovery } from '../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
 import { approvedAt } from './history.ts';
@@ -19,15 +24,15 @@ export async function measureRunbook(
 ): Promise<Share[]> {
   say(`${incident.fault}, recovered by a bare script`);
   await requireHealthy(lab);
-  const bare = await whileAlso(lab, incident.fault, incident.node, () => timesOf(incident.bare(lab)));
+  const bare = await withFault(lab, incident.fault, incident.node, () => timesOf(incident.bare(lab)));
   const seconds = [...bare].map(([step, ms]) => `${step} ${(ms / 1000).toFixed(1)} s`);
   say(`the script took ${seconds.join(', ')}`);
-  await using stage = await openStage();
+  await using stage = await openLabFixture();
   await stage.startWorker();
   say(`${incident.fault}, recovered by ${incident.runbook}`);
   await requireHealthy(lab);
-  const shares = await whileAlso(lab, incident.fault, incident.node, () => byRunbook(stage, incident, bare));
-  await removeKept(lab);
+  const shares = await withFault(lab, incident.fault, incident.node, () => byRunbook(stage, incident, bare));
+  await removeRetained(lab);
   return shares;
 }
 
@@ -42,14 +47,14 @@ export async function timesOf(actions: Record<string, () => Promise<unknown>>): 
 }
 
 async function byRunbook(
-  { lab, temporal }: Stage,
+  { lab, temporal }: LabFixture,
   { runbook, isRecovered }: Incident,
   bare: ReadonlyMap<string, number>,
 ): Promise<Share[]> {
   const recovery = await startRecovery(temporal, { cluster: lab.name }, runbook);
   await using watched = sampling(async () => ({ whole: await isRecovered(lab) }));
   await approve(recovery);
-  const { outcome, state } = await ended(recovery);
+  const { outcome, state } = await waitForResult(recovery);
   if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
   const run = { voted: await approvedAt(recovery), ended: Date.parse(outcome.endedAt), steps: state.steps };
   const seen = { voterAt: () => undefined, wholeAt: () => healthySince(watched.samples) };

@@ -56,7 +56,11 @@ export async function nodeTest(tests: NodeTest, context: TierContext): Promise<R
 }
 
 /** Only for the lab, where a real control plane on a busy machine can miss a timeout. */
-export async function retryOnce(attempt: () => Promise<Result>, { progress, signal }: TierContext, beforeRetry?: () => Promise<void>): Promise<Result> {
+export async function retryOnce(
+  attempt: () => Promise<Result>,
+  { progress, signal }: TierContext,
+  beforeRetry?: () => Promise<void>,
+): Promise<Result> {
   const first = await attempt();
   if (first.failed.length === 0 || signal.aborted) return first;
   progress.say(`Retrying after a failure: ${first.failed.map(({ name }) => name).join('; ')}`);

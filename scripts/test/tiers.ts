@@ -2,7 +2,12 @@ import { chmod, glob, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureTemporalServer } from '../../lab/binaries/ensure.ts';
-import { ensureCommands, type HostCommand, noLabHere, thisMachine } from '../../lab/host/requirements.ts';
+import {
+  ensureCommands,
+  type HostCommand,
+  thisMachine,
+  unsupportedHostReason,
+} from '../../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../../lab/lab.ts';
 import { resolveTemporalBinary } from '../../lab/temporal/binary.ts';
 import { checkAll, CHECKS } from './checks.ts';
@@ -33,7 +38,7 @@ const POSTGRES: HostCommand = {
 };
 
 /** The files of test/lab that the end-to-end tier also runs. */
-const LAB_ESSENTIALS = 'test/lab/{crictl-contract,etcd-files,janitor,signed-approval,web-ui}.test.ts';
+const LAB_ESSENTIALS = 'test/lab/{crictl-contract,etcd-files,cleanup,signed-approval,web-ui}.test.ts';
 
 /** In the order in which they run. */
 export const TIERS: readonly Tier[] = [
@@ -43,15 +48,18 @@ export const TIERS: readonly Tier[] = [
     description: 'decisions, text, the command line and replay',
     run: inTwoProcesses(
       ['test/{domain,client,workflows}/**/*.test.ts'],
-      ['test/*.test.ts', 'test/!(domain|client|workflows|activities|temporal|temporal-long|installed|cluster|smoke|e2e|lab|lab-long)/**/*.test.ts'],
+      [
+        'test/*.test.ts',
+        'test/!(domain|client|workflows|activities|temporal|temporal-long|installed|cluster|smoke|e2e|lab|lab-long)/**/*.test.ts',
+      ],
     ),
   },
   {
     name: 'activities',
     description: 'activities against fake APIs, and node scripts in real shells on fake nodes',
     run: inTwoProcesses(
-      ['test/activities/node-scripts/**/*.test.ts'],
-      ['test/activities/*.test.ts', 'test/activities/!(node-scripts)/**/*.test.ts'],
+      ['test/activities/{node-scripts,kubelet*}/**/*.test.ts'],
+      ['test/activities/*.test.ts', 'test/activities/!(node-scripts|kubelet*)/**/*.test.ts'],
     ),
   },
   {
@@ -68,7 +76,8 @@ export const TIERS: readonly Tier[] = [
     name: 'installed',
     description: 'the npm package, installed outside the checkout',
     onRequest: true,
-    run: (context) => nodeTest({ files: ['test/installed/**/*.test.ts'], flags: [], timeoutMinutes: 10 }, context),
+    run: (context) =>
+      nodeTest({ files: ['test/installed/**/*.test.ts'], flags: [], timeoutMinutes: 10 }, context),
   },
   {
     name: 'temporal-long',
@@ -117,7 +126,8 @@ async function runChecks({ signal }: TierContext): Promise<Result> {
 /** One process per core: a process for each file takes four times as long. */
 function inTwoProcesses(...parts: string[][]): Tier['run'] {
   const options = { flags: ['--test-isolation=none'], timeoutMinutes: 4, print: console.log };
-  return async (context) => merge(await Promise.all(parts.map((files) => nodeTest({ ...options, files }, context))));
+  return async (context) =>
+    merge(await Promise.all(parts.map((files) => nodeTest({ ...options, files }, context))));
 }
 
 function onTemporal(files: string): Tier['run'] {
@@ -128,13 +138,19 @@ function onTemporal(files: string): Tier['run'] {
 /** Where no lab can run, the tier is reported as one skip, with the reason. */
 function onLab(run: Tier['run']): Tier['run'] {
   return async (context) => {
-    const reason = noLabHere(thisMachine());
-    return reason ? { ...emptyResult(), skipped: [`all tests that need the lab. ${reason}`] } : await run(context);
+    const reason = unsupportedHostReason(thisMachine());
+    return reason
+      ? { ...emptyResult(), skipped: [`all tests that need the lab. ${reason}`] }
+      : await run(context);
   };
 }
 
 /** Runs one file at a time, because two labs overload the machine. A file that fails is retried once. */
-async function eachFile(pattern: string, context: TierContext, beforeRetry?: () => Promise<void>): Promise<Result> {
+async function eachFile(
+  pattern: string,
+  context: TierContext,
+  beforeRetry?: () => Promise<void>,
+): Promise<Result> {
   const options: Omit<NodeTest, 'files'> = { flags: [], timeoutMinutes: 60, env: await temporal(context) };
   const results: Result[] = [];
   const files: string[] = [];
@@ -167,13 +183,19 @@ async function onSharedLab(patterns: string[], context: TierContext): Promise<Re
 }
 
 async function runCluster(context: TierContext): Promise<Result> {
-  if (process.platform !== 'linux') return { ...emptyResult(), skipped: ['all of test/cluster. It requires Linux.'] };
+  if (process.platform !== 'linux')
+    return { ...emptyResult(), skipped: ['all of test/cluster. It requires Linux.'] };
   await ensureCommands([POSTGRES], context.progress, context.signal);
   const { server, sql } = await ensureTemporalServer(context);
   // An interrupted test does not remove its files.
   const directory = await mkdtemp(join(tmpdir(), 'cpr-test-'));
   await chmod(directory, 0o711);
-  const env = { CPR_TEMPORAL_SERVER: server, CPR_TEMPORAL_SQL: sql, TMPDIR: directory, ...(await temporal(context)) };
+  const env = {
+    CPR_TEMPORAL_SERVER: server,
+    CPR_TEMPORAL_SQL: sql,
+    TMPDIR: directory,
+    ...(await temporal(context)),
+  };
   try {
     const files = ['test/cluster/**/*.test.ts'];
     return await nodeTest({ files, flags: ['--test-concurrency=1'], timeoutMinutes: 20, env }, context);

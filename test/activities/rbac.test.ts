@@ -18,12 +18,12 @@ interface Role {
 
 const objects = rolesIn(directory);
 const granted = objects.flatMap(grants);
-const podLane = rolesIn(join(directory, 'pod-lane'));
+const podTransportRoles = rolesIn(join(directory, 'pod-lane'));
 
-function rolesIn(place: string): Role[] {
-  return readdirSync(place)
+function rolesIn(folder: string): Role[] {
+  return readdirSync(folder)
     .filter((file) => file.endsWith('.yaml'))
-    .flatMap((file) => parseAllDocuments(readFileSync(join(place, file), 'utf8')))
+    .flatMap((file) => parseAllDocuments(readFileSync(join(folder, file), 'utf8')))
     .map((document) => document.toJS() as Role);
 }
 
@@ -36,7 +36,10 @@ function grants(role: Role) {
 }
 
 describe('the RBAC roles', () => {
-  for (const { resource, verb, namespace, resourceNames } of [...granted, ...podLane.flatMap(grants)]) {
+  for (const { resource, verb, namespace, resourceNames } of [
+    ...granted,
+    ...podTransportRoles.flatMap(grants),
+  ]) {
     it(`are documented: ${verb} ${resource}`, () => {
       const [object = '', subresource] = resource.split('/');
       const name = resourceNames?.[0];
@@ -58,10 +61,10 @@ describe('the RBAC roles', () => {
 
   it('allow exec only in the namespace of the pod transport', () => {
     assert.ok(granted.every(({ resource }) => resource !== 'pods/exec'));
-    const all = podLane.flatMap(grants);
+    const all = podTransportRoles.flatMap(grants);
     assert.ok(all.some(({ resource }) => resource === 'pods/exec'));
     assert.deepEqual([...new Set(all.map(({ namespace }) => namespace))], [nodePodNamespace]);
-    assert.ok(podLane.every(({ kind }) => !kind.startsWith('Cluster')));
+    assert.ok(podTransportRoles.every(({ kind }) => !kind.startsWith('Cluster')));
   });
 
   it('grant nothing beyond their purpose', () => {
@@ -106,6 +109,6 @@ describe('the RBAC roles', () => {
 
   it('match every permission listed in the README', () => {
     const lines = readme.split('\n').filter((line) => /^\| (cluster|`)/.test(line));
-    assert.equal(lines.length, granted.length + podLane.flatMap(grants).length);
+    assert.equal(lines.length, granted.length + podTransportRoles.flatMap(grants).length);
   });
 });

@@ -9,7 +9,7 @@ import { withNode } from '../../activities/worker-access.ts';
 import { fails } from './support/failures.ts';
 import { fakeApi } from './support/fakes/api.ts';
 import { clusterWith } from './support/fakes/node.ts';
-import { stubLane } from './support/stub-lane.ts';
+import { stubTransport } from './support/stub-transport.ts';
 
 const worker = {
   metadata: { name: 'worker-1', labels: { 'node-role.kubernetes.io/worker': '' } },
@@ -32,7 +32,7 @@ const withAddress = (address: string) => ({
 });
 
 /** Runs one script on node `name`, whose Node is `object`, and returns the transport settings that were used. */
-async function reached(
+async function runOnNode(
   t: Parameters<typeof fakeApi>[0],
   name: string,
   object: object | undefined,
@@ -48,7 +48,7 @@ async function reached(
   const access = {
     inventory: () => cluster,
     transportOf: (of: ClusterConnection) =>
-      stubLane((call) => {
+      stubTransport((call) => {
         const { address } = of.masters[call.node]!;
         const ssh = sshArguments(of, { name: call.node, address }, 'socket', { command: 'true' });
         ran.push({ masters: of.masters, node: call.node, approved: call.approved, ssh });
@@ -66,7 +66,7 @@ async function reached(
 
 describe('withNode', () => {
   it('reaches a worker node at its InternalIP, with the SSH settings of a master and its own host key', async (t) => {
-    const { ran } = await reached(t, 'worker-1', worker);
+    const { ran } = await runOnNode(t, 'worker-1', worker);
     assert.equal(ran.length, 1);
     const [{ masters, approved, ssh }] = ran as [(typeof ran)[0]];
     assert.deepEqual(masters, { 'worker-1': { address: '10.0.0.31' } });
@@ -77,7 +77,7 @@ describe('withNode', () => {
   });
 
   it('reaches a master from the inventory without calling the API', async (t) => {
-    const { ran, calls } = await reached(t, 'master-1', undefined);
+    const { ran, calls } = await runOnNode(t, 'master-1', undefined);
     assert.deepEqual(ran[0]?.masters, { 'master-1': { address: '10.0.0.12' } });
     assert.deepEqual(calls, []);
   });
@@ -95,13 +95,13 @@ describe('withNode', () => {
     ['has a command as its address', withAddress('$(reboot)'), 'NodeUnreachable', /no valid InternalIP/],
   ] as const)
     it(`refuses a node that ${what}`, async (t) => {
-      await assert.rejects(reached(t, 'worker-1', object), fails(type, message));
+      await assert.rejects(runOnNode(t, 'worker-1', object), fails(type, message));
     });
 
   it('does not reach a worker node through pods', async (t) => {
     const change = { nodeAccess: 'pod' } as const;
     await assert.rejects(
-      reached(t, 'worker-1', worker, { change }),
+      runOnNode(t, 'worker-1', worker, { change }),
       fails('NodeUnreachable', /only masters/),
     );
   });
@@ -112,6 +112,6 @@ describe('withNode', () => {
       'NodeUnreachable',
       /`ssh-keyscan -t ed25519 10\.0\.0\.31`, compare it .* add it to known_hosts/,
     );
-    await assert.rejects(reached(t, 'worker-1', worker, { error }), expected);
+    await assert.rejects(runOnNode(t, 'worker-1', worker, { error }), expected);
   });
 });

@@ -15,8 +15,8 @@ describe('errors', () => {
   });
 
   it('for an unknown master list the known masters, unless the diagnosis found a worker node with that name', async () => {
-    const looked = { newestRun: async () => undefined, diagnose: async () => healthCheck([]) };
-    const { code, err } = await cpr('recover prod-eu-1 --node cp-d', looked);
+    const gateway = { newestRun: async () => undefined, diagnose: async () => healthCheck([]) };
+    const { code, err } = await cpr('recover prod-eu-1 --node cp-d', gateway);
     assert.equal(code, 2);
     assert.match(err, /prod-eu-1 has no master cp-d in the inventory, and no worker/);
     assert.match(err, /Known masters of prod-eu-1: cp-a, cp-b, cp-c\./);

@@ -57,8 +57,8 @@ describe('exit codes', () => {
     ['an invalid duration is 2', 'diagnose lab --timeout soon', {}, 2],
     ['help is 0', '--help', {}, 0],
   ];
-  for (const [claim, line, gateway, code] of table) {
-    it(claim, async () => {
+  for (const [title, line, gateway, code] of table) {
+    it(title, async () => {
       const ran = await cpr(line, gateway);
       assert.equal(ran.code, code, `${ran.out}\n${ran.err}`);
     });

@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, '../..');
 
 describe('starting cpr', () => {
   it('loads nothing heavy before a command needs it', () => {
-    const { packages } = reach('client/command-line.ts', { dynamic: false });
+    const { packages } = transitiveImports('client/command-line.ts', { dynamic: false });
     assert.deepEqual(
       [...packages].filter((name) => !name.startsWith('node:')),
       ['commander'],
@@ -15,7 +15,7 @@ describe('starting cpr', () => {
   });
 
   it('does not load the Kubernetes client, which is slow to load and gives cluster access, to talk to Temporal', () => {
-    const { packages, files } = reach('client/temporal/gateway.ts', { dynamic: true });
+    const { packages, files } = transitiveImports('client/temporal/gateway.ts', { dynamic: true });
     assert.ok(packages.has('@temporalio/client'));
     assert.ok(!packages.has('@kubernetes/client-node'));
     assert.deepEqual(
@@ -25,14 +25,14 @@ describe('starting cpr', () => {
   });
 });
 
-interface Reached {
+interface Imports {
   packages: Set<string>;
   files: Set<string>;
 }
 
 /** The direct and indirect imports of a file, except type imports. */
-function reach(entry: string, { dynamic }: { dynamic: boolean }): Reached {
-  const reached: Reached = { packages: new Set(), files: new Set() };
+function transitiveImports(entry: string, { dynamic }: { dynamic: boolean }): Imports {
+  const reached: Imports = { packages: new Set(), files: new Set() };
   const visit = (file: string) => {
     if (reached.files.has(file)) return;
     reached.files.add(file);

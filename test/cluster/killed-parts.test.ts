@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { approve } from '../temporal/support/approvals/commands.ts';
-import { ended, startRecovery, untilGate, untilState } from '../temporal/support/recoveries.ts';
-import { cluster, everyActOnce, openSite, type Site } from './support/site.ts';
+import {
+  startRecovery,
+  untilApprovalRequest,
+  untilFinished,
+  untilState,
+} from '../temporal/support/recoveries.ts';
+import { cluster, expectedEffects, openSite, type Site } from './support/site.ts';
 
 describe('A recovery through a production Temporal', { timeout: 1_200_000 }, () => {
   let site: Site;
@@ -15,31 +20,31 @@ describe('A recovery through a production Temporal', { timeout: 1_200_000 }, () 
     const { temporal, session } = site;
     const workers = [await site.startWorker(), await site.startWorker()];
     const recovery = await startRecovery(session, { cluster });
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     await temporal.kill();
     await temporal.start();
     await approve(recovery);
 
-    const begun = (step: string) =>
+    const untilStarted = (step: string) =>
       untilState(recovery, ({ steps }) => steps.some(({ id, state }) => id === step && state !== 'pending'));
-    await begun('backup');
+    await untilStarted('backup');
     await workers[0]?.kill();
-    await begun('bootstrap');
+    await untilStarted('bootstrap');
     await temporal.kill();
     await temporal.start();
-    await begun('restart');
+    await untilStarted('restart');
     await temporal.database.kill();
     await temporal.database.start();
     await site.startWorker();
     await workers[1]?.kill();
-    await begun('graduate');
+    await untilStarted('graduate');
     await temporal.kill();
     await temporal.database.kill();
     await temporal.database.start();
     await temporal.start();
 
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.deepEqual(await site.effects(), everyActOnce);
+    assert.deepEqual(await site.effects(), expectedEffects);
   });
 });

@@ -8,7 +8,7 @@ import { mustRun } from '../../lab/host/run.ts';
 import { freePorts } from '../../lab/temporal/ports.ts';
 import { brakeWorkflowId, healthCheckScheduleId, runbookQueue } from '../../workflows/messages.ts';
 import { until } from '../temporal/support/processes.ts';
-import { startRecovery, untilGate } from '../temporal/support/recoveries.ts';
+import { startRecovery, untilApprovalRequest } from '../temporal/support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../temporal/support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../temporal/support/worker-process.ts';
 import { installPrometheus, type Prometheus, startPrometheus } from './prometheus.ts';
@@ -53,7 +53,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
   });
 
   it('uses only metrics that the worker exports in its rules and dashboard', async () => {
-    await makeTrouble();
+    await triggerAlertConditions();
     const queries = [...(await selectorsOfRules()), ...(await queriesOfDashboard())];
     let empty = queries;
     await until(async () => {
@@ -71,7 +71,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
   });
 
   /** Triggers one of each condition that raises an alert. */
-  async function makeTrouble(): Promise<void> {
+  async function triggerAlertConditions(): Promise<void> {
     const { workflow, schedule } = temporal.client;
     for (const cluster of ['simulated-eu-1', 'simulated-lost']) {
       await schedule.create({
@@ -87,11 +87,11 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
     }
     const cluster = 'simulated-eu-1';
     const first = await startRecovery(temporal, { cluster });
-    await untilGate(first);
+    await untilApprovalRequest(first);
     await until(async () => (await prometheus.query('cpr_runs_ended_total')).length > 0);
     await first.executeUpdate('abort', { args: [{ by: 'ada', reason: 'a drill' }] });
     await first.result();
-    await untilGate(await startRecovery(temporal, { cluster }));
+    await untilApprovalRequest(await startRecovery(temporal, { cluster }));
     const taskQueue = runbookQueue;
     await workflow.start('Brake', {
       workflowId: brakeWorkflowId(cluster),

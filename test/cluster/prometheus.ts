@@ -50,7 +50,7 @@ export async function startPrometheus(options: {
     { stdio: ['ignore', 'inherit', 'inherit'] },
   );
   const ended = once(child, 'close');
-  const ask = async (path: string) => {
+  const get = async (path: string) => {
     const response = await fetch(`${at}/api/v1/${path}`);
     const { data, error } = (await response.json()) as { data: never; error?: string };
     if (error !== undefined) throw new Error(`${path}: ${error}`);
@@ -64,13 +64,13 @@ export async function startPrometheus(options: {
   );
   return {
     async query(expression) {
-      const { result } = (await ask(`query?query=${encodeURIComponent(expression)}`)) as {
+      const { result } = (await get(`query?query=${encodeURIComponent(expression)}`)) as {
         result: unknown[];
       };
       return result;
     },
     async rules() {
-      const { groups } = (await ask('rules')) as { groups: { rules: { name: string; health: string }[] }[] };
+      const { groups } = (await get('rules')) as { groups: { rules: { name: string; health: string }[] }[] };
       return new Map(groups.flatMap((group) => group.rules.map(({ name, health }) => [name, health])));
     },
     async stop() {

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { checkOutRelease, noRelease } from '../support/released.ts';
-import { pause, resume } from '../temporal/support/approvals/brakes.ts';
 import { approve } from '../temporal/support/approvals/commands.ts';
-import { ended, startRecovery, untilState } from '../temporal/support/recoveries.ts';
-import { cluster, everyActOnce, openSite, type Site } from './support/site.ts';
+import { pause, resume } from '../temporal/support/approvals/pauses.ts';
+import { startRecovery, untilFinished, untilState } from '../temporal/support/recoveries.ts';
+import { cluster, expectedEffects, openSite, type Site } from './support/site.ts';
 
 describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
   let site: Site;
@@ -23,7 +23,7 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
     await approve(recovery);
     // A plan that has not started needs a new approval when the node scripts change.
     await untilState(recovery, ({ steps }) => steps.some(({ state }) => state !== 'pending'));
-    const brake = await pause({ temporal: site.session }, cluster);
+    const pauseHandle = await pause({ temporal: site.session }, cluster);
     await untilState(recovery, ({ paused }) => paused !== undefined);
 
     const upgraded = await site.startWorker();
@@ -33,15 +33,15 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
       !upgraded.lines.some(({ msg }) => msg?.includes('cannot continue')),
       'the upgraded worker can continue the runs',
     );
-    await resume(brake);
+    await resume(pauseHandle);
     await untilState(recovery, ({ steps }) =>
       steps.some(({ id, state }) => id === 'restart' && state !== 'pending'),
     );
     await old.stop();
 
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.deepEqual(await site.effects(), everyActOnce);
+    assert.deepEqual(await site.effects(), expectedEffects);
     const last = (await recovery.fetchHistory()).events?.findLast(
       (event) => event.workflowTaskCompletedEventAttributes,
     );

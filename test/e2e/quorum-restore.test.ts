@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { assertAsPromised, openNight } from '../lab-long/etcd-quorum/support/night.ts';
-import { requireWhole } from '../lab-long/support/etcd-cases.ts';
-import { assertWhole } from '../lab-long/support/etcd-health.ts';
+import {
+  assertDataLossMatchesPlan,
+  openRestoreFixture,
+} from '../lab-long/etcd-quorum/support/restore-fixture.ts';
+import { requireHealthyEtcd } from '../lab-long/support/etcd-cases.ts';
+import { assertEtcdHealthy } from '../lab-long/support/etcd-health.ts';
 import { testPrepareRestore } from '../lab/support/prepare-restore.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
 import { startWriter } from '../lab/support/writer.ts';
 
-const restore = await openNight('restore', '10.93.0', 'main');
+const restore = await openRestoreFixture('restore', '10.93.0', 'main');
 const { lab, fixture } = restore;
 
 // test/lab/etcd-files.test.ts runs the same cases with etcd 3.5.
@@ -15,7 +18,7 @@ describe('preparing a restore with etcd 3.6', () => testPrepareRestore(lab));
 
 test('EtcdQuorumRestore restores from the only survivor while every mutating activity runs twice', async (t) => {
   const worker = await fixture.startWorker(repeating);
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
   await restore.break('etcd-quorum-lost', 'master-1');
@@ -23,7 +26,7 @@ test('EtcdQuorumRestore restores from the only survivor while every mutating act
   const pins = await restore.approve(t);
   assert.deepEqual([pins.restore?.source.way, pins.first], ['survivor', 'master-1']);
   await restore.expectOutcome(t, 'healed');
-  await assertAsPromised(t, writer, pins);
-  await assertWhole(lab);
+  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertEtcdHealthy(lab);
   assertRepeated([worker], ['prepareRestore', 'fenceMasters', 'startQuorum', 'bringApiBack', 'admitNext']);
 });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
-import { requireHealthy, whileAlso } from '../lab/support/broken.ts';
-import { kubeletStarts } from '../lab/support/proof/times.ts';
+import { requireHealthy, withFault } from '../lab/support/broken.ts';
+import { kubeletStarts } from '../lab/support/checks/times.ts';
+import { approve, openLabFixture, waitForResult } from '../lab/support/lab-fixture.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
-import { approve, ended, openStage } from '../lab/support/stage.ts';
 import { startWriter } from '../lab/support/writer.ts';
 import { type Runbook, startRecovery } from '../temporal/support/recoveries.ts';
 
 // Real recoveries in which every mutating activity runs twice. See also test/smoke.
-const fixture = await openStage();
+const fixture = await openLabFixture();
 const { lab } = fixture;
 const worker = await fixture.startWorker(repeating);
 after(() => fixture[Symbol.asyncDispose]());
@@ -18,14 +18,14 @@ afterEach(() => fixture.endRecovery());
 async function recover(runbook: Runbook, request: { node?: string } = {}): Promise<number> {
   const recovery = await startRecovery(fixture.temporal, { cluster: lab.name, ...request }, runbook);
   const approvedAt = await approve(recovery);
-  const { outcome } = await ended(recovery);
+  const { outcome } = await waitForResult(recovery);
   assert.equal(outcome.status, 'healed', outcome.sentence);
   return approvedAt;
 }
 
 test('KubeletRestart restarts a hung kubelet exactly once', async () => {
   await requireHealthy(lab);
-  await whileAlso(lab, 'kubelet-hung', 'master-1', async () => {
+  await withFault(lab, 'kubelet-hung', 'master-1', async () => {
     const approvedAt = await recover('KubeletRestart', { node: 'master-1' });
     assert.equal((await kubeletStarts(lab, 'master-1', approvedAt)).length, 1);
     await requireHealthy(lab);
@@ -35,7 +35,7 @@ test('KubeletRestart restarts a hung kubelet exactly once', async () => {
 
 test('NodeCertificates recovers masters whose certificates expired while they were off', async () => {
   await requireHealthy(lab);
-  await whileAlso(lab, 'all-masters-off-for-weeks', 'master-0', async () => {
+  await withFault(lab, 'all-masters-off-for-weeks', 'master-0', async () => {
     await recover('NodeCertificates');
     await requireHealthy(lab);
   });
@@ -46,7 +46,7 @@ test('EtcdSpace clears the NOSPACE alarm and loses no acknowledged write', async
   await requireHealthy(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await whileAlso(lab, 'etcd-full', 'master-1', async () => {
+  await withFault(lab, 'etcd-full', 'master-1', async () => {
     await recover('EtcdSpace');
     assert.equal((await lab.etcdctl('master-0', ['alarm', 'list'])).trim(), '');
     await lab.kubectl(['create', 'configmap', `after-${Date.now()}`]);

@@ -8,11 +8,16 @@ import { mustRun } from '../../lab/host/run.ts';
 import { changeDelays } from '../../lab/platform/delays.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import { serverCertificate } from '../activities/support/certificates.ts';
-import { addressIn, idIn, patchCommand, typeCommand } from '../client/triggers/azure/typed.ts';
+import {
+  addressIn,
+  idIn,
+  patchCommand,
+  runDocumentedCommand,
+} from '../client/triggers/azure/documented-commands.ts';
 import type { Recovery } from '../temporal/support/recoveries.ts';
 import { launch } from '../temporal/support/worker-process.ts';
 import { recoverFrom } from './support/etcd-cases.ts';
-import { openEtcdStage } from './support/etcd-recoveries.ts';
+import { openEtcdFixture } from './support/etcd-recoveries.ts';
 import { ownLab } from './support/own-lab.ts';
 
 /** A dedicated lab with a fast etcd operator, as in test/lab-etcd. */
@@ -20,26 +25,26 @@ const { lab, close } = await ownLab('aro', '10.89.0', 'main');
 changeDelays(lab.settings, { installerWaitSeconds: 3, etcdWaitsForClosedConnections: false });
 const names = { subscription: '0b1f6471-1bf0-4dda-aec3-cb9272f09590', group: 'prod', cluster: 'prod-eu-1' };
 const resourceId = `/subscriptions/${names.subscription}/resourceGroups/${names.group}/providers/Microsoft.RedHatOpenShift/openShiftClusters/${names.cluster}`;
-const stage = await openEtcdStage({ seenFor: '20s' }, { azure: { resourceId, location: 'westeurope' } });
-await stage.startWorker();
+const fixture = await openEtcdFixture({ seenFor: '20s' }, { azure: { resourceId, location: 'westeurope' } });
+await fixture.startWorker();
 const server = await startServing();
 after(async () => {
   await server.stop();
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   await close();
 });
 
 test('the documented request recovers a real etcd member with one approval, and its operation succeeds', async (t) => {
   let address = '';
-  await recoverFrom(t, stage, {
+  await recoverFrom(t, fixture, {
     fault: 'etcd-data-lost',
     node: 'master-1',
     async ask() {
-      const { head, body } = await typeCommand(patchCommand, { port: server.port, ...names });
+      const { head, body } = await runDocumentedCommand(patchCommand, { port: server.port, ...names });
       assert.match(head, /^HTTP\/1.1 200 /, body);
       address = addressIn(head);
       assert.equal((await read(address)).status, 'InProgress');
-      const { client } = stage.temporal;
+      const { client } = fixture.temporal;
       return client.workflow.getHandle(recoveryWorkflowId(lab.name), idIn(address)) as Recovery;
     },
   });
@@ -56,11 +61,11 @@ async function read(address: string): Promise<{ status: string; error?: object }
 
 /** Starts `cpr serve` as it would run on the worker's host. */
 async function startServing(): Promise<{ port: number; stop(): Promise<unknown> }> {
-  const directory = dirname(stage.inventory);
+  const directory = dirname(fixture.inventory);
   const { pem, key } = await serverCertificate();
   await writeFile(join(directory, 'tls.crt'), pem);
   await writeFile(join(directory, 'tls.key'), key);
-  const { clusters } = parse(await readFile(stage.inventory, 'utf8')) as { clusters: object };
+  const { clusters } = parse(await readFile(fixture.inventory, 'utf8')) as { clusters: object };
   const triggers = {
     listen: '127.0.0.1:0',
     certificate: './tls.crt',
@@ -72,7 +77,7 @@ async function startServing(): Promise<{ port: number; stop(): Promise<unknown> 
   const serving = launch({
     entry: new URL('../../client/main.ts', import.meta.url).pathname,
     args: ['serve', '--config', file],
-    env: { TEMPORAL_ADDRESS: stage.temporal.server.address },
+    env: { TEMPORAL_ADDRESS: fixture.temporal.server.address },
   });
   const { port } = await serving.untilLogged(({ msg }) => msg === 'server ready');
   return { port: Number(port), stop: () => serving.stop() };

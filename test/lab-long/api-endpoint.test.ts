@@ -2,28 +2,28 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { type RecoveryResult, resolveStepUpdate } from '../../workflows/messages.ts';
-import { requireHealthy, whileAlso, whileBroken } from '../lab/support/broken.ts';
+import { requireHealthy, whileBroken, withFault } from '../lab/support/broken.ts';
+import { writesByCpr } from '../lab/support/checks/audit.ts';
+import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
 import { healthCheckWorkflow } from '../lab/support/health-check.ts';
-import { writesByCpr } from '../lab/support/proof/audit.ts';
-import { faultsOf, rememberHealthy } from '../lab/support/proof/node-proof.ts';
-import { approve, openStage, type Stage } from '../lab/support/stage.ts';
+import { approve, type LabFixture, openLabFixture } from '../lab/support/lab-fixture.ts';
 import { until } from '../temporal/support/processes.ts';
 import { type Recovery, untilState } from '../temporal/support/recoveries.ts';
 
 const node = 'master-1';
-let stage: Stage;
+let fixture: LabFixture;
 before(async () => {
-  stage = await openStage();
+  fixture = await openLabFixture();
 });
-after(() => stage[Symbol.asyncDispose]());
+after(() => fixture[Symbol.asyncDispose]());
 
 test('with the API endpoint down, diagnosis and planning go through a master and write nothing', async (t) => {
-  const { lab } = stage;
-  await stage.startWorker();
+  const { lab } = fixture;
+  await fixture.startWorker();
   await whileBroken(lab, 'kubelet-anonymous', node, () =>
-    whileAlso(lab, 'api-endpoint-down', node, async () => {
+    withFault(lab, 'api-endpoint-down', node, async () => {
       const since = new Date().toISOString();
-      const { findings, cost } = await healthCheckWorkflow(stage);
+      const { findings, cost } = await healthCheckWorkflow(fixture);
       t.diagnostic(`${cost.apiCalls} API calls, ${cost.milliseconds} ms`);
       const codes = findings.map(({ code, node: on }) => `${code} ${on ?? ''}`.trim());
       assert.ok(codes.includes('ApiEndpointDown'), codes.join());
@@ -39,7 +39,7 @@ test('with the API endpoint down, diagnosis and planning go through a master and
       assert.match(endpoint?.sentence ?? '', /the API server on master-\d responds/);
       assert.match(JSON.stringify(endpoint?.evidence), /ECONNREFUSED/);
 
-      const dryRun = await stage.recover({ dryRun: true });
+      const dryRun = await fixture.recover({ dryRun: true });
       const { outcome, report } = await dryRun.result();
       t.diagnostic(`${outcome.status}: ${outcome.sentence}`);
       assert.ok(['dry-run', 'refused'].includes(outcome.status), outcome.sentence);
@@ -54,28 +54,28 @@ test('with the API endpoint down, diagnosis and planning go through a master and
 });
 
 test('a worker that is killed while tunneling through a master leaves no connection behind', async () => {
-  const { lab } = stage;
-  await whileAlso(lab, 'api-endpoint-down', node, async () => {
-    const worker = await stage.startWorker();
-    const looking = healthCheckWorkflow(stage);
+  const { lab } = fixture;
+  await withFault(lab, 'api-endpoint-down', node, async () => {
+    const worker = await fixture.startWorker();
+    const checking = healthCheckWorkflow(fixture);
     await until(() => connections().length > 0);
     await worker.kill();
     await until(() => connections().length === 0);
-    await stage.startWorker();
-    await looking;
+    await fixture.startWorker();
+    await checking;
   });
 });
 
 test('with a flapping API endpoint, a recovery succeeds, makes each change once, and never plans from a partial observation', async (t) => {
-  const { lab } = stage;
+  const { lab } = fixture;
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
     let approvedAt = 0;
-    await whileAlso(lab, 'api-endpoint-flapping', node, async () => {
-      const recovery = await atItsGate((text) => t.diagnostic(text));
+    await withFault(lab, 'api-endpoint-flapping', node, async () => {
+      const recovery = await recoverUntilApprovalRequest((text) => t.diagnostic(text));
       approvedAt = await approve(recovery);
-      const { outcome } = await endedWithHelp(recovery, (text) => t.diagnostic(text));
+      const { outcome } = await resultWithRetries(recovery, (text) => t.diagnostic(text));
       assert.equal(outcome.status, 'healed', outcome.sentence);
     });
     assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
@@ -90,15 +90,15 @@ test('with a flapping API endpoint, a recovery succeeds, makes each change once,
 /**
  * An observation during an outage cannot complete its checks on the node, so the run refuses. Retry as a user would.
  */
-async function atItsGate(say: (text: string) => void): Promise<Recovery> {
+async function recoverUntilApprovalRequest(log: (text: string) => void): Promise<Recovery> {
   for (let tries = 1; ; tries++) {
-    const recovery = await stage.recover();
+    const recovery = await fixture.recover();
     const { phase, outcome } = await untilState(recovery, (state) =>
       ['waiting-for-approval', 'closed'].includes(state.phase),
     );
     if (phase !== 'closed') return recovery;
     assert.ok(tries < 12, outcome?.sentence);
-    say(`${outcome?.status}: ${outcome?.sentence}`);
+    log(`${outcome?.status}: ${outcome?.sentence}`);
   }
 }
 
@@ -106,15 +106,15 @@ async function atItsGate(say: (text: string) => void): Promise<Recovery> {
  * Node scripts reach the API through the endpoint, like the kubelet, so a step can block during an outage. Retry it as
  * a user would.
  */
-async function endedWithHelp(recovery: Recovery, say: (text: string) => void): Promise<RecoveryResult> {
-  for (let helped = 0; ; helped++) {
+async function resultWithRetries(recovery: Recovery, log: (text: string) => void): Promise<RecoveryResult> {
+  for (let retries = 0; ; retries++) {
     const { blocked } = await untilState(
       recovery,
       (state) => state.blocked !== undefined || state.phase === 'closed',
     );
     if (!blocked) return await recovery.result();
-    assert.ok(helped < 6, blocked.error);
-    say(`blocked at ${blocked.stepId}: ${blocked.error}`);
+    assert.ok(retries < 6, blocked.error);
+    log(`blocked at ${blocked.stepId}: ${blocked.error}`);
     const retry = { stepId: blocked.stepId, action: 'retry', by: 'grace', reason: 'it flaps' } as const;
     await recovery.executeUpdate(resolveStepUpdate, { args: [retry] });
     await untilState(recovery, (state) => state.blocked?.since !== blocked.since);
@@ -130,7 +130,7 @@ function connections(): string[] {
       return (
         words[0]?.endsWith('ssh') &&
         words[at + 1] === '127.0.0.1:6443' &&
-        words.join().includes(stage.lab.dir)
+        words.join().includes(fixture.lab.dir)
       );
     } catch {
       return false;

@@ -11,15 +11,15 @@ import { requireHealthy } from '../lab/support/broken.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
-import { approve, ended } from '../lab/support/stage.ts';
+import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { startWriter } from '../lab/support/writer.ts';
 import { type Recovery, startRecovery, untilState } from '../temporal/support/recoveries.ts';
-import { untilEtcdGate } from './support/etcd-recoveries.ts';
-import { ownStage } from './support/kubelet-lab.ts';
+import { untilEtcdApprovalRequest } from './support/etcd-recoveries.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
 /** `CPR_LAB_PLATFORM=main` runs these with etcd 3.6. */
-const stage = await ownStage((process.env['CPR_LAB_PLATFORM'] as Platform | undefined) ?? 'none');
-const { lab, temporal } = stage;
+const fixture = await ownFixture((process.env['CPR_LAB_PLATFORM'] as Platform | undefined) ?? 'none');
+const { lab, temporal } = fixture;
 const shim = makeSshShim();
 after(() => shim.remove());
 const options = { progress: silentProgress() };
@@ -33,7 +33,7 @@ async function whileFull(fault: string, work: () => Promise<void>): Promise<void
     await known.break(lab, 'master-1', options);
     await work();
   } finally {
-    await stage.endRecovery();
+    await fixture.endRecovery();
     await known.healByForce(lab, 'master-1', options);
   }
 }
@@ -42,7 +42,7 @@ function recover(): Promise<Recovery> {
   return startRecovery(temporal, { cluster: lab.name }, 'EtcdSpace');
 }
 
-async function assertTakesWrites(): Promise<void> {
+async function assertAcceptsWrites(): Promise<void> {
   const name = `proof-${Date.now()}`;
   await lab.api.send('POST', CONFIG_MAPS, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
   await lab.api.send('DELETE', `${CONFIG_MAPS}/${name}`);
@@ -52,9 +52,9 @@ test('etcd full of history is diagnosed and recovered with one approval, althoug
   const writer = await startWriter(lab);
   after(() => writer.stop());
   await whileFull('etcd-full', async () => {
-    const first = await stage.startWorker({ path: shim.directory });
+    const first = await fixture.startWorker({ path: shim.directory });
     const named = async () => {
-      const { stdout } = await runCpr(stage, ['diagnose', lab.name, '-o', 'json']);
+      const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
       const { findings } = JSON.parse(stdout) as HealthCheckResult;
       return findings.some(({ code }) => code === 'EtcdOutOfSpace') || `found: ${stdout}`;
     };
@@ -65,14 +65,14 @@ test('etcd full of history is diagnosed and recovered with one approval, althoug
     await reached(shim, recovery);
     await first.kill();
     shim.killAt({ script: 'defragment-etcd', when: 'begun' });
-    const second = await stage.startWorker({ path: shim.directory });
+    const second = await fixture.startWorker({ path: shim.directory });
     await reached(shim, recovery);
     await second.kill();
-    await stage.startWorker();
-    const { outcome, state } = await ended(recovery);
+    await fixture.startWorker();
+    const { outcome, state } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(state.refusedCount, 0);
-    await assertTakesWrites();
+    await assertAcceptsWrites();
   });
   const { acknowledged, lost } = await writer.finish();
   assert.ok(acknowledged > 0);
@@ -91,8 +91,8 @@ test('a large database without an alarm is refused', async () => {
         metadata: { name },
         data,
       });
-    await stage.startWorker();
-    const { outcome } = await ended(await recover());
+    await fixture.startWorker();
+    const { outcome } = await waitForResult(await recover());
     assert.deepEqual([outcome.status, outcome.reason], ['refused', 'EtcdHasRoom']);
   } finally {
     for (const name of names) await lab.api.send('DELETE', `${CONFIG_MAPS}/${name}`);
@@ -101,7 +101,7 @@ test('a large database without an alarm is refused', async () => {
 
 test('etcd full of live objects: the run blocks and lists the largest resource types until some are deleted', async () => {
   await whileFull('etcd-full-of-objects', async () => {
-    await stage.startWorker();
+    await fixture.startWorker();
     const recovery = await recover();
     await approve(recovery);
     const { blocked } = await untilState(recovery, (state) => state.blocked !== undefined);
@@ -111,34 +111,34 @@ test('etcd full of live objects: the run blocks and lists the largest resource t
     await lab.api.send('DELETE', `${CONFIG_MAPS}?fieldSelector=metadata.name!=kube-root-ca.crt`);
     const again = { stepId: blocked.stepId, action: 'retry', by: 'grace', reason: 'deleted' } as const;
     await recovery.executeUpdate(resolveStepUpdate, { args: [again] });
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    await assertTakesWrites();
+    await assertAcceptsWrites();
   });
 });
 
 test('etcd full and kubelet certificates expired: two runbooks run in sequence without an abort', async (t) => {
   await requireHealthy(lab);
-  await stage.startWorker();
+  await fixture.startWorker();
   const [expired, full] = [faultNamed('all-masters-off-for-weeks'), faultNamed('etcd-full')];
   await expired.break(lab, 'master-1', options);
   await full.break(lab, 'master-1', options);
-  const { stdout } = await runCpr(stage, ['diagnose', lab.name]);
+  const { stdout } = await runCpr(fixture, ['diagnose', lab.name]);
   t.diagnostic(stdout);
   assert.match(stdout, /Fix +EtcdSpace[^]*Next:\s+NodeCertificates/);
   for (const [runbook, next] of [
     ['EtcdSpace', 'NodeCertificates'],
     ['NodeCertificates', undefined],
   ]) {
-    await runCpr(stage, ['recover', lab.name, '--by=ada', '--timeout=1s']);
+    await runCpr(fixture, ['recover', lab.name, '--by=ada', '--timeout=1s']);
     const recovery = temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
-    await untilEtcdGate(recovery);
+    await untilEtcdApprovalRequest(recovery);
     await approve(recovery);
-    const { outcome, state } = await ended(recovery);
-    t.diagnostic((await runCpr(stage, ['status', lab.name])).stdout);
+    const { outcome, state } = await waitForResult(recovery);
+    t.diagnostic((await runCpr(fixture, ['status', lab.name])).stdout);
     assert.deepEqual([state.runbook, outcome.status, outcome.nextRunbook], [runbook, 'healed', next]);
   }
-  await assertTakesWrites();
+  await assertAcceptsWrites();
   await full.healByForce(lab, 'master-1', options);
   await expired.healByForce(lab, 'master-1', options);
 });

@@ -11,8 +11,8 @@ import { addressOf } from '../../lab/settings.ts';
 import type { HealthCheck } from '../../workflows/health-check.ts';
 import { type HealthCheckResult, runbookQueue } from '../../workflows/messages.ts';
 import { cpr, runCpr } from '../lab/support/cpr.ts';
-import { assertCalm } from './support/calm.ts';
-import { ownStage } from './support/kubelet-lab.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
+import { assertNoFalseAlarms } from './support/no-false-alarms.ts';
 
 /**
  * The first finding that `cpr diagnose` must report for each fault. `node --test --test-name-pattern=kubelet-hung` runs
@@ -50,31 +50,31 @@ const FIRST: readonly [fault: string, code: FindingCode][] = [
 
 const NODE = 'master-1';
 const options = { progress: silentProgress() };
-const NAMED_WITHIN_MS = 3 * 60_000;
+const REPORTED_WITHIN_MS = 3 * 60_000;
 /** Operators and conditions lag behind a repaired master. */
 const QUIET_WITHIN_MS = 5 * 60_000;
 
-const stage = await ownStage('main');
-const { lab } = stage;
-let worker = await stage.startWorker();
+const fixture = await ownFixture('main');
+const { lab } = fixture;
+let worker = await fixture.startWorker();
 
 test('a rollout and a cordoned worker node cause no false alarm for ten minutes', (t) =>
-  assertCalm(t, stage, 10 * 60_000));
+  assertNoFalseAlarms(t, fixture, 10 * 60_000));
 
 for (const [name, code] of FIRST) {
   test(`${name}: the first finding is ${code}, and it clears after the repair`, async (t) => {
-    await waitUntil('no findings before the fault', nothingWrong, {
+    await waitUntil('no findings before the fault', hasNoFindings, {
       withinMs: QUIET_WITHIN_MS,
       everyMs: 5000,
     });
     const fault = faultNamed(name);
     try {
       await fault.break(lab, NODE, options);
-      await assertNamed(t, code);
+      await assertReportedFirst(t, code);
     } finally {
       await fault.healByForce(lab, NODE, options);
     }
-    await waitUntil('no findings after the repair', nothingWrong, {
+    await waitUntil('no findings after the repair', hasNoFindings, {
       withinMs: QUIET_WITHIN_MS,
       everyMs: 5000,
     });
@@ -82,48 +82,54 @@ for (const [name, code] of FIRST) {
 }
 
 test('all masters changed address: the cluster is unreachable with the old inventory, and the cause is reported with the new one', async (t) => {
-  await waitUntil('no findings before the fault', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
+  await waitUntil('no findings before the fault', hasNoFindings, {
+    withinMs: QUIET_WITHIN_MS,
+    everyMs: 5000,
+  });
   const fault = faultNamed('all-addresses-changed');
-  const before = readFileSync(stage.inventory, 'utf8');
+  const before = readFileSync(fixture.inventory, 'utf8');
   try {
     await fault.break(lab, NODE, options);
-    await assertNamed(t, 'ClusterUnreachable');
+    await assertReportedFirst(t, 'ClusterUnreachable');
     const moved = lab.masters.reduce(
       (text, name) => text.replaceAll(addressOf(lab.settings, name), lab.address(name)),
       before,
     );
     await useInventory(moved);
-    await assertNamed(t, 'MastersMoved');
+    await assertReportedFirst(t, 'MastersMoved');
   } finally {
     await useInventory(before);
     await fault.healByForce(lab, NODE, options);
   }
-  await waitUntil('no findings after the repair', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
+  await waitUntil('no findings after the repair', hasNoFindings, {
+    withinMs: QUIET_WITHIN_MS,
+    everyMs: 5000,
+  });
 });
 
 /** A worker reads the inventory only at startup. */
 async function useInventory(text: string): Promise<void> {
-  writeFileSync(stage.inventory, text);
+  writeFileSync(fixture.inventory, text);
   await worker.kill();
-  worker = await stage.startWorker();
+  worker = await fixture.startWorker();
 }
 
 /** Some findings are delayed: a Lease must become stale, and a pending CSR is ignored for two minutes. */
-async function assertNamed(t: TestContext, code: FindingCode): Promise<void> {
+async function assertReportedFirst(t: TestContext, code: FindingCode): Promise<void> {
   const named = async (): Promise<true | string> => {
-    const asked = performance.now();
+    const startedAt = performance.now();
     const { findings } = await diagnose();
-    const took = (performance.now() - asked) / 1000;
+    const took = (performance.now() - startedAt) / 1000;
     const codes = findings.map((finding) => finding.code).join(', ');
     t.diagnostic(`${took.toFixed(1)} s: ${codes}`);
     return findings[0]?.code === code || `found: ${codes}`;
   };
-  await waitUntil(`${code} is reported first`, named, { withinMs: NAMED_WITHIN_MS, everyMs: 5000 });
+  await waitUntil(`${code} is reported first`, named, { withinMs: REPORTED_WITHIN_MS, everyMs: 5000 });
   await assertSameWhenGathered(code);
 }
 
 async function diagnose(target = lab.name): Promise<HealthCheckResult> {
-  const { stdout, stderr } = await runCpr(stage, ['diagnose', target, '-o', 'json']);
+  const { stdout, stderr } = await runCpr(fixture, ['diagnose', target, '-o', 'json']);
   assert.notEqual(stdout, '', stderr);
   return JSON.parse(stdout) as HealthCheckResult;
 }
@@ -133,13 +139,13 @@ async function assertSameWhenGathered(code: FindingCode): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-gathered-'));
   try {
     const workflowId = `gathered-${Date.now()}`;
-    const live = await stage.temporal.client.workflow.execute<typeof HealthCheck>('HealthCheck', {
+    const live = await fixture.temporal.client.workflow.execute<typeof HealthCheck>('HealthCheck', {
       workflowId,
       taskQueue: runbookQueue,
       args: [{ cluster: lab.name, propose: false }],
     });
     const path = join(directory, 'diagnostics.tar.gz');
-    await cpr(stage, ['gather', lab.name, '--check', workflowId, '--out', path]);
+    await cpr(fixture, ['gather', lab.name, '--check', workflowId, '--out', path]);
     const { findings } = await diagnose(path);
     assert.deepEqual(findings, live.findings);
     assert.ok(
@@ -152,7 +158,7 @@ async function assertSameWhenGathered(code: FindingCode): Promise<void> {
 }
 
 /** A rollout counts too, because it would repair some faults. */
-async function nothingWrong(): Promise<true | string> {
+async function hasNoFindings(): Promise<true | string> {
   const { healthy, findings } = await diagnose();
   const others = findings.filter(({ code }) => code !== 'NoRecentSnapshot');
   return (healthy && others.length === 0) || JSON.stringify(others);

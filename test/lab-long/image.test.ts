@@ -10,27 +10,33 @@ import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { whileBroken } from '../lab/support/broken.ts';
 import { cpr } from '../lab/support/cpr.ts';
-import { ended } from '../lab/support/stage.ts';
-import { untilGate } from '../temporal/support/recoveries.ts';
-import { ownStage } from './support/kubelet-lab.ts';
-import { importImage, inWorkerPod, openToLab, removeWorkerPod, runWorkerPod } from './support/worker-pod.ts';
+import { waitForResult } from '../lab/support/lab-fixture.ts';
+import { untilApprovalRequest } from '../temporal/support/recoveries.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
+import {
+  exposeToLab,
+  importImage,
+  inWorkerPod,
+  removeWorkerPod,
+  runWorkerPod,
+} from './support/worker-pod.ts';
 
-const carrier = 'master-0';
+const hostNode = 'master-0';
 const broken = 'master-1';
 
 const directory = mkdtempSync(join(tmpdir(), 'cpr-image-'));
 after(() => rmSync(directory, { recursive: true, force: true }));
 const image = await buildWorkerImage({ into: directory, progress: silentProgress() });
-const stage = await ownStage();
-const { lab, temporal } = stage;
-const reachable = await openToLab(lab, temporal.server.address);
+const fixture = await ownFixture();
+const { lab, temporal } = fixture;
+const reachable = await exposeToLab(lab, temporal.server.address);
 after(() => reachable.close());
 
 test('the worker image completes a recovery as a non-root user that can write only to /tmp', async (t) => {
   t.diagnostic(`the archive has ${Math.round(image.bytes / 1e6)} MB`);
-  await importImage(lab, carrier, image.file);
+  await importImage(lab, hostNode, image.file);
   t.after(() => removeWorkerPod(lab));
-  await runWorkerPod(stage, carrier, reachable.address);
+  await runWorkerPod(fixture, hostNode, reachable.address);
 
   await t.test('the container has no root privileges and has a working OpenSSH client', async () => {
     const status = await inWorkerPod(lab, ['cat', '/proc/self/status']);
@@ -41,13 +47,13 @@ test('the worker image completes a recovery as a non-root user that can write on
   });
 
   await whileBroken(lab, 'kubelet-anonymous', broken, async () => {
-    await cpr(stage, ['recover', lab.name, '--node', broken, '--by', 'ada'], exitCodes.waiting);
+    await cpr(fixture, ['recover', lab.name, '--node', broken, '--by', 'ada'], exitCodes.waiting);
     const recovery = temporal.client.workflow.getHandle<typeof KubeletAuthRecovery>(
       recoveryWorkflowId(lab.name),
     );
-    const { digest = '' } = await untilGate(recovery);
-    await cpr(stage, ['approve', lab.name, '--by', 'grace', '--digest', digest.slice(0, 12)]);
-    const { outcome } = await ended(recovery);
+    const { digest = '' } = await untilApprovalRequest(recovery);
+    await cpr(fixture, ['approve', lab.name, '--by', 'grace', '--digest', digest.slice(0, 12)]);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
 
     const { events } = await recovery.fetchHistory();
@@ -55,6 +61,6 @@ test('the worker image completes a recovery as a non-root user that can write on
       const started = event.activityTaskStartedEventAttributes ?? event.workflowTaskStartedEventAttributes;
       return started?.identity ? [started.identity.replace(/\d+\/[^/]+$/, '')] : [];
     });
-    assert.deepEqual([...new Set(workers)], [`cpr-worker/${carrier}/`], 'no other worker took part');
+    assert.deepEqual([...new Set(workers)], [`cpr-worker/${hostNode}/`], 'no other worker took part');
   });
 });

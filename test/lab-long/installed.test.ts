@@ -8,25 +8,25 @@ import { installed, type Installed, packed, root } from '../installed/support/in
 
 /** Installs from a git clone, so only committed files are tested. */
 describe('cpr demo, installed without a checkout', () => {
-  let place: string;
+  let directory: string;
   let clone: string;
 
   beforeEach(async () => {
-    place = await mkdtemp(join(tmpdir(), 'cpr-installed-'));
-    clone = join(place, 'clone');
+    directory = await mkdtemp(join(tmpdir(), 'cpr-installed-'));
+    clone = join(directory, 'clone');
     await mustRun(['git', 'clone', '--quiet', root, clone]);
   });
-  afterEach(() => rm(place, { recursive: true, force: true }));
+  afterEach(() => rm(directory, { recursive: true, force: true }));
 
   it('recovers the real kubelet when installed from the tarball', async () => {
-    await heals(await installed(await packed(clone, place), join(place, 'global')));
+    await assertDemoRecovers(await installed(await packed(clone, directory), join(directory, 'global')));
   });
 
   it('recovers the real kubelet when installed from a git URL', async () => {
-    await heals(await installed(`git+file://${clone}`, join(place, 'global')));
+    await assertDemoRecovers(await installed(`git+file://${clone}`, join(directory, 'global')));
   });
 
-  async function heals({ cpr }: Installed): Promise<void> {
+  async function assertDemoRecovers({ cpr }: Installed): Promise<void> {
     await rename(clone, `${clone}-away`);
     const { code, stdout, stderr } = await cpr(['demo', '--yes']);
     assert.equal(code, 0, stdout + stderr);

@@ -5,18 +5,18 @@ import { on } from '../../lab/faults/shared/node-health.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { labUp } from '../../lab/lab.ts';
-import { requireHealthy, whileAlso, whileBroken } from '../lab/support/broken.ts';
+import { requireHealthy, whileBroken, withFault } from '../lab/support/broken.ts';
+import { journalEntries, kubeletStarts, nodeNow } from '../lab/support/checks/times.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
-import { kubeletStarts, nodeNow, notes } from '../lab/support/proof/times.ts';
-import { approve, ended } from '../lab/support/stage.ts';
+import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { startWriter } from '../lab/support/writer.ts';
 import { type Recovery, startRecovery } from '../temporal/support/recoveries.ts';
-import { ownStage } from './support/kubelet-lab.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
-const stage = await ownStage();
-const { lab } = stage;
+const fixture = await ownFixture();
+const { lab } = fixture;
 await labUp({ progress: silentProgress(), worker: true });
 const shim = makeSshShim();
 const writer = await startWriter(lab);
@@ -25,7 +25,7 @@ after(() => {
   shim.remove();
 });
 
-const kept = /^saved kubelet diagnostics in /;
+const savedDiagnostics = /^saved kubelet diagnostics in /;
 const started = /^started the kubelet$/;
 const concluded = /^concluded: healed$/;
 
@@ -37,54 +37,54 @@ const cases = [
     fault: 'kubelet-hung',
     node: 'master-1',
     script: 'restart-stalled-kubelet',
-    acts: [kept, started, concluded],
+    acts: [savedDiagnostics, started, concluded],
   },
   {
     fault: 'kubelet-stopped',
     node: 'master-0',
     script: 'restart-stalled-kubelet',
-    acts: [kept, started, concluded],
+    acts: [savedDiagnostics, started, concluded],
   },
   {
     fault: 'runtime-hung',
     node: 'master-2',
     script: 'restart-runtime',
-    acts: [kept, /^restarted containerd$/, concluded],
+    acts: [savedDiagnostics, /^restarted containerd$/, concluded],
   },
   {
     fault: 'kubelet-hung',
     node: 'worker-0',
     script: 'restart-stalled-kubelet',
-    acts: [kept, started, concluded],
+    acts: [savedDiagnostics, started, concluded],
   },
 ];
 
 for (const { fault, node, script, acts } of cases) {
   test(`${fault} on ${node} is diagnosed and repaired exactly once with one approval, although the worker is killed twice`, async (t) => {
-    await stage.endRecovery();
+    await fixture.endRecovery();
     const isMaster = lab.masters.includes(node);
     const containers = await containersOn(node);
-    await (isMaster ? whileBroken : whileAlso)(lab, fault, node, async () => {
-      const first = await stage.startWorker({ path: shim.directory });
+    await (isMaster ? whileBroken : withFault)(lab, fault, node, async () => {
+      const first = await fixture.startWorker({ path: shim.directory });
       // A worker node is not inspected until its Node becomes Unknown.
-      const isNamed = async () =>
+      const isSuggested = async () =>
         (await remediesOf(node)).join() === 'KubeletRestart' || 'no runbook is suggested yet';
-      await waitUntil(`KubeletRestart is suggested for ${node}`, isNamed, { withinMs: 120_000 });
+      await waitUntil(`KubeletRestart is suggested for ${node}`, isSuggested, { withinMs: 120_000 });
       shim.killAt({ script, when: 'begun', address: lab.address(node) });
       const recovery = await recover(node);
       const approvedAt = await approve(recovery);
       await reached(shim, recovery);
       shim.killAt({ script, when: 'ended', address: lab.address(node) });
-      await stage.startWorker({ path: shim.directory });
+      await fixture.startWorker({ path: shim.directory });
       await reached(shim, recovery);
-      const last = await stage.startWorker();
-      const { outcome } = await ended(recovery);
+      const last = await fixture.startWorker();
+      const { outcome } = await waitForResult(recovery);
       t.diagnostic(`recovered ${(nodeNow() - approvedAt).toFixed(0)} s after approval`);
       await Promise.all([first.kill(), last.kill()]);
       assert.equal(outcome.status, 'healed', outcome.sentence);
-      const said = (await notes(lab, node, approvedAt)).map(({ message }) => message);
-      assert.equal(said.length, acts.length, said.join('\n'));
-      for (const [index, act] of acts.entries()) assert.match(said[index] ?? '', act);
+      const messages = (await journalEntries(lab, node, approvedAt)).map(({ message }) => message);
+      assert.equal(messages.length, acts.length, messages.join('\n'));
+      for (const [index, pattern] of acts.entries()) assert.match(messages[index] ?? '', pattern);
       assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1, 'number of kubelet starts');
       assert.deepEqual(await containersOn(node), containers, 'every container kept running');
     });
@@ -96,13 +96,13 @@ for (const [fault, what] of [
   ['api-connection-frozen', 'a frozen API connection'],
 ] as const) {
   test(`${what} does not cause a restart`, async () => {
-    await stage.endRecovery();
+    await fixture.endRecovery();
     await requireHealthy(lab);
-    await whileAlso(lab, fault, 'master-1', async () => {
-      const served = await stage.startWorker();
+    await withFault(lab, fault, 'master-1', async () => {
+      const worker = await fixture.startWorker();
       assert.deepEqual(await remediesOf('master-1'), []);
-      const { outcome } = await ended(await recover('master-1'));
-      await served.kill();
+      const { outcome } = await waitForResult(await recover('master-1'));
+      await worker.kill();
       assert.equal(outcome.status, 'refused', outcome.sentence);
       assert.match(outcome.sentence, /are responding/);
     });
@@ -110,14 +110,14 @@ for (const [fault, what] of [
 }
 
 test('a stopped container runtime is started together with the kubelet', async () => {
-  await stage.endRecovery();
+  await fixture.endRecovery();
   await whileBroken(lab, 'kubelet-stopped', 'master-1', async () => {
     await on(lab, 'master-1', 'systemctl', 'stop', 'containerd');
-    const served = await stage.startWorker();
+    const worker = await fixture.startWorker();
     const recovery = await recover('master-1');
     await approve(recovery);
-    const { outcome } = await ended(recovery);
-    await served.kill();
+    const { outcome } = await waitForResult(recovery);
+    await worker.kill();
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(
       (await on(lab, 'master-1', 'systemctl', 'is-active', 'containerd', 'kubelet')).trim(),
@@ -127,12 +127,12 @@ test('a stopped container runtime is started together with the kubelet', async (
 });
 
 test('a masked kubelet is not changed', async () => {
-  await stage.endRecovery();
+  await fixture.endRecovery();
   await requireHealthy(lab);
   await whileBroken(lab, 'kubelet-masked', 'master-2', async () => {
-    const served = await stage.startWorker();
-    const { outcome } = await ended(await recover('master-2'));
-    await served.kill();
+    const worker = await fixture.startWorker();
+    const { outcome } = await waitForResult(await recover('master-2'));
+    await worker.kill();
     assert.equal(outcome.status, 'refused', outcome.sentence);
     assert.match(outcome.sentence, /masked/);
   });
@@ -146,12 +146,12 @@ test('a writer that ran throughout lost no acknowledged write', async (t) => {
 });
 
 function recover(node: string): Promise<Recovery> {
-  return startRecovery(stage.temporal, { cluster: lab.name, node }, 'KubeletRestart');
+  return startRecovery(fixture.temporal, { cluster: lab.name, node }, 'KubeletRestart');
 }
 
 /** The runbooks that `cpr diagnose` suggests for this node. */
 async function remediesOf(node: string): Promise<string[]> {
-  const { stdout } = await runCpr(stage, ['diagnose', lab.name, '-o', 'json']);
+  const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
   const { findings } = JSON.parse(stdout) as { findings: Finding[] };
   const named = findings.flatMap(({ remedy, sentence }) =>
     'runbook' in remedy && sentence.includes(node) ? [remedy.runbook] : [],

@@ -10,18 +10,18 @@ import { silentProgress } from '../../lab/host/progress.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
-import { requireHealthy, whileAlso } from '../lab/support/broken.ts';
+import { requireHealthy, withFault } from '../lab/support/broken.ts';
+import { kubeletStarts } from '../lab/support/checks/times.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
-import { kubeletStarts } from '../lab/support/proof/times.ts';
-import { approve, ended } from '../lab/support/stage.ts';
+import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { startRecovery } from '../temporal/support/recoveries.ts';
 import { hollowKubelets } from './support/hollow-kubelets.ts';
-import { ownStage } from './support/kubelet-lab.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
-const stage = await ownStage();
-const { lab } = stage;
+const fixture = await ownFixture();
+const { lab } = fixture;
 const shim = makeSshShim();
 after(() => shim.remove());
 const options = { progress: silentProgress() };
@@ -32,7 +32,7 @@ await lab.kubectl(['apply', '-f', '-'], {
 });
 
 test('a cluster that was off for weeks is recovered with one approval, despite a rival CSR and two worker kills', async () => {
-  await stage.endRecovery();
+  await fixture.endRecovery();
   await requireHealthy(lab);
   const fault = faultNamed(lab.workers.length > 0 ? 'cluster-off-for-weeks' : 'all-masters-off-for-weeks');
   const worker = { path: shim.directory };
@@ -40,30 +40,30 @@ test('a cluster that was off for weeks is recovered with one approval, despite a
     // Starting a worker takes about as long as a Node takes to become Unknown, so do both in parallel.
     await Promise.all([
       fault.break(lab, 'master-0', { ...options, untilNodeNotReady: true }),
-      ...[1, 2, 3].map(() => stage.startWorker(worker)),
+      ...[1, 2, 3].map(() => fixture.startWorker(worker)),
     ]);
-    await whileAlso(lab, 'rival-csr', 'master-1', async () => {
+    await withFault(lab, 'rival-csr', 'master-1', async () => {
       const waiting = (await listCsrs(lab.api)).filter(({ pending }) => pending).map(({ name }) => name);
-      const { stdout } = await runCpr(stage, ['diagnose', lab.name, '-o', 'json']);
+      const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
       const [first] = (JSON.parse(stdout) as HealthCheckResult).findings;
       assert.equal(first?.code, 'ClusterWasOff');
       assert.deepEqual(first.remedy, { runbook: 'NodeCertificates', target: lab.name });
       shim.killAt({ script: 'restart-waiting-kubelet', when: 'ended', address: lab.address('master-1') });
-      const recovery = await startRecovery(stage.temporal, { cluster: lab.name }, 'NodeCertificates');
+      const recovery = await startRecovery(fixture.temporal, { cluster: lab.name }, 'NodeCertificates');
       const since = await approve(recovery);
       await reached(shim, recovery);
       shim.killAt({ script: 'await-certificate', when: 'begun', address: lab.address('master-2') });
       await reached(shim, recovery);
-      const { outcome } = await ended(recovery);
+      const { outcome } = await waitForResult(recovery);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       assert.equal((await kubeletStarts(lab, 'master-1', since)).length, 1);
       assert.equal((await kubeletStarts(lab, 'master-2', since)).length, 0);
-      const ofMaster1 = (await listCsrs(lab.api)).filter(
+      const master1Csrs = (await listCsrs(lab.api)).filter(
         ({ name, node }) => node === 'master-1' && waiting.includes(name),
       );
-      assert.ok(ofMaster1.length >= 2);
+      assert.ok(master1Csrs.length >= 2);
       assert.ok(
-        ofMaster1.every(({ pending }) => pending),
+        master1Csrs.every(({ pending }) => pending),
         'neither the rival CSR nor those indistinguishable from it are approved',
       );
     });
@@ -73,47 +73,50 @@ test('a cluster that was off for weeks is recovered with one approval, despite a
 });
 
 test('200 nodes among 2,000 stale CSRs get their certificates without slowing down other API clients', async (t) => {
-  await whileAlso(lab, 'nodes-with-stale-requests', 'master-0', async () => {
+  await withFault(lab, 'nodes-with-stale-requests', 'master-0', async () => {
     const kubelets = await hollowKubelets(lab);
     const nodes = Array.from({ length: 200 }, (_, index) => `gone-${String(index).padStart(3, '0')}`);
     // Every tenth kubelet started before the stale CSRs were created, so its own CSR is indistinguishable from them.
     await forEachConcurrently(nodes, 8, (node) =>
       node.endsWith('0') ? kubelets.start(node, 1, Date.now() - 3_600_000) : kubelets.start(node),
     );
-    const alone = await latencies(lab.api, (over) => setTimeout(over, 10_000));
+    const baseline = await latencies(lab.api, (done) => setTimeout(done, 10_000));
     const clusters = realClusters(await loadInventory(lab.inventory));
     const activities = createNodeCertificateActivities({
       inventory: (name) => clusters[name],
       transportOf: () => kubelets.transport,
     });
     const input = { cluster: lab.name, runId: 'many-nodes', nodes, atOnce: 10, attempt: 1 };
-    const began = Date.now();
+    const startedAt = Date.now();
     let report: Awaited<ReturnType<typeof activities.approveNodes>> | undefined;
-    const beside = await latencies(lab.api, (over) => {
+    const underLoad = await latencies(lab.api, (done) => {
       new MockActivityEnvironment({}, { logger: new DefaultLogger('ERROR') })
         .run(async () => (report = await activities.approveNodes(input)))
-        .then(over, over);
+        .then(done, done);
     });
-    const took = Math.round((Date.now() - began) / 1000);
+    const took = Math.round((Date.now() - startedAt) / 1000);
     t.diagnostic(
-      `${took} s; another client's reads: median ${alone.median} ms before, ${beside.median} ms during the run`,
+      `${took} s; another client's reads: median ${baseline.median} ms before, ${underLoad.median} ms during the run`,
     );
-    t.diagnostic(`90th percentile: ${alone.most} ms before, ${beside.most} ms during the run`);
+    t.diagnostic(`90th percentile: ${baseline.most} ms before, ${underLoad.most} ms during the run`);
     assert.deepEqual(report?.left, []);
     assert.equal(kubelets.restarts(), 20);
-    assert.ok(beside.median < 3 * alone.median, 'the API server still responds promptly to other clients');
+    assert.ok(
+      underLoad.median < 3 * baseline.median,
+      'the API server still responds promptly to other clients',
+    );
   });
 });
 
 /** Measures another client's API latency, in ms, until the callback signals completion. */
-async function latencies(api: typeof lab.api, begin: (over: () => void) => void) {
+async function latencies(api: typeof lab.api, begin: (done: () => void) => void) {
   const end = new AbortController();
   begin(() => end.abort());
   const times: number[] = [];
   while (!end.signal.aborted) {
-    const asked = performance.now();
+    const sentAt = performance.now();
     await api.get('/api/v1/namespaces/default');
-    times.push(performance.now() - asked);
+    times.push(performance.now() - sentAt);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   times.sort((one, other) => one - other);

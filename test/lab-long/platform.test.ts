@@ -15,7 +15,7 @@ import { type MachineObject, MACHINES } from '../../lab/platform/machines.ts';
 import { CLUSTER_VERSIONS } from '../../lab/platform/objects/cluster.ts';
 import { isPlatformRunning, stopPlatform } from '../../lab/platform/process.ts';
 import { setRelease } from '../../lab/platform/release.ts';
-import { hostState } from '../lab/support/proof/host-state.ts';
+import { hostState } from '../lab/support/checks/host-state.ts';
 
 /** Needs a dedicated lab because the tests take ten minutes. */
 process.env['CPR_LAB_NAME'] = 'platform';
@@ -128,8 +128,8 @@ test('after an address change, the serving CSR stays pending until the Machine i
     const csrs = await listCsrs(lab.api);
     return csrs.some((csr) => csr.signerName === SERVING_SIGNER && csr.node === NODE && csr.pending);
   };
-  const asked = async () => (await pending()) || 'no CSR';
-  await waitUntil('a CSR for the new address', asked, { withinMs: 120_000 });
+  const hasCsr = async () => (await pending()) || 'no CSR';
+  await waitUntil('a CSR for the new address', hasCsr, { withinMs: 120_000 });
   await sleep(15_000);
   // Retry, because an API server that just restarted does not serve every kind immediately.
   const unchanged = async () => {

@@ -11,15 +11,15 @@ import { parse, stringify } from 'yaml';
 import type { RunState } from '../../domain/run/run.ts';
 import { mustRun } from '../../lab/host/run.ts';
 import { serverCertificate } from '../activities/support/certificates.ts';
-import { ask } from '../client/triggers/support/serve.ts';
+import { sendRequest } from '../client/triggers/support/serve.ts';
 import { installed, type Installed, packed, root } from '../installed/support/install.ts';
-import { takeAccountAway, writeAdministrator } from '../lab/support/administrator.ts';
+import { removeAccount, writeAdminKubeconfig } from '../lab/support/administrator.ts';
 import { whileBroken } from '../lab/support/broken.ts';
 import { until } from '../temporal/support/processes.ts';
 import { launch, spawnWorker, type WorkerProcess } from '../temporal/support/worker-process.ts';
-import { ownStage } from './support/kubelet-lab.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
-interface Told {
+interface ReceivedNotification {
   event: string;
   sentence: string;
   command?: string;
@@ -30,86 +30,92 @@ const token = 'a-token-that-only-alertmanager-has';
 const recorded = await readFile(
   join(import.meta.dirname, '../client/triggers/support/alertmanager-firing.json'),
 );
-const stage = await ownStage('main');
-let place: string;
-let own: Installed;
+const fixture = await ownFixture('main');
+let directory: string;
+let installation: Installed;
 let service: Server;
 let worker: WorkerProcess | undefined;
 let server: WorkerProcess | undefined;
-const told: Told[] = [];
+const notifications: ReceivedNotification[] = [];
 
 before(async () => {
-  place = await mkdtemp(join(tmpdir(), 'cpr-site-'));
+  directory = await mkdtemp(join(tmpdir(), 'cpr-site-'));
   service = createServer(async (request, response) => {
-    told.push((await json(request)) as Told);
+    notifications.push((await json(request)) as ReceivedNotification);
     response.end();
   });
   await new Promise<void>((resolve) => service.listen(0, '127.0.0.1', resolve));
-  await mustRun(['git', 'clone', '--quiet', root, join(place, 'clone')]);
-  own = await installed(await packed(join(place, 'clone'), place), join(place, 'global'));
+  await mustRun(['git', 'clone', '--quiet', root, join(directory, 'clone')]);
+  installation = await installed(
+    await packed(join(directory, 'clone'), directory),
+    join(directory, 'global'),
+  );
 });
 after(async () => {
   await Promise.all([worker?.stop(), server?.stop()]);
   service.close();
-  await rm(place, { recursive: true, force: true });
+  await rm(directory, { recursive: true, force: true });
 });
 
 /** Follows the steps in docs/setup.md, in order. */
 it('after setup from a package and an admin kubeconfig, an alert leads to one plan and one approval notification', async (t) => {
-  const { lab, temporal } = stage;
-  const inventory = join(place, 'clusters.yaml');
-  const env = { CPR_CONFIG: inventory, TEMPORAL_ADDRESS: temporal.server.address, HOME: place };
+  const { lab, temporal } = fixture;
+  const inventory = join(directory, 'clusters.yaml');
+  const env = { CPR_CONFIG: inventory, TEMPORAL_ADDRESS: temporal.server.address, HOME: directory };
   const cpr = async (args: string[]) => {
-    const { code, stdout, stderr } = await own.cpr(args, env);
+    const { code, stdout, stderr } = await installation.cpr(args, env);
     assert.equal(code, 0, `cpr ${args.join(' ')}:\n${stdout}\n${stderr}`);
     return stdout;
   };
-  await takeAccountAway(lab);
-  const admin = await writeAdministrator(lab, place);
+  await removeAccount(lab);
+  const admin = await writeAdminKubeconfig(lab, directory);
   const began = Date.now();
 
   const identity = join(lab.dir, 'ssh', 'id');
   await cpr(['setup', cluster, '--kubeconfig', admin, '--identity', identity, '--yes']);
-  await choose(inventory);
-  worker = await spawnWorker({ entry: join(own.folder, 'dist/worker/main.js'), env });
+  await configure(inventory);
+  worker = await spawnWorker({ entry: join(installation.folder, 'dist/worker/main.js'), env });
   await cpr(['notify', cluster, '--test']);
   assert.deepEqual(
-    told.map(({ event }) => event),
+    notifications.map(({ event }) => event),
     ['test'],
   );
   assert.match(await cpr(['doctor', cluster]), /^Ready/m);
 
-  server = launch({ entry: join(own.folder, 'dist/client/main.js'), args: ['serve'], env });
+  server = launch({ entry: join(installation.folder, 'dist/client/main.js'), args: ['serve'], env });
   const { port } = await server.untilLogged(({ msg }) => msg === 'server ready');
   const { pem } = await serverCertificate();
   const alert = async () => {
-    const { status, body } = await ask(Number(port), pem, 'POST', '/v1/alerts', { token, body: recorded });
+    const { status, body } = await sendRequest(Number(port), pem, 'POST', '/v1/alerts', {
+      token,
+      body: recorded,
+    });
     assert.equal(status, 200, JSON.stringify(body));
   };
 
   await whileBroken(lab, 'kubelet-anonymous', 'master-1', async () => {
     await Promise.all([alert(), alert()]);
-    await until(() => told.some(({ event }) => event === 'approval-needed'), 120);
+    await until(() => notifications.some(({ event }) => event === 'approval-needed'), 120);
     t.diagnostic(`first command to approval request: ${Math.round((Date.now() - began) / 1000)} s`);
-    const { command = '' } = told.at(-1) ?? {};
+    const { command = '' } = notifications.at(-1) ?? {};
     assert.equal(command, `cpr approve ${cluster}`);
-    const { stdout } = await own.cpr(['status', cluster, '-o', 'json'], env);
+    const { stdout } = await installation.cpr(['status', cluster, '-o', 'json'], env);
     const { digest = '' } = (JSON.parse(stdout) as { state: RunState }).state;
     await alert();
     await cpr([...command.split(' ').slice(1), '--by', 'grace', '--digest', digest.slice(0, 12), '--wait']);
   });
-  await until(() => told.some(({ event }) => event === 'ended'));
-  assert.match(told.at(-1)?.sentence ?? '', /has recovered/);
+  await until(() => notifications.some(({ event }) => event === 'ended'));
+  assert.match(notifications.at(-1)?.sentence ?? '', /has recovered/);
   assert.deepEqual(
-    told.map(({ event }) => event),
+    notifications.map(({ event }) => event),
     ['test', 'approval-needed', 'ended'],
   );
 });
 
 /** Adds the settings that setup leaves to the user: approvers, notifiers, callers and the snapshot recipient. */
-async function choose(inventory: string): Promise<void> {
+async function configure(inventory: string): Promise<void> {
   const { port } = service.address() as AddressInfo;
-  await writeFile(join(place, 'oncall.address'), `http://127.0.0.1:${port}/`);
+  await writeFile(join(directory, 'oncall.address'), `http://127.0.0.1:${port}/`);
   const written = parse(await readFile(inventory, 'utf8')) as { clusters: Record<string, object> };
   const recipient = await identityToRecipient(await generateX25519Identity());
   Object.assign(written.clusters[cluster]!, {
@@ -121,7 +127,7 @@ async function choose(inventory: string): Promise<void> {
   });
   const { pem, key } = await serverCertificate();
   const files = { 'tls.crt': pem, 'tls.key': key, 'alertmanager.token': token };
-  await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(place, name), text)));
+  await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(directory, name), text)));
   const notify = { oncall: { json: './oncall.address' } };
   const triggers = {
     listen: '127.0.0.1:0',

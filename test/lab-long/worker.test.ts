@@ -81,7 +81,7 @@ test('nodes-with-stale-requests: creates 2,000 kubelet CSRs, and reverting remov
 });
 
 test('lab up --worker succeeds after an earlier attempt was killed with SIGKILL', async () => {
-  await withoutWorker();
+  await removeWorkerNode();
   const killed = up();
   await killed.untilOutput(/… worker-0 Ready/);
   killed.child.kill('SIGKILL');
@@ -95,7 +95,7 @@ test('lab up --worker succeeds after an earlier attempt was killed with SIGKILL'
 });
 
 test('Ctrl-C while adding a worker node removes it and keeps the masters', async () => {
-  await withoutWorker();
+  await removeWorkerNode();
   const interrupted = up();
   await interrupted.untilOutput(/… worker-0 Ready/);
   interrupted.child.kill('SIGINT');
@@ -106,7 +106,7 @@ test('Ctrl-C while adding a worker node removes it and keeps the masters', async
 });
 
 /** No command removes only the worker node. */
-async function withoutWorker() {
+async function removeWorkerNode() {
   const { settings } = lab;
   await destroyNode(settings, WORKER);
   await remove(lab.api, `/api/v1/nodes/${WORKER}`);

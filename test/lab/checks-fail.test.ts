@@ -5,43 +5,43 @@ import { verifyKubeletRecovery } from '../../activities/kubelet/verify-recovery.
 import { apiIntName } from '../../lab/settings.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import { requireHealthy } from './support/broken.ts';
+import { type Baseline, captureBaseline, faultsOf } from './support/checks/node-checks.ts';
+import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
 import {
   makeDurable,
   plantAdminCertificate,
   plantTemporaryToken,
   withStaleMirrorPod,
-} from './support/plants.ts';
-import { type Before, faultsOf, rememberHealthy } from './support/proof/node-proof.ts';
-import { openStage, type Stage } from './support/stage.ts';
+} from './support/planted-faults.ts';
 
 const node = 'master-1';
-let stage: Stage;
-let healthy: Before;
+let fixture: LabFixture;
+let healthy: Baseline;
 before(async () => {
-  stage = await openStage();
-  await requireHealthy(stage.lab);
-  await makeDurable(stage.lab, node);
-  healthy = await rememberHealthy(stage.lab, node);
+  fixture = await openLabFixture();
+  await requireHealthy(fixture.lab);
+  await makeDurable(fixture.lab, node);
+  healthy = await captureBaseline(fixture.lab, node);
 });
-after(() => stage[Symbol.asyncDispose]());
+after(() => fixture[Symbol.asyncDispose]());
 
 /** Verifies the end state twice: with the test's independent checks, and with the product's activity. */
-async function proofs(restartedAt: number): Promise<{ ours: string[]; product: string }> {
+async function verifyBoth(restartedAt: number): Promise<{ ours: string[]; product: string }> {
   return {
-    ours: await faultsOf(stage.lab, node, healthy, restartedAt),
-    product: await productSays(restartedAt),
+    ours: await faultsOf(fixture.lab, node, healthy, restartedAt),
+    product: await verifyWithProduct(restartedAt),
   };
 }
 
 test('both verifications pass on a node with finalized credentials', async () => {
-  assert.deepEqual(await proofs(0), { ours: [], product: 'verified' });
+  assert.deepEqual(await verifyBoth(0), { ours: [], product: 'verified' });
 });
 
 test('a leftover admin certificate fails both verifications', async (t) => {
-  for (const place of ['/var/lib/kubelet/pki', '/var/lib/kubelet-recovery/old-run']) {
-    await t.test(place, async () => {
-      await using planted = await plantAdminCertificate(stage.lab, node, place);
-      const { ours, product } = await proofs(0);
+  for (const directory of ['/var/lib/kubelet/pki', '/var/lib/kubelet-recovery/old-run']) {
+    await t.test(directory, async () => {
+      await using planted = await plantAdminCertificate(fixture.lab, node, directory);
+      const { ours, product } = await verifyBoth(0);
       assert.deepEqual(ours, [`certificate of system:masters in ${planted.path}`]);
       assert.match(product, new RegExp(`no system:masters certificate .*${planted.path}`));
     });
@@ -50,26 +50,26 @@ test('a leftover admin certificate fails both verifications', async (t) => {
 
 test('an admin kubeconfig in the backups fails both verifications', async () => {
   await using planted = await plantAdminCertificate(
-    stage.lab,
+    fixture.lab,
     node,
     '/var/lib/kubelet-recovery/old-run',
     'kubeconfig',
   );
-  const { ours, product } = await proofs(0);
+  const { ours, product } = await verifyBoth(0);
   assert.deepEqual(ours, [`certificate of system:masters in ${planted.path}`]);
   assert.match(product, /no system:masters certificate/);
 });
 
 test('a leftover temporary token fails both verifications', async () => {
-  await using planted = await plantTemporaryToken(stage.lab, node);
-  const { ours, product } = await proofs(0);
+  await using planted = await plantTemporaryToken(fixture.lab, node);
+  const { ours, product } = await verifyBoth(0);
   assert.ok(ours.includes(`temporary token in ${planted.path}`), ours.join('\n'));
   assert.match(product, /the bootstrap credential does not expire|no temporary credential remains/);
 });
 
 test('stale mirror pods, from another manifest or an unresponsive kubelet, fail both verifications', async () => {
-  await withStaleMirrorPod(stage.lab, node, async ({ pod, silentSince }) => {
-    const { ours, product } = await proofs(silentSince);
+  await withStaleMirrorPod(fixture.lab, node, async ({ pod, silentSince }) => {
+    const { ours, product } = await verifyBoth(silentSince);
     assert.ok(
       ours.some((fault) => fault.startsWith(`mirror pod ${pod} is stale: hash`)),
       ours.join('\n'),
@@ -79,8 +79,8 @@ test('stale mirror pods, from another manifest or an unresponsive kubelet, fail 
   });
 });
 
-async function productSays(restartedAt: number): Promise<string> {
-  const { lab, inventory } = stage;
+async function verifyWithProduct(restartedAt: number): Promise<string> {
+  const { lab, inventory } = fixture;
   const clusters = realClusters(await loadInventory(inventory));
   const cluster = clusters[lab.name];
   assert.ok(cluster);

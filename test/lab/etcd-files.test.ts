@@ -14,19 +14,19 @@ const snapshot = '/var/lib/inspected.db';
 
 test('inspecting the files of a real etcd gives the same values that etcd reports', async (t) => {
   const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
-  const ask = async () => parseStatus(await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']));
+  const readStatus = async () => parseStatus(await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']));
   t.after(() => on(lab, node, 'rm', '-f', snapshot));
 
-  const before = await ask();
+  const before = await readStatus();
   await lab.etcdctl(node, ['snapshot', 'save', snapshot]);
-  const reach = { cluster, transport: transportTo(cluster), signal: t.signal };
-  const { directories, snapshots } = await inspectMaster(reach, node, {
+  const access = { cluster, transport: transportTo(cluster), signal: t.signal };
+  const { directories, snapshots } = await inspectMaster(access, node, {
     scope: 'all',
     runId: 'observe',
     snapshot,
   });
   await lab.etcdctl(node, ['del', '/control-plane-recovery-test/none']);
-  const after = await ask();
+  const after = await readStatus();
 
   const { log, until } = directories[0]!;
   assert.ok(log);

@@ -1,37 +1,42 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { requireHealthy, whileBroken } from './support/broken.ts';
+import {
+  captureBaseline,
+  faultsOf,
+  lastMirrorPodAt,
+  pendingCsrsSince,
+} from './support/checks/node-checks.ts';
+import { kubeletStarts, nodeNow } from './support/checks/times.ts';
 import { type HealthCheckResult, healthCheckWorkflow, isFault } from './support/health-check.ts';
-import { faultsOf, lastMirrorPodAt, rememberHealthy, requestsLeft } from './support/proof/node-proof.ts';
-import { kubeletStarts, nodeNow } from './support/proof/times.ts';
-import { approve, ended, openStage, type Stage } from './support/stage.ts';
+import { approve, type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 import { startWriter } from './support/writer.ts';
 
 const node = 'master-1';
-let stage: Stage;
+let fixture: LabFixture;
 before(async () => {
-  stage = await openStage();
+  fixture = await openLabFixture();
 });
-after(() => stage[Symbol.asyncDispose]());
+after(() => fixture[Symbol.asyncDispose]());
 
 test('the incident is diagnosed and recovered after approval without disrupting etcd', async (t) => {
-  const { lab } = stage;
-  await stage.startWorker();
+  const { lab } = fixture;
+  await fixture.startWorker();
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
 
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
-    const { findings } = await healthCheckWorkflow(stage);
+    const { findings } = await healthCheckWorkflow(fixture);
     await t.test(
       'one finding reports the node, the missing certificate and the rejected bootstrap credential',
       () => assertFinding(findings),
     );
 
-    const recovery = await stage.recover();
+    const recovery = await fixture.recover();
     const approvedAt = await approve(recovery);
-    const { outcome, report } = await ended(recovery);
+    const { outcome, report } = await waitForResult(recovery);
     const endedAt = nodeNow();
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const lastPod = (await lastMirrorPodAt(lab, node)) - approvedAt;
@@ -42,7 +47,10 @@ test('the incident is diagnosed and recovered after approval without disrupting 
     await t.test('the kubelet was restarted once', () => assert.equal(starts.length, 1));
     await t.test('independent checks on the node confirm the recovery', async () =>
       assert.deepEqual(
-        [...(await faultsOf(lab, node, healthy, approvedAt)), ...(await requestsLeft(lab, node, approvedAt))],
+        [
+          ...(await faultsOf(lab, node, healthy, approvedAt)),
+          ...(await pendingCsrsSince(lab, node, approvedAt)),
+        ],
         [],
       ),
     );
@@ -63,11 +71,11 @@ test('the incident is diagnosed and recovered after approval without disrupting 
 });
 
 test('if the certificate is removed again, the kubelet submits a CSR with the durable bootstrap kubeconfig', async () => {
-  const { lab } = stage;
-  const { removeCertificateAndRestart, ownRequestSince } = await import('./support/once-more.ts');
+  const { lab } = fixture;
+  const { removeCertificateAndRestart, approveKubeletCsrSince } = await import('./support/rebootstrap.ts');
   const since = new Date();
   await removeCertificateAndRestart(lab, node);
-  const request = await ownRequestSince(lab, node, since);
+  const request = await approveKubeletCsrSince(lab, node, since);
   assert.equal(
     request.requester,
     'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper',

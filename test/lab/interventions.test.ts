@@ -6,39 +6,39 @@ import { silentProgress } from '../../lab/host/progress.ts';
 import { abortUpdate, resolveStepUpdate } from '../../workflows/messages.ts';
 import { refusalOf, untilState } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
+import { writesByCpr } from './support/checks/audit.ts';
+import { captureBaseline, faultsOf } from './support/checks/node-checks.ts';
+import { journalEntries, kubeletStarts } from './support/checks/times.ts';
 import { reached } from './support/interrupt/reached.ts';
 import { makeSshShim, type SshShim } from './support/interrupt/ssh-shim.ts';
-import { writesByCpr } from './support/proof/audit.ts';
-import { faultsOf, rememberHealthy } from './support/proof/node-proof.ts';
-import { kubeletStarts, notes } from './support/proof/times.ts';
-import { approve, ended, openStage, type Stage } from './support/stage.ts';
+import { approve, type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 const node = 'master-1';
-let stage: Stage;
+let fixture: LabFixture;
 let shim: SshShim;
 before(async () => {
-  stage = await openStage();
+  fixture = await openLabFixture();
   shim = makeSshShim();
-  await stage.startWorker({ path: shim.directory });
+  await fixture.startWorker({ path: shim.directory });
 });
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   shim.remove();
 });
 
 test('an abort before the restart restores the bootstrap kubeconfig and does not restart the kubelet', () =>
-  whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
-    const { lab } = stage;
+  whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
+    const { lab } = fixture;
     const filesBefore = await credentials();
     shim.holdAt({ script: 'install-bootstrap', when: 'ended' });
-    const recovery = await stage.recover();
+    const recovery = await fixture.recover();
     const approvedAt = await approve(recovery);
     await reached(shim, recovery);
     assert.notEqual(await credentials(), filesBefore, 'the new bootstrap kubeconfig was installed');
     await recovery.executeUpdate(abortUpdate, { args: [{ by: 'grace', reason: 'wrong node' }] });
     shim.release();
 
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'aborted', outcome.sentence);
     assert.equal(await credentials(), filesBefore);
     assert.deepEqual(await kubeletStarts(lab, node, approvedAt), []);
@@ -47,12 +47,12 @@ test('an abort before the restart restores the bootstrap kubeconfig and does not
   }));
 
 test('after the restart, an abort is refused, a rival CSR blocks the step, and a retry succeeds', async () => {
-  const { lab } = stage;
+  const { lab } = fixture;
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
     shim.holdAt({ script: 'restart-kubelet', when: 'ended' });
-    const recovery = await stage.recover();
+    const recovery = await fixture.recover();
     const approvedAt = await approve(recovery);
     await reached(shim, recovery);
     const abort = recovery.executeUpdate(abortUpdate, { args: [{ by: 'ada', reason: 'too late' }] });
@@ -75,7 +75,7 @@ test('after the restart, an abort is refused, a rival CSR blocks the step, and a
         reason: 'rival known',
       } as const;
       await recovery.executeUpdate(resolveStepUpdate, { args: [retry] });
-      const { outcome } = await ended(recovery);
+      const { outcome } = await waitForResult(recovery);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 2);
       assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
@@ -87,24 +87,24 @@ test('after the restart, an abort is refused, a rival CSR blocks the step, and a
 });
 
 test('a hung SSH connection times out, and the node counts as not inspected', async () => {
-  shim.holdAt({ script: 'observe-kubelet', when: 'begun', address: stage.lab.address(node) });
-  const recovery = await stage.recover();
-  const { outcome } = await ended(recovery);
+  shim.holdAt({ script: 'observe-kubelet', when: 'begun', address: fixture.lab.address(node) });
+  const recovery = await fixture.recover();
+  const { outcome } = await waitForResult(recovery);
   shim.release();
   assert.equal(outcome.status, 'refused', outcome.sentence);
   assert.ok(
     ['EvidenceIncomplete', 'NodeUnreachable', 'OtherMasterUnknown'].includes(outcome.reason ?? ''),
     `${outcome.reason}: ${outcome.sentence}`,
   );
-  assert.deepEqual(await notes(stage.lab, node, Date.now() / 1000 - 5), []);
+  assert.deepEqual(await journalEntries(fixture.lab, node, Date.now() / 1000 - 5), []);
 });
 
 /** Hashes of the files that a recovery replaces. */
 async function credentials(): Promise<string> {
   const script = 'sha256sum /etc/kubernetes/kubeconfig /var/lib/kubelet/kubeconfig; ls /var/lib/kubelet/pki';
-  return (await stage.lab.sh(node, ['sh', '-c', script])).stdout;
+  return (await fixture.lab.sh(node, ['sh', '-c', script])).stdout;
 }
 
 async function stateOf(csr: string): Promise<string> {
-  return stage.lab.kubectl(['get', 'csr', csr, '-o', 'jsonpath={.status.conditions[*].type}']);
+  return fixture.lab.kubectl(['get', 'csr', csr, '-o', 'jsonpath={.status.conditions[*].type}']);
 }

@@ -92,9 +92,9 @@ test('a client CSR for an existing node is not approved automatically', async ()
 });
 
 test('a second lab up reuses the running lab', async () => {
-  const said: string[] = [];
-  await labUp({ progress: { ...progress, say: (text) => said.push(text) } });
-  assert.deepEqual(said, ['The lab is already up.']);
+  const messages: string[] = [];
+  await labUp({ progress: { ...progress, say: (text) => messages.push(text) } });
+  assert.deepEqual(messages, ['The lab is already up.']);
 });
 
 async function running(): Promise<Lab> {

@@ -1,31 +1,31 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
-import { requireHealthy, whileAlso, whileBroken } from './support/broken.ts';
-import { requestsByCpr, writesByCpr } from './support/proof/audit.ts';
-import { fingerprint } from './support/proof/fingerprint.ts';
-import { ended, openStage, type Stage } from './support/stage.ts';
+import { requireHealthy, whileBroken, withFault } from './support/broken.ts';
+import { requestsByCpr, writesByCpr } from './support/checks/audit.ts';
+import { fingerprint } from './support/checks/fingerprint.ts';
+import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 const node = 'master-1';
-let stage: Stage;
+let fixture: LabFixture;
 before(async () => {
-  stage = await openStage();
-  await stage.startWorker();
+  fixture = await openLabFixture();
+  await fixture.startWorker();
 });
-after(() => stage[Symbol.asyncDispose]());
+after(() => fixture[Symbol.asyncDispose]());
 
 test('a healthy node is not changed', async () => {
-  await requireHealthy(stage.lab);
+  await requireHealthy(fixture.lab);
   await assertRefused('NodeHealthy');
 });
 
 test('a stopped kubelet is refused as a different fault', () =>
-  whileBroken(stage.lab, 'kubelet-stopped', node, () => assertRefused('KubeletStopped')));
+  whileBroken(fixture.lab, 'kubelet-stopped', node, () => assertRefused('KubeletStopped')));
 
 test('on a node whose kubelet is anonymous', (t) =>
-  whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
+  whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
     const also = (name: string, fault: string, where: string, reason: string) =>
-      t.test(name, () => whileAlso(stage.lab, fault, where, () => assertRefused(reason)));
+      t.test(name, () => withFault(fixture.lab, fault, where, () => assertRefused(reason)));
 
     await also('the run is refused while SSH is closed', 'ssh-closed', node, 'NodeUnreachable');
     await also(
@@ -35,8 +35,8 @@ test('on a node whose kubelet is anonymous', (t) =>
       'OtherMasterUnhealthy',
     );
     await t.test('the run is refused if two CSRs match', () =>
-      whileAlso(stage.lab, 'rival-csr', node, async () => {
-        await submitRivalCsr(stage.lab, node);
+      withFault(fixture.lab, 'rival-csr', node, async () => {
+        await submitRivalCsr(fixture.lab, node);
         await assertRefused('TwoMatchingCsrs');
       }),
     );
@@ -44,11 +44,11 @@ test('on a node whose kubelet is anonymous', (t) =>
 
 /** Asserts a refusal for this reason, with no API writes by cpr and no changes on the node. */
 async function assertRefused(reason: string): Promise<void> {
-  const { lab } = stage;
+  const { lab } = fixture;
   const since = new Date().toISOString();
   const filesBefore = await fingerprint(lab, node);
-  const recovery = await stage.recover();
-  const { outcome, report } = await ended(recovery);
+  const recovery = await fixture.recover();
+  const { outcome, report } = await waitForResult(recovery);
   assert.deepEqual(
     { status: outcome.status, reason: outcome.reason },
     { status: 'refused', reason },

@@ -5,26 +5,26 @@ import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-
 import { until } from '../temporal/support/processes.ts';
 import { untilState } from '../temporal/support/recoveries.ts';
 import { whileBroken } from './support/broken.ts';
+import { writesByCpr } from './support/checks/audit.ts';
 import { cpr } from './support/cpr.ts';
-import { writesByCpr } from './support/proof/audit.ts';
-import { openStage, type Stage } from './support/stage.ts';
+import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
 
 const node = 'master-1';
-let stage: Stage;
+let fixture: LabFixture;
 before(async () => {
-  stage = await openStage();
-  await stage.startWorker();
+  fixture = await openLabFixture();
+  await fixture.startWorker();
 });
 after(async () => {
-  await cpr(stage, ['schedule', 'delete', stage.lab.name]);
-  await stage[Symbol.asyncDispose]();
+  await cpr(fixture, ['schedule', 'delete', fixture.lab.name]);
+  await fixture[Symbol.asyncDispose]();
 });
 
 test('a health check every minute starts exactly one recovery, which waits for approval', async () => {
-  const { lab } = stage;
-  const { client } = stage.temporal;
+  const { lab } = fixture;
+  const { client } = fixture.temporal;
   const since = new Date().toISOString();
-  assert.match(await cpr(stage, ['schedule', 'set', lab.name, '--every', '1m']), /every 1 ?min/);
+  assert.match(await cpr(fixture, ['schedule', 'set', lab.name, '--every', '1m']), /every 1 ?min/);
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
     await until(async () => (await count(`WorkflowType="KubeletAuthRecovery"`)) > 0, 90);
     const recovery = client.workflow.getHandle<typeof KubeletAuthRecovery>(recoveryWorkflowId(lab.name));
@@ -45,10 +45,10 @@ test('a health check every minute starts exactly one recovery, which waits for a
       ],
     );
 
-    const looks = await count('WorkflowType="HealthCheck" AND ExecutionStatus="Completed"');
-    await cpr(stage, ['schedule', 'trigger', lab.name]);
+    const checks = await count('WorkflowType="HealthCheck" AND ExecutionStatus="Completed"');
+    await cpr(fixture, ['schedule', 'trigger', lab.name]);
     await until(
-      async () => (await count('WorkflowType="HealthCheck" AND ExecutionStatus="Completed"')) > looks,
+      async () => (await count('WorkflowType="HealthCheck" AND ExecutionStatus="Completed"')) > checks,
     );
     assert.equal(
       await count('WorkflowType="KubeletAuthRecovery"'),
@@ -62,5 +62,5 @@ test('a health check every minute starts exactly one recovery, which waits for a
 });
 
 async function count(query: string): Promise<number> {
-  return (await stage.temporal.client.workflow.count(query)).count;
+  return (await fixture.temporal.client.workflow.count(query)).count;
 }

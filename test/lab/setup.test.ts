@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { run, type RunResult } from '../../lab/host/run.ts';
 import { writtenTextOf } from '../../setup/inventory/written-text.ts';
-import { giveAccountBack, takeAccountAway, writeAdministrator } from './support/administrator.ts';
-import { openStage, type Stage } from './support/stage.ts';
+import { removeAccount, restoreAccount, writeAdminKubeconfig } from './support/administrator.ts';
+import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
 
 const others = `# our clusters
 clusters:
@@ -17,41 +17,43 @@ clusters:
 
 /** The tests run in order, and each depends on the state that the previous one left. */
 describe('cpr setup', () => {
-  let stage: Stage;
+  let fixture: LabFixture;
   let site: string;
   let inventory: string;
   let admin: string;
 
   before(async () => {
-    stage = await openStage();
+    fixture = await openLabFixture();
     site = await mkdtemp(join(tmpdir(), 'cpr-site-'));
     inventory = join(site, 'clusters.yaml');
     await writeFile(inventory, others.replaceAll('\n', '\r\n'));
-    await takeAccountAway(stage.lab);
+    await removeAccount(fixture.lab);
     // Earlier tests may have left CSRs, which the health check would report.
-    await stage.lab.kubectl(['delete', 'csr', '--all']);
-    admin = await writeAdministrator(stage.lab, await mkdtemp(join(tmpdir(), 'cpr-admin-')));
+    await fixture.lab.kubectl(['delete', 'csr', '--all']);
+    admin = await writeAdminKubeconfig(fixture.lab, await mkdtemp(join(tmpdir(), 'cpr-admin-')));
   });
   after(async () => {
-    await giveAccountBack(stage.lab);
-    await stage[Symbol.asyncDispose]();
-    await Promise.all([site, dirname(admin)].map((place) => rm(place, { recursive: true, force: true })));
+    await restoreAccount(fixture.lab);
+    await fixture[Symbol.asyncDispose]();
+    await Promise.all(
+      [site, dirname(admin)].map((directory) => rm(directory, { recursive: true, force: true })),
+    );
   });
 
   const setup = (...args: string[]) => cpr(['setup', 'prod', '--kubeconfig', admin, ...args]);
   async function cpr(args: string[]): Promise<RunResult> {
     const main = join(import.meta.dirname, '../../client/main.ts');
-    const env = { TEMPORAL_ADDRESS: stage.temporal.server.address, CPR_CONFIG: inventory };
+    const env = { TEMPORAL_ADDRESS: fixture.temporal.server.address, CPR_CONFIG: inventory };
     return run([process.execPath, main, ...args], { env, timeoutMs: 120_000 });
   }
-  const identity = () => join(stage.lab.dir, 'ssh', 'id');
+  const identity = () => join(fixture.lab.dir, 'ssh', 'id');
 
   it('shows the planned changes in a dry run without making them', async () => {
     const { code, stdout } = await setup('--identity', identity(), '--dry-run');
     assert.equal(code, 0);
     assert.match(stdout, /create {4}role etcd-certificates in openshift-etcd/);
     assert.deepEqual(await readdir(site), ['clusters.yaml']);
-    await assert.rejects(stage.lab.kubectl(['get', 'namespace', 'control-plane-recovery']), /NotFound/);
+    await assert.rejects(fixture.lab.kubectl(['get', 'namespace', 'control-plane-recovery']), /NotFound/);
   });
 
   it('creates the account, credential, host keys, inventory entry and schedule that a worker needs', async () => {
@@ -59,34 +61,38 @@ describe('cpr setup', () => {
     assert.equal(code, 0, stderr);
     assert.match(stdout, /prod is set up/);
     assert.equal((await stat(join(site, 'prod.kubeconfig'))).mode & 0o777, 0o600);
-    await stage.startWorker({ inventory });
-    const looked = await cpr(['diagnose', 'prod', '-o', 'json']);
-    const { healthy, findings } = JSON.parse(looked.stdout) as {
+    await fixture.startWorker({ inventory });
+    const diagnosis = await cpr(['diagnose', 'prod', '-o', 'json']);
+    const { healthy, findings } = JSON.parse(diagnosis.stdout) as {
       healthy: boolean;
       findings: { code: string }[];
     };
     // The lab has no snapshots.
-    assert.deepEqual([healthy, findings.map((one) => one.code)], [true, ['NoRecentSnapshot']], looked.stdout);
+    assert.deepEqual(
+      [healthy, findings.map((one) => one.code)],
+      [true, ['NoRecentSnapshot']],
+      diagnosis.stdout,
+    );
   });
 
   it('records the actual host keys of the nodes', async () => {
     const known = await readFile(join(site, 'prod.known_hosts'), 'utf8');
-    for (const master of stage.lab.masters) {
-      const { stdout } = await stage.lab.sh(master, ['cat', '/etc/ssh/ssh_host_ed25519_key.pub']);
+    for (const master of fixture.lab.masters) {
+      const { stdout } = await fixture.lab.sh(master, ['cat', '/etc/ssh/ssh_host_ed25519_key.pub']);
       assert.ok(known.includes(`${master} ${stdout.split(' ').slice(0, 2).join(' ')}\n`), master);
     }
   });
 
   it('stores no admin credential, but stores the CAs needed to connect through a master', async () => {
-    const { lab } = stage;
+    const { lab } = fixture;
     const [, key = 'none'] = /client-key-data: (\S+)/.exec(await readFile(admin, 'utf8')) ?? [];
     for (const name of await readdir(site))
       assert.ok(!(await readFile(join(site, name), 'utf8')).includes(key), name);
     const kubeconfig = await readFile(join(site, 'prod.kubeconfig'), 'utf8');
     const [, bundle = ''] = /certificate-authority-data: (\S+)/.exec(kubeconfig) ?? [];
-    const authorities = Buffer.from(bundle, 'base64').toString();
+    const caBundle = Buffer.from(bundle, 'base64').toString();
     for (const signer of ['kube-apiserver-localhost-signer', 'localhost-recovery-serving-signer'])
-      assert.ok(authorities.includes(lab.pki.read(`${signer}.crt`).trim()), signer);
+      assert.ok(caBundle.includes(lab.pki.read(`${signer}.crt`).trim()), signer);
   });
 
   it("preserves the other clusters' entries byte for byte", async () => {
@@ -104,10 +110,10 @@ describe('cpr setup', () => {
   });
 
   async function addNode(t: TestContext, name: string, role: string) {
-    const { api } = stage.lab;
+    const { api } = fixture.lab;
     await api.send('POST', '/api/v1/nodes', {
       metadata: { name, labels: { [`node-role.kubernetes.io/${role}`]: '' } },
-      status: { addresses: [{ type: 'InternalIP', address: stage.lab.address('infra') }] },
+      status: { addresses: [{ type: 'InternalIP', address: fixture.lab.address('infra') }] },
     });
     t.after(() => api.send('DELETE', `/api/v1/nodes/${name}`));
   }
@@ -125,7 +131,7 @@ describe('cpr setup', () => {
   it('lists an arbiter after the masters', async (t) => {
     await addNode(t, 'arbiter-0', 'arbiter');
     const { stdout } = await setup('--dry-run', '-o', 'json');
-    assert.deepEqual(Object.keys(JSON.parse(stdout).masters), [...stage.lab.masters, 'arbiter-0']);
+    assert.deepEqual(Object.keys(JSON.parse(stdout).masters), [...fixture.lab.masters, 'arbiter-0']);
   });
 
   it('refuses a host key that differs from the recorded one', async () => {
@@ -150,21 +156,21 @@ describe('cpr setup', () => {
   });
 
   it('refuses removal while an override is open, and removes everything afterward', async () => {
-    const { client } = stage.temporal;
-    const lease = await client.workflow.start('OverrideLease', {
+    const { client } = fixture.temporal;
+    const watchdog = await client.workflow.start('OverrideLease', {
       workflowId: 'override-lease/prod',
       taskQueue: 'nobody',
     });
     const refused = await setup('--remove', '--yes');
     assert.equal(refused.code, 5);
     assert.match(refused.stderr, /override-lease\/prod is open/);
-    await lease.terminate();
+    await watchdog.terminate();
 
     const { code, stderr } = await setup('--remove', '--yes');
     assert.equal(code, 0, stderr);
     assert.deepEqual(await readdir(site), ['clusters.yaml']);
     assert.equal(await readFile(inventory, 'utf8'), others.replaceAll('\n', '\r\n'));
-    const left = await stage.lab.kubectl([
+    const left = await fixture.lab.kubectl([
       'get',
       'clusterroles,clusterrolebindings,roles,rolebindings',
       '-A',

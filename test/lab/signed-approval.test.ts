@@ -6,16 +6,16 @@ import { exitCodes } from '../../client/exit-codes.ts';
 import { recoveryWorkflowId, reportQuery } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { keyRing, type KeyRing } from '../support/signing-keys.ts';
-import { untilGate, untilState } from '../temporal/support/recoveries.ts';
+import { untilApprovalRequest, untilState } from '../temporal/support/recoveries.ts';
 import { whileBroken } from './support/broken.ts';
 import { type Browser, launchBrowser } from './support/browser.ts';
 import { cpr } from './support/cpr.ts';
-import { ended, openStage, type Stage } from './support/stage.ts';
+import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 const node = 'master-1';
 const screenshots = process.env['CPR_SCREENSHOTS'] ?? join(import.meta.dirname, '../../out/screenshots');
 let keys: KeyRing;
-let stage: Stage;
+let fixture: LabFixture;
 let browser: Browser;
 before(async () => {
   mkdirSync(screenshots, { recursive: true });
@@ -23,29 +23,29 @@ before(async () => {
   for (const name of ['ada', 'grace', 'mallory']) keys.make(name);
   const line = (name: string) => `${name} namespaces="control-plane-recovery" ${keys.publicKey(name)}\n`;
   const allowedSigners = keys.write('allowed_signers', line('ada') + line('grace'));
-  stage = await openStage((cluster) => {
+  fixture = await openLabFixture((cluster) => {
     cluster.approvals = 'signed';
     cluster.approvers = { allowedSigners };
     cluster.policy = { ...cluster.policy, votes: { irreversible: 2 } };
   });
-  await stage.startWorker();
-  browser = await launchBrowser(stage.temporal.server.uiUrl, screenshots);
+  await fixture.startWorker();
+  browser = await launchBrowser(fixture.temporal.server.uiUrl, screenshots);
 });
 after(async () => {
   await browser[Symbol.asyncDispose]();
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   keys.remove();
 });
 
 test('two people approve with their own keys, in the CLI and the Web UI, and other keys are rejected', () =>
-  whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
-    const { lab, temporal } = stage;
-    const asked = ['recover', lab.name, '--node', node, '--by', 'ada'];
-    await cpr(stage, asked, exitCodes.waiting);
+  whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
+    const { lab, temporal } = fixture;
+    const recoverArgs = ['recover', lab.name, '--node', node, '--by', 'ada'];
+    await cpr(fixture, recoverArgs, exitCodes.waiting);
     const recovery = temporal.client.workflow.getHandle<typeof KubeletAuthRecovery>(
       recoveryWorkflowId(lab.name),
     );
-    const { digest = '' } = await untilGate(recovery);
+    const { digest = '' } = await untilApprovalRequest(recovery);
     const approval = (by: string, key = by) => [
       'approve',
       lab.name,
@@ -56,9 +56,13 @@ test('two people approve with their own keys, in the CLI and the Web UI, and oth
     ];
 
     // A key that is not in the allowed signers file is rejected.
-    await cpr(stage, approval('grace', 'mallory'), exitCodes.refused);
-    await cpr(stage, approval('ada'));
-    assert.equal((await untilGate(recovery)).phase, 'waiting-for-approval', 'one of two is not enough');
+    await cpr(fixture, approval('grace', 'mallory'), exitCodes.refused);
+    await cpr(fixture, approval('ada'));
+    assert.equal(
+      (await untilApprovalRequest(recovery)).phase,
+      'waiting-for-approval',
+      'one of two is not enough',
+    );
 
     const { runId } = await recovery.describe();
     const page = await browser.openRun(recovery.workflowId, runId);
@@ -66,7 +70,7 @@ test('two people approve with their own keys, in the CLI and the Web UI, and oth
     await page.screenshot('6-signed-waiting');
     assert.ok(seen.includes(keys.fingerprint('ada')), `the page shows the key fingerprint:\n${seen}`);
 
-    const printed = JSON.parse(await cpr(stage, [...approval('grace'), '--print'])) as { reason: string };
+    const printed = JSON.parse(await cpr(fixture, [...approval('grace'), '--print'])) as { reason: string };
     await page.sendSignal('vote', { ...printed, reason: 'altered on the way' });
     await untilState(recovery, ({ refused }) => refused.some(({ why }) => why.startsWith('BadSignature')));
     await page.metadata();
@@ -74,7 +78,7 @@ test('two people approve with their own keys, in the CLI and the Web UI, and oth
     const { refusal } = await page.sendUpdate('vote', printed);
     assert.equal(refusal, undefined);
 
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(
       outcome.votes.map(({ by, proof }) => [by, proof?.key]),

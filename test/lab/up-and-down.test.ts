@@ -9,7 +9,7 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openLab } from '../../lab/lab.ts';
 import { labSettings } from '../../lab/settings.ts';
-import { hostState } from './support/proof/host-state.ts';
+import { hostState } from './support/checks/host-state.ts';
 
 /** Uses a second lab, so that the lab shared by the other tests is not affected. */
 const ENV = { ...process.env, CPR_LAB_NAME: 'second', CPR_LAB_SUBNET: '10.97.0' };

@@ -6,31 +6,31 @@ import { makeUpgradedCopy } from '../activities/support/upgraded-copy.ts';
 import { abort } from '../temporal/support/approvals/commands.ts';
 import type { Recovery } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
+import { captureBaseline, faultsOf } from './support/checks/node-checks.ts';
+import { journalEntries, kubeletStarts } from './support/checks/times.ts';
 import { reached } from './support/interrupt/reached.ts';
 import { makeSshShim, type SshShim } from './support/interrupt/ssh-shim.ts';
-import { faultsOf, rememberHealthy } from './support/proof/node-proof.ts';
-import { kubeletStarts, notes } from './support/proof/times.ts';
-import { approve, ended, openStage, type Stage } from './support/stage.ts';
+import { approve, type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 const node = 'master-1';
 const shim: SshShim = makeSshShim();
 const upgraded = makeUpgradedCopy();
-let stage: Stage;
+let fixture: LabFixture;
 before(async () => {
-  stage = await openStage();
+  fixture = await openLabFixture();
 });
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   shim.remove();
   rmSync(upgraded, { recursive: true });
 });
 
 test('the next release completes a run with the node scripts that were approved', async () => {
-  const { lab } = stage;
+  const { lab } = fixture;
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   await upgradeAfter('back-up-kubelet', async (recovery, approvedAt) => {
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1);
     assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
@@ -40,26 +40,26 @@ test('the next release completes a run with the node scripts that were approved'
 test('the next release rolls back a run with the node scripts that were approved', () =>
   upgradeAfter('install-bootstrap', async (recovery, approvedAt) => {
     await abort(recovery);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'aborted', outcome.sentence);
-    const noted = await notes(stage.lab, node, approvedAt);
-    assert.match(noted.at(-1)?.message ?? '', /^restored \/etc\/kubernetes\/kubeconfig /);
-    assert.deepEqual(await kubeletStarts(stage.lab, node, approvedAt), []);
+    const entries = await journalEntries(fixture.lab, node, approvedAt);
+    assert.match(entries.at(-1)?.message ?? '', /^restored \/etc\/kubernetes\/kubeconfig /);
+    assert.deepEqual(await kubeletStarts(fixture.lab, node, approvedAt), []);
   }));
 
 /** Kills the worker after this script, and starts a worker from the next release to take over. */
 async function upgradeAfter(
   script: string,
-  goOn: (recovery: Recovery, approvedAt: number) => Promise<void>,
+  verify: (recovery: Recovery, approvedAt: number) => Promise<void>,
 ): Promise<void> {
-  await whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
+  await whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
     shim.killAt({ script, when: 'ended' });
-    await stage.startWorker({ path: shim.directory });
-    const recovery = await stage.recover();
+    await fixture.startWorker({ path: shim.directory });
+    const recovery = await fixture.recover();
     const approvedAt = await approve(recovery);
     await reached(shim, recovery);
-    const next = stage.startWorker({ entry: join(upgraded, 'worker/main.ts') });
-    await goOn(recovery, approvedAt);
+    const next = fixture.startWorker({ entry: join(upgraded, 'worker/main.ts') });
+    await verify(recovery, approvedAt);
     await (await next).kill();
   });
 }

@@ -6,32 +6,32 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { exitCodes } from '../../client/exit-codes.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
-import { untilGate } from '../temporal/support/recoveries.ts';
+import { untilApprovalRequest } from '../temporal/support/recoveries.ts';
 import { whileBroken } from './support/broken.ts';
 import { type Browser, launchBrowser, type RunPage } from './support/browser.ts';
 import { cpr } from './support/cpr.ts';
-import { ended, openStage, type Stage } from './support/stage.ts';
+import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 type Recovery = WorkflowHandle<typeof KubeletAuthRecovery>;
 
 const node = 'master-1';
 /** Screenshots for manual review of what a user sees. */
 const screenshots = process.env['CPR_SCREENSHOTS'] ?? join(import.meta.dirname, '../../out/screenshots');
-let stage: Stage;
+let fixture: LabFixture;
 let browser: Browser;
 before(async () => {
   mkdirSync(screenshots, { recursive: true });
-  stage = await openStage();
-  await stage.startWorker();
-  browser = await launchBrowser(stage.temporal.server.uiUrl, screenshots);
+  fixture = await openLabFixture();
+  await fixture.startWorker();
+  browser = await launchBrowser(fixture.temporal.server.uiUrl, screenshots);
 });
 after(async () => {
   await browser[Symbol.asyncDispose]();
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
 });
 
 test('the Web UI shows the plan, explains an invalid approval, and accepts an approval through "Send an Update"', () =>
-  whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
+  whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, page, nonce } = await waitingRun();
     const seen = await page.metadata();
     await page.screenshot('1-waiting');
@@ -39,7 +39,12 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
       assert.ok(seen.includes(text), `the page shows "${text}":\n${seen}`);
     }
 
-    const wrong = { ...voteIn(seen), nonce: 'of-yesterday', by: 'ada', reason: 'copied from a chat' };
+    const wrong = {
+      ...approvalPayloadIn(seen),
+      nonce: 'of-yesterday',
+      by: 'ada',
+      reason: 'copied from a chat',
+    };
     const { refusal } = await page.sendUpdate('vote', wrong);
     await page.screenshot('2-wrong-approval-refused');
     assert.match(refusal?.split('\n')[0] ?? '', /nonce/i);
@@ -50,13 +55,13 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
 
     await page.metadata();
     const { refusal: second } = await page.sendUpdate('vote', {
-      ...voteIn(seen),
+      ...approvalPayloadIn(seen),
       by: 'ada',
       reason: 'I was there',
-      cluster: stage.lab.name,
+      cluster: fixture.lab.name,
     });
     assert.equal(second, undefined);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(outcome.votes[0]?.by, 'ada');
     assert.match(await page.metadata(), /recovered/);
@@ -66,30 +71,30 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
   }));
 
 test('the Web UI accepts an approval through "Send a Signal"', () =>
-  whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
+  whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, page } = await waitingRun();
-    const vote = voteIn(await page.metadata());
+    const approval = approvalPayloadIn(await page.metadata());
     await page.sendSignal('vote', {
-      ...vote,
+      ...approval,
       by: 'grace',
       reason: 'known since this morning',
-      cluster: stage.lab.name,
+      cluster: fixture.lab.name,
     });
     await page.screenshot('5-signal-sent');
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(outcome.votes[0]?.by, 'grace');
   }));
 
 /** Starts a run from the CLI, waits for its approval request, and opens it in the browser. */
 async function waitingRun(): Promise<{ recovery: Recovery; page: RunPage; nonce: string }> {
-  const { lab, temporal } = stage;
-  const said = await cpr(stage, ['recover', lab.name, '--node', node, '--by', 'ada'], exitCodes.waiting);
-  assert.ok(said.includes(temporal.server.uiUrl), `the CLI prints the Web UI URL:\n${said}`);
+  const { lab, temporal } = fixture;
+  const output = await cpr(fixture, ['recover', lab.name, '--node', node, '--by', 'ada'], exitCodes.waiting);
+  assert.ok(output.includes(temporal.server.uiUrl), `the CLI prints the Web UI URL:\n${output}`);
   const recovery = temporal.client.workflow.getHandle<typeof KubeletAuthRecovery>(
     recoveryWorkflowId(lab.name),
   );
-  const { gate } = await untilGate(recovery);
+  const { gate } = await untilApprovalRequest(recovery);
   assert.ok(gate);
   const { runId } = await recovery.describe();
   const page = await browser.openRun(recovery.workflowId, runId);
@@ -97,7 +102,7 @@ async function waitingRun(): Promise<{ recovery: Recovery; page: RunPage; nonce:
 }
 
 /** Extracts the approval payload that the page offers for copying. */
-function voteIn(seen: string): object {
+function approvalPayloadIn(seen: string): object {
   const json = /\{[^{}]*"gate"[^{}]*\}/.exec(seen)?.[0];
   assert.ok(json, `the page shows the payload:\n${seen}`);
   return JSON.parse(json) as object;

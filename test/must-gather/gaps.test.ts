@@ -4,17 +4,17 @@ import { known, unknown } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { gapsIn } from '../../must-gather/gaps.ts';
 import { masterOf, masters, unreachableBySsh, unresponsiveNode } from '../support/observations.ts';
-import { healthyLook } from './support/archives.ts';
+import { healthyGathering } from './support/archives.ts';
 
 const readySince = '2026-11-22T11:50:00.000Z';
 
 /** The gaps that are reported when the kubelets on these nodes are unresponsive. */
-function missingWith(...silent: string[]): string[] {
-  const { observation, open } = healthyLook();
+function missingWith(...unresponsive: string[]): string[] {
+  const { observation, open } = healthyGathering();
   observation.origin = 'must-gather';
   observation.signer = unknown('not gathered', 'leases');
   for (const name of masters) unreachableBySsh(observation, name);
-  for (const name of silent)
+  for (const name of unresponsive)
     masterOf(observation, name).node = known({ ...unresponsiveNode(), readySince }, 'node.yaml');
   return gapsIn({ observation, open }, diagnose(observation, open)).map(({ what }) => what);
 }

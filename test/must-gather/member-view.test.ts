@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import { alarms, members, reach, status } from '../activities/support/etcd-words.ts';
-import { type Files, inDirectory, look, standardFiles } from './support/archives.ts';
+import { alarms, members, reach, status } from '../activities/support/etcdctl-output.ts';
+import { type Files, inDirectory, readGathered, standardFiles } from './support/archives.ts';
 
 /** The etcdctl fixtures come from a real etcd whose masters have these addresses. */
 const files: Files = standardFiles()
@@ -19,7 +19,7 @@ test('etcdctl output is attributed to the master that runs the member', async (t
     ),
     alarm_list: alarms,
   }).map(([name, text]) => [`etcd_info/${name}.json`, text]);
-  const { observation } = await look(inDirectory(t, [...files, ...info]));
+  const { observation } = await readGathered(inDirectory(t, [...files, ...info]));
   const seen = observation.masters.map(({ member, etcd }) => [
     member && valueOf(member.self)?.memberId,
     member && valueOf(member.status)?.version,

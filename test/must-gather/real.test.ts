@@ -3,11 +3,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { look } from './support/archives.ts';
+import { readGathered } from './support/archives.ts';
 
 /** Pieces of must-gathers of real clusters, each with what was wrong there. They are not part of the project. */
 const directory = join(import.meta.dirname, '../../../shared/must-gathers');
-const skip = existsSync(directory) ? false : 'The real must-gathers in ../shared are not part of the repository.';
+const skip = existsSync(directory)
+  ? false
+  : 'The real must-gathers in ../shared are not part of the repository.';
 
 interface Truth {
   archive: string;
@@ -63,7 +65,7 @@ const truths: Record<string, Truth> = {
 describe('the must-gather of a real cluster', () => {
   for (const [name, { archive, wrong, notes = [], effects = [] }] of Object.entries(truths))
     it(`shows ${name}, and no false finding`, { skip }, async () => {
-      const { observation, open, etcd, damage } = await look(join(directory, `${archive}.tar.gz`));
+      const { observation, open, etcd, damage } = await readGathered(join(directory, `${archive}.tar.gz`));
       assert.deepEqual(damage, []);
       const findings = diagnose(observation, open, etcd);
       const causes = findings.filter(({ code, severity }) => severity !== 'info' && !effects.includes(code));

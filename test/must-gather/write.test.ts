@@ -10,26 +10,32 @@ import { writeMustGather } from '../../must-gather/write/write.ts';
 import { addressChanged, memberDown } from '../support/etcd/faults.ts';
 import { healthyCluster } from '../support/etcd/observations.ts';
 import { apiUnreachable, incidentOn, kubeletCsr } from '../support/observations.ts';
-import { healthyLook, inDirectory, look, standardFiles, temporaryDirectory } from './support/archives.ts';
+import {
+  healthyGathering,
+  inDirectory,
+  readGathered,
+  standardFiles,
+  temporaryDirectory,
+} from './support/archives.ts';
 
 describe('the output of cpr gather', () => {
-  const looks: Record<string, GatheredObservation> = {
-    'a healthy cluster': healthyLook(),
-    'the incident': { ...healthyLook(), observation: incidentOn('master-1') },
-    'an etcd member that is down': { ...healthyLook(), etcd: memberDown(healthyCluster(), 'master-2') },
+  const observations: Record<string, GatheredObservation> = {
+    'a healthy cluster': healthyGathering(),
+    'the incident': { ...healthyGathering(), observation: incidentOn('master-1') },
+    'an etcd member that is down': { ...healthyGathering(), etcd: memberDown(healthyCluster(), 'master-2') },
     'an unreachable API': {
-      ...healthyLook(),
-      observation: apiUnreachable(healthyLook().observation),
+      ...healthyGathering(),
+      observation: apiUnreachable(healthyGathering().observation),
     },
   };
 
-  for (const [name, seen] of Object.entries(looks))
+  for (const [name, seen] of Object.entries(observations))
     it(`yields the same findings as the live observation: ${name}`, async (t) => {
       const live = diagnose(seen.observation, seen.open, seen.etcd);
       const directory = temporaryDirectory(t);
       for (const path of ['look', 'look.tar.gz', 'look.tgz', 'look.tar'].map((one) => join(directory, one))) {
         await writeMustGather(seen, path);
-        const { observation, open, etcd, damage } = await look(path);
+        const { observation, open, etcd, damage } = await readGathered(path);
         assert.deepEqual(damage, []);
         assert.deepEqual(diagnose(observation, open, etcd), live);
       }
@@ -41,14 +47,14 @@ describe('the output of cpr gather', () => {
     const isText = /^(?:message|reason|error|phase|value|version|username)$/;
     const withSecrets = (name: unknown, value: unknown) =>
       isText.test(String(name)) && typeof value === 'string' ? `${value} Bearer ${token} ${key}` : value;
-    const files = standardFiles({ ...healthyLook(), observation: incidentOn('master-1') }).map(
+    const files = standardFiles({ ...healthyGathering(), observation: incidentOn('master-1') }).map(
       ([path, text]): [string, string] => [
         path,
         path.endsWith('.yaml') ? stringify(parse(String(text), withSecrets)) : String(text),
       ],
     );
     const path = join(temporaryDirectory(t), 'look');
-    await writeMustGather(await look(inDirectory(t, files)), path);
+    await writeMustGather(await readGathered(inDirectory(t, files)), path);
     const written = readdirSync(path, { recursive: true, withFileTypes: true })
       .filter((file) => file.isFile())
       .map((file) => readFileSync(join(file.parentPath, file.name), 'utf8'))
@@ -60,17 +66,17 @@ describe('the output of cpr gather', () => {
   it('overwrites nothing', async (t) => {
     const directory = temporaryDirectory(t);
     for (const path of [directory, join(directory, 'look.tar.gz')]) {
-      if (path !== directory) await writeMustGather(healthyLook(), path);
+      if (path !== directory) await writeMustGather(healthyGathering(), path);
       const before = statSync(path);
-      await assert.rejects(writeMustGather(healthyLook(), path), { code: 'EEXIST' });
+      await assert.rejects(writeMustGather(healthyGathering(), path), { code: 'EEXIST' });
       assert.deepEqual(statSync(path).mtimeMs, before.mtimeMs);
     }
   });
 
   it('can only be read by its owner', async (t) => {
     const directory = join(temporaryDirectory(t), 'look');
-    await writeMustGather(healthyLook(), directory);
-    await writeMustGather(healthyLook(), `${directory}.tar.gz`);
+    await writeMustGather(healthyGathering(), directory);
+    await writeMustGather(healthyGathering(), `${directory}.tar.gz`);
     const files = readdirSync(directory, { recursive: true, withFileTypes: true });
     for (const file of files) {
       const { mode } = statSync(join(file.parentPath, file.name));
@@ -80,18 +86,18 @@ describe('the output of cpr gather', () => {
   });
 
   it('stays inside its directory, regardless of object names', async (t) => {
-    const seen = healthyLook();
+    const seen = healthyGathering();
     seen.observation.csrs = known([kubeletCsr('master-1', { name: '../../../escaped' })], '');
     for (const [path] of standardFiles(seen)) assert.ok(!path.split('/').includes('..'), path);
     const directory = join(temporaryDirectory(t), 'look');
     await writeMustGather(seen, directory);
-    assert.equal((await look(directory)).damage.length, 0);
+    assert.equal((await readGathered(directory)).damage.length, 0);
   });
 });
 
 describe('the files for other tools', () => {
   it('contain the same members, with IDs at full precision', async (t) => {
-    const { etcd } = await look(inDirectory(t, standardFiles()));
+    const { etcd } = await readGathered(inDirectory(t, standardFiles()));
     const live = healthyCluster();
     assert.deepEqual(
       etcd?.masters.map(({ view }) => valueOf(view.members)),
@@ -104,18 +110,18 @@ describe('the files for other tools', () => {
   });
 
   it('show a master with a new address as the cause, like the live observation', async (t) => {
-    const { observation, open, etcd } = await look(
-      inDirectory(t, standardFiles({ ...healthyLook(), etcd: addressChanged() })),
+    const { observation, open, etcd } = await readGathered(
+      inDirectory(t, standardFiles({ ...healthyGathering(), etcd: addressChanged() })),
     );
     const [first] = diagnose(observation, open, etcd);
     assert.deepEqual([first?.code, first?.node], ['EtcdMemberAddressChanged', 'master-2']);
   });
 
   it('contain an alarm once, even if every member reports it', async (t) => {
-    const seen = healthyLook();
+    const seen = healthyGathering();
     const alarm = { memberId: '8e9e05c52164694d', type: 'NOSPACE' as const };
     for (const { view } of seen.etcd!.masters) view.alarms = known([alarm], '');
-    const { observation } = await look(inDirectory(t, standardFiles(seen)));
+    const { observation } = await readGathered(inDirectory(t, standardFiles(seen)));
     for (const { member } of observation.masters) assert.deepEqual(member && valueOf(member.alarms), [alarm]);
   });
 });

@@ -51,7 +51,7 @@ test('a condition that was met before a step started adds no external time', () 
 
 test('an event that the watcher never observed yields NaN', () => {
   const blind = { voterAt: () => undefined, wholeAt: () => undefined };
-  const [, , , voter, proof] = sharesOf(run, bare, { seen: blind, soakMs: 5000 });
+  const [, , , voter, verification] = sharesOf(run, bare, { seen: blind, soakMs: 5000 });
   assert.ok(Number.isNaN(voter?.own));
-  assert.ok(Number.isNaN(proof?.own));
+  assert.ok(Number.isNaN(verification?.own));
 });

@@ -50,7 +50,10 @@ describe('the test runner', () => {
     const failing = { ...emptyResult(), passed: 2, failed: [{ name: 'a', file: 'a.test.ts' }] };
     const retried = async (...results: (typeof failing)[]) =>
       summarize(await retryOnce(async () => results.shift()!, context));
-    assert.equal(await retried(failing, { ...emptyResult(), passed: 3 }), '2 passed, 0 failed, 1 flaky, 0 skipped');
+    assert.equal(
+      await retried(failing, { ...emptyResult(), passed: 3 }),
+      '2 passed, 0 failed, 1 flaky, 0 skipped',
+    );
     assert.equal(await retried(failing, failing), '2 passed, 1 failed, 0 flaky, 0 skipped');
   });
 });

@@ -34,16 +34,16 @@ describe('the file of a simulated cluster', () => {
   });
 
   it('loses no change from concurrent actions', async () => {
-    const acts = Array.from({ length: 12 }, (_, index) => `action ${index}`);
+    const actions = Array.from({ length: 12 }, (_, index) => `action ${index}`);
     await Promise.all(
-      acts.map((act) =>
+      actions.map((action) =>
         on('shared.db', async ({ effects }) => {
           await sleep(5);
-          effects.push(act);
+          effects.push(action);
         }),
       ),
     );
-    assert.deepEqual(new Set(await on('shared.db', ({ effects }) => effects)), new Set(acts));
+    assert.deepEqual(new Set(await on('shared.db', ({ effects }) => effects)), new Set(actions));
   });
 
   it('keeps the partial effects of a failed action', async () => {

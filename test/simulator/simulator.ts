@@ -7,8 +7,8 @@ import { activitiesOn } from '../../simulator/activities.ts';
 import type { TestCluster } from './state.ts';
 
 /** Activities that query Temporal itself, which are not simulated. */
-type Elsewhere = keyof RunHistoryActivities;
-type Simulated = Omit<Activities, Elsewhere>;
+type NotSimulated = keyof RunHistoryActivities;
+type Simulated = Omit<Activities, NotSimulated>;
 type Name = keyof Simulated;
 
 /** Wraps an activity call, and can run code before, after or instead of it. `call` counts from 1. */
@@ -35,7 +35,7 @@ export function simulate(cluster: TestCluster, clock: () => Date = () => new Dat
     ...activitiesOn(cluster, clock),
     ...createDecideActivities(),
     readPolicy: async () => ({ policy: cluster.policy, etcd: cluster.etcd, scripts: cluster.scripts }),
-    verifyStatement: async (input: VerifyStatementInput) => verdictOn(input),
+    verifyStatement: async (input: VerifyStatementInput) => verifyFakeSignature(input),
   };
 
   function wrapped(name: Name, perform: (input: never) => Promise<unknown>) {
@@ -77,7 +77,7 @@ export function simulate(cluster: TestCluster, clock: () => Date = () => new Dat
 }
 
 /** Treats the signature `good` as a valid signature by `by`, with their own key, over any statement. */
-function verdictOn({ statement, signature }: VerifyStatementInput): SignatureVerdict {
+function verifyFakeSignature({ statement, signature }: VerifyStatementInput): SignatureVerdict {
   const { by = '' } = statement;
   if (signature === 'good') return { valid: true, proof: { principal: by, key: `SHA256:key-of-${by}` } };
   return {

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { recoverFrom } from '../lab-long/support/etcd-cases.ts';
-import { openEtcdStage } from '../lab-long/support/etcd-recoveries.ts';
+import { openEtcdFixture } from '../lab-long/support/etcd-recoveries.ts';
 import { ownLab, shortDelays } from '../lab-long/support/own-lab.ts';
 import { whileBroken } from '../lab/support/broken.ts';
+import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
-import { faultsOf, rememberHealthy } from '../lab/support/proof/node-proof.ts';
+import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
-import { approve, ended } from '../lab/support/stage.ts';
 
 // The two real recoveries in `npm test`. Every mutating activity runs twice.
 const node = 'master-1';
 const { lab, close } = await ownLab('smoke', '10.92.0', 'main', { delays: shortDelays });
-const fixture = await openEtcdStage({ seenFor: '5s' });
+const fixture = await openEtcdFixture({ seenFor: '5s' });
 const shim = makeSshShim();
 after(async () => {
   await fixture[Symbol.asyncDispose]();
@@ -23,15 +23,18 @@ after(async () => {
 test('KubeletAuthRecovery repairs an anonymous kubelet', async (t) => {
   const worker = await fixture.startWorker(repeating);
   t.after(() => worker.kill());
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
     const recovery = await fixture.recover();
     const approvedAt = await approve(recovery);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
   });
-  assertRepeated([worker], ['backUpKubelet', 'installBootstrapCredential', 'restartKubelet', 'approveKubeletCsr']);
+  assertRepeated(
+    [worker],
+    ['backUpKubelet', 'installBootstrapCredential', 'restartKubelet', 'approveKubeletCsr'],
+  );
 });
 
 test('EtcdRecovery replaces a member that lost its data, although the worker is killed after the removal', async (t) => {

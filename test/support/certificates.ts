@@ -11,7 +11,7 @@ const certificateScripts = {
 };
 
 /** A cluster that was off for weeks: every kubelet has just started and has one pending CSR. */
-export function startedAgain(name: string, workers = ['worker-0', 'worker-1']): TestCluster {
+export function afterLongShutdown(name: string, workers = ['worker-0', 'worker-1']): TestCluster {
   const cluster = healthyCluster(name);
   cluster.scripts = certificateScripts;
   cluster.workers = Object.fromEntries(workers.map((worker) => [worker, healthyNode()]));

@@ -11,7 +11,7 @@ import { observedAt, scripts } from './observations.ts';
 export const cleanupRunId = 'c1ea9000000a';
 
 /** Runs the Cleanup decision after one change to the observation or the decision input. */
-export function judgeCleanup(
+export function cleanupVerdict(
   observation: Observation,
   change: (observation: Observation, decision: CleanupDecision) => unknown = () => {},
 ): Verdict {

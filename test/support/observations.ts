@@ -23,7 +23,7 @@ export const scripts: Record<string, string> = Object.fromEntries(
 );
 
 /** The same incident observed later: the kubelet has restarted, and only counters and times differ. */
-export function laterLook(observation: Observation, seconds: number): Observation {
+export function laterObservation(observation: Observation, seconds: number): Observation {
   const later = structuredClone(observation);
   later.at = secondsAfter(observation.at, seconds);
   for (const master of later.masters) {
@@ -53,7 +53,7 @@ export function nodeOf(observation: Observation, node: string): NodeStatus {
 }
 
 /** What a run leaves on a node if it is terminated after making its backup. */
-export function leftRun(change: Partial<RunOnNode> = {}): RunOnNode {
+export function leftoverRun(change: Partial<RunOnNode> = {}): RunOnNode {
   return {
     runId: '0b1c2d3e4f50',
     hasDirectory: true,

@@ -11,19 +11,19 @@ export interface Receiver {
 
 export type Received = Record<string, unknown>;
 
-export type Answer = (response: ServerResponse, request: number) => void;
+export type Responder = (response: ServerResponse, request: number) => void;
 
 export const secretPart = 'T0KENinTHEpath';
 export const secretQuery = 'S1GNATURE';
 
-export async function startReceiver(answer: Answer = says(200)): Promise<Receiver> {
+export async function startReceiver(respond: Responder = respondWith(200)): Promise<Receiver> {
   const got: Receiver['got'] = [];
   const server = createServer((request, response) => {
     let text = '';
     request.on('data', (chunk: Buffer) => (text += chunk.toString()));
     request.on('end', () => {
       got.push({ path: request.url ?? '', body: JSON.parse(text) as Received });
-      answer(response, got.length);
+      respond(response, got.length);
     });
   });
   const { promise, resolve } = Promise.withResolvers<void>();
@@ -40,6 +40,6 @@ export async function startReceiver(answer: Answer = says(200)): Promise<Receive
   };
 }
 
-export function says(status: number, body = '', headers: Record<string, string> = {}): Answer {
+export function respondWith(status: number, body = '', headers: Record<string, string> = {}): Responder {
   return (response) => response.writeHead(status, headers).end(body);
 }

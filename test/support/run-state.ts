@@ -82,7 +82,7 @@ export function blockedRun(change: Partial<BlockedStep> = {}): RunState {
 }
 
 /** A run that has recovered the node. */
-export function healedRun(): RunState {
+export function recoveredRun(): RunState {
   const state = waitingRun({
     phase: 'closed',
     pastPointOfNoReturn: { stepId: 'restart', at: secondsAfter(observedAt, 62) },

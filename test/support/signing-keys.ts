@@ -59,13 +59,13 @@ export function keyRing(): KeyRing {
     },
     addTo: (env, name) => void execFileSync('ssh-add', ['-q', path(name)], { env, stdio: 'pipe' }),
     signWithAgent: (name, statement) => {
-      const lonely = join(directory, 'lonely');
-      mkdirSync(lonely);
-      copyFileSync(path(`${name}.pub`), join(lonely, 'key.pub'));
+      const publicOnly = join(directory, 'lonely');
+      mkdirSync(publicOnly);
+      copyFileSync(path(`${name}.pub`), join(publicOnly, 'key.pub'));
       const agent = startAgent(join(directory, 'agent'));
       try {
         execFileSync('ssh-add', ['-q', path(name)], { env: agent.env, stdio: 'pipe' });
-        return signWith(join(lonely, 'key.pub'), statement, signatureNamespace, agent.env);
+        return signWith(join(publicOnly, 'key.pub'), statement, signatureNamespace, agent.env);
       } finally {
         agent.stop();
       }
@@ -76,8 +76,8 @@ export function keyRing(): KeyRing {
 
 /** Starts a private ssh-agent, so that tests never use the developer's. Call `stop` when done. */
 export function startAgent(socket: string): { env: NodeJS.ProcessEnv; stop: () => void } {
-  const said = execFileSync('ssh-agent', ['-s', '-a', socket], { encoding: 'utf8' });
-  const pid = Number(/SSH_AGENT_PID=(\d+)/.exec(said)?.[1]);
+  const output = execFileSync('ssh-agent', ['-s', '-a', socket], { encoding: 'utf8' });
+  const pid = Number(/SSH_AGENT_PID=(\d+)/.exec(output)?.[1]);
   return { env: { ...process.env, SSH_AUTH_SOCK: socket }, stop: () => void process.kill(pid) };
 }
 

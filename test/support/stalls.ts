@@ -39,7 +39,7 @@ export function clusterWithWorkers(name = 'lab'): TestCluster {
 
 const clock = () => new Date(observedAt);
 
-export interface Asked {
+export interface RestartFixture {
   observation: Observation;
   closer: KubeletsInspection;
   decision: KubeletRestartDecision;
@@ -49,9 +49,9 @@ export interface Asked {
 }
 
 /** Runs the KubeletRestart decision on a cluster with these faults, after one change to its input. */
-export async function judgeStalled(
+export async function restartVerdict(
   broken: Record<string, Partial<SimulatedNode>>,
-  change: (asked: Asked) => unknown = () => {},
+  change: (fixture: RestartFixture) => unknown = () => {},
   named?: string,
 ): Promise<Verdict> {
   const cluster = clusterWithWorkers();

@@ -8,45 +8,45 @@ import { DefaultLogger } from '@temporalio/worker';
 import { guardCluster, guardPayloads, guards } from '../../worker/interceptors/guards.ts';
 import { isBlockedByPause } from '../../worker/interceptors/pausable-activities.ts';
 
-const act = { activityType: 'restartKubelet', attempt: 1 };
+const mutatingActivity = { activityType: 'restartKubelet', attempt: 1 };
 const secret = '-----BEGIN PRIVATE KEY-----\nabc\n-----END PRIVATE KEY-----';
 const logger = new DefaultLogger('ERROR');
 
 /** An activity behind all guards of cluster `a`. `describePause` returns the state of its pause workflow. */
-function guarded(answer: () => Promise<unknown>, info: object = act) {
+function guarded(describePause: () => Promise<unknown>, info: object = mutatingActivity) {
   const client = {
     withAbortSignal: (_signal: AbortSignal, call: () => Promise<unknown>) => call(),
     withDeadline: (_until: number, call: () => Promise<unknown>) => call(),
-    workflow: { getHandle: () => ({ describe: answer }) },
+    workflow: { getHandle: () => ({ describe: describePause }) },
   } as unknown as Client; // only the parts that the guards use
   const environment = new MockActivityEnvironment(info, {
     client,
     interceptors: guards('a'),
     logger,
   });
-  let begun = false;
+  let started = false;
   const activity = async (_input: object) => {
-    begun = true;
+    started = true;
   };
   return {
     environment,
     run: (cluster = 'a') => environment.run(activity, { cluster }),
-    hasStarted: () => begun,
+    hasStarted: () => started,
   };
 }
 
-async function off(): Promise<never> {
+async function notPaused(): Promise<never> {
   throw new WorkflowNotFoundError('none', 'brake/a', undefined);
 }
 
-async function on() {
+async function paused() {
   const memo = { brake: { by: 'olga', reason: `key ${secret}`, since: '2026-11-22T03:01:00.000Z' } };
   return { status: { name: 'RUNNING' }, startTime: new Date(0), memo };
 }
 
 describe('the guards of a queue', () => {
   it('start an action if recoveries are not paused, and heartbeat during the check', async () => {
-    const { environment, run, hasStarted } = guarded(off);
+    const { environment, run, hasStarted } = guarded(notPaused);
     let beats = 0;
     environment.on('heartbeat', () => (beats += 1));
     await run();
@@ -58,14 +58,14 @@ describe('the guards of a queue', () => {
     const { environment, run, hasStarted } = guarded(async () => {
       environment.cancel();
       await sleep(10);
-      return await off();
+      return await notPaused();
     });
     await assert.rejects(run(), (error) => error instanceof CancelledFailure);
     assert.ok(!hasStarted());
   });
 
   it('remove secrets from their own errors', async () => {
-    const { run, hasStarted } = guarded(on);
+    const { run, hasStarted } = guarded(paused);
     await assert.rejects(run(), ({ message }: Error) => {
       assert.match(message, /recoveries of a are paused/);
       assert.doesNotMatch(message, /BEGIN PRIVATE/);
@@ -153,9 +153,9 @@ describe('the queue of one cluster', () => {
 
   for (const argument of [{ cluster: 'b' }, {}, undefined, { cluster: ['a'] }]) {
     it(`refuses ${JSON.stringify(argument)} without starting the activity`, async () => {
-      let begun = false;
+      let started = false;
       const noted = () => {
-        begun = true;
+        started = true;
         return work();
       };
       const refused = runBehind(noted, [guardCluster('a')], argument);
@@ -163,7 +163,7 @@ describe('the queue of one cluster', () => {
         refused,
         (error: ApplicationFailure) => error.type === 'UnknownCluster' && error.nonRetryable === true,
       );
-      assert.ok(!begun);
+      assert.ok(!started);
     });
   }
 });

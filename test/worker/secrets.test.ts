@@ -18,8 +18,8 @@ describe('secret removal from logs and payloads', () => {
     ['an RSA key of a kubeconfig', base64(key.replaceAll('EC PRIVATE', 'RSA PRIVATE'))],
     ['a PKCS#8 key of a kubeconfig', base64(key.replaceAll('EC PRIVATE', 'PRIVATE'))],
   ];
-  for (const [claim, secret] of caught) {
-    it(`removes ${claim} and nothing around it`, () => {
+  for (const [what, secret] of caught) {
+    it(`removes ${what} and nothing around it`, () => {
       assert.equal(removeSecrets(`before "${secret}`), 'before "[secret removed]');
     });
   }
@@ -35,8 +35,8 @@ describe('secret removal from logs and payloads', () => {
     ['a kubelet log line', 'node "master-1" system:anonymous cannot get resource: Unauthorized'],
     ['a host name shaped like a bootstrap token', 'master.examplecompany01'],
   ];
-  for (const [claim, text] of kept) {
-    it(`keeps ${claim}`, () => {
+  for (const [what, text] of kept) {
+    it(`keeps ${what}`, () => {
       assert.equal(removeSecrets(text), text);
     });
   }

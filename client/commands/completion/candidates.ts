@@ -1,5 +1,5 @@
 import type { Argument, Command, Option } from 'commander';
-import type { Context } from '../../context.ts';
+import type { Context, KnownClusters } from '../../context.ts';
 
 interface Position {
   command: Command;
@@ -55,9 +55,16 @@ async function valuesOf(
 ): Promise<readonly string[]> {
   const name = parameter?.name();
   if (name !== 'cluster' && name !== 'node') return parameter?.argChoices ?? [];
+  const masters = await mastersByCluster(config, context);
+  return name === 'cluster' ? [...masters.keys()] : (masters.get(cluster) ?? []);
+}
+
+async function mastersByCluster(
+  config: string | undefined,
+  context: Context,
+): Promise<KnownClusters['masters']> {
   const { readKnownClusters } = await import('../../inventory/known-clusters.ts');
   const reading = config === undefined ? context.inventory() : readKnownClusters(config, context.io.env);
   // An invalid inventory is reported by the command itself, not while it is being typed.
-  const masters = (await reading.catch(() => undefined))?.masters;
-  return name === 'cluster' ? [...(masters?.keys() ?? [])] : (masters?.get(cluster) ?? []);
+  return (await reading.catch(() => undefined))?.masters ?? new Map();
 }

@@ -107,7 +107,7 @@ function restarting(observed: ObservedMaster, { observation }: DiagnosisContext)
     return undefined;
   return {
     severity: 'info',
-    sentence: `${observed.master.name} has been ${state === 'away' ? 'down' : 'back up'} since ${since}: each master reboots to apply a new machine config`,
+    sentence: `${observed.master.name} has been ${{ away: 'down', back: 'back up' }[state]} since ${since}: each master reboots to apply a new machine config`,
     evidence: [
       { fact: `MachineConfigPool master updating since ${pool.since}`, source: platform.pools.source },
     ],

@@ -18,7 +18,7 @@ const CLOCK_SKEW_MS = 11_000;
 export const signerStopped: Fault = {
   name: MANIFEST.fault,
   sentence: 'kube-controller-manager is not running on any master, so certificates are not signed.',
-  symptom: 'Approved CSRs are not issued; the lease kube-system/kube-controller-manager ' + 'is not renewed.',
+  symptom: 'Approved CSRs are not issued; the lease kube-system/kube-controller-manager is not renewed.',
   heal: 'Restore the kube-controller-manager manifest on every master.',
 
   async break(lab, _node, { progress, signal }) {

@@ -8,7 +8,7 @@ import {
   poolObject,
   versionObject,
 } from '../../../test/activities/support/etcd-platform.ts';
-import { healthyWords } from '../../../test/activities/support/stub-lane.ts';
+import { healthyOutput } from '../../../test/activities/support/stub-transport.ts';
 
 export const masters: Record<string, { address: string }> = {
   'master-0': { address: '192.0.2.10' },
@@ -92,7 +92,7 @@ export async function kubeletScriptOutput(node: string): Promise<Record<string, 
   const { pem } = await certificate(`O=system:nodes, CN=${username}`, { notAfter });
   const hash = 'a'.repeat(64);
   const server = 'https://api-int.false.test:6443';
-  return healthyWords({
+  return healthyOutput({
     nodeName: node,
     nodeTime: new Date().toISOString(),
     'identity.accepted': 'yes',

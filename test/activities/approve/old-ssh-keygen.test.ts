@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { describe, it } from 'node:test';
 import { signatureCheckFault } from '../../../activities/approve/ssh-keygen.ts';
-import { allow, annaAllowed, keys, refusedAs, verify, vote } from './signed-statements.ts';
+import { allow, annaAllowed, approval, keys, refusedAs, verify } from './signed-statements.ts';
 
 const { signal } = new AbortController();
 
@@ -22,7 +22,7 @@ async function withKeygen<T>(script: string, work: () => Promise<T>): Promise<T>
 }
 
 /** OpenSSH 8.0, as in RHEL 8. */
-const without = `cat >/dev/null; echo 'unknown option -- Y
+const withoutSignatures = `cat >/dev/null; echo 'unknown option -- Y
 usage: ssh-keygen [-q] [-b bits]' >&2; exit 1`;
 
 /** OpenSSH 8.2 to 8.6, which rejects the valid-before option. */
@@ -34,20 +34,23 @@ esac`;
 
 describe('a worker with an old ssh-keygen', () => {
   it('reports the old version instead of a bad signature', async () => {
-    const signature = keys.sign('anna', vote());
-    const verdict = await withKeygen(without, () => verify(annaAllowed(), vote(), signature));
+    const signature = keys.sign('anna', approval());
+    const verdict = await withKeygen(withoutSignatures, () => verify(annaAllowed(), approval(), signature));
     refusedAs(verdict, 'SignersUnusable', /ssh-keygen is too old.*install OpenSSH 8\.2 or newer/);
   });
 
   it('reports the old version at startup, and reports nothing for a current version', async () => {
-    assert.match((await withKeygen(without, () => signatureCheckFault(signal))) ?? '', /is too old/);
+    assert.match(
+      (await withKeygen(withoutSignatures, () => signatureCheckFault(signal))) ?? '',
+      /is too old/,
+    );
     assert.equal(await signatureCheckFault(signal), undefined);
   });
 
   it('refuses a line with valid-before, and names the required version', async () => {
     const approvers = allow(`anna@example.com valid-before="20991231" ${keys.publicKey('anna')}`);
-    const signature = keys.sign('anna', vote());
-    const verdict = await withKeygen(withoutTimes, () => verify(approvers, vote(), signature));
+    const signature = keys.sign('anna', approval());
+    const verdict = await withKeygen(withoutTimes, () => verify(approvers, approval(), signature));
     refusedAs(verdict, 'SignersUnusable', /line 1: .*valid-before only in OpenSSH 8\.7 or newer/);
   });
 });

@@ -20,7 +20,7 @@ before(() => {
 
 after(() => keys.remove());
 
-export function vote(by = 'anna@example.com', more: Statement = {}): Statement {
+export function approval(by = 'anna@example.com', more: Statement = {}): Statement {
   return { kind: 'vote', cluster: 'lab', decision: 'approve', by, reason: 'read “it” – näher', ...more };
 }
 

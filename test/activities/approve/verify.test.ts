@@ -5,13 +5,13 @@ import { describe, it } from 'node:test';
 import canonicalize from 'canonicalize';
 import type { Approvers } from '../../../activities/connections/cluster.ts';
 import { softwareSecurityKey } from '../../support/security-key.ts';
-import { allow, anna, annaAllowed, keys, refusedAs, verify, vote } from './signed-statements.ts';
+import { allow, anna, annaAllowed, approval, keys, refusedAs, verify } from './signed-statements.ts';
 
 describe('a valid signature', () => {
   for (const name of ['anna', 'bob', 'carl']) {
     it(`is accepted for each key type: ${name}`, async () => {
       const approvers = allow('# approvers', '', `someone,${name}@example.com ${keys.publicKey(name)}`);
-      const statement = vote(`${name}@example.com`);
+      const statement = approval(`${name}@example.com`);
       const verdict = await verify(approvers, statement, keys.sign(name, statement));
       const proof = { principal: `${name}@example.com`, key: keys.fingerprint(name) };
       assert.deepEqual(verdict, { valid: true, proof });
@@ -19,15 +19,15 @@ describe('a valid signature', () => {
   }
 
   it('is accepted from an SSH agent, without a private key on disk', async () => {
-    const statement = vote();
+    const statement = approval();
     const verdict = await verify(annaAllowed(), statement, keys.signWithAgent('anna', statement));
     assert.ok(verdict.valid);
   });
 
   it('is accepted from a hardware key', async () => {
     const key = softwareSecurityKey();
-    const signature = key.sign(canonicalize(vote()) ?? '');
-    const verdict = await verify(allow(`anna@example.com ${key.publicKey}`), vote(), signature);
+    const signature = key.sign(canonicalize(approval()) ?? '');
+    const verdict = await verify(allow(`anna@example.com ${key.publicKey}`), approval(), signature);
     assert.ok(verdict.valid);
     assert.match(verdict.proof.key, /^SHA256:/);
   });
@@ -37,12 +37,12 @@ describe('a valid signature', () => {
     const approvers = allow(
       `*@example.com cert-authority,namespaces="control-plane-recovery" ${keys.publicKey('ca')}`,
     );
-    const verdict = await verify(approvers, vote(), keys.sign('anna-cert.pub', vote()));
+    const verdict = await verify(approvers, approval(), keys.sign('anna-cert.pub', approval()));
     assert.deepEqual(verdict, {
       valid: true,
       proof: { principal: 'anna@example.com', key: keys.fingerprint('anna') },
     });
-    const other = vote('bob@example.com');
+    const other = approval('bob@example.com');
     refusedAs(
       await verify(approvers, other, keys.sign('anna-cert.pub', other)),
       'WrongSigner',
@@ -54,13 +54,13 @@ describe('a valid signature', () => {
     const line = `\uFEFF# approvers\r\nanna@example.com\u00A0${keys.publicKey('anna')}\r\n`;
     for (const saved of [line, Buffer.from(line, 'utf16le')]) {
       const approvers = { allowedSigners: keys.write('saved', saved) };
-      assert.ok((await verify(approvers, vote(), keys.sign('anna', vote()))).valid);
+      assert.ok((await verify(approvers, approval(), keys.sign('anna', approval()))).valid);
     }
   });
 
   it('leaves nothing behind in the temporary directory', async () => {
     const earlier = readdirSync(tmpdir());
-    await verify(annaAllowed(), vote(), keys.sign('anna', vote()));
+    await verify(annaAllowed(), approval(), keys.sign('anna', approval()));
     const left = readdirSync(tmpdir()).filter(
       (name) => name.startsWith('cpr-verify-') && !earlier.includes(name),
     );
@@ -71,42 +71,42 @@ describe('a valid signature', () => {
 describe('BadSignature', () => {
   it('when the hardware key was not touched', async () => {
     const key = softwareSecurityKey();
-    const signature = key.sign(canonicalize(vote()) ?? '', false);
-    const verdict = await verify(allow(`anna@example.com ${key.publicKey}`), vote(), signature);
+    const signature = key.sign(canonicalize(approval()) ?? '', false);
+    const verdict = await verify(allow(`anna@example.com ${key.publicKey}`), approval(), signature);
     refusedAs(verdict, 'BadSignature', /was not touched/);
   });
 
   it('when a field was altered after signing', async () => {
-    const signature = keys.sign('anna', vote());
-    const verdict = await verify(annaAllowed(), vote(undefined, { decision: 'reject' }), signature);
+    const signature = keys.sign('anna', approval());
+    const verdict = await verify(annaAllowed(), approval(undefined, { decision: 'reject' }), signature);
     refusedAs(verdict, 'BadSignature', /does not match these fields/);
   });
 
   it('when a field was added after signing', async () => {
     const verdict = await verify(
       annaAllowed(),
-      { ...vote(), expires: '2030-01-01T00:00:00Z' },
-      keys.sign('anna', vote()),
+      { ...approval(), expires: '2030-01-01T00:00:00Z' },
+      keys.sign('anna', approval()),
     );
     refusedAs(verdict, 'BadSignature', /does not match these fields/);
   });
 
   it('when the signature is for a different namespace', async () => {
-    const verdict = await verify(annaAllowed(), vote(), keys.sign('anna', vote(), 'git'));
+    const verdict = await verify(annaAllowed(), approval(), keys.sign('anna', approval(), 'git'));
     refusedAs(verdict, 'BadSignature', /-n control-plane-recovery/);
   });
 
   const damaged: [string, (valid: string) => string][] = [
     ['is empty', () => ''],
     ['is not a signature', () => 'approved, Anna'],
-    ['lost its last line', (good) => good.trim().split('\n').slice(0, -1).join('\n')],
-    ['lost a line in the middle', (good) => good.split('\n').toSpliced(2, 1).join('\n')],
-    ['is a mebibyte long', (good) => good.replace('\n', `\n${'A'.repeat(1024 * 1024)}\n`)],
-    ['contains a NUL', (good) => good.replace('U1NIU0', 'U1\u0000IU0')],
+    ['lost its last line', (valid) => valid.trim().split('\n').slice(0, -1).join('\n')],
+    ['lost a line in the middle', (valid) => valid.split('\n').toSpliced(2, 1).join('\n')],
+    ['is a mebibyte long', (valid) => valid.replace('\n', `\n${'A'.repeat(1024 * 1024)}\n`)],
+    ['contains a NUL', (valid) => valid.replace('U1NIU0', 'U1\u0000IU0')],
   ];
   for (const [what, damage] of damaged) {
     it(`when it ${what}`, async () => {
-      const verdict = await verify(annaAllowed(), vote(), damage(keys.sign('anna', vote())));
+      const verdict = await verify(annaAllowed(), approval(), damage(keys.sign('anna', approval())));
       refusedAs(verdict, 'BadSignature', /signature/);
     });
   }
@@ -137,15 +137,19 @@ describe('UnknownKey', () => {
   ];
   for (const [what, line, sentence] of lines) {
     it(`when the key ${what}`, async () => {
-      refusedAs(await verify(allow(line()), vote(), keys.sign('anna', vote())), 'UnknownKey', sentence);
+      refusedAs(
+        await verify(allow(line()), approval(), keys.sign('anna', approval())),
+        'UnknownKey',
+        sentence,
+      );
     });
   }
 
   it('as soon as the file is replaced by one without the key', async () => {
-    const signature = keys.sign('anna', vote());
-    assert.ok((await verify(annaAllowed(), vote(), signature)).valid);
+    const signature = keys.sign('anna', approval());
+    assert.ok((await verify(annaAllowed(), approval(), signature)).valid);
     refusedAs(
-      await verify(allow(`x ${keys.publicKey('bob')}`), vote(), signature),
+      await verify(allow(`x ${keys.publicKey('bob')}`), approval(), signature),
       'UnknownKey',
       /not in the/,
     );
@@ -158,7 +162,7 @@ describe('WrongSigner', () => {
       `anna@example.com ${keys.publicKey('anna')}`,
       `bob@example.com ${keys.publicKey('bob')}`,
     );
-    const verdict = await verify(approvers, vote(), keys.sign('bob', vote()));
+    const verdict = await verify(approvers, approval(), keys.sign('bob', approval()));
     refusedAs(verdict, 'WrongSigner', /belongs to "bob@example.com", not to "anna@example.com"/);
   });
 
@@ -170,14 +174,18 @@ describe('WrongSigner', () => {
     'anna@example.com,bob@example.com',
   ]) {
     it(`when the name is not exactly the one in the file: '${by}'`, async () => {
-      refusedAs(await verify(annaAllowed(), vote(by), keys.sign('anna', vote(by))), 'WrongSigner', /not to/);
+      refusedAs(
+        await verify(annaAllowed(), approval(by), keys.sign('anna', approval(by))),
+        'WrongSigner',
+        /not to/,
+      );
     });
   }
 
   it('when the key is listed for a pattern, which would let one person approve under any name', async () => {
     const approvers = allow(`*@example.com ${keys.publicKey('anna')}`);
     refusedAs(
-      await verify(approvers, vote(), keys.sign('anna', vote())),
+      await verify(approvers, approval(), keys.sign('anna', approval())),
       'WrongSigner',
       /a pattern cannot verify a name/,
     );
@@ -185,28 +193,28 @@ describe('WrongSigner', () => {
 
   for (const by of ['', 'anna\n', 'an\u0000na', 'x'.repeat(1000)]) {
     it(`when the name is invalid: ${JSON.stringify(by.slice(0, 10))}`, async () => {
-      refusedAs(await verify(annaAllowed(), vote(by), 'unused'), 'WrongSigner', /has no valid signer/);
+      refusedAs(await verify(annaAllowed(), approval(by), 'unused'), 'WrongSigner', /has no valid signer/);
     });
   }
 });
 
 describe('RevokedKey', () => {
   it('when the key is in a plain list of revoked keys or in an ssh-keygen revocation list', async () => {
-    const signature = keys.sign('anna', vote());
+    const signature = keys.sign('anna', approval());
     keys.keygen('-q', '-k', '-f', 'krl', 'anna.pub');
     const plain = keys.write(
       'plain',
       `# left in June\n${keys.publicKey('bob')}\n${keys.publicKey('anna')}\n`,
     );
     for (const revoked of [keys.path('krl'), plain]) {
-      const verdict = await verify({ ...annaAllowed(), revoked }, vote(), signature);
+      const verdict = await verify({ ...annaAllowed(), revoked }, approval(), signature);
       refusedAs(verdict, 'RevokedKey', /is revoked: sign with a different key/);
     }
   });
 
   it('does not apply to a key that is not in the list', async () => {
     const revoked = keys.write('plain', keys.publicKey('bob'));
-    assert.ok((await verify({ ...annaAllowed(), revoked }, vote(), keys.sign('anna', vote()))).valid);
+    assert.ok((await verify({ ...annaAllowed(), revoked }, approval(), keys.sign('anna', approval()))).valid);
   });
 });
 
@@ -255,20 +263,20 @@ describe('SignersUnusable', () => {
   ];
   for (const [what, approvers, sentence] of states) {
     it(`when ${what}`, async () => {
-      const verdict = await verify(approvers(), vote(), keys.sign('anna', vote()));
+      const verdict = await verify(approvers(), approval(), keys.sign('anna', approval()));
       refusedAs(verdict, 'SignersUnusable', sentence);
       assert.match(verdict.valid ? '' : verdict.sentence, /No signature is accepted until this is fixed/);
     });
   }
 
   it('when the worker’s host has no ssh-keygen', async () => {
-    const signature = keys.sign('anna', vote());
+    const signature = keys.sign('anna', approval());
     const approvers = annaAllowed();
     const { PATH } = process.env;
     process.env['PATH'] = keys.directory;
     try {
       refusedAs(
-        await verify(approvers, vote(), signature),
+        await verify(approvers, approval(), signature),
         'SignersUnusable',
         /ssh-keygen is not installed; install OpenSSH/,
       );
@@ -279,6 +287,6 @@ describe('SignersUnusable', () => {
 
   it("does not apply to an error in another signer's line", async () => {
     const approvers = allow('bob@example.com ssh-ed25519 AAAA', anna().trim());
-    assert.ok((await verify(approvers, vote(), keys.sign('anna', vote()))).valid);
+    assert.ok((await verify(approvers, approval(), keys.sign('anna', approval()))).valid);
   });
 });

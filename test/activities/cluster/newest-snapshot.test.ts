@@ -9,16 +9,16 @@ import { fakeNode } from '../support/fakes/node.ts';
 
 const on = (snapshot: object) => known(snapshot, 'ssh');
 
-async function valueOf(...looks: object[]) {
-  const found = await newestSnapshot({ name: 'lab' }, looks as never);
+async function valueOf(...observations: object[]) {
+  const found = await newestSnapshot({ name: 'lab' }, observations as never);
   return found.known ? found.value : 'unknown';
 }
 
 describe('the newest etcd snapshot', { concurrency: 4 }, () => {
   it('is found in the OpenShift and cpr backup directories, ignoring empty files', async (t) => {
     const node = fakeNode(t);
-    const look = () => observeNode(node.transport, 'master-1', {});
-    assert.equal((await look()).snapshot, 'none');
+    const observe = () => observeNode(node.transport, 'master-1', {});
+    assert.equal((await observe()).snapshot, 'none');
     const snapshots = {
       'home/core/assets/backup/snapshot_2026-11-20_081502.db': '2026-11-20T08:15:02Z',
       'var/lib/etcd-recovery/run-1/snapshot.db': '2026-11-19T08:15:02Z',
@@ -28,7 +28,7 @@ describe('the newest etcd snapshot', { concurrency: 4 }, () => {
       utimesSync(join(node.root, file), new Date(time), new Date(time));
     }
     node.write('home/core/backup/snapshot_2026-11-21_081502.db', '');
-    assert.deepEqual((await look()).snapshot, {
+    assert.deepEqual((await observe()).snapshot, {
       takenAt: '2026-11-20T08:15:02.000Z',
       where: 'master-1:/home/core/assets/backup/snapshot_2026-11-20_081502.db',
     });
@@ -36,10 +36,13 @@ describe('the newest etcd snapshot', { concurrency: 4 }, () => {
 
   it('is the newest across masters, and is `none` only if every master reports none', async () => {
     const [old, late] = ['2026-11-19', '2026-11-20'].map((takenAt) => ({ takenAt, where: takenAt }));
-    const away = unknown('connection refused', 'ssh');
-    assert.equal(await valueOf(on({ snapshot: old }) as never, on({ snapshot: late }) as never, away), late);
+    const unreachable = unknown('connection refused', 'ssh');
+    assert.equal(
+      await valueOf(on({ snapshot: old }) as never, on({ snapshot: late }) as never, unreachable),
+      late,
+    );
     assert.equal(await valueOf(on({ snapshot: 'none' }) as never, on({ snapshot: 'none' })), 'none');
-    assert.equal(await valueOf(on({ snapshot: 'none' }) as never, away), 'unknown');
+    assert.equal(await valueOf(on({ snapshot: 'none' }) as never, unreachable), 'unknown');
     assert.equal(await valueOf(on({ snapshot: 'none' }) as never, on({})), 'unknown', 'an older script');
   });
 });

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { observeControlPlane } from '../../../activities/cluster/observe-control-plane.ts';
 import { failure } from '../../../activities/failure.ts';
-import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../support/fakes/api.ts';
-import { kubeletRequest } from '../support/fakes/cluster.ts';
+import { fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
+import { kubeletCsr } from '../support/fakes/cluster.ts';
 import { clusterWith } from '../support/fakes/node.ts';
-import { healthyWords, stubLane } from '../support/stub-lane.ts';
+import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
 
 const { signal } = new AbortController();
-const transport = stubLane(async ({ node }) => healthyWords({ nodeName: node }));
+const transport = stubTransport(async ({ node }) => healthyOutput({ nodeName: node }));
 const now = () => ago(0);
 
 function ago(seconds: number): string {
@@ -16,8 +16,8 @@ function ago(seconds: number): string {
 }
 
 /** A healthy cluster; `change` overrides individual responses. */
-function healthy(change: (call: FakeCall) => FakeAnswer | undefined = () => undefined) {
-  return (call: FakeCall): FakeAnswer => {
+function healthy(change: (call: FakeCall) => FakeResponse | undefined = () => undefined) {
+  return (call: FakeCall): FakeResponse => {
     const { path } = call;
     const changed = change(call);
     if (changed !== undefined) return changed;
@@ -52,10 +52,10 @@ describe('observeControlPlane', { concurrency: 4 }, () => {
   it('keeps the CSRs of masters and counts the others', async (t) => {
     const others = await Promise.all(
       Array.from({ length: 60 }, (_, number) =>
-        kubeletRequest(`worker-${number}`, { subject: `O=system:nodes, CN=system:node:worker-${number}` }),
+        kubeletCsr(`worker-${number}`, { subject: `O=system:nodes, CN=system:node:worker-${number}` }),
       ),
     );
-    const items = [...others, await kubeletRequest('own')];
+    const items = [...others, await kubeletCsr('own')];
     const api = await fakeApi(
       t,
       healthy(({ path }) => (path.endsWith('/certificatesigningrequests') ? { body: { items } } : undefined)),
@@ -90,8 +90,8 @@ describe('observeControlPlane', { concurrency: 4 }, () => {
         path.startsWith('/api/v1/nodes/') ? { body: { metadata: { uid: 'u', labels } } } : undefined,
       ),
     );
-    const refusing = stubLane(async ({ node }) =>
-      healthyWords({ nodeName: node, 'health.api.code': '000', 'health.etcd.code': '503' }),
+    const refusing = stubTransport(async ({ node }) =>
+      healthyOutput({ nodeName: node, 'health.api.code': '000', 'health.etcd.code': '503' }),
     );
     const { masters } = await observeControlPlane(clusterWith('arbiter-0', api.kubeconfig), refusing, signal);
     const [arbiter] = masters;
@@ -122,7 +122,7 @@ describe('observeControlPlane', { concurrency: 4 }, () => {
 
   it('reports the cause when a node is unreachable', async (t) => {
     const api = await fakeApi(t, healthy());
-    const dead = stubLane(() => Promise.reject(failure('NodeUnreachable', 'connection refused')));
+    const dead = stubTransport(() => Promise.reject(failure('NodeUnreachable', 'connection refused')));
     const [master] = (await observeControlPlane(clusterWith('master-1', api.kubeconfig), dead, signal))
       .masters;
     for (const reading of [master?.kubelet, master?.etcd, master?.apiServer]) {
@@ -140,9 +140,9 @@ describe('observeControlPlane', { concurrency: 4 }, () => {
       { unit: '' },
       { nodeTime: 'now' },
     ]) {
-      const words = { ...healthyWords(), ...change } as Record<string, string>;
-      const lying = stubLane(async () => words);
-      const [master] = (await observeControlPlane(clusterWith('master-1', api.kubeconfig), lying, signal))
+      const output = { ...healthyOutput(), ...change } as Record<string, string>;
+      const invalid = stubTransport(async () => output);
+      const [master] = (await observeControlPlane(clusterWith('master-1', api.kubeconfig), invalid, signal))
         .masters;
       assert.equal(master?.kubelet.known, false, JSON.stringify(change));
       assert.equal(master?.etcd.known, false);
@@ -186,8 +186,8 @@ describe('observeControlPlane', { concurrency: 4 }, () => {
   it('stops when aborted', async (t) => {
     const api = await fakeApi(t, () => 'hang');
     const abort = new AbortController();
-    const looking = observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, abort.signal);
+    const observing = observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, abort.signal);
     setImmediate(() => abort.abort(new Error('cancelled')));
-    await assert.rejects(looking, /cancelled/);
+    await assert.rejects(observing, /cancelled/);
   });
 });

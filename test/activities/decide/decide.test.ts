@@ -22,9 +22,9 @@ test('a verdict and its findings survive JSON serialization', async () => {
   const observation = incidentOn('master-1');
   const verdict = await decisions.decideKubeletAuthRecovery!(decisionOn(observation) as never);
   assert.ok(verdict.kind === 'proceed', verdict.because);
-  const travelled = JSON.parse(JSON.stringify(verdict)) as typeof verdict;
-  assert.deepEqual(travelled, verdict);
-  assert.equal(digestOf(travelled.plan), verdict.digest);
+  const restored = JSON.parse(JSON.stringify(verdict)) as typeof verdict;
+  assert.deepEqual(restored, verdict);
+  assert.equal(digestOf(restored.plan), verdict.digest);
   const findings = await decisions.diagnoseObservation({
     observation,
     open: known({ runs: [], leaseWatched: false }, 'Temporal'),

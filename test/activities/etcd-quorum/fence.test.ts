@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { FakeNode } from '../support/fakes/node.ts';
-import { aside, manifest, member, preparedMaster } from './master.ts';
+import { manifest, member, preparedMaster, quarantine } from './master.ts';
 
 const fence = ['fence-etcd.sh', '1000'] as const;
 const start = ['start-etcd.sh', 'restored'] as const;
@@ -9,7 +9,7 @@ const unfence = ['unfence-etcd.sh'] as const;
 
 /** Summarizes the live data, the quarantined data and the manifest. */
 function stateOf(node: FakeNode) {
-  const data = [member, `${aside}/member`].map((path) =>
+  const data = [member, `${quarantine}/member`].map((path) =>
     node.has(path) ? node.read(`${path}/snap/db`) : 'none',
   );
   return `${data.join(' ')} ${node.has(manifest) ? 'manifest' : 'none'}`;

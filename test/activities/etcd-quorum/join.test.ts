@@ -4,15 +4,15 @@ import type { NodeTransport } from '../../../activities/connections/node/transpo
 import { admitNext } from '../../../activities/etcd-quorum/admit.ts';
 import { noteLoss } from '../../../activities/etcd-quorum/list-lost-changes.ts';
 import { parseHost } from '../../../activities/etcd/parse/host.ts';
-import { quorumPlan, surveyed } from '../../support/etcd/quorum.ts';
+import { inspected, quorumPlan } from '../../support/etcd/quorum.ts';
 import { containersOf } from '../support/etcd-node.ts';
-import { members } from '../support/etcd-words.ts';
+import { members } from '../support/etcdctl-output.ts';
 import { clusterWith } from '../support/fakes/node.ts';
-import { stubLane } from '../support/stub-lane.ts';
+import { stubTransport } from '../support/stub-transport.ts';
 import { manifest, preparedMaster } from './master.ts';
 
-const { pins } = quorumPlan(surveyed('runs', 'lost', 'lost'));
-const handsWith = (transport: NodeTransport) => ({
+const { pins } = quorumPlan(inspected('runs', 'lost', 'lost'));
+const contextWith = (transport: NodeTransport) => ({
   cluster: clusterWith('master-1'),
   transport,
   pins,
@@ -58,12 +58,12 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
       [raisedTo + 5, undefined],
     ] as const) {
       const calls = new Set<string>();
-      const transport = stubLane(async (call) => {
+      const transport = stubTransport(async (call) => {
         calls.add([call.script, ...call.args!].join(' '));
         if (call.script === 'survey-etcd.sh') return master.transport.run(call);
         return { members, operatorLease: String(renewedAt), podRevisions: 'master-0 4 0\nmaster-1 3 4' };
       });
-      assert.equal((await admitNext(handsWith(transport), ['master-1'])).operatorInactive, inactive);
+      assert.equal((await admitNext(contextWith(transport), ['master-1'])).operatorInactive, inactive);
       assert.equal(calls.has('wake-control-plane.sh master-2'), inactive === true);
       assert.ok(calls.has('release-etcd.sh master-1 3 4'));
     }
@@ -74,9 +74,9 @@ it('the list of lost changes is marked incomplete if the audit logs start after 
   const master = preparedMaster(t);
   master.write('var/log/kube-apiserver/audit.log', '{"stageTimestamp":"2026-11-22T08:30:00.000000Z"}\n');
   assert.match(
-    (await noteLoss(handsWith(master.transport))).sentence,
+    (await noteLoss(contextWith(master.transport))).sentence,
     /incomplete: the audit logs start on master-1 at 2026-11-22 08:30:00/,
   );
   master.write('var/log/kube-apiserver/audit-1.log', '{"stageTimestamp":"2026-11-22T07:00:00.000000Z"}\n');
-  assert.doesNotMatch((await noteLoss(handsWith(master.transport))).sentence, /incomplete/);
+  assert.doesNotMatch((await noteLoss(contextWith(master.transport))).sentence, /incomplete/);
 });

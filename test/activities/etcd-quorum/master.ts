@@ -6,7 +6,7 @@ import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 
 export const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 export const member = 'var/lib/etcd/member';
-export const aside = 'var/lib/etcd-quarantine-run';
+export const quarantine = 'var/lib/etcd-quarantine-run';
 
 /** A master with old data from cluster `a1` and restored data that the run has prepared. */
 export function preparedMaster(t: TestContext) {
@@ -17,7 +17,7 @@ export function preparedMaster(t: TestContext) {
   shell();
   node.write(`${member}/snap/db`, 'old');
   node.write(`${member}/wal/0.wal`, logOf('a1', entry(2, 5)));
-  node.write(`${aside}/restored/member/snap/db`, 'restored');
+  node.write(`${quarantine}/restored/member/snap/db`, 'restored');
   const access = { cluster: clusterWith('master-1'), transport, signal: t.signal };
   return {
     ...node,

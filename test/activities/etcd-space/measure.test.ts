@@ -47,13 +47,13 @@ describe('measureEtcdSpace', { concurrency: 2 }, () => {
   it('reuses the object sizes while the revision is unchanged', async (t) => {
     const { masters, access } = fullEtcd(t);
     const before: Parameters<typeof measureEtcdSpace>[1] = new Map();
-    const holds = (bytes: number) => {
+    const storeObject = (bytes: number) => {
       for (const name of names)
         masters.of(name).write('fake/space/pages/AA==', pageOf({ '/registry/configmaps/a/b': bytes }));
     };
-    holds(3000);
+    storeObject(3000);
     const first = await measureEtcdSpace(access, before);
-    holds(9000);
+    storeObject(9000);
     assert.deepEqual((await measureEtcdSpace(access, before)).kinds, first.kinds);
     for (const one of before.values()) one.revision -= 1;
     assert.notDeepEqual((await measureEtcdSpace(access, before)).kinds, first.kinds);

@@ -7,7 +7,7 @@ import { examineKubelets } from '../../../activities/kubelet-restart/examine-kub
 import { restartStalledKubelet } from '../../../activities/kubelet-restart/restart.ts';
 import { fakeApi, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
-import { healthyWords, stubLane } from '../support/stub-lane.ts';
+import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
 
 const { signal } = new AbortController();
 const masters = { 'master-0': { address: '10.0.0.11' }, 'master-1': { address: '10.0.0.12' } };
@@ -37,7 +37,7 @@ async function clusterOf(
   });
   const cluster: ClusterConnection = { ...clusterWith('master-0', api.kubeconfig), masters };
   const called: NodeScriptCall[] = [];
-  const transport = stubLane((call) => {
+  const transport = stubTransport((call) => {
     called.push(call);
     return answer(call);
   });
@@ -107,10 +107,13 @@ describe('restarting a master’s kubelet', () => {
   const restarted = { changed: 'yes', stacks: 'yes', started: 'Sun 2026-11-22 20:45:00 UTC' };
 
   /** The health argument that the restart script receives when the other master reports `output`. */
-  async function toldOf(t: TestContext, words: Record<string, string> | Error): Promise<string | undefined> {
+  async function healthArgument(
+    t: TestContext,
+    output: Record<string, string> | Error,
+  ): Promise<string | undefined> {
     const { clusterAccess, called } = await clusterOf(t, [], ({ script }) => {
       if (script === 'restart-stalled-kubelet.sh') return Promise.resolve(restarted);
-      return words instanceof Error ? Promise.reject(words) : Promise.resolve(healthyWords(words));
+      return output instanceof Error ? Promise.reject(output) : Promise.resolve(healthyOutput(output));
     });
     const { sentence } = await restartStalledKubelet(clusterAccess, run);
     assert.match(sentence, /stack traces of the hung kubelet are in the journal/);
@@ -118,12 +121,12 @@ describe('restarting a master’s kubelet', () => {
   }
 
   it('passes the health of the other masters to the script', async (t) => {
-    assert.equal(await toldOf(t, {}), 'well');
-    const down = await toldOf(t, { 'health.etcd.code': '000 exit 28' });
+    assert.equal(await healthArgument(t, {}), 'well');
+    const down = await healthArgument(t, { 'health.etcd.code': '000 exit 28' });
     assert.equal(down, 'the etcd member on master-1 is not healthy: no response within 3 s');
-    const api = await toldOf(t, { 'health.api.code': '500', 'health.api.body': 'etcd failed' });
+    const api = await healthArgument(t, { 'health.api.code': '500', 'health.api.body': 'etcd failed' });
     assert.match(api ?? '', /the API server on master-1 is not healthy: HTTP 500/);
-    const gone = await toldOf(t, failure('NodeUnreachable', 'no route'));
+    const gone = await healthArgument(t, failure('NodeUnreachable', 'no route'));
     assert.equal(gone, 'could not check the health of master-1: no route');
   });
 });

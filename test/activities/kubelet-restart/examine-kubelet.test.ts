@@ -70,11 +70,11 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     });
 
   it('gives no result for a kubelet that started between the two probes', async (t) => {
-    const look = examined(t, (on) => {
+    const examining = examined(t, (on) => {
       hung(on);
       on.betweenProbes('sed -i s/MainPID=77/MainPID=78/ "$CPR_ROOT/fake/units/kubelet"');
     });
-    await assert.rejects(look, /port 10248: it has only just started/);
+    await assert.rejects(examining, /port 10248: it has only just started/);
   });
 
   it('distinguishes a stopped runtime from a masked one', async (t) => {

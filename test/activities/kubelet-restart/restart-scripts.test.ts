@@ -21,9 +21,9 @@ const restartRuntime = (on: StalledNode, attempt = '1', others = 'well') =>
 async function refuses(
   on: StalledNode,
   message: RegExp,
-  act: (on: StalledNode) => Promise<unknown> = restart,
+  action: (on: StalledNode) => Promise<unknown> = restart,
 ): Promise<void> {
-  const error = await act(on).then(
+  const error = await action(on).then(
     () => assert.fail('the script should have refused'),
     (reason: unknown) => reason as ApplicationFailure,
   );
@@ -33,15 +33,15 @@ async function refuses(
 }
 
 const quit = 'systemctl kill --kill-who=main --signal=SIGQUIT kubelet';
-const go = 'systemctl kill --kill-who=main --signal=SIGCONT kubelet';
+const resume = 'systemctl kill --kill-who=main --signal=SIGCONT kubelet';
 
 describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
   it('makes a hung kubelet dump its stacks and exit, then starts it', async (t) => {
     const on = await stalledNode(t, hung);
-    const said = await restart(on);
-    assert.equal(said['changed'], 'yes');
-    assert.equal(said['stacks'], 'yes');
-    assert.deepEqual(on.systemctlCalls(), [quit, go, 'systemctl restart --no-block kubelet']);
+    const output = await restart(on);
+    assert.equal(output['changed'], 'yes');
+    assert.equal(output['stacks'], 'yes');
+    assert.deepEqual(on.systemctlCalls(), [quit, resume, 'systemctl restart --no-block kubelet']);
   });
 
   it('lets systemd stop a kubelet that ignores the signal', async (t) => {
@@ -49,8 +49,8 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
       hung(each);
       each.write('fake/ignores-sigquit', '');
     });
-    const said = await restart(on);
-    assert.equal(said['stacks'], 'no');
+    const output = await restart(on);
+    assert.equal(output['stacks'], 'no');
     assert.equal(on.systemctlCalls().at(-1), 'systemctl restart --no-block kubelet');
   });
 
@@ -76,8 +76,8 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     on.write(`${runDirectory}/restart-1`, 'invocation-0\n');
     on.set('kubelet', { ActiveState: 'activating', SubState: 'auto-restart', MainPID: '0' });
     on.remove('fake/http-6443');
-    const said = await restart(on, '1', 'the etcd member on master-2 is not healthy');
-    assert.equal(said['changed'], 'yes');
+    const output = await restart(on, '1', 'the etcd member on master-2 is not healthy');
+    assert.equal(output['changed'], 'yes');
     assert.deepEqual(on.systemctlCalls(), ['systemctl start --no-block kubelet']);
   });
 
@@ -150,8 +150,8 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
 describe('restart-runtime.sh', { concurrency: 4 }, () => {
   it('restarts a hung runtime once per attempt', async (t) => {
     const on = await stalledNode(t, runtimeHung);
-    const said = await restartRuntime(on);
-    assert.deepEqual([said['changed'], said['unit']], ['yes', 'crio']);
+    const output = await restartRuntime(on);
+    assert.deepEqual([output['changed'], output['unit']], ['yes', 'crio']);
     assert.equal((await restartRuntime(on))['changed'], 'no');
     assert.deepEqual(on.systemctlCalls(), ['systemctl restart --no-block crio']);
   });
@@ -173,7 +173,7 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
   });
 
   it('refuses if the restart would kill containers', async (t) => {
-    const ends = async (command: string): Promise<StalledNode> => {
+    const nodeWithProcess = async (command: string): Promise<StalledNode> => {
       const on = await stalledNode(t, runtimeHung);
       on.set('crio', { KillMode: 'control-group' });
       on.write('sys/fs/cgroup/system.slice/crio.service/cgroup.procs', '70\n71\n');
@@ -182,15 +182,15 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
       return on;
     };
     await refuses(
-      await ends('conmon'),
+      await nodeWithProcess('conmon'),
       /: restarting crio would kill its containers: its KillMode/,
       restartRuntime,
     );
-    assert.equal((await restartRuntime(await ends('crio-helper')))['changed'], 'yes');
-    const unlisted = await ends('conmon');
+    assert.equal((await restartRuntime(await nodeWithProcess('crio-helper')))['changed'], 'yes');
+    const unlisted = await nodeWithProcess('conmon');
     unlisted.write('sys/fs/cgroup/system.slice/crio.service/cgroup.procs', '');
     await refuses(unlisted, /could not determine whether restarting/, restartRuntime);
-    const below = await ends('crio-helper');
+    const below = await nodeWithProcess('crio-helper');
     below.write('sys/fs/cgroup/system.slice/crio.service/below/cgroup.procs', '72\n');
     below.write('proc/72/comm', 'conmon\n');
     await refuses(below, /: restarting crio would kill its containers: its KillMode/, restartRuntime);
@@ -212,8 +212,8 @@ const withSecret = (on: StalledNode) => on.write(`proc/${PID}/environ`, 'HTTPS_P
 describe('keep-kubelet-traces.sh', { concurrency: 4 }, () => {
   it('saves the journal and process state, but not the environment, and never overwrites', async (t) => {
     const on = await stalledNode(t, withSecret);
-    const said = await on.run('keep-kubelet-traces.sh');
-    assert.deepEqual([said['changed'], said['directory']], ['yes', `/${runDirectory}/traces`]);
+    const output = await on.run('keep-kubelet-traces.sh');
+    assert.deepEqual([output['changed'], output['directory']], ['yes', `/${runDirectory}/traces`]);
     assert.match(on.read(`${runDirectory}/traces/journal`), /SyncLoop/);
     assert.match(on.read(`${runDirectory}/traces/threads`), /77 S: futex_wait_queue/);
     assert.equal(on.has(`${runDirectory}/traces/environ`), false);

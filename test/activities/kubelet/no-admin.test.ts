@@ -3,13 +3,20 @@ import { renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { certificate } from '../support/certificates.ts';
-import { admins, adminSubject, look, pemOf, put, withAdminKubeconfigs } from '../support/credentials.ts';
+import {
+  admins,
+  adminSubject,
+  observeKubelet,
+  pemOf,
+  put,
+  withAdminKubeconfigs,
+} from '../support/credentials.ts';
 import { fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
 
 describe('the identity of a kubelet', { concurrency: 4 }, () => {
   it('is never checked with cluster-admin, whether in the kubeconfig, certificate or bootstrap kubeconfig', async (t) => {
     const admin = await certificate(adminSubject);
-    const places: ((node: FakeNode) => void)[] = [
+    const variants: ((node: FakeNode) => void)[] = [
       (node) => node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/lb-int.kubeconfig`)),
       (node) => put(node, 'kubelet-client-current.pem', pemOf(admin)),
       // A common manual workaround.
@@ -39,20 +46,20 @@ describe('the identity of a kubelet', { concurrency: 4 }, () => {
       },
       (node) => node.write('etc/kubernetes/kubeconfig', node.read(`${admins}/lb-int.kubeconfig`)),
     ];
-    for (const [index, place] of places.entries()) {
+    for (const [index, apply] of variants.entries()) {
       const node = fakeNode(t);
       await withAdminKubeconfigs(node);
       node.acceptTokens('client-certificate-data');
-      place(node);
-      const { identity, bootstrap } = await look(node);
-      const isBootstrap = index === places.length - 1;
+      apply(node);
+      const { identity, bootstrap } = await observeKubelet(node);
+      const isBootstrap = index === variants.length - 1;
       assert.match(
         isBootstrap ? bootstrap.detail : identity.detail,
         /contains .+, which is never used for checks/,
       );
       assert.equal((isBootstrap ? bootstrap : identity).accepted, 'unknown');
-      const asked = node.calls().filter((call) => /^(who is|asked with)/.test(call));
-      assert.deepEqual(asked, []);
+      const authenticated = node.calls().filter((call) => /^(who is|asked with)/.test(call));
+      assert.deepEqual(authenticated, []);
     }
   });
 });
@@ -61,7 +68,7 @@ describe('the OpenShift admin kubeconfigs', { concurrency: 4 }, () => {
   it('are listed with path, subject and expiry when the kubelet has no identity, without their keys', async (t) => {
     const node = fakeNode(t);
     const admin = await withAdminKubeconfigs(node);
-    const kubelet = await look(node);
+    const kubelet = await observeKubelet(node);
     assert.deepEqual(
       kubelet.adminKubeconfigs.map(({ path, commonName, organizations, server }) => ({
         path,
@@ -100,7 +107,7 @@ describe('the OpenShift admin kubeconfigs', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     node.write(`${admins}/localhost.kubeconfig`, 'kind: Config\n');
-    const { adminKubeconfigs } = await look(node);
+    const { adminKubeconfigs } = await observeKubelet(node);
     assert.deepEqual(
       adminKubeconfigs.map(({ path }) => path),
       [`/${admins}/localhost-recovery.kubeconfig`, `/${admins}/lb-int.kubeconfig`],
@@ -111,7 +118,7 @@ describe('the OpenShift admin kubeconfigs', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/localhost.kubeconfig`));
-    const { kubeconfig } = await look(node);
+    const { kubeconfig } = await observeKubelet(node);
     assert.ok(kubeconfig.state === 'present');
     assert.equal(kubeconfig.credential, 'client-certificate-data');
     assert.deepEqual(

@@ -12,7 +12,7 @@ const { signal } = new AbortController();
 const pem = 'var/lib/kubelet/pki/kubelet-client-current.pem';
 const bootstrap = 'etc/kubernetes/kubeconfig';
 
-async function look(node: FakeNode) {
+async function observe(node: FakeNode) {
   return observeNode(node.transport, 'master-1', { signal });
 }
 
@@ -43,7 +43,7 @@ describe('observeNode', { concurrency: 4 }, () => {
       ].join('\n'),
     );
     node.write(bootstrap, bootstrapFile('abcdef.0123456789abcdef'));
-    const { kubelet, etcd, apiServer } = await look(node);
+    const { kubelet, etcd, apiServer } = await observe(node);
     // The second half of a bootstrap token is secret and must not be parsed as claims.
     assert.doesNotMatch(JSON.stringify(kubelet), /0123456789abcdef/);
     assert.deepEqual(
@@ -99,7 +99,7 @@ describe('observeNode', { concurrency: 4 }, () => {
         ],
       }),
     );
-    const { kubelet, etcd, apiServer } = await look(node);
+    const { kubelet, etcd, apiServer } = await observe(node);
     assert.equal(kubelet.clientCertificate.state, 'present');
     assert.equal(
       kubelet.clientCertificate.state === 'present' && kubelet.clientCertificate.commonName,
@@ -134,8 +134,8 @@ describe('observeNode', { concurrency: 4 }, () => {
       node.write('fake/http-6443', 'ok');
       node.write('fake/anonymous-off', '');
     }
-    assert.equal((await look(own)).apiServer.healthy, true);
-    const { healthy, detail } = (await look(none)).apiServer;
+    assert.equal((await observe(own)).apiServer.healthy, true);
+    const { healthy, detail } = (await observe(none)).apiServer;
     assert.equal(healthy, false);
     assert.match(detail, /HTTP 401: responding, but not reporting/);
   });
@@ -144,14 +144,17 @@ describe('observeNode', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     const [one, other] = [await certificate('CN=x'), await certificate('CN=x')];
     symlinkSync('gone.pem', join(node.root, pem));
-    assert.deepEqual((await look(node)).kubelet.clientCertificate, { state: 'dangling', target: 'gone.pem' });
+    assert.deepEqual((await observe(node)).kubelet.clientCertificate, {
+      state: 'dangling',
+      target: 'gone.pem',
+    });
     unlinkSync(join(node.root, pem));
     for (const [content, detail] of [
       [one.pem, /no private key/],
       [one.pem + other.key, /does not match the certificate/],
     ] as const) {
       node.write(pem, content);
-      const { clientCertificate } = (await look(node)).kubelet;
+      const { clientCertificate } = (await observe(node)).kubelet;
       assert.equal(clientCertificate.state, 'corrupt');
       assert.match(clientCertificate.state === 'corrupt' ? clientCertificate.detail : '', detail);
     }
@@ -172,7 +175,7 @@ describe('observeNode', { concurrency: 4 }, () => {
       users: [{ user: { 'client-certificate-data': Buffer.from(admin.pem).toString('base64') } }],
     });
     node.write('var/lib/kubelet/kubeconfig.bak', json);
-    const { adminCredentials } = (await look(node)).kubelet;
+    const { adminCredentials } = (await observe(node)).kubelet;
     const found = adminCredentials.map((path) => path.slice(node.root.length)).sort();
     assert.deepEqual(found, [
       '/var/lib/kubelet-recovery/old run/kubeconfig',
@@ -191,7 +194,7 @@ describe('observeNode', { concurrency: 4 }, () => {
       'var/lib/kubelet/kubeconfig.old',
       kubeconfigText(nodeServer, { 'client-certificate-data': 'AAAA' }),
     );
-    const { adminCredentials } = (await look(node)).kubelet;
+    const { adminCredentials } = (await observe(node)).kubelet;
     assert.deepEqual(adminCredentials.map((line) => line.slice(node.root.length)).sort(), [
       '/var/lib/kubelet/kubeconfig.old (a certificate that cannot be read)',
       '/var/lib/kubelet/pki/broken.pem (a certificate that cannot be read)',
@@ -205,7 +208,7 @@ describe('observeNode', { concurrency: 4 }, () => {
     const left = `run/control-plane-recovery/work.${dead}.abcdef/kubeconfig`;
     const live = `run/control-plane-recovery/work.${process.pid}.abcdef/kubeconfig`;
     for (const file of [left, live]) node.write(file, 'secret');
-    const { temporaryCredentials } = (await look(node)).kubelet;
+    const { temporaryCredentials } = (await observe(node)).kubelet;
     assert.deepEqual(
       temporaryCredentials.map((path) => path.slice(node.root.length)),
       ['/etc/kubernetes/kubeconfig.cpr-run-1'],
@@ -223,7 +226,7 @@ describe('observeNode', { concurrency: 4 }, () => {
     const copy = bootstrapFile(token({ sub, exp: 1000 }));
     node.write('var/lib/kubelet-recovery/run-0/bootstrap-kubeconfig', copy);
     node.write('var/lib/kubelet-recovery/run-0/kubeconfig', bootstrapFile(token({ sub })));
-    const { temporaryCredentials, bootstrap: file } = (await look(node)).kubelet;
+    const { temporaryCredentials, bootstrap: file } = (await observe(node)).kubelet;
     assert.deepEqual(
       temporaryCredentials.map((path) => path.slice(node.root.length)),
       ['/etc/kubernetes/kubeconfig.old'],
@@ -246,11 +249,11 @@ describe('observeNode', { concurrency: 4 }, () => {
 
   it('does not report data as absent when it could not be read', async (t) => {
     const node = fakeNode(t);
-    assert.equal((await look(node)).kubelet.journal.incomplete, undefined);
+    assert.equal((await observe(node)).kubelet.journal.incomplete, undefined);
     node.write('fake/journalctl-fails', '');
-    assert.equal((await look(node)).kubelet.journal.incomplete, true);
+    assert.equal((await observe(node)).kubelet.journal.incomplete, true);
     node.write('fake/runtime', 'no-crictl');
-    await assert.rejects(look(node), /crictl failed/);
+    await assert.rejects(observe(node), /crictl failed/);
   });
 
   it('is not confused by hostile names and lines', async (t) => {
@@ -267,7 +270,7 @@ describe('observeNode', { concurrency: 4 }, () => {
       '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n',
     );
     node.write('var/lib/kubelet/kubeconfig', 'kind: Config\n');
-    const { kubelet } = await look(node);
+    const { kubelet } = await observe(node);
     const detail = 'error: current-context must exist in order to minify';
     assert.deepEqual(kubelet.kubeconfig, { state: 'unreadable', detail });
     assert.deepEqual(
@@ -280,7 +283,7 @@ describe('observeNode', { concurrency: 4 }, () => {
   it('refuses a host with a different node name', async (t) => {
     const node = fakeNode(t);
     node.unit({ Environment: 'KUBELET_NODE_NAME=master-2' });
-    await assert.rejects(look(node), /calls itself 'master-2'/);
+    await assert.rejects(observe(node), /calls itself 'master-2'/);
   });
 
   it('reads the node name from the environment file of the unit, even while the kubelet is stopped', async (t) => {
@@ -288,15 +291,15 @@ describe('observeNode', { concurrency: 4 }, () => {
     node.unit({
       Environment: 'KUBELET_NODE_NAME=ip-10-0-0-12 HTTPS_PROXY=http://user:password@proxy.lab.test',
     });
-    await assert.rejects(look(node), /calls itself 'ip-10-0-0-12'/);
+    await assert.rejects(observe(node), /calls itself 'ip-10-0-0-12'/);
     node.write('etc/kubernetes/node.env', 'KUBELET_NODE_NAME="master-1"\n');
-    assert.doesNotMatch(JSON.stringify(await look(node)), /password/);
+    assert.doesNotMatch(JSON.stringify(await observe(node)), /password/);
   });
 
   it('prefers the --hostname-override flag of the running kubelet', async (t) => {
     const node = fakeNode(t);
     node.unit({ MainPID: '77', Environment: 'KUBELET_NODE_NAME=other' });
     node.write('proc/77/cmdline', '/usr/bin/kubelet\0--v=2\0--hostname-override=master-1\0');
-    assert.equal((await look(node)).kubelet.nodeName, 'master-1');
+    assert.equal((await observe(node)).kubelet.nodeName, 'master-1');
   });
 });

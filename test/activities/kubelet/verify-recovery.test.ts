@@ -5,9 +5,9 @@ import { verifyKubeletRecovery } from '../../../activities/kubelet/verify-recove
 import { clientCertificatePath } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
-import { type FakeAnswer, fakeApi, type FakeCall } from '../support/fakes/api.ts';
+import { fakeApi, type FakeCall, type FakeResponse } from '../support/fakes/api.ts';
 import { clusterWith, nodeServer } from '../support/fakes/node.ts';
-import { healthyWords, stubLane } from '../support/stub-lane.ts';
+import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
 
 const { signal } = new AbortController();
 const input: VerifyInput = {
@@ -40,7 +40,7 @@ const staticPod = {
   ]),
 };
 
-function api({ path }: FakeCall): FakeAnswer {
+function api({ path }: FakeCall): FakeResponse {
   if (path.startsWith('/api/v1/nodes/')) {
     return { body: { status: { conditions: [{ type: 'Ready', status: 'True' }] } } };
   }
@@ -48,15 +48,15 @@ function api({ path }: FakeCall): FakeAnswer {
 }
 
 /** A recovered node that counts how often it is observed. */
-async function node(t: TestContext, change: (look: number) => Record<string, string> = () => ({})) {
+async function node(t: TestContext, change: (count: number) => Record<string, string> = () => ({})) {
   const own = await certificate('O=system:nodes, CN=system:node:master-1', {
     notAfter: new Date(Date.now() + 30 * 86_400_000),
   });
   const observations = { count: 0 };
   const now = new Date().toISOString();
-  const transport = stubLane(async () => {
+  const transport = stubTransport(async () => {
     observations.count += 1;
-    return healthyWords({
+    return healthyOutput({
       nodeTime: now,
       'identity.accepted': 'yes',
       'identity.detail': 'yes',
@@ -93,18 +93,18 @@ describe('verifyKubeletRecovery', { concurrency: 4 }, () => {
     const { verify } = await node(t, () => ({ certState: 'missing' }));
     await assert.rejects(
       verify(),
-      fails('IdentityMissing', /could not verify that master-1 is healthy within 0.4 s: .*it is missing/),
+      fails('IdentityMissing', /master-1 failed verification after 0.4 s: .*it is missing/),
     );
   });
 
   it('retries after a failed observation', async (t) => {
-    const { verify, observations } = await node(t, (look) => (look === 1 ? { nodeTime: 'nonsense' } : {}));
+    const { verify, observations } = await node(t, (count) => (count === 1 ? { nodeTime: 'nonsense' } : {}));
     await verify({ timeoutMs: 20_000 });
     assert.equal(observations.count, 2);
   });
 
   it('restarts the soak time when a criterion fails', async (t) => {
-    const { verify, observations } = await node(t, (look) => (look === 2 ? { certState: 'missing' } : {}));
+    const { verify, observations } = await node(t, (count) => (count === 2 ? { certState: 'missing' } : {}));
     await verify({ soakMs: 10, timeoutMs: 20_000 });
     assert.equal(observations.count, 4);
   });

@@ -7,9 +7,9 @@ import { failure } from '../../../activities/failure.ts';
 import { createNodeCertificateActivities } from '../../../activities/node-certificates/activities.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate, certificateRequest } from '../support/certificates.ts';
-import type { FakeAnswer, FakeCall } from '../support/fakes/api.ts';
+import type { FakeCall, FakeResponse } from '../support/fakes/api.ts';
 import { type FakeCluster, fakeCluster } from '../support/fakes/cluster.ts';
-import { healthyWords, stubLane } from '../support/stub-lane.ts';
+import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
 
 /** A kubelet that is waiting for certificates, as the node scripts see it. */
 export interface FakeKubelet {
@@ -34,13 +34,13 @@ export interface WaitingCluster {
   activities: ReturnType<typeof createNodeCertificateActivities>;
   /** Names of the approved CSRs, in order. */
   approved: string[];
-  file(node: string, name: string, change?: Partial<Filed>): Promise<void>;
+  file(node: string, name: string, change?: Partial<CsrOptions>): Promise<void>;
   /** Runs `work` in an activity context. */
   run<T>(work: (activities: WaitingCluster['activities']) => Promise<T>): Promise<T>;
   approve(nodes: string[], attempt?: number): ReturnType<WaitingCluster['activities']['approveNodes']>;
 }
 
-interface Filed {
+interface CsrOptions {
   kind: 'client' | 'serving';
   agoMs: number;
   subject: string;
@@ -79,9 +79,9 @@ export async function waitingCluster(
         status.certificate !== undefined,
     );
   const isReady = (name: string) => isApproved(kubelets[name]?.client) && !kubelets[name]?.isCutOff;
-  cluster.interfere = (call) => nodeAnswer(call, nodes, isReady);
+  cluster.interfere = (call) => nodeResponse(call, nodes, isReady);
   const file: WaitingCluster['file'] = async (node, name, change = {}) => {
-    cluster.csrs.push(await requestOf(node, name, change));
+    cluster.csrs.push(await csrOf(node, name, change));
   };
   for (const name of names) {
     kubelets[name] = { startedAt: Date.now() - 10 * minute, invocation: 1, client: `${name}-1`, restarts: 0 };
@@ -99,7 +99,7 @@ export async function waitingCluster(
   };
 
   /** The kubelet requests a serving certificate as soon as it is authenticated. */
-  const look = async (node: string, kubelet: FakeKubelet) => {
+  const observe = async (node: string, kubelet: FakeKubelet) => {
     const hasClient = isApproved(kubelet.client);
     if (hasClient && kubelet.serving === undefined) {
       kubelet.serving = `${node}-serving`;
@@ -120,15 +120,15 @@ export async function waitingCluster(
   async function answer({ node, script }: NodeScriptCall): Promise<Record<string, string>> {
     const kubelet = kubelets[node];
     if (script === 'observe-kubelet.sh')
-      return healthyWords(kubelet?.etcd === 'unhealthy' ? { 'health.etcd.code': '503' } : {});
+      return healthyOutput(kubelet?.etcd === 'unhealthy' ? { 'health.etcd.code': '503' } : {});
     if (!kubelet || kubelet.isGone)
       throw failure('NodeUnreachable', `${node} is unreachable via ssh: timed out`);
-    return script === 'restart-waiting-kubelet.sh' ? restart(node, kubelet) : look(node, kubelet);
+    return script === 'restart-waiting-kubelet.sh' ? restart(node, kubelet) : observe(node, kubelet);
   }
 
   const activities = createNodeCertificateActivities({
     inventory: () => cluster.connection,
-    transportOf: () => stubLane(answer),
+    transportOf: () => stubTransport(answer),
   });
   const inActivity = new MockActivityEnvironment({}, { logger: new DefaultLogger('ERROR') });
   const run: WaitingCluster['run'] = (work) => inActivity.run(() => work(activities));
@@ -143,17 +143,15 @@ export async function waitingCluster(
     file,
     run,
     approve: (wanted, attempt = 1) =>
-      run((acts) =>
-        acts.approveNodes({ cluster: 'fake', runId: 'run-1', nodes: wanted, atOnce: 5, attempt }),
-      ),
+      run((all) => all.approveNodes({ cluster: 'fake', runId: 'run-1', nodes: wanted, atOnce: 5, attempt })),
   };
 }
 
-function nodeAnswer(
+function nodeResponse(
   { path, body }: FakeCall,
   names: string[],
   isReady: (name: string) => boolean,
-): FakeAnswer | undefined {
+): FakeResponse | undefined {
   if (path.endsWith('/selfsubjectaccessreviews')) {
     const { spec } = body as { spec: { resourceAttributes: { name?: string } } };
     return {
@@ -184,7 +182,7 @@ function nodeObject(name: string, index: number, isReady: boolean) {
   };
 }
 
-async function requestOf(node: string, name: string, change: Partial<Filed>): Promise<CsrObject> {
+async function csrOf(node: string, name: string, change: Partial<CsrOptions>): Promise<CsrObject> {
   const { kind = 'client', agoMs = minute, subject = `O=system:nodes, CN=system:node:${node}` } = change;
   const isServing = kind === 'serving';
   const username = change.username ?? (isServing ? `system:node:${node}` : bootstrapRequester);

@@ -6,7 +6,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate, token } from '../support/certificates.ts';
-import { own, pemOf, pki, put } from '../support/credentials.ts';
+import { nodeSubject, pemOf, pki, put } from '../support/credentials.ts';
 import { fails } from '../support/failures.ts';
 import { bootstrapFile, fakeNode, type FakeNode } from '../support/fakes/node.ts';
 
@@ -16,7 +16,7 @@ const expired = { notAfter: new Date(Date.now() - 86_400_000) };
 /** A node whose kubelet has an expired certificate and a valid bootstrap credential. */
 async function waitingNode(t: TestContext): Promise<FakeNode> {
   const node = fakeNode(t);
-  put(node, 'kubelet-client-old.pem', pemOf(await certificate(own, expired)));
+  put(node, 'kubelet-client-old.pem', pemOf(await certificate(nodeSubject, expired)));
   link(node, 'kubelet-client-old.pem');
   node.write('etc/kubernetes/kubeconfig', bootstrapFile(durable));
   node.acceptTokens(durable);
@@ -43,7 +43,7 @@ describe('await-certificate.sh', { concurrency: 2 }, () => {
   it('returns when the kubelet has a new valid certificate', async (t) => {
     const node = await waitingNode(t);
     const before = await run(node, 'await-certificate.sh', 'client', 'none', '0');
-    const given = await certificate(own);
+    const given = await certificate(nodeSubject);
     const waiting = run(node, 'await-certificate.sh', 'client', before['clientSerial']!, '30');
     put(node, 'kubelet-client-new.pem', pemOf(given));
     link(node, 'kubelet-client-new.pem');
@@ -55,13 +55,13 @@ describe('await-certificate.sh', { concurrency: 2 }, () => {
 
   it('reports whether a kubelet without a certificate can request one', async (t) => {
     const node = await waitingNode(t);
-    const look = () => run(node, 'await-certificate.sh', 'client', 'none', '0');
-    assert.equal((await look())['bootstrap'], 'yes');
+    const check = () => run(node, 'await-certificate.sh', 'client', 'none', '0');
+    assert.equal((await check())['bootstrap'], 'yes');
     node.acceptTokens('another');
-    assert.equal((await look())['bootstrap'], 'rejected');
-    put(node, 'kubelet-client-new.pem', pemOf(await certificate(own)));
+    assert.equal((await check())['bootstrap'], 'rejected');
+    put(node, 'kubelet-client-new.pem', pemOf(await certificate(nodeSubject)));
     link(node, 'kubelet-client-new.pem');
-    assert.equal((await look())['bootstrap'], undefined);
+    assert.equal((await check())['bootstrap'], undefined);
   });
 
   it('keeps waiting with an expired certificate, until the timeout', async (t) => {
@@ -106,7 +106,7 @@ describe('restart-waiting-kubelet.sh', { concurrency: 2 }, () => {
 
   it('skips a kubelet that received its certificate in the meantime', async (t) => {
     const node = await waitingNode(t);
-    put(node, 'kubelet-client-new.pem', pemOf(await certificate(own)));
+    put(node, 'kubelet-client-new.pem', pemOf(await certificate(nodeSubject)));
     link(node, 'kubelet-client-new.pem');
     assert.equal((await restart(node))['changed'], 'no');
     assert.equal(restartsOf(node), 0);

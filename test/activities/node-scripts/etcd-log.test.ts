@@ -38,7 +38,7 @@ const unreadable = [
 ];
 
 /** Other reasons why a member cannot open its files, and messages from a member that is waiting to be added. */
-const outside = [
+const notCorruption = [
   '{"level":"fatal","msg":"failed to open WAL","error":"[openAtIndex] openWALFiles failed: [openWALFiles] fileutil.TryLockFile failed: fileutil: file already locked"}',
   '{"level":"panic","msg":"failed to open database","path":"/var/lib/etcd/member/snap/db","error":"open /var/lib/etcd/member/snap/db: permission denied"}',
   'could not parse revision.json, falling back to WAL parsing. Err=open /var/lib/etcd/revision.json: no such file or directory',
@@ -60,7 +60,7 @@ const differing = (peers: number) =>
   ].join('\n');
 
 describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
-  for (const [sign, lines] of Object.entries({
+  for (const [pattern, lines] of Object.entries({
     dataDestroyed: [
       'member "https://10.78.0.13:2380" dataDir has been destroyed and must be removed from the cluster',
     ],
@@ -83,16 +83,16 @@ describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
     removed: ['the member has been permanently removed from the cluster'],
     diskFull: ['write /var/lib/etcd/member/wal/0.tmp: no space left on device'],
   })) {
-    it(`detects the pattern: ${sign}`, async (t) => {
+    it(`detects the pattern: ${pattern}`, async (t) => {
       const { log } = await hostAfter(t, (on) => writeLog(on, lines));
-      const others = Object.entries(log).filter(([name, count]) => name !== sign && count > 0);
+      const others = Object.entries(log).filter(([name, count]) => name !== pattern && count > 0);
       // A line counts at most once, so the total shows that every line matched.
-      assert.deepEqual([log[sign as keyof typeof log], others], [lines.length, []]);
+      assert.deepEqual([log[pattern as keyof typeof log], others], [lines.length, []]);
     });
   }
 
   it('does not report corrupt data for lock errors, permission errors or harmless messages', async (t) => {
-    const { log } = await hostAfter(t, (on) => writeLog(on, outside));
+    const { log } = await hostAfter(t, (on) => writeLog(on, notCorruption));
     assert.equal(log.dataCorrupt, 0);
   });
 
@@ -113,16 +113,16 @@ describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
   }
 
   it('reads the logs of the last two etcd containers, and of no other pod', async (t) => {
-    const words = 'wal: crc mismatch\n';
-    const heard = async (id: string) =>
+    const line = 'wal: crc mismatch\n';
+    const countIn = async (id: string) =>
       (
         await hostAfter(t, (on) => {
           containersOf(on, { etcd: 'RUNNING', before: 2 });
-          on.write(`fake/logs/${id}`, words);
+          on.write(`fake/logs/${id}`, line);
         })
       ).log.dataCorrupt;
     assert.deepEqual(
-      [await heard('etcd-2'), await heard('etcd-1'), await heard('etcd-0'), await heard('stranger')],
+      [await countIn('etcd-2'), await countIn('etcd-1'), await countIn('etcd-0'), await countIn('stranger')],
       [1, 1, 0, 0],
     );
   });

@@ -10,7 +10,7 @@ import type { FakeNode } from '../support/fakes/node.ts';
 const node = 'master-2';
 const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 const member = 'var/lib/etcd/member';
-const aside = `var/lib/etcd-quarantine-${runId}`;
+const quarantine = `var/lib/etcd-quarantine-${runId}`;
 const concurrency = 4;
 
 type Script = 'quarantine-etcd.sh' | 'restore-etcd.sh';
@@ -45,7 +45,7 @@ trap 'case $BASH_COMMAND in ${changes}) n=$((n + 1)); [ $n -lt ${n} ] || { rm -f
 }
 
 /** Speeds up the shell clock so that tests do not wait for the 150-second timeout. */
-function hurry(on: FakeNode): void {
+function speedUpClock(on: FakeNode): void {
   on.write('fake/die', `[ "$0" = bash ] || return 0\nsleep() { SECONDS=$((SECONDS + 30)); }\n`);
 }
 
@@ -82,18 +82,18 @@ describe('quarantine-etcd.sh', { concurrency }, () => {
   it('moves the data to quarantine on the same file system, and restores the manifest byte for byte', async (t) => {
     const on = master(t);
     const before = treeOf(on);
-    const said = await run(on, 'quarantine-etcd.sh');
-    assert.deepEqual({ ...said }, { changed: 'yes', directory: `/${aside}`, data: 'moved' });
-    assert.equal(on.read(`${aside}/member/snap/db`), before[`${member}/snap/db`]);
+    const output = await run(on, 'quarantine-etcd.sh');
+    assert.deepEqual({ ...output }, { changed: 'yes', directory: `/${quarantine}`, data: 'moved' });
+    assert.equal(on.read(`${quarantine}/member/snap/db`), before[`${member}/snap/db`]);
     assert.equal(on.has(member), false);
     assert.equal(on.read(manifest), before[manifest]);
-    assert.equal(statSync(join(on.root, aside)).mode & 0o777, 0o700);
+    assert.equal(statSync(join(on.root, quarantine)).mode & 0o777, 0o700);
   });
 
   it('moves nothing until the containers have stopped', async (t) => {
     const on = master(t);
     on.write('fake/pod-stuck', '');
-    hurry(on);
+    speedUpClock(on);
     await assert.rejects(run(on, 'quarantine-etcd.sh'), (error) => {
       return isFailure(error, 'NodeScriptFailed') && /did not stop/.test((error as Error).message);
     });
@@ -117,7 +117,7 @@ describe('quarantine-etcd.sh', { concurrency }, () => {
       assert.equal(on.has(`${manifest.replace('etcd-pod', '.etcd-pod')}.cpr-${runId}`), false);
       on.write('fake/die', '');
       await run(on, 'quarantine-etcd.sh');
-      assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database', 'a retry continues');
+      assert.equal(on.read(`${quarantine}/member/snap/db`), 'pages of a database', 'a retry continues');
       assert.equal(on.read(manifest), before);
     }
   });
@@ -136,7 +136,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
       return (
         isFailure(error, 'NodeScriptFailed') &&
         message.includes(
-          `THE ETCD MANIFEST IS NOT IN PLACE and could not be restored: it is saved at /${aside}/etcd-pod.yaml`,
+          `THE ETCD MANIFEST IS NOT IN PLACE and could not be restored: it is saved at /${quarantine}/etcd-pod.yaml`,
         )
       );
     });
@@ -150,7 +150,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     on.write('fake/die', `[ "$0" = bash ] || return 0\nsleep() { kill -9 $$; }\n`);
     await assert.rejects(run(on, 'quarantine-etcd.sh'), fails('OutcomeUnknown'));
     assert.equal(on.has(manifest), false);
-    hurry(on);
+    speedUpClock(on);
     await assert.rejects(run(on, 'quarantine-etcd.sh'), /did not stop.*the etcd manifest is back in place/s);
     assert.equal(on.read(manifest), before);
   });
@@ -162,7 +162,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     ] as const) {
       const on = master(t);
       on.write('fake/runtime', runtime);
-      hurry(on);
+      speedUpClock(on);
       await assert.rejects(run(on, 'quarantine-etcd.sh'), quoted);
       assert.equal(on.has(member), true);
       assert.equal(on.has(manifest), true);
@@ -187,7 +187,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     on.write(`${member}/snap/db`, 'data of the new member');
     assert.equal((await run(on, 'quarantine-etcd.sh'))['changed'], 'no');
     assert.equal(on.read(`${member}/snap/db`), 'data of the new member');
-    assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database');
+    assert.equal(on.read(`${quarantine}/member/snap/db`), 'pages of a database');
   });
 
   it('keeps a manifest that the operator wrote in the meantime', async (t) => {
@@ -207,9 +207,9 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
   });
 
   it('reaches the same result after it was killed at any point', async (t) => {
-    const whole = master(t);
-    await run(whole, 'quarantine-etcd.sh');
-    const wanted = treeOf(whole);
+    const uninterrupted = master(t);
+    await run(uninterrupted, 'quarantine-etcd.sh');
+    const wanted = treeOf(uninterrupted);
     const kills = await killedAnywhere(
       async () => master(t),
       'quarantine-etcd.sh',
@@ -247,7 +247,7 @@ describe('restore-etcd.sh', { concurrency }, () => {
     const on = await quarantined(t);
     assert.equal((await run(on, 'restore-etcd.sh'))['changed'], 'yes');
     assert.deepEqual(treeOf(on), wanted);
-    assert.equal(on.has(aside), false);
+    assert.equal(on.has(quarantine), false);
     assert.equal((await run(on, 'restore-etcd.sh'))['changed'], 'no');
   });
 
@@ -255,11 +255,11 @@ describe('restore-etcd.sh', { concurrency }, () => {
     const on = await quarantined(t);
     const before = on.read(manifest);
     unlinkSync(join(on.root, manifest));
-    const said = await run(on, 'restore-etcd.sh', 'manifest');
-    assert.equal(said['changed'], 'yes');
+    const output = await run(on, 'restore-etcd.sh', 'manifest');
+    assert.equal(output['changed'], 'yes');
     assert.equal(on.read(manifest), before);
     assert.equal(on.has(member), false);
-    assert.equal(on.has(`${aside}/member/snap/db`), true);
+    assert.equal(on.has(`${quarantine}/member/snap/db`), true);
   });
 
   it('never replaces new data with old data', async (t) => {
@@ -267,7 +267,7 @@ describe('restore-etcd.sh', { concurrency }, () => {
     on.write(`${member}/snap/db`, 'data of the new member');
     await assert.rejects(run(on, 'restore-etcd.sh'), fails('PreconditionFailed'));
     assert.equal(on.read(`${member}/snap/db`), 'data of the new member');
-    assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database');
+    assert.equal(on.read(`${quarantine}/member/snap/db`), 'pages of a database');
     assert.equal(on.has(manifest), true);
   });
 
@@ -277,7 +277,7 @@ describe('restore-etcd.sh', { concurrency }, () => {
     makeFail(on, 'mv', '*/member*');
     await assert.rejects(run(on, 'restore-etcd.sh'), /the etcd manifest is back in place/);
     assert.equal(on.read(manifest), before);
-    assert.equal(on.has(`${aside}/member/snap/db`), true);
+    assert.equal(on.has(`${quarantine}/member/snap/db`), true);
   });
 
   it('blocks a late quarantine attempt', async (t) => {

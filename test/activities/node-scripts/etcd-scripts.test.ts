@@ -52,26 +52,26 @@ async function oneListening(t: TestContext): Promise<{ on: FakeNode; open: strin
 describe('observe-etcd.sh', { concurrency }, () => {
   it('finds no faults on a healthy master, and queries the member from the etcdctl container', async (t) => {
     const on = await etcdNode(t);
-    const said = await run(on, 'observe-etcd.sh');
-    const host = parseHost(said);
+    const output = await run(on, 'observe-etcd.sh');
+    const host = parseHost(output);
     assert.equal(host.data.state, 'present');
     assert.deepEqual(host.data.faults, []);
     assert.ok(host.data.freeBytes > 0 && host.data.writable);
     assert.equal(host.manifest.state, 'present');
     assert.equal(host.certificates.state, 'usable');
     assert.ok(Object.values(host.log).every((count) => count === 0));
-    assert.ok(parseFreeSpace(said).freeBytes > 0);
-    const view = parseView(said, 'etcdctl');
+    assert.ok(parseFreeSpace(output).freeBytes > 0);
+    const view = parseView(output, 'etcdctl');
     assert.equal(view.read.known && view.read.value.healthy, true);
     assert.match(on.calls()[0] ?? '', /^shell https:\/\/localhost:2379/);
   });
 
   it('queries only the member when nothing else is needed', async (t) => {
     const on = await etcdNode(t);
-    const said = await run(on, 'observe-etcd.sh', ['member']);
-    assert.deepEqual(Object.keys(said).toSorted(), ['containers', 'member', 'memberError']);
-    const whole = await run(on, 'observe-etcd.sh');
-    assert.deepEqual(parseView(said, 'etcdctl'), parseView(whole, 'etcdctl'));
+    const output = await run(on, 'observe-etcd.sh', ['member']);
+    assert.deepEqual(Object.keys(output).toSorted(), ['containers', 'member', 'memberError']);
+    const full = await run(on, 'observe-etcd.sh');
+    assert.deepEqual(parseView(output, 'etcdctl'), parseView(full, 'etcdctl'));
   });
 
   it('skips the reachability check for a member without quorum', async (t) => {
@@ -95,8 +95,8 @@ describe('observe-etcd.sh', { concurrency }, () => {
   it('changes nothing, and prints no private key', async (t) => {
     const on = await etcdNode(t);
     const before = statSync(join(on.root, data, 'member/snap/db')).mtimeMs;
-    const said = await run(on, 'observe-etcd.sh');
-    assert.doesNotMatch(JSON.stringify(said), /PRIVATE KEY/);
+    const output = await run(on, 'observe-etcd.sh');
+    assert.doesNotMatch(JSON.stringify(output), /PRIVATE KEY/);
     assert.equal(statSync(join(on.root, data, 'member/snap/db')).mtimeMs, before);
     assert.ok(!on.has('var/lib/etcd-recovery'));
   });
@@ -174,16 +174,16 @@ describe('observe-etcd.sh', { concurrency }, () => {
   it('reports neither logs nor a member when the container runtime is unresponsive', async (t) => {
     const on = await etcdNode(t);
     on.write('fake/runtime', 'refused');
-    const said = await run(on, 'observe-etcd.sh');
-    assert.match(said['runtimeError'] ?? '', /connection refused/);
-    assert.equal(parseView(said, 'etcdctl').read.known, false);
+    const output = await run(on, 'observe-etcd.sh');
+    assert.match(output['runtimeError'] ?? '', /connection refused/);
+    assert.equal(parseView(output, 'etcdctl').read.known, false);
   });
 
   it('runs no query when neither container is running', async (t) => {
     const on = await etcdNode(t);
     on.write('fake/containers.json', '{"containers":[]}');
-    const said = await run(on, 'observe-etcd.sh');
-    const { read } = parseView(said, 'etcdctl');
+    const output = await run(on, 'observe-etcd.sh');
+    const { read } = parseView(output, 'etcdctl');
     assert.equal(read.known && read.value.healthy, false);
     assert.deepEqual(on.calls(), []);
   });
@@ -191,8 +191,8 @@ describe('observe-etcd.sh', { concurrency }, () => {
   it('runs no query while etcd is stopped, even if the etcdctl container is running', async (t) => {
     const on = await etcdNode(t);
     containersOf(on, { etcd: 'EXITED', before: 3 });
-    const said = await run(on, 'observe-etcd.sh');
-    const { read, members } = parseView(said, 'etcdctl');
+    const output = await run(on, 'observe-etcd.sh');
+    const { read, members } = parseView(output, 'etcdctl');
     assert.equal(read.known && read.value.detail, 'the etcd container is not running');
     assert.equal(members.known, false);
     assert.deepEqual(on.calls(), []);
@@ -201,12 +201,12 @@ describe('observe-etcd.sh', { concurrency }, () => {
   it('does not wait for members that refuse connections', async (t) => {
     const { on, open } = await oneListening(t);
     on.write('fake/reach', `[{"endpoint":"https://${open}","health":true,"took":"9ms"}]`);
-    const said = await run(on, 'observe-etcd.sh');
+    const output = await run(on, 'observe-etcd.sh');
     assert.deepEqual(
       on.calls().filter((call) => call.endsWith('endpoint health')),
       [`shell https://${open} etcdctl --command-timeout=4s --dial-timeout=2s -w json endpoint health`],
     );
-    const { reach } = parseView(said, 'etcdctl');
+    const { reach } = parseView(output, 'etcdctl');
     assert.ok(reach.known);
     assert.deepEqual(
       reach.value.map(({ healthy, detail }) => [healthy, detail]),
@@ -243,12 +243,12 @@ describe('observe-etcd.sh', { concurrency }, () => {
 });
 
 describe('hash-etcd.sh', { concurrency }, () => {
-  const answer =
+  const response =
     '[{"Endpoint":"https://localhost:2379","HashKV":{"header":{"cluster_id":9,"member_id":8,"revision":9},"hash":5,"compact_revision":2}}]';
 
   it('queries the local member for the hash at the given revision', async (t) => {
     const on = await etcdNode(t);
-    on.write('fake/exec', answer);
+    on.write('fake/exec', response);
     const { hash = '' } = await run(on, 'hash-etcd.sh', ['1000']);
     assert.equal(parseHash(hash, 1000).hash, '5');
     assert.match(on.calls()[0] ?? '', /localhost:2379 etcdctl .* endpoint hashkv --rev=1000$/);

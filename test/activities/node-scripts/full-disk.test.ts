@@ -16,20 +16,20 @@ const admin =
 const bootstrapper = 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper';
 
 /** The files that the kubelet needs to start. */
-const places = [
+const startupFiles = [
   'etc/kubernetes/kubeconfig',
   'var/lib/kubelet/kubeconfig',
   `${pki}/kubelet-client-current.pem`,
 ];
 
-interface Act {
+interface ScriptCall {
   script: NodeScriptName;
   args: string[];
   input?: string;
 }
 
 /** Each script, with the commands that it uses to change the node. */
-const acts: [NodeScriptName, commands: string[], prepare: (on: FakeNode) => Promise<Act>][] = [
+const scripts: [NodeScriptName, commands: string[], prepare: (on: FakeNode) => Promise<ScriptCall>][] = [
   ['back-up-kubelet.sh', ['mkdir', 'cp', 'sync', 'mv'], alone('back-up-kubelet.sh')],
   ['install-bootstrap.sh', ['sync', 'mv'], installBootstrap],
   ['install-admin.sh', ['cp', 'sync', 'mv'], installAdmin],
@@ -39,7 +39,7 @@ const acts: [NodeScriptName, commands: string[], prepare: (on: FakeNode) => Prom
 ];
 
 describe('on a full file system', { concurrency: 2 }, () => {
-  for (const [script, commands, prepare] of acts) {
+  for (const [script, commands, prepare] of scripts) {
     for (const command of commands)
       it(`${script} leaves every file intact when ${command} fails, and succeeds once there is space`, (t) =>
         failsAt(t, command, prepare, script));
@@ -49,29 +49,26 @@ describe('on a full file system', { concurrency: 2 }, () => {
 async function failsAt(
   t: TestContext,
   command: string,
-  prepare: (on: FakeNode) => Promise<Act>,
+  prepare: (on: FakeNode) => Promise<ScriptCall>,
   script: NodeScriptName,
 ): Promise<void> {
   const on = fakeNode(t);
   if (script !== 'back-up-kubelet.sh') await run(on, { script: 'back-up-kubelet.sh', args: [node] });
-  const act = await prepare(on);
+  const call = await prepare(on);
   const before = seen(on);
-  takesNothing(on, command);
-  await assert.rejects(run(on, act), /No space left on device/);
+  failWithFullDisk(on, command);
+  await assert.rejects(run(on, call), /No space left on device/);
   const middle = seen(on);
   rmSync(join(on.root, 'fake/die'));
-  await run(on, act);
+  await run(on, call);
   const after = seen(on);
-  for (const [index, place] of places.entries())
-    assert.ok(
-      [before[index], after[index]].includes(middle[index]),
-      `${place} was neither: ${middle[index]}`,
-    );
+  for (const [index, file] of startupFiles.entries())
+    assert.ok([before[index], after[index]].includes(middle[index]), `${file} was neither: ${middle[index]}`);
   assert.deepEqual(unfinished(on), []);
 }
 
 /** Makes the command fail for every write to disk. The working directory of the script is in memory. */
-function takesNothing(on: FakeNode, command: string): void {
+function failWithFullDisk(on: FakeNode, command: string): void {
   on.write(
     'fake/die',
     `[ "$0" = bash ] || return 0
@@ -80,13 +77,13 @@ ${command}() { case "$*" in *"$CPR_ROOT/run/"*) command ${command} "$@" ;; *) ec
   );
 }
 
-function run(on: FakeNode, { script, args, input = '' }: Act) {
+function run(on: FakeNode, { script, args, input = '' }: ScriptCall) {
   return on.transport.run({ node, script, runId, args, input, timeoutMs: 30_000 });
 }
 
 function seen(on: FakeNode): string[] {
-  return places.map((place) => {
-    const path = join(on.root, place);
+  return startupFiles.map((file) => {
+    const path = join(on.root, file);
     const link = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(path) : '';
     return `${link} ${existsSync(path) ? hash(readFileSync(path)) : 'missing'}`;
   });
@@ -98,32 +95,32 @@ function unfinished(on: FakeNode): string[] {
   return names.filter((name) => name.includes('.cpr-'));
 }
 
-function alone(script: NodeScriptName): () => Promise<Act> {
+function alone(script: NodeScriptName): () => Promise<ScriptCall> {
   return () => Promise.resolve({ script, args: [node] });
 }
 
-async function installBootstrap(on: FakeNode): Promise<Act> {
+async function installBootstrap(on: FakeNode): Promise<ScriptCall> {
   const newToken = token({ sub: bootstrapper, exp: 4e9 });
   on.acceptTokens(newToken);
   const expected = hash(on.read('etc/kubernetes/kubeconfig'));
   return { script: 'install-bootstrap.sh', args: [node, expected], input: bootstrapFile(newToken) };
 }
 
-async function installAdmin(on: FakeNode): Promise<Act> {
+async function installAdmin(on: FakeNode): Promise<ScriptCall> {
   const text = kubeconfigText(nodeServer, { token: 'of-the-administrator' });
   on.write(admin, text);
   on.acceptTokens('of-the-administrator');
   return { script: 'install-admin.sh', args: [node, `/${admin}`, hash(text), 'kubeconfig', 'missing'] };
 }
 
-async function relink(on: FakeNode): Promise<Act> {
+async function relink(on: FakeNode): Promise<ScriptCall> {
   const { pem, key } = await accepted(on);
   const file = `${pki}/kubelet-client-2026-11-27.pem`;
   on.write(file, pem + key);
   return { script: 'relink-certificate.sh', args: [node, `/${file}`, hash(pem + key)] };
 }
 
-async function installCertificate(on: FakeNode): Promise<Act> {
+async function installCertificate(on: FakeNode): Promise<ScriptCall> {
   const { pem, key } = await accepted(on);
   on.write(`${runDirectory}/own/key.pem`, key);
   const publicKey = new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'pem' });

@@ -52,10 +52,10 @@ async function installed(t: TestContext, change?: (on: FakeNode) => void): Promi
 describe('back-up-kubelet.sh', { concurrency }, () => {
   it('copies the credentials with their hashes, readable only by root', async (t) => {
     const on = fakeNode(t);
-    const said = await run(on, 'back-up-kubelet.sh');
-    assert.equal(said['changed'], 'yes');
-    assert.equal(said['directory'], `/${backup}`);
-    assert.equal(said['manifestSha256'], hashOf(on.read(`${backup}/manifest.sha256`)));
+    const output = await run(on, 'back-up-kubelet.sh');
+    assert.equal(output['changed'], 'yes');
+    assert.equal(output['directory'], `/${backup}`);
+    assert.equal(output['manifestSha256'], hashOf(on.read(`${backup}/manifest.sha256`)));
     assert.equal(on.read(`${backup}/bootstrap-kubeconfig`), on.read(present));
     assert.equal(statSync(join(on.root, backup)).mode & 0o777, 0o700);
   });
@@ -63,8 +63,8 @@ describe('back-up-kubelet.sh', { concurrency }, () => {
   it('does not change an existing backup', async (t) => {
     const on = await backedUp(t);
     on.write(present, bootstrapFile('something newer'));
-    const said = await run(on, 'back-up-kubelet.sh');
-    assert.equal(said['changed'], 'no');
+    const output = await run(on, 'back-up-kubelet.sh');
+    assert.equal(output['changed'], 'no');
     assert.match(on.read(`${backup}/bootstrap-kubeconfig`), /rejected-token-of-before/);
   });
 
@@ -120,10 +120,10 @@ describe('install-bootstrap.sh', { concurrency }, () => {
     on.acceptTokens(newToken);
     const content = bootstrapFile(newToken).trimEnd();
     const args = [node, hashOf(on.read(present))];
-    const said = await run(on, 'install-bootstrap.sh', args, content);
-    assert.equal(said['changed'], 'yes');
+    const output = await run(on, 'install-bootstrap.sh', args, content);
+    assert.equal(output['changed'], 'yes');
     assert.equal(on.read(present), content);
-    assert.equal(said['sha256'], hashOf(content));
+    assert.equal(output['sha256'], hashOf(content));
     assert.equal(statSync(join(on.root, present)).mode & 0o777, 0o600);
     assert.equal((await run(on, 'install-bootstrap.sh', args, content))['changed'], 'no');
   });
@@ -145,8 +145,8 @@ describe('install-bootstrap.sh', { concurrency }, () => {
     on.acceptTokens(newToken, newer);
     const before = hashOf(on.read(present));
     await run(on, 'install-bootstrap.sh', [node, before], bootstrapFile(newToken));
-    const said = await run(on, 'install-bootstrap.sh', [node, before], bootstrapFile(newer));
-    assert.equal(said['changed'], 'yes');
+    const output = await run(on, 'install-bootstrap.sh', [node, before], bootstrapFile(newer));
+    assert.equal(output['changed'], 'yes');
   });
 
   const untouched: {

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { readHash } from '../../../activities/etcd/observe/read-hashes.ts';
 import { programsIn, requiredPrograms } from '../../../activities/node-scripts/programs.ts';
 import { run } from '../../../lab/host/run.ts';
-import { hashWords } from '../support/fakes/etcd.ts';
+import { hashOutput } from '../support/fakes/etcd.ts';
 import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
 import { containerCases, inContainer } from '../support/in-container.ts';
-import { stubLane } from '../support/stub-lane.ts';
+import { stubTransport } from '../support/stub-transport.ts';
 
 const runOn = ({ root }: FakeNode, argv: string[]) =>
   run(argv, { env: { CPR_ROOT: root, PATH: `${root}/bin:${process.env['PATH']}` } });
@@ -33,11 +33,11 @@ for (const [runtime, quoted] of Object.entries({
 }
 
 test('the output of a released script is parsed even if it contains an etcdctl warning', async (t) => {
-  const hash = `${hashWords('8', '9')}\n\n{"level":"warn","msg":"unrecognized environment variable"}\n`;
+  const hash = `${hashOutput('8', '9')}\n\n{"level":"warn","msg":"unrecognized environment variable"}\n`;
   assert.equal(
     (
       await readHash(
-        stubLane(async () => ({ hash })),
+        stubTransport(async () => ({ hash })),
         'master-1',
         9,
         t.signal,

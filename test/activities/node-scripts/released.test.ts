@@ -40,6 +40,8 @@ describe('the next release', () => {
   const folder = join(copy, 'activities/node-scripts');
   const keep = (release: string) =>
     spawnSync(process.execPath, [join(copy, 'scripts/keep-node-scripts.ts'), release], { encoding: 'utf8' });
+  const stored = () => readdirSync(join(folder, 'released/superseded'));
+  const manifest = (release: string) => readFileSync(join(folder, `released/${release}.txt`), 'utf8');
 
   it('serves the previous scripts, unless the archive was modified', async () => {
     const next = (await import(join(folder, 'scripts.ts'))) as typeof present;
@@ -53,8 +55,6 @@ describe('the next release', () => {
   });
 
   it('adds a manifest without copying files, and never overwrites a release', () => {
-    const stored = () => readdirSync(join(folder, 'released/superseded'));
-    const manifest = (release: string) => readFileSync(join(folder, `released/${release}.txt`), 'utf8');
     const before = [stored(), manifest('070bd17')];
     assert.match(keep('070bd17').stderr, /a release never changes/);
     assert.match(keep('../070bd17').stderr, /Name one release/);

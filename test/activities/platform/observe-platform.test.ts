@@ -8,12 +8,12 @@ import {
   parseHosts,
   parseStaticPodOperator,
 } from '../../../activities/platform/parse-operators.ts';
-import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../support/fakes/api.ts';
+import { fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
-import { healthyWords, stubLane } from '../support/stub-lane.ts';
+import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
 
 const { signal } = new AbortController();
-const transport = stubLane(async ({ node }) => healthyWords({ nodeName: node }));
+const transport = stubTransport(async ({ node }) => healthyOutput({ nodeName: node }));
 
 const openshift: Record<string, unknown> = {
   '/version': { gitVersion: 'v1.29.6' },
@@ -41,15 +41,18 @@ const openshift: Record<string, unknown> = {
 
 /** Available, Degraded, Progressing. */
 function conditions(letters: string) {
-  const word = { T: 'True', F: 'False', U: 'Unknown' } as Record<string, string>;
+  const statuses = { T: 'True', F: 'False', U: 'Unknown' } as Record<string, string>;
   return ['Available', 'Degraded', 'Progressing'].map((type, index) => ({
     type,
-    status: word[letters[index] ?? ''] ?? '',
+    status: statuses[letters[index] ?? ''] ?? '',
     message: `${type} because`,
   }));
 }
 
-async function look(t: TestContext, change: (call: FakeCall) => FakeAnswer | undefined = () => undefined) {
+async function observe(
+  t: TestContext,
+  change: (call: FakeCall) => FakeResponse | undefined = () => undefined,
+) {
   const api = await fakeApi(t, (call) => {
     const changed = change(call);
     if (changed !== undefined) return changed;
@@ -64,7 +67,7 @@ async function look(t: TestContext, change: (call: FakeCall) => FakeAnswer | und
 
 describe('the OpenShift operator status', { concurrency: 4 }, () => {
   it('is read completely: four operators, every ClusterOperator, and metal3 with its pods', async (t) => {
-    const { platform, powers } = await look(t);
+    const { platform, powers } = await observe(t);
     const { operators, clusterOperators, metal3, remediators } = platform;
     assert.ok(operators.known && operators.value !== 'none');
     assert.deepEqual(
@@ -85,14 +88,14 @@ describe('the OpenShift operator status', { concurrency: 4 }, () => {
   });
 
   it('is absent on plain Kubernetes', async (t) => {
-    const { platform } = await look(t, ({ path }) => refusedUnlessPlain(path));
+    const { platform } = await observe(t, ({ path }) => refusedUnlessPlain(path));
     const { remediators, ...others } = platform;
     for (const reading of Object.values(others)) assert.equal(reading.known && reading.value, 'none');
     assert.deepEqual(remediators.known && remediators.value, []);
   });
 
   it('is unknown, with the reason, when reading is forbidden', async (t) => {
-    const { platform } = await look(t, ({ path }) =>
+    const { platform } = await observe(t, ({ path }) =>
       /openshift.io|metal3/.test(path) ? refused(403, 'is forbidden') : undefined,
     );
     for (const reading of Object.values(platform)) {
@@ -103,26 +106,26 @@ describe('the OpenShift operator status', { concurrency: 4 }, () => {
 
   it('is unknown, not absent, when the kind exists but the object does not', async (t) => {
     const gone = { kind: 'Status', reason: 'NotFound', details: { name: 'cluster' }, message: 'not found' };
-    const { platform } = await look(t, ({ path }) =>
+    const { platform } = await observe(t, ({ path }) =>
       path.endsWith('/etcds/cluster') ? { status: 404, body: gone } : undefined,
     );
     assert.equal(platform.operators.known, false);
   });
 });
 
-function refusedUnlessPlain(path: string): FakeAnswer | undefined {
+function refusedUnlessPlain(path: string): FakeResponse | undefined {
   return path === '/version' ? undefined : refused(404, 'not found');
 }
 
 describe('the permissions of the cpr credential', { concurrency: 4 }, () => {
   const review = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
   it('are checked individually, and approving CSRs needs two', async (t) => {
-    const asked: string[] = [];
-    const { powers } = await look(t, ({ path, body }) => {
+    const reviewed: string[] = [];
+    const { powers } = await observe(t, ({ path, body }) => {
       if (path !== review) return undefined;
       const { resourceAttributes: of } = (body as { spec: { resourceAttributes: Record<string, string> } })
         .spec;
-      asked.push([of['verb'], of['resource'], of['subresource'], of['name']].filter(Boolean).join(' '));
+      reviewed.push([of['verb'], of['resource'], of['subresource'], of['name']].filter(Boolean).join(' '));
       return { body: { status: { allowed: of['resource'] !== 'signers' } } };
     });
     assert.deepEqual(powers.known && powers.value, {
@@ -131,7 +134,7 @@ describe('the permissions of the cpr credential', { concurrency: 4 }, () => {
       fileRequests: true,
       approveRequests: false,
     });
-    assert.deepEqual(asked.toSorted(), [
+    assert.deepEqual(reviewed.toSorted(), [
       'approve signers kubernetes.io/kube-apiserver-client-kubelet',
       'create certificatesigningrequests',
       'create serviceaccounts token node-bootstrapper',
@@ -140,7 +143,9 @@ describe('the permissions of the cpr credential', { concurrency: 4 }, () => {
   });
 
   it('are denied unless the response allows them', async (t) => {
-    const { powers } = await look(t, ({ path }) => (path === review ? { body: { status: {} } } : undefined));
+    const { powers } = await observe(t, ({ path }) =>
+      path === review ? { body: { status: {} } } : undefined,
+    );
     assert.ok(powers.known);
     assert.deepEqual(Object.values(powers.value), ['cpr', false, false, false]);
   });

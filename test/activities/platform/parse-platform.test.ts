@@ -90,7 +90,7 @@ describe('upgrades and machine configurations', () => {
   }
 });
 
-const word = (run: string) => `control-plane-recovery run ${run}`;
+const pauseText = (run: string) => `control-plane-recovery run ${run}`;
 const annotated = (value: string) => ({
   metadata: { ...machineHealthCheck.metadata, annotations: { 'cluster.x-k8s.io/paused': value } },
 });
@@ -168,13 +168,19 @@ describe('remediators', () => {
 
   it('list only the cpr runs that paused them', () => {
     const [run, other] = ['0123456789ab', 'ba9876543210'];
-    assert.deepEqual(pausesOf(word(run)), [
+    assert.deepEqual(pausesOf(pauseText(run)), [
       [false, [run]],
       [false, [run]],
     ]);
-    assert.deepEqual(pausesOf(word(run), word(other), 'Anna')[1], [true, [run, other]]);
-    for (const strange of [word('../x'), `${word(run)} `, `my ${word(run)}`, word(''), word(`${run}\n`)])
-      assert.deepEqual(pausesOf(strange), [
+    assert.deepEqual(pausesOf(pauseText(run), pauseText(other), 'Anna')[1], [true, [run, other]]);
+    for (const malformed of [
+      pauseText('../x'),
+      `${pauseText(run)} `,
+      `my ${pauseText(run)}`,
+      pauseText(''),
+      pauseText(`${run}\n`),
+    ])
+      assert.deepEqual(pausesOf(malformed), [
         [true, undefined],
         [true, undefined],
       ]);

@@ -14,18 +14,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { saveReport } from '../../../activities/reports/keep-report.ts';
-import { healedRun } from '../../support/run-state.ts';
+import { recoveredRun } from '../../support/run-state.ts';
 
 const { signal } = new AbortController();
 
-function place(t: TestContext): string {
+function temporaryDirectory(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-reports-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
 
 function reportOf(cluster: string, runId = '01a29444-5f3c-7000-8000-000000000000') {
-  const state = { ...healedRun(), cluster };
+  const state = { ...recoveredRun(), cluster };
   return { cluster, runId, outcome: state.outcome!, state, report: `# ${cluster}\n` };
 }
 
@@ -40,7 +40,7 @@ function files(directory: string, branch = 'HEAD'): string[] {
 
 /** Creates a bare repository and one clone per host. */
 function remote(t: TestContext, ...hosts: string[]) {
-  const root = place(t);
+  const root = temporaryDirectory(t);
   const bare = join(root, 'bare.git');
   git(root, 'init', '--quiet', '--bare', '--initial-branch=main', bare);
   const clones = hosts.map((host) => {
@@ -53,7 +53,7 @@ function remote(t: TestContext, ...hosts: string[]) {
 
 describe('a saved report', () => {
   it('is written as Markdown and JSON, readable only by owner and group, and saving is idempotent', async (t) => {
-    const directory = join(place(t), 'reports');
+    const directory = join(temporaryDirectory(t), 'reports');
     const kept = reportOf('prod-eu-1');
     for (const _ of [1, 2]) {
       const [md = '', json = ''] = await saveReport({ directory, git: false }, kept, signal);
@@ -69,7 +69,7 @@ describe('a saved report', () => {
   });
 
   it('stays in its directory despite hostile names in the run state', async (t) => {
-    const directory = join(place(t), 'reports');
+    const directory = join(temporaryDirectory(t), 'reports');
     const kept = reportOf('../../evil', '../../../up');
     Object.assign(kept.state, { runbook: '../../x\n', startedAt: '/etc/passwd' });
     await saveReport({ directory, git: true }, kept, signal);
@@ -82,7 +82,7 @@ describe('a saved report', () => {
 
 describe('reports in Git', () => {
   it('are committed to a new repository without other files', async (t) => {
-    const directory = place(t);
+    const directory = temporaryDirectory(t);
     writeFileSync(join(directory, 'notes.txt'), 'personal notes');
     const kept = await saveReport({ directory, git: true }, reportOf('prod-eu-1'), signal);
     assert.deepEqual(files(directory), kept.toSorted());
@@ -104,13 +104,16 @@ describe('reports in Git', () => {
     writeFileSync(join(one, 'README'), 'b');
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     await Promise.all(
-      names.map((name, index) =>
-        saveReport(
-          { directory: join(clones[index % 2] ?? '', 'reports'), git: true },
-          reportOf(name),
-          signal,
-        ),
-      ),
+      names.map((name, index) => {
+        const save = () =>
+          saveReport(
+            { directory: join(clones[index % 2] ?? '', 'reports'), git: true },
+            reportOf(name),
+            signal,
+          );
+        // A push can lose the race several times; Temporal then retries the activity.
+        return save().catch(save).catch(save);
+      }),
     );
     const there = files(bare, 'main').filter((name) => name.endsWith('.md'));
     assert.deepEqual(
@@ -174,13 +177,13 @@ describe('reports in Git', () => {
     t.after(() => (process.env.PATH = PATH));
     process.env.PATH = '/nowhere';
     await assert.rejects(
-      saveReport({ directory: place(t), git: true }, reportOf('a'), signal),
+      saveReport({ directory: temporaryDirectory(t), git: true }, reportOf('a'), signal),
       /git is not installed/,
     );
   });
 
   it('are refused in a repository that Git rejects, without creating a nested one', async (t) => {
-    const directory = join(place(t), 'reports');
+    const directory = join(temporaryDirectory(t), 'reports');
     mkdirSync(join(directory, '.git'), { recursive: true });
     writeFileSync(join(directory, '.git/HEAD'), 'ref: refs/heads/main\n');
     mkdirSync(join(directory, '.git/objects'));

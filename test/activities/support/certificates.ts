@@ -32,11 +32,11 @@ export async function certificate(
   return { pem: `${made.toString('pem')}\n`, key: await privateKeyPem(keys.privateKey) };
 }
 
-let ofServer: Promise<KeyedCertificate> | undefined;
+let cachedServerCertificate: Promise<KeyedCertificate> | undefined;
 
 /** A self-signed certificate for 127.0.0.1 and localhost, shared by all tests. */
 export function serverCertificate(): Promise<KeyedCertificate> {
-  return (ofServer ??= servingCertificate('localhost'));
+  return (cachedServerCertificate ??= servingCertificate('localhost'));
 }
 
 /** For 127.0.0.1 and this name. */

@@ -9,10 +9,10 @@ import { type FakeNode, kubeconfigText, nodeServer } from './fakes/node.ts';
 
 export const pki = 'var/lib/kubelet/pki';
 export const admins = 'etc/kubernetes/static-pod-resources/kube-apiserver-certs/secrets/node-kubeconfigs';
-export const own = 'O=system:nodes, CN=system:node:master-1';
+export const nodeSubject = 'O=system:nodes, CN=system:node:master-1';
 export const adminSubject = 'O=system:masters, CN=system:admin';
 
-export async function look(node: FakeNode) {
+export async function observeKubelet(node: FakeNode) {
   return (await observeNode(node.transport, 'master-1', {})).kubelet;
 }
 
@@ -24,7 +24,7 @@ export function put(node: FakeNode, name: string, content: string, minutesAgo = 
 }
 
 /** Installs the certificate that the kubelet kubeconfig refers to. */
-export async function giveCertificate(node: FakeNode, subject = own): Promise<KeyedCertificate> {
+export async function giveCertificate(node: FakeNode, subject = nodeSubject): Promise<KeyedCertificate> {
   const given = await certificate(subject);
   put(node, 'kubelet-client-2026-11-20.pem', pemOf(given));
   symlinkSync('kubelet-client-2026-11-20.pem', join(node.root, pki, 'kubelet-client-current.pem'));

@@ -34,8 +34,8 @@ export function heartbeat(node: string, at: string): number[] {
 }
 
 export function logOf(clusterId: string, ...records: Buffer[]): Buffer {
-  const whose = frame(1, [8, ...varint(0xffff_ffff_ffff_fffen), 16, ...varint(BigInt(`0x${clusterId}`))]);
-  return Buffer.concat([whose, ...records, Buffer.alloc(8192)]);
+  const metadata = frame(1, [8, ...varint(0xffff_ffff_ffff_fffen), 16, ...varint(BigInt(`0x${clusterId}`))]);
+  return Buffer.concat([metadata, ...records, Buffer.alloc(8192)]);
 }
 
 /** A bbolt file whose bucket `key` is one leaf page with the given key. */

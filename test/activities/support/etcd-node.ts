@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import { stringify } from 'yaml';
 import { certificate } from './certificates.ts';
-import { memberWords } from './etcd-words.ts';
+import { memberOutput } from './etcdctl-output.ts';
 import { fakeNode, type FakeNode } from './fakes/node.ts';
 
 const certs = 'etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs';
@@ -23,7 +23,7 @@ export async function etcdNode(t: TestContext): Promise<FakeNode> {
   );
   containersOf(node, { etcd: 'RUNNING' });
   // The scripts connect to these addresses, so use loopback addresses that nothing listens on.
-  node.write('fake/exec', memberWords().replaceAll('10.79.0.', '127.79.0.'));
+  node.write('fake/exec', memberOutput().replaceAll('10.79.0.', '127.79.0.'));
   return node;
 }
 

@@ -37,8 +37,8 @@ export function makeUpgradedCopy(): string {
   keep('present');
   for (const name of nodeScripts) {
     const file = join(directory, 'activities/node-scripts', name);
-    const isLook = /^(observe|read|hash|stream)-/.test(name);
-    const first = isLook ? '# The next release.' : 'fail "this text was not approved"';
+    const isReadOnly = /^(observe|read|hash|stream)-/.test(name);
+    const first = isReadOnly ? '# The next release.' : 'fail "this text was not approved"';
     writeFileSync(file, `${first}\n${readFileSync(file, 'utf8')}`);
   }
   keep();

@@ -4,7 +4,7 @@ import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { cpr } from '../support/console.ts';
 import { acceptingRun } from '../support/runs.ts';
-import { digest, gate, waiting } from '../support/states.ts';
+import { approvalRequest, digest, waiting } from '../support/states.ts';
 
 describe('cpr approve', () => {
   it('shows each irreversible step in full, and approves once the cluster name is typed', async () => {
@@ -23,14 +23,14 @@ describe('cpr approve', () => {
     assert.deepEqual(votes, [
       {
         gate: 'plan-1',
-        nonce: gate().nonce,
+        nonce: approvalRequest().nonce,
         decision: 'approve',
         by: 'anna@bastion',
         reason: 'checked with anna',
         kind: 'vote',
         cluster: 'lab',
         workflow: 'recovery/lab',
-        firstRun: gate().subject.firstRun,
+        firstRun: approvalRequest().subject.firstRun,
         plan: digest,
         issued: '2026-11-22T03:05:00.000Z',
         expires: '2026-11-22T03:15:00.000Z',

@@ -7,9 +7,9 @@ import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import { statementOf } from '../../../domain/approvals/statement.ts';
 import type { ResolveStep, RunState } from '../../../domain/run/run.ts';
 import { keyRing, startAgent } from '../../support/signing-keys.ts';
-import { type ConsoleOptions, cpr, type Ran } from '../support/console.ts';
+import { type CommandResult, type ConsoleOptions, cpr } from '../support/console.ts';
 import { acceptingRun, runThrough } from '../support/runs.ts';
-import { blocked, gate, waiting } from '../support/states.ts';
+import { approvalRequest, blocked, waiting } from '../support/states.ts';
 
 const keys = keyRing();
 const anna = 'anna@example.com';
@@ -30,45 +30,47 @@ function signed(state: RunState): RunState {
   return state.gate ? { ...open, gate: { ...state.gate, mode: 'signed' } } : open;
 }
 
-function type(line: string, state: RunState, options: ConsoleOptions = {}) {
+function runSigned(line: string, state: RunState, options: ConsoleOptions = {}) {
   const { gateway, sent } = acceptingRun(signed(state));
   const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('anna'), SSH_AUTH_SOCK: '', ...options.env };
   return cpr(line, gateway, { allowedSigners, ...options, env }).then((ran) => ({ ...ran, sent }));
 }
 
 /** Verifies a sent or printed statement as the worker does. */
-function verdictOn(said: object) {
-  const { signature = '', ...statement } = { ...said } as Record<string, string>;
+function verifyAsWorker(message: object) {
+  const { signature = '', ...statement } = { ...message } as Record<string, string>;
   const approvers = { allowedSigners: keys.path('allowed') };
   return verifySignature(approvers, { cluster: 'lab', statement, signature }, new AbortController().signal);
 }
 
-async function assertProves(said: object | undefined, name = anna): Promise<void> {
-  assert.ok(said, 'nothing was sent');
-  const verdict = await verdictOn(said);
+async function assertSignedBy(message: object | undefined, name = anna): Promise<void> {
+  assert.ok(message, 'nothing was sent');
+  const verdict = await verifyAsWorker(message);
   assert.ok(verdict.valid, JSON.stringify(verdict));
   assert.equal(verdict.proof.principal, name);
 }
 
 describe('signed approvals', () => {
   it('cpr approve shows every field, signs after confirmation, and sends a valid signature', async () => {
-    const { code, err, sent } = await type("approve lab --reason 'read it'", waiting(), { answers: ['lab'] });
+    const { code, err, sent } = await runSigned("approve lab --reason 'read it'", waiting(), {
+      answers: ['lab'],
+    });
     assert.equal(code, 0, err);
     const [vote] = sent;
-    await assertProves(vote);
+    await assertSignedBy(vote);
     for (const value of Object.values({ ...vote, signature: anna })) assert.ok(err.includes(value), value);
   });
 
   it('signs nothing until the plan is confirmed', async () => {
-    const { code, err, sent } = await type('approve lab', waiting(), { answers: ['prod-eu-1'] });
+    const { code, err, sent } = await runSigned('approve lab', waiting(), { answers: ['prod-eu-1'] });
     assert.equal(code, 2);
     assert.doesNotMatch(err, /Signing "/);
     assert.deepEqual(sent, []);
   });
 
   it('a script can approve with --digest', async () => {
-    const { sent } = await type(`approve lab --digest ${digest12}`, waiting());
-    await assertProves(sent[0]);
+    const { sent } = await runSigned(`approve lab --digest ${digest12}`, waiting());
+    await assertSignedBy(sent[0]);
   });
 
   it('signs with a key that only ssh-agent holds', async () => {
@@ -76,11 +78,11 @@ describe('signed approvals', () => {
     try {
       keys.addTo(agent.env, 'anna');
       const env = { ...agent.env, CPR_USER: '', CPR_SIGNING_KEY: '' };
-      const { sent, err } = await type(`approve lab --digest ${digest12}`, waiting(), { env });
+      const { sent, err } = await runSigned(`approve lab --digest ${digest12}`, waiting(), { env });
       assert.equal(sent.length, 1, err);
-      await assertProves(sent[0]);
+      await assertSignedBy(sent[0]);
       keys.addTo(agent.env, 'bob');
-      const two = await type(`approve lab --by ${anna} --digest ${digest12}`, waiting(), { env });
+      const two = await runSigned(`approve lab --by ${anna} --digest ${digest12}`, waiting(), { env });
       assert.equal(two.code, 2);
       assert.match(two.err, /ssh-agent has 2 keys: anna, bob/);
     } finally {
@@ -96,37 +98,37 @@ describe('signed approvals', () => {
     ["resolve lab abort --reason 'is being replaced'", blocked, { action: 'abort', stepId: 'restart' }],
   ] as const) {
     it(`\`cpr ${line}\` is signed`, async () => {
-      const { sent, code, err } = await type(line, state());
+      const { sent, code, err } = await runSigned(line, state());
       assert.equal(code, 0, err);
-      await assertProves(sent[0]);
+      await assertSignedBy(sent[0]);
       assert.partialDeepStrictEqual(sent[0], decided);
     });
   }
 
   it('retrying a step needs no signature', async () => {
-    const { sent, code } = await type("resolve lab retry --reason 'disk is free'", blocked());
+    const { sent, code } = await runSigned("resolve lab retry --reason 'disk is free'", blocked());
     assert.equal(code, 0);
     assert.deepEqual((sent[0] as ResolveStep).signature, undefined);
   });
 
   it('takes the name from the allowed-signers file, unless the key has several names', async () => {
     const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('bob') };
-    const { code, err } = await type(`approve lab --digest ${digest12}`, waiting(), { env });
+    const { code, err } = await runSigned(`approve lab --digest ${digest12}`, waiting(), { env });
     assert.equal(code, 2);
     assert.match(err, /lists this key for b1 and b2/);
-    const named = await type(`approve lab --by b2 --digest ${digest12}`, waiting(), { env });
-    await assertProves(named.sent[0], 'b2');
+    const named = await runSigned(`approve lab --by b2 --digest ${digest12}`, waiting(), { env });
+    await assertSignedBy(named.sent[0], 'b2');
   });
 
   it('a signature expires after the time set with --expires', async () => {
-    const { sent } = await type(`approve lab --digest ${digest12} --expires 2h`, waiting());
+    const { sent } = await runSigned(`approve lab --digest ${digest12} --expires 2h`, waiting());
     assert.equal(sent[0]?.expires, '2026-11-22T05:05:00.000Z');
   });
 });
 
 describe('signing errors suggest a fix for', () => {
   it('no key', async () => {
-    const { code, err } = await type(`approve lab --by x --digest ${digest12}`, waiting(), {
+    const { code, err } = await runSigned(`approve lab --by x --digest ${digest12}`, waiting(), {
       env: { CPR_SIGNING_KEY: '' },
     });
     assert.equal(code, 2);
@@ -134,7 +136,10 @@ describe('signing errors suggest a fix for', () => {
   });
 
   it('a missing key', async () => {
-    const { code, err } = await type(`approve lab --by x --key /nowhere/key --digest ${digest12}`, waiting());
+    const { code, err } = await runSigned(
+      `approve lab --by x --key /nowhere/key --digest ${digest12}`,
+      waiting(),
+    );
     assert.equal(code, 2);
     assert.match(err, /\/nowhere\/key does not exist/);
   });
@@ -142,7 +147,7 @@ describe('signing errors suggest a fix for', () => {
   it('a key with a passphrase, without a terminal', async () => {
     keys.keygen('-q', '-t', 'ed25519', '-N', 'secret words', '-f', keys.path('locked'));
     const line = `approve lab --by x --key ${keys.path('locked')} --digest ${digest12}`;
-    const { code, err, sent } = await type(line, waiting());
+    const { code, err, sent } = await runSigned(line, waiting());
     assert.equal(code, 1);
     assert.match(err, /ssh-keygen failed to sign[^]*ssh-add/);
     assert.deepEqual(sent, []);
@@ -158,7 +163,7 @@ describe('signing errors suggest a fix for', () => {
 const blanks = { by: '<your name>', reason: '<why>', issued: '<now>', expires: '<until>' };
 /** The JSON from the run's page, with placeholders for the fields that the approver fills in. */
 function copied(more: Statement = {}): Statement {
-  const statement = statementOf(gate().subject, { gate: 'plan-1', decision: 'approve' }, blanks);
+  const statement = statementOf(approvalRequest().subject, { gate: 'plan-1', decision: 'approve' }, blanks);
   return { ...statement, signature: '<…>', ...more };
 }
 
@@ -166,7 +171,7 @@ function fromPage(
   statement: object,
   options: ConsoleOptions = {},
   line = 'approve lab --reason ok --print',
-): Promise<Ran> {
+): Promise<CommandResult> {
   const file = keys.write('copied.json', pasteable({ ...statement }));
   const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('anna'), SSH_AUTH_SOCK: '' };
   return cpr(`${line} --from ${file}`, {}, { allowedSigners, env, ...options });
@@ -174,16 +179,16 @@ function fromPage(
 
 describe('cpr approve --print', () => {
   it('sends nothing and prints exactly the JSON to paste', async () => {
-    const { code, out, sent } = await type(`approve lab --digest ${digest12} --print`, waiting());
+    const { code, out, sent } = await runSigned(`approve lab --digest ${digest12} --print`, waiting());
     assert.equal(code, 0);
     assert.deepEqual(sent, []);
-    await assertProves(JSON.parse(out) as object);
+    await assertSignedBy(JSON.parse(out) as object);
   });
 
   it('--from signs JSON copied from the Web UI, without Temporal', async () => {
     const { code, out, err } = await fromPage(copied(), { answers: ['lab'] });
     assert.equal(code, 0, err);
-    await assertProves(JSON.parse(out) as object);
+    await assertSignedBy(JSON.parse(out) as object);
     assert.match(err, /plan +3f9a0b12c4d5/);
   });
 
@@ -199,7 +204,7 @@ describe('cpr approve --print', () => {
     for (const content of [spaced, Buffer.from(`\uFEFF${spaced}`, 'utf16le')]) {
       const { out, err } = await sign(content);
       assert.notEqual(out, '', err);
-      await assertProves(JSON.parse(out) as object);
+      await assertSignedBy(JSON.parse(out) as object);
     }
     assert.match((await sign(spaced.replaceAll('"', '”'))).err, /contains curly quotes/);
   });
@@ -208,7 +213,7 @@ describe('cpr approve --print', () => {
     const { out } = await fromPage(copied(), {}, 'reject lab --reason no --print');
     const vote = JSON.parse(out) as ApprovalResponse;
     assert.equal(vote.decision, 'reject');
-    await assertProves(vote);
+    await assertSignedBy(vote);
   });
 
   it('--from signs nothing when the wrong cluster name is typed', async () => {
@@ -218,7 +223,7 @@ describe('cpr approve --print', () => {
   });
 
   const { plan: _, ...planless } = copied();
-  for (const [what, statement, says] of [
+  for (const [what, statement, expected] of [
     ['is for another cluster', copied({ cluster: 'prod-eu-1' }), /is for cluster "prod-eu-1", not lab/],
     ['is for another workflow', copied({ workflow: 'recovery/prod-eu-1' }), /not a recovery of\s+lab/],
     ['is of another kind', copied({ kind: 'abort' }), /is of kind "abort", not "vote"/],
@@ -232,7 +237,7 @@ describe('cpr approve --print', () => {
       const { code, out, err } = await fromPage(statement, { answers: ['lab'] });
       assert.equal(code, 2);
       assert.equal(out, '');
-      assert.match(err, says);
+      assert.match(err, expected);
       assert.match(err, /Nothing was signed/);
     });
   }
@@ -244,6 +249,6 @@ describe('cpr approve --print', () => {
     const other = await fromPage(copied(), {}, `approve lab --reason ok --print --digest ${'a'.repeat(12)}`);
     assert.equal(other.code, 5);
     const { out } = await fromPage(copied(), {}, `approve lab --reason ok --print --digest ${digest12}`);
-    await assertProves(JSON.parse(out) as object);
+    await assertSignedBy(JSON.parse(out) as object);
   });
 });

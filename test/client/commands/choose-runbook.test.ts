@@ -72,14 +72,14 @@ describe('cpr recover starts', () => {
   });
 
   it('the specified runbook, without a diagnosis', async () => {
-    const looked = { diagnose: () => Promise.reject(new Error('unexpected diagnosis')) };
-    assert.equal(await started('recover lab --runbook EtcdRecovery', looked), 'EtcdRecovery');
+    const noDiagnosis = { diagnose: () => Promise.reject(new Error('unexpected diagnosis')) };
+    assert.equal(await started('recover lab --runbook EtcdRecovery', noDiagnosis), 'EtcdRecovery');
   });
 
   it('the runbook of the open recovery, to join it, without a diagnosis', async () => {
     const open = { newestRun: async () => ({ ...run, runbook: 'EtcdRecovery' }) };
-    const looked = { diagnose: () => Promise.reject(new Error('unexpected diagnosis')) };
-    assert.equal(await started('recover lab', { ...open, ...looked }), 'EtcdRecovery');
+    const noDiagnosis = { diagnose: () => Promise.reject(new Error('unexpected diagnosis')) };
+    assert.equal(await started('recover lab', { ...open, ...noDiagnosis }), 'EtcdRecovery');
   });
 
   it('nothing, if the diagnosis times out or its observation fails', async () => {
@@ -129,17 +129,17 @@ async function startedFor(findings: Finding[], line = 'recover lab', more = {}):
 }
 
 async function started(line: string, gateway: Partial<Gateway>): Promise<string> {
-  const asked: string[] = [];
+  const runbooks: string[] = [];
   const { err } = await cpr(line, {
     ...runThrough(waiting()),
     ...gateway,
     startRecovery: async (_request, runbook) => {
-      asked.push(runbook);
+      runbooks.push(runbook);
       return { ...run, started: true };
     },
   });
-  assert.equal(asked.length, 1, err);
-  return asked[0] ?? '';
+  assert.equal(runbooks.length, 1, err);
+  return runbooks[0] ?? '';
 }
 
 function finding(code: FindingCode, runbook: string, node: string): Finding {

@@ -14,24 +14,24 @@ import { acting, waiting } from '../support/states.ts';
 
 describe('approval in the demo', () => {
   it('is given by pressing a, ignoring other keys', async () => {
-    const { context } = at({ keys: ['x', ' ', '\r', 'a'] });
+    const { context } = contextWith({ keys: ['x', ' ', '\r', 'a'] });
     assert.equal(await waitForDecision(context, temporal(waiting()), run), 'a key');
   });
 
   for (const keys of [['q'], ['x', 'q'], []]) {
     it(`is canceled by ${JSON.stringify(keys)}, and nothing is approved`, async () => {
-      const { context } = at({ keys });
+      const { context } = contextWith({ keys });
       await assert.rejects(waitForDecision(context, temporal(waiting()), run), { code: 'Cancelled' });
     });
   }
 
   it('can be given in the browser', async () => {
-    const { context } = at({ keys: 'never' });
+    const { context } = contextWith({ keys: 'never' });
     assert.equal(await waitForDecision(context, temporal(waiting(), waiting(), acting()), run), 'elsewhere');
   });
 
   it('is canceled by Ctrl-C', async () => {
-    const { context, terminal } = at({ keys: 'never' });
+    const { context, terminal } = contextWith({ keys: 'never' });
     setTimeout(terminal.interrupt, 10);
     await assert.rejects(waitForDecision(context, temporal(waiting()), run));
   });
@@ -40,14 +40,14 @@ describe('approval in the demo', () => {
 describe('the demo', () => {
   it('narrates on stdout for text output, and on stderr for JSON output', () => {
     for (const output of ['text', 'json'] as const) {
-      const { context, terminal } = at({ keys: [] }, output);
+      const { context, terminal } = contextWith({ keys: [] }, output);
       const narrator = createNarrator(context);
       narrator.chapter('The beginning');
       narrator.say('Once upon a time.');
-      demoContext(context, stage).io.out('printed by a command\n');
-      const [told, untouched] =
+      demoContext(context, environment).io.out('printed by a command\n');
+      const [narration, untouched] =
         output === 'text' ? [terminal.out(), terminal.err()] : [terminal.err(), terminal.out()];
-      assert.match(told, /1\. The beginning {2}at 0\.0 s\n {3}Once upon a time\.\nprinted by a command/);
+      assert.match(narration, /1\. The beginning {2}at 0\.0 s\n {3}Once upon a time\.\nprinted by a command/);
       assert.equal(untouched, '');
     }
   });
@@ -60,13 +60,13 @@ describe('the demo', () => {
   });
 });
 
-const stage = { inventory: '', temporal: { address: '', uiUrl: '' } } as DemoEnvironment;
+const environment = { inventory: '', temporal: { address: '', uiUrl: '' } } as DemoEnvironment;
 
 function temporal(...states: Parameters<typeof runThrough>): Gateway {
   return runThrough(...states) as Gateway;
 }
 
-function at(
+function contextWith(
   { keys }: { keys: string[] | 'never' },
   output: Context['options']['output'] = 'text',
 ): { context: Context; terminal: FakeConsole } {

@@ -13,7 +13,7 @@ import {
   healthyObservation,
   incidentOn,
   kubeletOf,
-  leftRun,
+  leftoverRun,
   masterOf,
   masters,
   nodeOf,
@@ -21,7 +21,7 @@ import {
   secondsAfter,
   unreachableBySsh,
 } from '../../support/observations.ts';
-import { brake, healthCheck, incident, now } from '../support/states.ts';
+import { activePause, healthCheck, incident, now } from '../support/states.ts';
 
 const view: View = { now, wide: false, style: plain };
 
@@ -39,11 +39,11 @@ function incidentOfTwelveMinutes(): Observation {
 
 function severalFaults(): Observation {
   const observation = unreachableBySsh(incidentOn('master-1'), 'master-2');
-  kubeletOf(observation, 'master-0').traces.runs.push(leftRun());
+  kubeletOf(observation, 'master-0').traces.runs.push(leftoverRun());
   return observation;
 }
 
-function nothingAnswers(): Observation {
+function unreachableCluster(): Observation {
   return masters.reduce((seen, node) => unreachableBySsh(seen, node), apiUnreachable(healthyObservation()));
 }
 
@@ -60,8 +60,8 @@ const screens: Record<string, () => string> = {
   'the incident': () => screen(incidentOfTwelveMinutes()),
   'the incident, wide': () => screen(incidentOfTwelveMinutes(), {}, { ...view, wide: true }),
   'several faults': () => screen(severalFaults()),
-  'an unreachable cluster': () => screen(nothingAnswers()),
-  'a fault without a runbook, in a paused cluster': () => screen(etcdDown(), { paused: brake }),
+  'an unreachable cluster': () => screen(unreachableCluster()),
+  'a fault without a runbook, in a paused cluster': () => screen(etcdDown(), { paused: activePause }),
 };
 for (const [name, text] of Object.entries(screens)) {
   test(name, (t) => {
@@ -104,8 +104,8 @@ test('without a worker, the diagnosis makes no claim about the control plane', (
 });
 
 test('cpr resume is not suggested if the pause state could not be read', () => {
-  assert.match(screen(healthyObservation(), { paused: brake }), /cpr resume lab/);
-  assert.doesNotMatch(screen(healthyObservation(), { paused: { ...brake, assumed: true } }), /resume/);
+  assert.match(screen(healthyObservation(), { paused: activePause }), /cpr resume lab/);
+  assert.doesNotMatch(screen(healthyObservation(), { paused: { ...activePause, assumed: true } }), /resume/);
 });
 
 test('the suggested command includes --node only if several nodes are affected', () => {
@@ -148,6 +148,6 @@ test('an unknown finding from a newer worker is shown with its own message', () 
 
 test('color is used only on request, and never yellow, which is invisible on a light terminal', () => {
   assert.ok(!screen(severalFaults()).includes('\u001b'));
-  const coloured = screen(severalFaults(), {}, { ...view, style: styleFor(true) });
-  assert.ok(coloured.includes('\u001b[31m') && !coloured.includes('\u001b[33m'));
+  const colored = screen(severalFaults(), {}, { ...view, style: styleFor(true) });
+  assert.ok(colored.includes('\u001b[31m') && !colored.includes('\u001b[33m'));
 });

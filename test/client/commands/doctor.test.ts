@@ -139,8 +139,8 @@ Ready.
       /! Workers: .*9\.9\.9.*this cpr\s+is/,
     ],
   ];
-  for (const [what, change, says] of workers) {
-    it(`reports ${what}`, async () => assert.match((await cpr('doctor lab', site(change))).out, says));
+  for (const [what, change, expected] of workers) {
+    it(`reports ${what}`, async () => assert.match((await cpr('doctor lab', site(change))).out, expected));
   }
 
   const schedules: [what: string, change: Partial<ScheduleView>, expected: RegExp][] = [
@@ -156,9 +156,9 @@ Ready.
     ],
     ['a health check without a result', { said: undefined as never }, /! .*has no result/],
   ];
-  for (const [what, change, says] of schedules) {
+  for (const [what, change, expected] of schedules) {
     it(`reports ${what}`, async () =>
-      assert.match((await cpr('doctor lab', site({}, scheduled(change)))).out, says));
+      assert.match((await cpr('doctor lab', site({}, scheduled(change)))).out, expected));
   }
 
   it('rejects a cluster that is not in the inventory', async () => {

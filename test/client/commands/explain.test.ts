@@ -91,8 +91,8 @@ describe('cpr explain', () => {
 
   it('prints the topic, page and text as JSON', async () => {
     const { out } = await cpr('explain SignerDown -o json');
-    const said = JSON.parse(out) as Record<string, string>;
-    assert.deepEqual(Object.keys(said), ['topic', 'page', 'text']);
-    assert.deepEqual([said['topic'], said['page']], ['SignerDown', 'findings']);
+    const printed = JSON.parse(out) as Record<string, string>;
+    assert.deepEqual(Object.keys(printed), ['topic', 'page', 'text']);
+    assert.deepEqual([printed['topic'], printed['page']], ['SignerDown', 'findings']);
   });
 });

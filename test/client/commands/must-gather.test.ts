@@ -6,7 +6,7 @@ import { known } from '../../../domain/cluster/reading.ts';
 import { writeMustGather } from '../../../must-gather/write/write.ts';
 import {
   fileOf,
-  healthyLook,
+  healthyGathering,
   inArchive,
   inDirectory,
   standardFiles,
@@ -23,7 +23,7 @@ function filesWithoutFinding() {
 describe('cpr diagnose of a must-gather', () => {
   it('needs neither Temporal nor a cluster, and shows the archive name and collection time', async (t) => {
     const path = join(temporaryDirectory(t), 'case-1.tar.gz');
-    await writeMustGather({ ...healthyLook(), observation: incidentOn('master-1') }, path);
+    await writeMustGather({ ...healthyGathering(), observation: incidentOn('master-1') }, path);
     const { code, out, err } = await cpr(`diagnose ${path}`);
     assert.equal(code, 3, err);
     assert.match(out, /^case-1\.tar\.gz: master-1's kubelet cannot authenticate/);
@@ -63,7 +63,7 @@ describe('cpr diagnose of a must-gather', () => {
 
   it('keeps the headline on one line, even after a long archive name', async (t) => {
     const path = join(temporaryDirectory(t), `${'long-'.repeat(12)}name.tar.gz`);
-    await writeMustGather({ ...healthyLook(), observation: incidentOn('master-1') }, path);
+    await writeMustGather({ ...healthyGathering(), observation: incidentOn('master-1') }, path);
     assert.match(
       (await cpr(`diagnose ${path}`)).out,
       /name\.tar\.gz:\n {2}master-1's kubelet cannot authenticate\n/,
@@ -71,11 +71,11 @@ describe('cpr diagnose of a must-gather', () => {
   });
 
   it('explains why a file is not a must-gather', async (t) => {
-    const claims: [string, RegExp][] = [
+    const cases: [string, RegExp][] = [
       ['', /No must-gather found in .* \(archive: the file is empty\)/],
       ['clusters: {}\n', /No must-gather found in .* \(archive: not a tar archive\)/],
     ];
-    for (const [text, message] of claims) {
+    for (const [text, message] of cases) {
       const { code, err } = await cpr(`diagnose ${fileOf(t, Buffer.from(text))}`);
       assert.equal(code, 2);
       assert.match(err.replaceAll(/\s+/g, ' '), message);
@@ -96,7 +96,7 @@ describe('cpr gather', () => {
   it('prints the output path, and how to diagnose it', async (t) => {
     const path = join(temporaryDirectory(t), 'look');
     const gateway = {
-      gather: async () => ({ ...healthyLook(), open: known({ runs: [], leaseWatched: false }, '') }),
+      gather: async () => ({ ...healthyGathering(), open: known({ runs: [], leaseWatched: false }, '') }),
     };
     const { code, out } = await cpr(`gather lab --out ${path}`, gateway);
     assert.equal(code, 0);

@@ -23,8 +23,8 @@ describe('cpr notify', () => {
   });
 
   it('lists the targets while Temporal is unreachable, with unknown delivery status', async () => {
-    const away = { undelivered: () => Promise.reject(new Error('unreachable')) };
-    const { code, out } = await cpr('notify prod-eu-1', away, { known });
+    const unreachable = { undelivered: () => Promise.reject(new Error('unreachable')) };
+    const { code, out } = await cpr('notify prod-eu-1', unreachable, { known });
     assert.equal(code, 0);
     assert.match(out, /oncall[^]*Delivery status is unknown/);
   });

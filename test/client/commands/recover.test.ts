@@ -124,10 +124,10 @@ describe('cpr recover --supersede', () => {
   it('ends the waiting run, then starts a new one', async () => {
     const { gateway, requests } = recorded(runThrough(waiting()));
     const superseded: AbortRequest[] = [];
-    const looks = ['RUNNING', 'RUNNING', 'COMPLETED'];
+    const statuses = ['RUNNING', 'RUNNING', 'COMPLETED'];
     const { code, err } = await cpr("recover lab --supersede --reason 'wrong node'", {
       ...gateway,
-      newestRun: async () => ({ ...run, status: looks.length > 1 ? looks.shift()! : looks[0]! }),
+      newestRun: async () => ({ ...run, status: statuses.length > 1 ? statuses.shift()! : statuses[0]! }),
       supersede: async (_run, request) => {
         assert.deepEqual(requests, [], 'a run was started while the lock was held');
         superseded.push(request);
@@ -136,8 +136,8 @@ describe('cpr recover --supersede', () => {
     });
     assert.equal(code, 6, err);
     assert.match(err, /is being superseded/);
-    const [said] = superseded;
-    assert.deepEqual([said?.by, said?.reason, said?.kind], ['anna@bastion', 'wrong node', 'supersede']);
+    const [sent] = superseded;
+    assert.deepEqual([sent?.by, sent?.reason, sent?.kind], ['anna@bastion', 'wrong node', 'supersede']);
     assert.equal(requests.length, 1);
   });
 

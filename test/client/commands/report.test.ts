@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { writeReport } from '../../../activities/reports/write-report.ts';
 import { renderReport } from '../../../domain/pages/report.ts';
-import { healedRun } from '../../support/run-state.ts';
+import { recoveredRun } from '../../support/run-state.ts';
 import { cpr } from '../support/console.ts';
 import { run, runThrough } from '../support/runs.ts';
 import { ended } from '../support/states.ts';
 
-const whole = renderReport(healedRun());
+const fullReport = renderReport(recoveredRun());
 
 async function reported(options: string, terminalOut: boolean): Promise<string> {
   const state = ended('healed');
-  const result = async () => ({ outcome: state.outcome!, state, report: whole });
+  const result = async () => ({ outcome: state.outcome!, state, report: fullReport });
   const { out } = await cpr(
     `report lab ${options}`,
     { ...runThrough(state), result },
@@ -31,13 +31,13 @@ test('a terminal gets only the summary, and the command for the full report', as
 });
 
 test('a file and `-o wide` get the full report', async () => {
-  assert.equal(await reported('', false), whole);
-  assert.equal(await reported('-o wide', true), whole);
+  assert.equal(await reported('', false), fullReport);
+  assert.equal(await reported('-o wide', true), fullReport);
 });
 
 test('`-o json` includes the full report, even in a terminal', async () => {
-  const told = JSON.parse(await reported('-o json', true)) as { report: string };
-  assert.equal(told.report, whole);
+  const printed = JSON.parse(await reported('-o json', true)) as { report: string };
+  assert.equal(printed.report, fullReport);
 });
 
 const earlier = {
@@ -50,13 +50,13 @@ const earlier = {
 
 test('earlier runs are listed, and can be selected by ID', async () => {
   const state = ended('refused');
-  const asked: string[] = [];
+  const requested: string[] = [];
   const gateway = {
     ...runThrough(state),
     recentRuns: async () => [run, earlier],
     result: async ({ runId }: { runId: string }) => {
-      asked.push(runId);
-      return { outcome: state.outcome!, state, report: whole };
+      requested.push(runId);
+      return { outcome: state.outcome!, state, report: fullReport };
     },
   };
   assert.match(
@@ -64,12 +64,12 @@ test('earlier runs are listed, and can be selected by ID', async () => {
     /^Earlier run: recovered, .*`cpr report lab --run e0e0e0e0-0000`$/m,
   );
   assert.equal((await cpr('report lab --run e0e0', gateway)).code, 0);
-  assert.deepEqual(asked, [run.runId, earlier.runId]);
+  assert.deepEqual(requested, [run.runId, earlier.runId]);
   const oldest = { ...earlier, runId: 'f0f0f0f0-0000-4000-8000-000000000000' };
   const runWithId = async (_cluster: string, id: string) => (id === oldest.runId ? oldest : undefined);
   const among = { ...gateway, runWithId };
   assert.equal((await cpr(`report lab --run ${oldest.runId}`, among)).code, 0);
-  assert.equal(asked.at(-1), oldest.runId);
+  assert.equal(requested.at(-1), oldest.runId);
   const { code, err } = await cpr('report lab --run ffff', gateway);
   assert.equal(code, 1);
   assert.match(
@@ -90,7 +90,7 @@ test('archived reports are listed along with the runs in Temporal', async (t) =>
     cluster: 'lab',
     runId,
     outcome: state.outcome!,
-    report: whole,
+    report: fullReport,
     state: {
       ...state,
       startedAt,

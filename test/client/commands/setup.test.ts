@@ -35,7 +35,7 @@ describe('cpr setup --remove', () => {
     for (const id of ['override-lease/prod', 'follow-up/prod/cp-b']) {
       const { code, err } = await remove({
         newestRun: () => recovery('COMPLETED'),
-        isOpen: async (asked) => asked === id,
+        isOpen: async (workflowId) => workflowId === id,
       });
       assert.equal(code, 5);
       assert.ok(err.includes(`${id} is open`), err);

@@ -19,14 +19,14 @@ function withTrailer(pages: Buffer): Buffer {
   return Buffer.concat([pages, createHash('sha256').update(pages).digest()]);
 }
 
-interface Stage {
+interface Fixture {
   directory: string;
   file: (name: string) => string;
   run: (command: string) => ReturnType<typeof cpr>;
   store: (run: string, time: string, plain?: Buffer) => Promise<{ path: string; plain: Buffer }>;
 }
 
-function stage(t: TestContext): Stage {
+function createFixture(t: TestContext): Fixture {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-snapshots-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const file = (name: string) => join(directory, name);
@@ -59,7 +59,7 @@ const [early, late] = ['2026-11-27T06:00:00.000Z', '2026-11-28T06:00:00.000Z'];
 
 describe('cpr snapshots', { concurrency: 4 }, () => {
   it('lists the copies of a cluster, newest first', async (t) => {
-    const { run, store } = stage(t);
+    const { run, store } = createFixture(t);
     await store('er-1', early);
     await store('er-2', late);
     const { code, out } = await run('list lab');
@@ -69,13 +69,13 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('reports that there are no copies', async (t) => {
-    const { run } = stage(t);
+    const { run } = createFixture(t);
     assert.match((await run('list lab')).out, /No snapshot copies of lab found/);
     assert.equal((await run('verify lab')).code, 1);
   });
 
   it('verifies the copy without the key, and the snapshot itself with the key', async (t) => {
-    const { run, store, file } = stage(t);
+    const { run, store, file } = createFixture(t);
     await store('er-1', early);
     const outside = await run('verify lab');
     assert.equal(outside.code, 0);
@@ -86,7 +86,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('detects a single flipped bit', async (t) => {
-    const { run, store } = stage(t);
+    const { run, store } = createFixture(t);
     const { path } = await store('er-1', early);
     const bytes = readFileSync(path);
     bytes[5000] = (bytes[5000] ?? 0) ^ 1;
@@ -97,7 +97,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('detects a snapshot that was corrupted before it was copied', async (t) => {
-    const { run, store, file } = stage(t);
+    const { run, store, file } = createFixture(t);
     await store('er-1', early, randomBytes(100_032));
     assert.equal((await run('verify lab')).code, 0);
     const { code, out } = await run(`verify lab --identity ${file('identity.txt')}`);
@@ -106,7 +106,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('cannot decrypt a copy with the wrong key', async (t) => {
-    const { run, store, file } = stage(t);
+    const { run, store, file } = createFixture(t);
     await store('er-1', early);
     writeFileSync(file('identity.txt'), `${await generateX25519Identity()}\n`);
     const { code, out } = await run(`verify lab --identity ${file('identity.txt')}`);
@@ -118,7 +118,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('decrypts the newest copy, or the copy from a given run, into a file that only its owner can read', async (t) => {
-    const { run, store, file } = stage(t);
+    const { run, store, file } = createFixture(t);
     const { plain: first } = await store('er-1', early);
     const { plain: second } = await store('er-2', late);
     await run(`decrypt lab --identity ${file('identity.txt')} --out ${file('newest.db')}`);
@@ -129,7 +129,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('never overwrites a file, and leaves no partial file', async (t) => {
-    const { run, store, file } = stage(t);
+    const { run, store, file } = createFixture(t);
     await store('er-1', early, randomBytes(100_032));
     writeFileSync(file('there.db'), 'existing');
     const key = file('identity.txt');
@@ -140,7 +140,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
   });
 
   it('rejects a file without a private key as a usage error, without printing its content', async (t) => {
-    const { run, store, file } = stage(t);
+    const { run, store, file } = createFixture(t);
     await store('er-1', early);
     writeFileSync(file('identity.txt'), 'not a key\n');
     const { code, err } = await run(`verify lab --identity ${file('identity.txt')}`);

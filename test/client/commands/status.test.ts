@@ -6,13 +6,22 @@ import type { ClusterChecks, Gateway } from '../../../client/gateway.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { cpr } from '../support/console.ts';
 import { run } from '../support/runs.ts';
-import { acting, blocked, brake, ended, healthCheck, incident, now, waiting } from '../support/states.ts';
+import {
+  acting,
+  activePause,
+  blocked,
+  ended,
+  healthCheck,
+  incident,
+  now,
+  waiting,
+} from '../support/states.ts';
 
 type Known = Omit<Partial<ClusterStatus>, 'cluster'>;
 
 const everyFive = { everyMs: 300_000, paused: false, note: '' };
 const ago = (minutes: number) => new Date(now - minutes * 60_000).toISOString();
-const well = (minutes = 2): HealthCheckResult => ({ ...healthCheck(), at: ago(minutes) });
+const healthyResult = (minutes = 2): HealthCheckResult => ({ ...healthCheck(), at: ago(minutes) });
 const broken = (minutes = 2): HealthCheckResult => ({
   ...healthCheck([incident()]),
   at: ago(minutes),
@@ -61,7 +70,8 @@ it('cpr status suggests a schedule if a cluster has no health check', async () =
   const hint = /`cpr schedule set <cluster>`/;
   assert.match((await cpr('status', fleet({}))).out, hint);
   assert.doesNotMatch(
-    (await cpr('status', fleet({ lab: { look: well() }, 'prod-eu-1': { look: well() } }))).out,
+    (await cpr('status', fleet({ lab: { look: healthyResult() }, 'prod-eu-1': { look: healthyResult() } })))
+      .out,
     hint,
   );
 });
@@ -72,13 +82,16 @@ function down(): Promise<never> {
 
 const healed = ended('healed', { endedAt: ago(1) });
 const many: Record<string, Known> = {
-  lab: { look: well() },
+  lab: { look: healthyResult() },
   'prod-eu-1': { look: broken(), ...open(waiting()) },
-  'prod-eu-2': { look: well(), brake: { state: 'on', brake } },
+  'prod-eu-2': { look: healthyResult(), brake: { state: 'on', brake: activePause } },
   'customer-payments-production-eu-west-1-ocp4': { look: broken(), ...open(blocked()) },
   'prod-us-1': { look: broken(), ...open(acting()) },
-  'prod-us-2': { look: well(), ...open() },
-  'prod-us-3': { look: well(60), schedule: { everyMs: 300_000, paused: true, note: 'upgrade (anna)' } },
+  'prod-us-2': { look: healthyResult(), ...open() },
+  'prod-us-3': {
+    look: healthyResult(60),
+    schedule: { everyMs: 300_000, paused: true, note: 'upgrade (anna)' },
+  },
   'prod-us-4': { look: broken(4000) },
   'prod-us-5': { look: broken(), run: { ...run, status: 'COMPLETED' }, state: healed },
   'prod-us-6': {},
@@ -117,11 +130,11 @@ describe('cpr status of all clusters', () => {
   });
 
   it('reports healthy only if a recent check passed and nothing has changed since', async () => {
-    assert.equal(await healthOf({ look: well() }), 'healthy');
+    assert.equal(await healthOf({ look: healthyResult() }), 'healthy');
     assert.equal(await healthOf({}), 'unknown');
-    assert.equal(await healthOf({ look: well(16) }), 'unknown');
+    assert.equal(await healthOf({ look: healthyResult(16) }), 'unknown');
     assert.equal(
-      await healthOf({ look: well(16), schedule: { ...everyFive, everyMs: 3_600_000 } }),
+      await healthOf({ look: healthyResult(16), schedule: { ...everyFive, everyMs: 3_600_000 } }),
       'healthy',
     );
     const closed = { ...run, status: 'COMPLETED' };
@@ -132,10 +145,10 @@ describe('cpr status of all clusters', () => {
   it('shows the root cause, not a note or an effect', async () => {
     const note = { ...incident(), severity: 'info' } as const;
     const effect = { ...incident(), code: 'NodeNotReady', cause: { code: incident().code } } as const;
-    assert.equal(await healthOf({ look: { ...well(), findings: [note] } }), 'healthy');
+    assert.equal(await healthOf({ look: { ...healthyResult(), findings: [note] } }), 'healthy');
     const { out } = await cpr(
       'status',
-      fleet({ lab: { look: { ...well(), findings: [note, effect, incident()] } } }),
+      fleet({ lab: { look: { ...healthyResult(), findings: [note, effect, incident()] } } }),
     );
     assert.match(out, /^critical .* lab: master-1's kubelet cannot authenticate$/m);
   });
@@ -156,7 +169,7 @@ describe('cpr status of all clusters', () => {
   });
 
   it('treats a cluster as paused if its pause state cannot be read', async () => {
-    const gateway = fleet({ lab: { look: well() } });
+    const gateway = fleet({ lab: { look: healthyResult() } });
     gateway.brake!.read = () => Promise.reject(failure('NoWorker', { what: 'No response.' }));
     assert.match((await cpr('status', gateway)).out, /Treated as paused/);
   });
@@ -172,17 +185,20 @@ describe('cpr status of all clusters', () => {
   });
 
   it('limits concurrency when it queries 500 clusters', async () => {
-    let asked = 0;
-    let most = 0;
-    const names = Array.from({ length: 500 }, (_, number) => [`prod-${number}`, { look: well() }] as const);
+    let inFlight = 0;
+    let peak = 0;
+    const names = Array.from(
+      { length: 500 },
+      (_, number) => [`prod-${number}`, { look: healthyResult() }] as const,
+    );
     const gateway = fleet(Object.fromEntries(names));
     gateway.brake!.read = async () => {
-      most = Math.max(most, ++asked);
+      peak = Math.max(peak, ++inFlight);
       await new Promise(setImmediate);
-      asked -= 1;
+      inFlight -= 1;
       return { state: 'off' };
     };
     assert.equal((await printed(gateway)).clusters.length, 502);
-    assert.ok(most > 1 && most <= 20, String(most));
+    assert.ok(peak > 1 && peak <= 20, String(peak));
   });
 });

@@ -23,23 +23,23 @@ describe('cpr watch', () => {
 
 describe('a followed recovery', () => {
   it('stops immediately on Ctrl-C, even if a query hangs', async () => {
-    const silent = { ...runThrough(waiting()), state: () => new Promise<never>(() => {}) };
-    const { code } = await cpr('recover lab', silent, { interruptAfter: 20 });
+    const unresponsive = { ...runThrough(waiting()), state: () => new Promise<never>(() => {}) };
+    const { code } = await cpr('recover lab', unresponsive, { interruptAfter: 20 });
     assert.equal(code, 2);
   });
 
-  const away = failure('TemporalUnreachable', { what: 'Temporal stopped responding.' });
+  const unreachable = failure('TemporalUnreachable', { what: 'Temporal stopped responding.' });
   const noWorker = failure('NoWorker', {
     what: 'No worker responded.',
     next: 'Run `cpr worker` to start one.',
   });
   for (const [what, error, newestRun] of [
-    ['server', away, () => Promise.reject(away)],
+    ['server', unreachable, () => Promise.reject(unreachable)],
     ['worker', noWorker, runThrough(waiting()).newestRun!],
   ] as const) {
     it(`is still followed after a ${what} outage, which is reported once`, async () => {
-      const answers = [() => Promise.reject(error), () => Promise.reject(error), async () => waiting()];
-      const state = () => (answers.length > 1 ? answers.shift()! : answers[0]!)();
+      const responses = [() => Promise.reject(error), () => Promise.reject(error), async () => waiting()];
+      const state = () => (responses.length > 1 ? responses.shift()! : responses[0]!)();
       const gateway = { ...runThrough(waiting()), state, newestRun };
       const { code, err } = await cpr('recover lab --runbook KubeletAuthRecovery', gateway);
       assert.equal(code, 6);

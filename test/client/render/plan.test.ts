@@ -7,14 +7,14 @@ import type { View } from '../../../client/render/view.ts';
 import { isDangerous, summaryOf } from '../../../domain/pages/summaries.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { cleanupPlanIn, judgeCleanup } from '../../support/cleanups.ts';
+import { cleanupPlanIn, cleanupVerdict } from '../../support/cleanups.ts';
 import { fullCluster, spacePlanOf } from '../../support/etcd-space.ts';
 import { planFor as etcdPlanFor } from '../../support/etcd/decisions.ts';
 import { addressChanged, certificateBroken, dataCorrupt } from '../../support/etcd/faults.ts';
-import { quorumPlan, surveyed } from '../../support/etcd/quorum.ts';
-import { adminFile, noSecret, noSigner, planFor } from '../../support/ladder.ts';
-import { lend } from '../../support/lent.ts';
-import { healthyObservation, kubeletOf, leftRun, observedAt } from '../../support/observations.ts';
+import { inspected, quorumPlan } from '../../support/etcd/quorum.ts';
+import { adminFile, noSecret, noSigner, planFor } from '../../support/kubelet-strategies.ts';
+import { addOverride } from '../../support/leftovers.ts';
+import { healthyObservation, kubeletOf, leftoverRun, observedAt } from '../../support/observations.ts';
 import { waitingRun } from '../../support/run-state.ts';
 
 const view: View = { now: Date.parse(observedAt), wide: false, style: plain, page: 'http://ui.test/run' };
@@ -32,20 +32,20 @@ const plans: Record<string, () => Plan> = {
   'a member with corrupt data': () => etcdPlanFor(dataCorrupt()),
   'a member with invalid certificates': () => etcdPlanFor(certificateBroken()),
   'a full etcd': () => spacePlanOf(fullCluster()),
-  'a quorum restore': () => quorumPlan(surveyed('stopped', 'lost', 'off')),
+  'a quorum restore': () => quorumPlan(inspected('stopped', 'lost', 'off')),
   'members that start with their existing data': () =>
-    quorumPlan(surveyed('runs', 'stopped', 'lost'), { intact: ['master-1'] }),
-  'a cleanup': () => cleanupPlanIn(judgeCleanup(littered())),
+    quorumPlan(inspected('runs', 'stopped', 'lost'), { intact: ['master-1'] }),
+  'a cleanup': () => cleanupPlanIn(cleanupVerdict(withLeftovers())),
 };
 
-function littered() {
+function withLeftovers() {
   const observation = healthyObservation();
-  kubeletOf(observation, 'master-1').traces.runs = [leftRun({ holdsBootstrap: true, restarts: 1 })];
-  lend(observation);
+  kubeletOf(observation, 'master-1').traces.runs = [leftoverRun({ holdsBootstrap: true, restarts: 1 })];
+  addOverride(observation);
   return observation;
 }
 
-function atGate(plan: Plan): RunState {
+function waitingForApproval(plan: Plan): RunState {
   const steps = plan.steps.map(({ id, sentence }) => ({ id, sentence, state: 'pending' as const }));
   const { runbook, target: node } = plan;
   return waitingRun({ runbook, node, plan, steps });
@@ -54,7 +54,7 @@ function atGate(plan: Plan): RunState {
 for (const [name, planned] of Object.entries(plans)) {
   describe(`the plan for ${name}`, () => {
     const plan = planned();
-    const state = atGate(plan);
+    const state = waitingForApproval(plan);
 
     it('fits on one screen of 40 lines, including how to respond', () => {
       const lines = renderEnd(state, view).split('\n');
@@ -89,17 +89,17 @@ for (const [name, planned] of Object.entries(plans)) {
 }
 
 it('a cleanup after many runs collapses steps that differ only in their run ID', () => {
-  const observation = littered();
+  const observation = withLeftovers();
   kubeletOf(observation, 'master-1').traces.runs = Array.from({ length: 30 }, (_, index) =>
-    leftRun({ runId: `0b1c2d3e4f${index + 10}` }),
+    leftoverRun({ runId: `0b1c2d3e4f${index + 10}` }),
   );
-  const lines = renderEnd(atGate(cleanupPlanIn(judgeCleanup(observation))), view).split('\n');
+  const lines = renderEnd(waitingForApproval(cleanupPlanIn(cleanupVerdict(observation))), view).split('\n');
   assert.ok(lines.length <= 40, `${lines.length} lines`);
   assert.ok(lines.includes('       and 29 similar steps for other runs'), lines.join('\n'));
 });
 
 it('`-o wide` shows every change, script and verification in the plan', () => {
-  const shown = renderPlanOf(atGate(planFor(() => {})), { ...view, wide: true });
+  const shown = renderPlanOf(waitingForApproval(planFor(() => {})), { ...view, wide: true });
   for (const text of ['Evidence:', 'back-up-kubelet.sh', 'Success criteria:', 'Digest '])
     assert.ok(shown.includes(text), text);
 });

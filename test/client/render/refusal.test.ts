@@ -34,19 +34,19 @@ test('a documentation reference in the current or an older format is not shown t
 
 test('a leading name keeps its capitalization', () => {
   const state = refusal();
-  for (const [sentence, told] of [
+  for (const [sentence, expected] of [
     ['MachineHealthChecks could not be read.', 'MachineHealthChecks'],
     ['master-1 is not a master.', 'master-1'],
     ['A CSR is pending.', 'a CSR'],
   ]) {
     state.outcome!.sentence = sentence!;
-    assert.ok(renderRefusal(state, view).startsWith(`Refused: ${told} `));
+    assert.ok(renderRefusal(state, view).startsWith(`Refused: ${expected} `));
   }
 });
 
 test('a run that was refused after its first step is shown as stopped, not refused', () => {
-  for (const begun of [{ steps: acting().steps }, { actedBefore: true as const }])
-    assert.match(renderRefusal({ ...refusal(), ...begun }, view), /^Stopped: /);
+  for (const started of [{ steps: acting().steps }, { actedBefore: true as const }])
+    assert.match(renderRefusal({ ...refusal(), ...started }, view), /^Stopped: /);
 });
 
 test('-o wide shows all evidence with its source', () => {

@@ -8,7 +8,16 @@ import { renderRun } from '../../../client/render/run.ts';
 import { PAGE_WIDTH, plain, styleFor, table } from '../../../client/render/text.ts';
 import type { View } from '../../../client/render/view.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { acting, blocked, brake, ended, now, observing, startedAt, waiting } from '../support/states.ts';
+import {
+  acting,
+  activePause,
+  blocked,
+  ended,
+  now,
+  observing,
+  startedAt,
+  waiting,
+} from '../support/states.ts';
 
 const view: View = { now, wide: false, style: plain, page: 'http://ui.test/run' };
 const wide: View = { ...view, wide: true };
@@ -24,8 +33,8 @@ describe('screens', () => {
     'a blocked recovery': () => renderRun(blocked(), view),
     'a recovery that requires follow-up': () =>
       renderRun(ended('owed', { owed, sentence: 'master-1 is Ready.' }), view),
-    'a paused recovery': () => renderRun({ ...acting(), paused: brake }, view),
-    'a recovery whose plan has changed': () => renderRun(overtaken(), view),
+    'a paused recovery': () => renderRun({ ...acting(), paused: activePause }, view),
+    'a recovery whose plan has changed': () => renderRun(withChangedPlan(), view),
     'a step that can be skipped': () => renderRun(skippable(), view),
     'a successful recovery': () =>
       renderEnd(
@@ -113,7 +122,7 @@ const faults = [
   },
 ];
 
-function overtaken(): RunState {
+function withChangedPlan(): RunState {
   const state = waiting();
   const proof = { principal: 'anna', key: 'SHA256:anna' };
   const vote = { gate: 'plan-2', nonce: 'n', decision: 'approve', by: 'anna', reason: 'seen' } as const;

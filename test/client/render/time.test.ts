@@ -10,7 +10,7 @@ after(() => {
 
 const at = '2026-12-18T02:04:31.000Z';
 
-for (const [zone, told] of [
+for (const [zone, expected] of [
   ['UTC', '02:04 UTC'],
   ['Europe/Berlin', '03:04 CET'],
   ['America/New_York', '2026-12-17 21:04 EST'],
@@ -20,7 +20,7 @@ for (const [zone, told] of [
   test(`a time is shown in the local time zone: ${zone}`, () => {
     process.env['TZ'] = zone;
     const soon = zone === 'America/New_York' ? Date.parse(at) + 86_400_000 : Date.parse(at) + 60_000;
-    assert.equal(formatTime(at, soon), told);
+    assert.equal(formatTime(at, soon), expected);
   });
 }
 

@@ -65,7 +65,7 @@ const inventory: KnownClusters = {
   ]),
 };
 
-export interface Ran {
+export interface CommandResult {
   code: number;
   out: string;
   err: string;
@@ -76,7 +76,7 @@ export async function cpr(
   line: string,
   gateway: Partial<Gateway> = {},
   { allowedSigners, known, interruptAfter, ...options }: RunOptions = {},
-): Promise<Ran> {
+): Promise<CommandResult> {
   const console = fakeConsole(options);
   if (interruptAfter !== undefined) setTimeout(console.interrupt, interruptAfter);
   const code = await runCommandLine(words(line), console.io, {

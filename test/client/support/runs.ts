@@ -41,9 +41,9 @@ export function acceptingRun(state: RunState) {
     sent.push(message);
     return 'Accepted.';
   };
-  const vote: Gateway['vote'] = async (_run, cast) => {
-    votes.push(cast);
-    sent.push(cast);
+  const vote: Gateway['vote'] = async (_run, response) => {
+    votes.push(response);
+    sent.push(response);
     return { have: 1, need: 1, sentence: 'Approved: 1 of 1.' };
   };
   return { gateway: { ...runThrough(state), vote, abort: accept, resolve: accept }, votes, sent };

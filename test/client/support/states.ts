@@ -11,7 +11,7 @@ process.env['TZ'] = 'Europe/Berlin';
 export const startedAt = '2026-11-22T03:00:00.000Z';
 /** The current time in every test: five minutes after the start. */
 export const now = Date.parse('2026-11-22T03:05:00.000Z');
-export const brake = {
+export const activePause = {
   by: 'olga',
   reason: 'the switch is being replaced',
   since: '2026-11-22T03:01:00.000Z',
@@ -77,7 +77,7 @@ function plan(): KubeletPlan {
   };
 }
 
-export function gate(): ApprovalRequest {
+export function approvalRequest(): ApprovalRequest {
   return {
     id: 'plan-1',
     nonce: '5b0c7d1e-0000-4000-8000-000000000001',
@@ -126,7 +126,7 @@ export function waiting(): RunState {
     phase: 'waiting-for-approval',
     plan: plan(),
     digest,
-    gate: gate(),
+    gate: approvalRequest(),
     steps: steps('pending', 'pending', 'pending'),
     timeline: [
       ...state.timeline,

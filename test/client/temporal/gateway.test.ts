@@ -79,11 +79,11 @@ describe('the Temporal gateway', () => {
   it('stops waiting for a worker on Ctrl-C', async () => {
     const temporal = fakeTemporal({ appearsAfter: Number.POSITIVE_INFINITY });
     const controller = new AbortController();
-    const looking = failureOf(
+    const diagnosing = failureOf(
       temporal.gateway.diagnose('lab', { timeoutMs: 60_000, signal: controller.signal }),
     );
     setImmediate(() => controller.abort());
-    assert.equal((await looking).code, 'Cancelled');
+    assert.equal((await diagnosing).code, 'Cancelled');
     assert.equal(temporal.calls['start'], undefined);
   });
 
@@ -111,11 +111,11 @@ describe('the Temporal gateway', () => {
   it('stops waiting for a diagnosis on Ctrl-C', async () => {
     const temporal = fakeTemporal({ result: () => new Promise(() => {}) });
     const controller = new AbortController();
-    const looking = failureOf(
+    const diagnosing = failureOf(
       temporal.gateway.diagnose('lab', { timeoutMs: 60_000, signal: controller.signal }),
     );
     setImmediate(() => controller.abort());
-    assert.equal((await looking).code, 'Cancelled');
+    assert.equal((await diagnosing).code, 'Cancelled');
   });
 
   it('reuses the update ID only for an identical approval', async () => {
@@ -144,8 +144,8 @@ describe('the Temporal gateway', () => {
     ['a run that is overloaded with queries', grpc(8), 'NoWorker', 1],
     ['a missing role', grpc(7), 'NotAuthorized', 4],
   ];
-  for (const [claim, error, code, exitCode] of errors) {
-    it(`reports ${claim} as ${code}`, async () => {
+  for (const [what, error, code, exitCode] of errors) {
+    it(`reports ${what} as ${code}`, async () => {
       const failed = await failureOf(fakeTemporal({ update: error }).gateway.vote(run, vote));
       assert.equal(failed.code, code);
       assert.equal(failed.exitCode, exitCode);
@@ -209,7 +209,7 @@ describe('the schedule of a cluster', () => {
   });
 });
 
-interface Behaviour {
+interface Behavior {
   /** Type of the recovery that is open. */
   open?: string;
   /** Seconds since a worker polled, by queue. */
@@ -227,30 +227,30 @@ interface FakeTemporal {
 }
 
 /** The part of the SDK's client that the gateway uses. */
-function fakeTemporal(behaviour: Behaviour = {}): FakeTemporal {
+function fakeTemporal(behavior: Behavior = {}): FakeTemporal {
   const calls: FakeTemporal['calls'] = {};
   const record = (name: string, ...args: unknown[]) => void (calls[name] ??= []).push(args);
   const session = sessionWith({
     connection: { close: async () => {} },
-    workflow: workflowClient(behaviour, record),
-    schedule: scheduleClient(behaviour, record),
+    workflow: workflowClient(behavior, record),
+    schedule: scheduleClient(behavior, record),
     workflowService: {
       describeTaskQueue: async ({ taskQueue }: { taskQueue: { name: string } }) => {
         record('describeTaskQueue', taskQueue.name);
-        if (calls['describeTaskQueue']!.length <= (behaviour.appearsAfter ?? 0)) return { pollers: [] };
-        const { [taskQueue.name]: age } = behaviour.pollers ?? { runbooks: 0, 'cluster/lab': 0 };
+        if (calls['describeTaskQueue']!.length <= (behavior.appearsAfter ?? 0)) return { pollers: [] };
+        const { [taskQueue.name]: age } = behavior.pollers ?? { runbooks: 0, 'cluster/lab': 0 };
         const seconds = Math.floor(Date.now() / 1000) - (age ?? 0);
         return { pollers: age === undefined ? [] : [{ lastAccessTime: { seconds } }] };
       },
     },
   });
-  const patience = { forMs: behaviour.appearsAfter === undefined ? 0 : 60_000, everyMs: 1 };
+  const patience = { forMs: behavior.appearsAfter === undefined ? 0 : 60_000, everyMs: 1 };
   return { gateway: gatewayOf(session, patience), calls };
 }
 
 type Recorder = (name: string, ...args: unknown[]) => void;
 
-function workflowClient({ open, result, update }: Behaviour, record: Recorder) {
+function workflowClient({ open, result, update }: Behavior, record: Recorder) {
   return {
     start: async (type: string, options: unknown) => {
       record('start', type, options);
@@ -275,7 +275,7 @@ function workflowClient({ open, result, update }: Behaviour, record: Recorder) {
   };
 }
 
-function scheduleClient({ scheduleEvery }: Behaviour, record: Recorder) {
+function scheduleClient({ scheduleEvery }: Behavior, record: Recorder) {
   const described = {
     scheduleId: 'health-check/lab',
     spec: { intervals: [{ every: scheduleEvery, offset: 0 }] },

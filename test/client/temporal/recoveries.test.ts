@@ -16,19 +16,19 @@ const described = {
 
 describe('recoveries in Temporal', () => {
   it('are found by run ID, and invalid IDs are not looked up', async () => {
-    const asked: unknown[] = [];
+    const lookups: unknown[] = [];
     const session = sessionWith({
       workflow: {
         getHandle: (...names: unknown[]) => {
-          asked.push(names);
+          lookups.push(names);
           return { describe: async () => described };
         },
       },
     });
     assert.equal((await runWithId(session, 'lab', run.runId))?.runId, run.runId);
-    for (const none of ['', 'unknown', `${run.runId}0`])
-      assert.equal(await runWithId(session, 'lab', none), undefined);
-    assert.deepEqual(asked, [['recovery/lab', run.runId]]);
+    for (const invalid of ['', 'unknown', `${run.runId}0`])
+      assert.equal(await runWithId(session, 'lab', invalid), undefined);
+    assert.deepEqual(lookups, [['recovery/lab', run.runId]]);
   });
 
   it('are not joined if they have just finished: a new one starts', async () => {

@@ -83,8 +83,8 @@ describe("Alertmanager's webhook", () => {
   });
 
   it('returns 503 for transient failures, so that Alertmanager retries', async (t) => {
-    const away = failure('TemporalUnreachable', { what: 'Temporal is not responding.' });
-    const { send } = await listen(t, { requestHealthCheck: () => Promise.reject(away) });
+    const unreachable = failure('TemporalUnreachable', { what: 'Temporal is not responding.' });
+    const { send } = await listen(t, { requestHealthCheck: () => Promise.reject(unreachable) });
     assert.equal((await send(recorded('firing'))).status, 503);
     assert.equal(alertsApi.refuse('TooMany', 'Too many.').status, 503);
     assert.equal(alertsApi.refuse('TooSlow', 'Too slow.').status, 503);
@@ -100,10 +100,10 @@ describe("Alertmanager's webhook", () => {
       [{ version: '4', alerts: [{ status: 'firing', labels: { a: 1 } }] }, /`alerts\.0\.labels\.a`/],
       [{ version: '4', alerts: [{ status: 'pending', labels: {} }] }, /`alerts\.0\.status`/],
     ];
-    for (const [body, says] of cases) {
-      const answer = await send(body);
-      assert.equal(answer.status, 400);
-      assert.match(answer.body.error.message, says);
+    for (const [body, expected] of cases) {
+      const response = await send(body);
+      assert.equal(response.status, 400);
+      assert.match(response.body.error.message, expected);
     }
     const got = await ask('GET', '/v1/alerts');
     assert.deepEqual([got.status, got.headers.allow], [405, 'POST']);

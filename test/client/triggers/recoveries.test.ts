@@ -48,11 +48,11 @@ describe('the recoveries API', () => {
       reason: 'ticket 4711',
     };
     assert.deepEqual(requests, [[request, 'KubeletAuthRecovery']]);
-    const told = recoveryResponseSchema.parse(body);
-    assert.equal(told.address, `https://127.0.0.1:${port}${path}/${run.runId}`);
-    assert.equal(headers.location, told.address);
+    const recovery = recoveryResponseSchema.parse(body);
+    assert.equal(recovery.address, `https://127.0.0.1:${port}${path}/${run.runId}`);
+    assert.equal(headers.location, recovery.address);
     assert.match(
-      told.sentence,
+      recovery.sentence,
       /^Started KubeletAuthRecovery on lab\. .* nothing is changed until the plan is approved\.$/,
     );
   });
@@ -71,12 +71,12 @@ describe('the recoveries API', () => {
     });
     const { status, body } = await ask('POST', path);
     assert.equal(status, 200);
-    const told = recoveryResponseSchema.parse(body);
+    const recovery = recoveryResponseSchema.parse(body);
     assert.match(
-      told.sentence,
-      /^Joined the open recovery: KubeletAuthRecovery for master-1 of lab is waiting for approval/,
+      recovery.sentence,
+      /^Joined the open recovery: KubeletAuthRecovery for master-1 in lab is waiting for approval/,
     );
-    assert.match(told.waitsFor ?? '', /^1 approval until /);
+    assert.match(recovery.waitsFor ?? '', /^1 approval until /);
   });
 
   it('reports a conflict if a different recovery is open', async (t) => {
@@ -117,8 +117,8 @@ describe('the recoveries API', () => {
   });
 
   it('reports an open recovery even if no worker responds', async (t) => {
-    const away = failure('NoWorker', { what: 'No worker responded.' });
-    const { ask } = await open(t, { runWithId: async () => run, state: () => Promise.reject(away) });
+    const noWorker = failure('NoWorker', { what: 'No worker responded.' });
+    const { ask } = await open(t, { runWithId: async () => run, state: () => Promise.reject(noWorker) });
     const { status, body } = await ask('GET', `${path}/${run.runId}`);
     assert.deepEqual([status, body.status], [200, 'open']);
   });
@@ -136,10 +136,10 @@ describe('the recoveries API', () => {
       ['DELETE', path, undefined, 405, /GET, POST/],
       ['GET', '/v1/nodes', undefined, 404, /openapi\.json/],
     ];
-    for (const [method, at, body, status, says] of cases) {
-      const answer = await ask(method, at, { body });
-      assert.equal(answer.status, status, `${method} ${at}`);
-      assert.match(errorResponseSchema.parse(answer.body).error.message, says);
+    for (const [method, at, body, status, expected] of cases) {
+      const response = await ask(method, at, { body });
+      assert.equal(response.status, status, `${method} ${at}`);
+      assert.match(errorResponseSchema.parse(response.body).error.message, expected);
     }
     assert.equal((await ask('POST', path)).status, 503);
   });
@@ -151,11 +151,11 @@ describe('the recoveries API', () => {
   });
 
   it('starts nothing if the diagnosis fails', async (t) => {
-    const unseen = await open(t, { diagnose: failing('RunFailed') });
-    assert.equal((await unseen.ask('POST', path)).status, 503);
+    const undiagnosed = await open(t, { diagnose: failing('RunFailed') });
+    assert.equal((await undiagnosed.ask('POST', path)).status, 503);
     const unserved = await open(t, { diagnose: failing('NoWorker') });
     assert.equal((await unserved.ask('POST', path)).status, 503);
-    assert.deepEqual([unseen.requests.length, unserved.requests.length], [0, 0]);
+    assert.deepEqual([undiagnosed.requests.length, unserved.requests.length], [0, 0]);
   });
 
   it('serves exactly what its OpenAPI document describes', async (t) => {

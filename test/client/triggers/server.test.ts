@@ -11,7 +11,7 @@ import type { Api, ApiRequest } from '../../../client/triggers/api.ts';
 import { statusOf } from '../../../client/triggers/refuse.ts';
 import { certificate, serverCertificate } from '../../activities/support/certificates.ts';
 import { until } from '../../temporal/support/processes.ts';
-import { portalToken, serve, type Served } from './support/serve.ts';
+import { portalToken, serve, type TestServer } from './support/serve.ts';
 
 /** An API that echoes each request. */
 function echo(more: Partial<Api> = {}): Api & { calls: ApiRequest[] } {
@@ -29,7 +29,7 @@ function echo(more: Partial<Api> = {}): Api & { calls: ApiRequest[] } {
   };
 }
 
-const askTemporal: Api['handle'] = async (_, { connect: connectTo }) => {
+const connectToTemporal: Api['handle'] = async (_, { connect: connectTo }) => {
   await connectTo();
   return { status: 200 };
 };
@@ -73,11 +73,11 @@ describe('the trigger server', () => {
         ['/echo/%00', {}, '{}', /control characters/],
         ['/echo', { host: 'a b' }, '{}', /Host/],
       ];
-    for (const [path, headers, body, says] of cases) {
+    for (const [path, headers, body, expected] of cases) {
       const answer = await ask('POST', path, { body, headers });
       assert.equal(answer.status, 418, path);
       assert.equal(answer.body.mine, 'BadRequest');
-      assert.match(answer.body.sentence, says);
+      assert.match(answer.body.sentence, expected);
     }
     assert.deepEqual(api.calls, []);
   });
@@ -111,15 +111,17 @@ describe('the trigger server', () => {
   });
 
   it('reports a Temporal outage without revealing its address, and recovers afterward', async (t) => {
-    const away = failure('TemporalUnreachable', { what: 'Temporal is not responding at secret-host:7233.' });
-    let isAway = true;
-    const connectTo = async () => (isAway ? Promise.reject(away) : ({} as never));
-    const { ask, log } = await serve(t, { apis: [echo({ handle: askTemporal })], connect: connectTo });
+    const unreachable = failure('TemporalUnreachable', {
+      what: 'Temporal is not responding at secret-host:7233.',
+    });
+    let isDown = true;
+    const connectTo = async () => (isDown ? Promise.reject(unreachable) : ({} as never));
+    const { ask, log } = await serve(t, { apis: [echo({ handle: connectToTemporal })], connect: connectTo });
     const refused = await ask('GET', '/echo');
     assert.equal(refused.body.mine, 'Unavailable');
     assert.doesNotMatch(refused.body.sentence, /secret-host/);
     assert.match(JSON.stringify(log), /secret-host/);
-    isAway = false;
+    isDown = false;
     assert.equal((await ask('GET', '/echo')).status, 200);
   });
 
@@ -144,19 +146,19 @@ describe('the trigger server', () => {
   });
 
   it('completes in-flight requests before it stops', async (t) => {
-    const begun = Promise.withResolvers<void>();
+    const started = Promise.withResolvers<void>();
     const go = Promise.withResolvers<void>();
     const answer = async () => {
-      begun.resolve();
+      started.resolve();
       await go.promise;
       return { status: 200, body: 'done' };
     };
     const { ask, stop } = await serve(t, { apis: [echo({ handle: answer })] });
-    const asked = ask('GET', '/echo');
-    await begun.promise;
+    const options = ask('GET', '/echo');
+    await started.promise;
     const stopped = stop();
     go.resolve();
-    assert.equal((await asked).body, 'done');
+    assert.equal((await options).body, 'done');
     await stopped;
     await assert.rejects(ask('GET', '/echo'), /ECONNREFUSED/);
   });
@@ -190,7 +192,7 @@ describe('the trigger server', () => {
   });
 });
 
-const starts = (change: (directory: string) => object) => async (t: TestContext) => {
+const failsToStart = (change: (directory: string) => object) => async (t: TestContext) => {
   const { directory } = await serve(t, { apis: [] });
   await writeFile(`${directory}/empty`, '');
   const triggers = change(directory);
@@ -202,15 +204,15 @@ describe('a server with an unusable configuration', () => {
 
   it(
     'does not start without a certificate',
-    starts((at) => ({ certificate: `${at}/missing` })),
+    failsToStart((at) => ({ certificate: `${at}/missing` })),
   );
   it(
     'does not start with an empty key',
-    starts((at) => ({ key: `${at}/empty` })),
+    failsToStart((at) => ({ key: `${at}/empty` })),
   );
   it(
     'does not fall back to the public CAs if its client CA file is empty',
-    starts((at) => ({ clientAuthorities: `${at}/empty`, callers })),
+    failsToStart((at) => ({ clientAuthorities: `${at}/empty`, callers })),
   );
   it('does not start on a port that is in use', async (t) => {
     const { port } = await serve(t, { apis: [] });
@@ -221,8 +223,8 @@ describe('a server with an unusable configuration', () => {
 
 const presents = ({ pem, key }: { pem: string; key: string }) => ({ token: null, cert: pem, key });
 
-const refusedFor = async ({ ask }: Served, asked: Parameters<Served['ask']>[2]) => {
-  const { body } = await ask('GET', '/echo', asked);
+const authenticationResult = async ({ ask }: TestServer, options: Parameters<TestServer['ask']>[2]) => {
+  const { body } = await ask('GET', '/echo', options);
   return body.mine ?? `called by ${body.caller}`;
 };
 
@@ -239,13 +241,13 @@ describe('caller authentication', () => {
   it('accepts only the token that is currently in the file', async (t) => {
     const served = await serve(t, { apis: [echo()] });
     const file = `${served.directory}/portal.token`;
-    assert.equal(await refusedFor(served, {}), 'called by portal (127.0.0.1)');
-    assert.equal(await refusedFor(served, { token: 'wrong' }), 'NotProved');
-    assert.equal(await refusedFor(served, { token: null }), 'NotProved');
+    assert.equal(await authenticationResult(served, {}), 'called by portal (127.0.0.1)');
+    assert.equal(await authenticationResult(served, { token: 'wrong' }), 'NotProved');
+    assert.equal(await authenticationResult(served, { token: null }), 'NotProved');
     await writeFile(file, 'another-token-of-the-portal');
-    assert.equal(await refusedFor(served, {}), 'NotProved');
+    assert.equal(await authenticationResult(served, {}), 'NotProved');
     assert.equal(
-      await refusedFor(served, { token: 'another-token-of-the-portal' }),
+      await authenticationResult(served, { token: 'another-token-of-the-portal' }),
       'called by portal (127.0.0.1)',
     );
     assert.doesNotMatch(JSON.stringify(served.log), /another-token|a-token-that/);
@@ -256,17 +258,20 @@ describe('caller authentication', () => {
     const file = `${served.directory}/portal.token`;
     for (const token of ['', 'short']) {
       await writeFile(file, token);
-      assert.equal(await refusedFor(served, { headers: { authorization: `Bearer ${token}` } }), 'NotProved');
+      assert.equal(
+        await authenticationResult(served, { headers: { authorization: `Bearer ${token}` } }),
+        'NotProved',
+      );
     }
     await rm(file);
-    assert.equal(await refusedFor(served, {}), 'NotProved');
+    assert.equal(await authenticationResult(served, {}), 'NotProved');
   });
 
   it('rejects a token that two callers share', async (t) => {
     const served = await serve(t, { apis: [echo()] });
     const { callers } = served.triggers;
     Object.assign(callers, { other: callers['portal'] });
-    assert.equal(await refusedFor(served, {}), 'NotProved');
+    assert.equal(await authenticationResult(served, {}), 'NotProved');
   });
 
   it('accepts a certificate from a configured CA with a known name', async (t) => {
@@ -276,24 +281,27 @@ describe('caller authentication', () => {
     const served = await serve(t, { apis: [echo()] });
     const authorities = `${served.directory}/authorities.pem`;
     await writeFile(authorities, `${ours!.pem}${unknown!.pem}`);
-    const proving = await serve(t, {
+    const withClientCa = await serve(t, {
       apis: [echo()],
       triggers: { clientAuthorities: authorities, callers: { script: { certificate: 'robot' } } },
     });
-    assert.equal(await refusedFor(proving, presents(ours!)), 'called by script (127.0.0.1)');
+    assert.equal(await authenticationResult(withClientCa, presents(ours!)), 'called by script (127.0.0.1)');
     const fromPage = { ...presents(ours!), headers: { origin: 'https://example.com' } };
-    assert.equal(await refusedFor(proving, fromPage), 'NotProved');
-    assert.equal(await refusedFor(proving, presents(unknown!)), 'NotProved');
-    assert.equal(await refusedFor(proving, presents(theirs!)), 'NotProved');
+    assert.equal(await authenticationResult(withClientCa, fromPage), 'NotProved');
+    assert.equal(await authenticationResult(withClientCa, presents(unknown!)), 'NotProved');
+    assert.equal(await authenticationResult(withClientCa, presents(theirs!)), 'NotProved');
   });
 
   it('accepts local requests only if the inventory allows it, and never from a proxy or web page', async (t) => {
     const closed = await serve(t, { apis: [echo()] });
-    assert.equal(await refusedFor(closed, { token: null }), 'NotProved');
+    assert.equal(await authenticationResult(closed, { token: null }), 'NotProved');
     const open = await serve(t, { apis: [echo()], triggers: { fromThisHost: true } });
-    assert.equal(await refusedFor(open, { token: null }), 'called by this host (127.0.0.1)');
-    assert.equal(await refusedFor(open, { token: 'wrong' }), 'NotProved');
+    assert.equal(await authenticationResult(open, { token: null }), 'called by this host (127.0.0.1)');
+    assert.equal(await authenticationResult(open, { token: 'wrong' }), 'NotProved');
     for (const name of ['x-forwarded-for', 'forwarded', 'origin'])
-      assert.equal(await refusedFor(open, { token: null, headers: { [name]: '127.0.0.1' } }), 'NotProved');
+      assert.equal(
+        await authenticationResult(open, { token: null, headers: { [name]: '127.0.0.1' } }),
+        'NotProved',
+      );
   });
 });

@@ -22,7 +22,7 @@ export interface ProductionTemporal {
 
 const deploy = join(import.meta.dirname, '../../../deploy/temporal');
 /** The ports in deploy/temporal/; each is replaced with a free one. */
-const usualPorts = ['5432', '7233', '7234', '7235', '7239', '6933', '6934', '6935', '6939', '8000'];
+const defaultPorts = ['5432', '7233', '7234', '7235', '7239', '6933', '6934', '6935', '6939', '8000'];
 
 export async function startProductionTemporal(): Promise<ProductionTemporal> {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-cluster-'));
@@ -30,9 +30,9 @@ export async function startProductionTemporal(): Promise<ProductionTemporal> {
   await mustRun(['chmod', '711', directory]);
   const tls = join(directory, 'tls');
   await mustRun([join(deploy, 'certificates.sh'), tls, 'temporal.example.test', 'worker']);
-  const free = await lowPorts(usualPorts.length);
-  const ports = new Map(usualPorts.map((port, index) => [port, String(free[index])]));
-  const place = (text: string) =>
+  const free = await lowPorts(defaultPorts.length);
+  const ports = new Map(defaultPorts.map((port, index) => [port, String(free[index])]));
+  const localize = (text: string) =>
     text
       .replaceAll('/etc/temporal/tls', tls)
       .replaceAll('0.0.0.0', '127.0.0.1')
@@ -40,7 +40,7 @@ export async function startProductionTemporal(): Promise<ProductionTemporal> {
   const database = await startPostgres(join(directory, 'postgres'), tls, Number(ports.get('5432')));
   await mkdir(join(directory, 'temporal'));
   const config = await readFile(join(deploy, 'production.yaml'), 'utf8');
-  await writeFile(join(directory, 'temporal', 'production.yaml'), place(config));
+  await writeFile(join(directory, 'temporal', 'production.yaml'), localize(config));
   await makeSchema(tls, ports.get('5432') ?? '');
 
   const address = `127.0.0.1:${ports.get('7233')}`;

@@ -8,7 +8,7 @@ import { type ProductionTemporal, startProductionTemporal } from './production-t
 export const cluster = 'simulated-eu-1';
 
 /** The changes that recover the practice cluster, each made once. */
-export const everyActOnce = [
+export const expectedEffects = [
   'back up master-1',
   'pause masters',
   'install bootstrap master-1',

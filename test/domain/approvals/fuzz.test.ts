@@ -102,7 +102,7 @@ test('any input is validated without throwing, and only fully valid input is acc
   let accepted = 0;
   await fc.assert(
     fc.property(anyInput, (sent) => {
-      accepted += checkVote(sent, gate);
+      accepted += checkResponse(sent, gate);
       checkCommands(sent);
     }),
     { seed, numRuns: 2_000 },
@@ -126,14 +126,14 @@ test('in signed mode, input without a signature is always refused', async () => 
   );
 });
 
-function checkVote(sent: unknown, at: ApprovalRequest): number {
-  const judged = validateResponse(sent, at, now);
-  if ('refused' in judged) {
-    assert.ok(approvalRefusals.includes(judged.refused));
-    assert.ok(judged.sentence.length < 250 && isOneLine(judged.sentence), judged.sentence);
+function checkResponse(sent: unknown, at: ApprovalRequest): number {
+  const result = validateResponse(sent, at, now);
+  if ('refused' in result) {
+    assert.ok(approvalRefusals.includes(result.refused));
+    assert.ok(result.sentence.length < 250 && isOneLine(result.sentence), result.sentence);
     return 0;
   }
-  const { counts } = judged;
+  const { counts } = result;
   assert.deepEqual([counts.gate, counts.nonce], [at.id, at.nonce]);
   assert.ok(counts.by !== '' && counts.reason !== '' && JSON.stringify(counts).length < 10_000);
   const known = [
@@ -151,13 +151,13 @@ function checkVote(sent: unknown, at: ApprovalRequest): number {
 }
 
 function checkCommands(sent: unknown): void {
-  for (const judged of [
+  for (const result of [
     validateResolve(sent, blocked, now),
     validateAbort(sent, state, now),
     validateSupersede(sent, state, now),
   ]) {
-    if ('counts' in judged) assert.ok(judged.counts.by !== '' && judged.counts.reason !== '');
-    else assert.ok(commandRefusals.includes(judged.refused) && isOneLine(judged.sentence), judged.sentence);
+    if ('counts' in result) assert.ok(result.counts.by !== '' && result.counts.reason !== '');
+    else assert.ok(commandRefusals.includes(result.refused) && isOneLine(result.sentence), result.sentence);
   }
 }
 

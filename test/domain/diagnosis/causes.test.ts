@@ -4,7 +4,7 @@ import { known } from '../../../domain/cluster/reading.ts';
 import { causesFirst } from '../../../domain/diagnosis/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from '../../../domain/diagnosis/finding.ts';
-import { installs } from '../../support/faults/platform.ts';
+import { rollOutRevision } from '../../support/faults/platform.ts';
 import {
   healthyObservation,
   incidentOn,
@@ -30,14 +30,14 @@ test('every listed cause is a finding, and there are no cycles', () => {
   }
 });
 
-function one(code: FindingCode, severity: Finding['severity'], node?: string): Finding {
+function findingOf(code: FindingCode, severity: Finding['severity'], node?: string): Finding {
   return { code, severity, sentence: '', evidence: [], remedy: { page: '' }, ...(node ? { node } : {}) };
 }
 
 test('a fault on one node is never the cause of a fault on another', () => {
   const found = [
-    one('NodeNotReady', 'critical', 'master-0'),
-    one('EtcdMemberUnhealthy', 'critical', 'master-1'),
+    findingOf('NodeNotReady', 'critical', 'master-0'),
+    findingOf('EtcdMemberUnhealthy', 'critical', 'master-1'),
   ];
   assert.ok(causesFirst(found).every(({ cause }) => cause === undefined));
 });
@@ -48,8 +48,8 @@ test('an admin credential that is only stored on a node is not the cause of fail
     ['critical', 'AdminCredentialOnNode'],
   ] as const) {
     const found = [
-      one('AdminCredentialOnNode', severity, 'master-1'),
-      one('OperatorDegraded', 'warning', 'master-1'),
+      findingOf('AdminCredentialOnNode', severity, 'master-1'),
+      findingOf('OperatorDegraded', 'warning', 'master-1'),
     ];
     assert.equal(causesFirst(found).find(({ code }) => code === 'OperatorDegraded')?.cause?.code, cause);
   }
@@ -57,10 +57,10 @@ test('an admin credential that is only stored on a node is not the cause of fail
 
 test('a warning that causes a critical finding is listed before that finding and before other warnings', () => {
   const found = [
-    one('SignerDown', 'warning'),
-    one('EtcdDiskSlow', 'warning'),
-    one('EtcdNoLeader', 'critical'),
-    one('ApiUnreachable', 'critical'),
+    findingOf('SignerDown', 'warning'),
+    findingOf('EtcdDiskSlow', 'warning'),
+    findingOf('EtcdNoLeader', 'critical'),
+    findingOf('ApiUnreachable', 'critical'),
   ];
   assert.deepEqual(
     causesFirst(found).map(({ code, cause }) => [code, cause?.code]),
@@ -75,7 +75,7 @@ test('a warning that causes a critical finding is listed before that finding and
 
 test('a revision that waits for a lost kubelet is not reported as a rollout or as a cause', () => {
   const observation = incidentOn('master-1');
-  installs(observation);
+  rollOutRevision(observation);
   masterOf(observation, 'master-1').apiServer = known({ healthy: false, detail: '500' }, 'ssh');
   const found = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
   assert.deepEqual(
@@ -89,7 +89,7 @@ test('a revision that waits for a lost kubelet is not reported as a rollout or a
 
 test('a rollout that has lasted an hour is not a cause, because its operator may have died', () => {
   const observation = healthyObservation();
-  installs(observation, 'etcd');
+  rollOutRevision(observation, 'etcd');
   masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: 'connection refused' }, 'ssh');
   const etcd = {
     name: 'etcd',
@@ -109,8 +109,8 @@ test('a rollout that has lasted an hour is not a cause, because its operator may
 
 test('a consequence of an informational finding is also informational', () => {
   const found = [
-    one('RevisionRollOut', 'info', 'master-1'),
-    one('ApiServerUnhealthy', 'critical', 'master-1'),
+    findingOf('RevisionRollOut', 'info', 'master-1'),
+    findingOf('ApiServerUnhealthy', 'critical', 'master-1'),
   ];
   assert.deepEqual(
     causesFirst(found).map(({ severity }) => severity),

@@ -6,17 +6,17 @@ import { diagnose as diagnoseWith } from '../../../domain/diagnosis/diagnose.ts'
 import { type Finding, findingCodes, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { etcdFaults } from '../../support/faults/etcd.ts';
 import { nodeFaults, throughMaster } from '../../support/faults/nodes.ts';
+import { permissionFaults } from '../../support/faults/permissions.ts';
 import { platformFaults } from '../../support/faults/platform.ts';
 import { podFaults } from '../../support/faults/pods.ts';
-import { rightsFaults } from '../../support/faults/rights.ts';
-import { leaseReads, lend } from '../../support/lent.ts';
+import { addOverride, setOverrideReading } from '../../support/leftovers.ts';
 import {
   apiUnreachable,
   healthyObservation,
   incidentOn,
   kubeletOf,
-  laterLook,
-  leftRun,
+  laterObservation,
+  leftoverRun,
   masterOf,
   masters,
   nodeOf,
@@ -32,7 +32,7 @@ function diagnose(observation: Observation): Finding[] {
 
 test('a healthy control plane has no findings, now and later', () => {
   assert.deepEqual(diagnose(healthyObservation()), []);
-  assert.deepEqual(diagnose(laterLook(healthyObservation(), 600)), []);
+  assert.deepEqual(diagnose(laterObservation(healthyObservation(), 600)), []);
 });
 
 for (const node of masters) {
@@ -75,7 +75,7 @@ test('a master that is unreachable over SSH is critical once its Lease is stale,
   assert.equal(diagnose(observation)[0]?.severity, 'critical');
 });
 
-const faults = [...etcdFaults, ...nodeFaults, ...platformFaults, ...podFaults, ...rightsFaults];
+const faults = [...etcdFaults, ...nodeFaults, ...platformFaults, ...podFaults, ...permissionFaults];
 
 for (const [name, expected, change] of faults) {
   test(`${expected.join(', ')} when ${name}`, () => {
@@ -92,12 +92,13 @@ for (const [name, expected, change] of faults) {
 }
 
 /** Covered in etcd.test.ts. */
-const ofSecondLook = /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MachineAddressStale)/;
+const fromDetailedObservation =
+  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MachineAddressStale)/;
 
 test('every finding is covered by a case above', () => {
   const reached = new Set(faults.flatMap(([, codes]) => codes.map((code) => code.split(' ')[0])));
   assert.deepEqual(
-    findingCodes.filter((code) => !reached.has(code) && !ofSecondLook.test(code)),
+    findingCodes.filter((code) => !reached.has(code) && !fromDetailedObservation.test(code)),
     ['KubeletClientCredentialLost'],
   );
 });
@@ -137,15 +138,15 @@ test('the files of an open run are not leftovers, and leftovers are informationa
   const observation = healthyObservation();
   const kubelet = kubeletOf(observation, 'master-1');
   kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, 1_800);
-  kubelet.traces = { runs: [leftRun({ holdsBootstrap: true })], lockHeld: true };
+  kubelet.traces = { runs: [leftoverRun({ holdsBootstrap: true })], lockHeld: true };
   assert.equal(diagnose(observation).length, 2);
   assert.deepEqual(
     diagnoseWith(observation, known({ runs: ['0b1c2d3e4f50'], leaseWatched: false }, 'Temporal')),
     [],
   );
-  const told = diagnoseWith(observation, unknown('deadline exceeded', 'Temporal'));
+  const undecided = diagnoseWith(observation, unknown('deadline exceeded', 'Temporal'));
   assert.deepEqual(
-    told.map(({ severity, remedy }) => [severity, 'page' in remedy]),
+    undecided.map(({ severity, remedy }) => [severity, 'page' in remedy]),
     [
       ['info', true],
       ['info', true],
@@ -155,25 +156,25 @@ test('the files of an open run are not leftovers, and leftovers are informationa
 
 test('a temporary override is not a leftover while its watchdog is running', () => {
   const observation = healthyObservation();
-  lend(observation);
+  addOverride(observation);
   const watched = known({ runs: [], leaseWatched: true }, 'Temporal');
   assert.deepEqual(diagnoseWith(observation, watched), []);
 });
 
 test('a leftover override is reverted by Cleanup, or manually if it was modified afterwards', () => {
   const observation = healthyObservation();
-  lend(observation);
+  addOverride(observation);
   assert.deepEqual(
     diagnose(observation).map(({ remedy }) => remedy),
     [{ runbook: 'Cleanup', target: 'lab' }],
   );
-  leaseReads(observation, { state: 'foreign', evidence: ['it is false'], noted: true });
+  setOverrideReading(observation, { state: 'foreign', evidence: ['it is false'], noted: true });
   const [changed] = diagnose(observation);
   assert.deepEqual(
     [changed?.code, changed?.remedy],
     ['OverrideLeaseLeft', { page: 'docs/findings.md#overrideleaseleft' }],
   );
-  leaseReads(observation, { state: 'foreign', evidence: ['it is true'] });
+  setOverrideReading(observation, { state: 'foreign', evidence: ['it is true'] });
   assert.deepEqual(diagnose(observation), [], 'a manually set value is not a leftover');
 });
 

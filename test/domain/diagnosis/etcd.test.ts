@@ -16,13 +16,13 @@ import {
 import { etcdMaster, healthyCluster, knownValue } from '../../support/etcd/observations.ts';
 import { apiUnreachable, healthyObservation, masterOf, masters } from '../../support/observations.ts';
 
-const nobody = known({ runs: [], leaseWatched: false }, 'Temporal');
+const noOpenRuns = known({ runs: [], leaseWatched: false }, 'Temporal');
 
 /** The first observation found an unhealthy member on master-2. */
 function findings(etcd?: EtcdObservation) {
   const observation = healthyObservation();
   masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '');
-  return diagnose(observation, nobody, etcd);
+  return diagnose(observation, noOpenRuns, etcd);
 }
 
 function manifestDiffers(): EtcdObservation {
@@ -89,7 +89,7 @@ test('new addresses on all masters are reported as the cause of the lost quorum'
   const etcd = healthyCluster();
   for (const { host } of etcd.masters) knownValue(host).log.addressRefused = 9;
   assert.deepEqual(
-    diagnose(observation, nobody, etcd).map(({ code, cause }) => [code, cause?.code]),
+    diagnose(observation, noOpenRuns, etcd).map(({ code, cause }) => [code, cause?.code]),
     [
       ['MastersMoved', undefined],
       ['EtcdQuorumLost', 'MastersMoved'],
@@ -106,7 +106,7 @@ test('unreadable data on all members is reported as the cause of the API outage'
   }
   const etcd = masters.reduce((seen, name) => dataCorrupt(name, seen), healthyCluster());
   etcd.operator = unknown('connection refused', 'GET etcds/cluster');
-  const [first, ...others] = diagnose(observation, nobody, etcd);
+  const [first, ...others] = diagnose(observation, noOpenRuns, etcd);
   assert.equal(first?.code, 'EtcdDataUnreadable');
   assert.match(first.sentence, /master-0, master-1 and master-2/);
   assert.deepEqual(
@@ -132,7 +132,7 @@ test('the operator’s lack of a route to the old address is not a second findin
   const unreached = { address: '10.78.0.13', because: 'connect: no route to host', times: 40 };
   observation.platform.unreached = known([unreached], 'log of the etcd operator');
   assert.deepEqual(
-    diagnose(observation, nobody, addressChanged()).map(({ code }) => code),
+    diagnose(observation, noOpenRuns, addressChanged()).map(({ code }) => code),
     ['EtcdMemberAddressChanged'],
   );
 });
@@ -161,7 +161,7 @@ test('a member that formed a separate cluster is reported as missing, but no run
     knownValue(view.members).filter(({ id }) => id === memberId),
     '',
   );
-  const found = diagnose(healthyObservation(), nobody, etcd);
+  const found = diagnose(healthyObservation(), noOpenRuns, etcd);
   assert.deepEqual(
     found.map(({ code, cause }) => [code, cause?.code]),
     [

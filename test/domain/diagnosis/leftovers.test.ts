@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { keptOfEtcd, leavePaused } from '../../support/lent.ts';
+import { leavePaused, retainedEtcdData } from '../../support/leftovers.ts';
 import { healthyObservation, kubeletOf } from '../../support/observations.ts';
 
 const nothingOpen = known({ runs: [], leaseWatched: false }, 'Temporal');
@@ -18,15 +18,15 @@ test('a paused health check is a leftover only after its run has finished', () =
   );
   const open = known({ runs: ['0123456789ab'], leaseWatched: false }, 'Temporal');
   assert.deepEqual(diagnose(observation, open), []);
-  const [told] = diagnose(observation, unknown('deadline exceeded', 'Temporal'));
-  assert.deepEqual([told?.severity, 'page' in told!.remedy], ['info', true]);
+  const [undecided] = diagnose(observation, unknown('deadline exceeded', 'Temporal'));
+  assert.deepEqual([undecided?.severity, 'page' in undecided!.remedy], ['info', true]);
 });
 
 test('data retained by an etcd recovery is reported with its path, size, age and delete command', () => {
   const observation = healthyObservation();
   const path = '/var/lib/etcd/quarantine-0b1c2d3e4f50';
   const { traces } = kubeletOf(observation, 'master-1');
-  traces.etcd = [keptOfEtcd(), keptOfEtcd({ kind: 'quarantine', path })];
+  traces.etcd = [retainedEtcdData(), retainedEtcdData({ kind: 'quarantine', path })];
   const [finding] = diagnose(observation, nothingOpen);
   assert.deepEqual([finding?.severity, finding?.remedy], ['info', { page: 'docs/findings.md#etcddatakept' }]);
   const facts = finding?.evidence.map(({ fact }) => fact) ?? [];
@@ -36,7 +36,7 @@ test('data retained by an etcd recovery is reported with its path, size, age and
   );
   assert.match(facts[1] ?? '', /^\/var\/lib\/etcd\/quarantine-0b1c2d3e4f50: data from an unhealthy member/);
 
-  traces.etcd = [keptOfEtcd({ kind: 'quarantine', path, manifestOut: true })];
+  traces.etcd = [retainedEtcdData({ kind: 'quarantine', path, manifestOut: true })];
   const [out] = diagnose(observation, nothingOpen);
   assert.equal(out?.severity, 'warning');
   assert.doesNotMatch(out?.evidence[0]?.fact ?? '', /rm -rf/, 'it contains the only copy of the manifest');
@@ -46,7 +46,7 @@ test('data retained by an etcd recovery is reported with its path, size, age and
 
 test('data that the etcd pod archived from a removed member is also reported, without a run', () => {
   const observation = healthyObservation();
-  const { runId: _, ...archive } = keptOfEtcd({
+  const { runId: _, ...archive } = retainedEtcdData({
     kind: 'archive',
     path: '/var/lib/etcd/member-removed-archive-2026-11-22-121500',
   });

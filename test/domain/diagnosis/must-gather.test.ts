@@ -61,9 +61,9 @@ test('a Node that is missing from the must-gather is reported from the operators
     'NodeControllerDegraded: The master nodes not ready: node "master-1" not ready since 2023-11-03 16:28:43 +0000 UTC because KubeletNotReady (no CNI (yet)), node "master-2" not ready since 2023-11-03 16:29:00 +0000 UTC because NodeStatusUnknown (Kubelet stopped posting node status.)';
   const operator = { name: 'kube-scheduler', available: true, progressing: false, degraded: true, message };
   observation.platform.clusterOperators = known([operator], 'clusteroperators');
-  const said = found(observation).filter(({ code }) => code === 'NodeNotReady');
+  const notReady = found(observation).filter(({ code }) => code === 'NodeNotReady');
   assert.deepEqual(
-    said.map(({ node, sentence }) => [node, sentence]),
+    notReady.map(({ node, sentence }) => [node, sentence]),
     [
       ['master-1', 'The Node master-1 is not Ready: no CNI (yet).'],
       ['master-2', 'The Node master-2 is not Ready: Kubelet stopped posting node status.'],

@@ -12,25 +12,25 @@ import { formatUtc, notificationFor } from '../../../domain/notifications/text.t
 import { runLink } from '../../../domain/pages/run-link.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
-import { blockedRun, healedRun, waitingRun } from '../../support/run-state.ts';
+import { blockedRun, recoveredRun, waitingRun } from '../../support/run-state.ts';
 
 const page = readFileSync(new URL('../../../docs/notifications.md', import.meta.url), 'utf8');
 const cluster = 'prod-eu-1';
 const workflow = `recovery/${cluster}`;
 const at = secondsAfter(observedAt, 2);
 
-function told(run: RunState, event: NotificationEvent): Message {
+function messageFor(run: RunState, event: NotificationEvent): Message {
   const state = { ...run, cluster, workflow };
-  const notice = notificationFor(state, { event, reminder: false, at, runId: state.firstRun });
+  const notification = notificationFor(state, { event, reminder: false, at, runId: state.firstRun });
   const place = { webUi: 'https://temporal.example.net', namespace: 'default' };
-  return { ...notice, page: runLink(place, { workflowId: workflow, runId: state.firstRun }) };
+  return { ...notification, page: runLink(place, { workflowId: workflow, runId: state.firstRun }) };
 }
 
 it('docs/notifications.md shows the JSON as it is sent', () => {
   const [, shown = ''] = /```json\n([^`]*)```/.exec(page) ?? [];
   assert.deepEqual(
     JSON.parse(shown),
-    JSON.parse(JSON.stringify(payloadBuilders.json(told(waitingRun(), 'approval-needed'), ''))),
+    JSON.parse(JSON.stringify(payloadBuilders.json(messageFor(waitingRun(), 'approval-needed'), ''))),
   );
 });
 
@@ -39,22 +39,23 @@ it('docs/notifications.md explains exactly the fields of the JSON', () => {
   const explained = [...table.matchAll(/^\| (.*?) \|/gm)].flatMap(([, names = '']) =>
     [...names.matchAll(/`(\w+)`/g)].map(([, name]) => name),
   );
-  const sent = [told(waitingRun(), 'approval-needed'), told(healedRun(), 'ended')].flatMap((message) =>
-    Object.keys(
-      JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, ''))) as object,
-    ),
+  const sent = [messageFor(waitingRun(), 'approval-needed'), messageFor(recoveredRun(), 'ended')].flatMap(
+    (message) =>
+      Object.keys(
+        JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, ''))) as object,
+      ),
   );
   assert.deepEqual(new Set(explained), new Set(sent));
 });
 
 it('docs/notifications.md shows the messages verbatim and has a row for each kind and event', () => {
-  const words = page.replaceAll(/\s+/g, ' ');
+  const text = page.replaceAll(/\s+/g, ' ');
   for (const { sentence, details, command = '', until } of [
-    told(waitingRun(), 'approval-needed'),
-    told(blockedRun(), 'decision-needed'),
+    messageFor(waitingRun(), 'approval-needed'),
+    messageFor(blockedRun(), 'decision-needed'),
   ]) {
     const lines = [sentence, ...details, command, ...(until === undefined ? [] : [formatUtc(until)])];
-    for (const line of lines) assert.ok(words.includes(line), line);
+    for (const line of lines) assert.ok(text.includes(line), line);
   }
   const rows = [...page.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name);
   for (const name of [...notifierKinds, 'approval-needed', 'decision-needed', 'paused', 'ended'])

@@ -7,7 +7,7 @@ import { decideRevert, decideSet, readOverrideIn } from '../../../domain/overrid
 import { patched } from '../../../simulator/json-patch.ts';
 
 const { key } = overrideTargets['etcd-unsafe-override'];
-const lease: Override = {
+const override: Override = {
   target: 'etcd-unsafe-override',
   id: 'lease-1',
   owner: { workflow: 'recovery/lab', run: 'run-1' },
@@ -26,18 +26,18 @@ function etcd(...overrides: unknown[]): Etcd {
   return { metadata: { name: 'cluster', resourceVersion: '7', annotations: { 'a/b': 'theirs' } }, spec };
 }
 
-function set(object: Etcd, by = lease): Etcd {
-  const judged = decideSet(object, by);
-  assert.ok(judged.may === 'set', JSON.stringify(judged));
-  const after = patched(object, judged.patch);
+function set(object: Etcd, by = override): Etcd {
+  const decision = decideSet(object, by);
+  assert.ok(decision.may === 'set', JSON.stringify(decision));
+  const after = patched(object, decision.patch);
   assert.ok(after, 'the patch applies to the object it was made for');
   return written(after);
 }
 
-function restore(object: Etcd, by = lease): Etcd {
-  const judged = decideRevert(object, by);
-  assert.ok(judged.is === 'ours', JSON.stringify(judged));
-  const after = patched(object, judged.patch);
+function restore(object: Etcd, by = override): Etcd {
+  const decision = decideRevert(object, by);
+  assert.ok(decision.is === 'ours', JSON.stringify(decision));
+  const after = patched(object, decision.patch);
   assert.ok(after);
   return written(after);
 }
@@ -102,8 +102,8 @@ describe('A temporary override', () => {
     it(`on ${name}: sets its key and reverts to the exact previous value`, () => {
       const held = set(found);
       assert.equal((overridesOf(held) as Record<string, unknown>)[key], true);
-      const { sentence: back } = decideRevert(held, lease) as { sentence: string };
-      assert.deepEqual(readOverrideIn(held, lease.target), { state: 'held', lease, back });
+      const { sentence: back } = decideRevert(held, override) as { sentence: string };
+      assert.deepEqual(readOverrideIn(held, override.target), { state: 'held', lease: override, back });
       assert.equal(text(restore(held)), text(found));
     });
   }
@@ -140,14 +140,14 @@ describe('A temporary override', () => {
     ));
 
   it('is not set again if it is already in place', () => {
-    assert.deepEqual(decideSet(set(etcd()), lease), { may: 'held' });
+    assert.deepEqual(decideSet(set(etcd()), override), { may: 'held' });
   });
 
   const foreign: [string, Etcd][] = [
     ['the same value set by someone else', etcd({ [key]: true })],
     ['a different value', etcd({ [key]: false })],
     ['the value as a string', etcd({ [key]: 'true' })],
-    ['another override', set(etcd(), { ...lease, id: 'lease-0' })],
+    ['another override', set(etcd(), { ...override, id: 'lease-0' })],
     [
       'an unreadable annotation',
       { ...etcd(), metadata: { ...etcd().metadata, annotations: { [overrideAnnotation]: '{' } } },
@@ -160,27 +160,27 @@ describe('A temporary override', () => {
   ];
   for (const [name, object] of foreign) {
     it(`is refused on ${name}`, () => {
-      const judged = decideSet(object, lease);
-      assert.ok(judged.may === 'foreign');
-      assert.ok(judged.evidence.length > 0);
+      const decision = decideSet(object, override);
+      assert.ok(decision.may === 'foreign');
+      assert.ok(decision.evidence.length > 0);
     });
   }
 
   it('cannot be set by a delayed request from before it was reverted', () => {
     for (const [name, found] of shapes) {
-      const early = decideSet(found, lease);
+      const early = decideSet(found, override);
       assert.ok(early.may === 'set');
       assert.equal(patched(restore(set(found)), early.patch), undefined, name);
     }
   });
 
   it('cannot overwrite a concurrent change', () => {
-    const early = decideSet(etcd(null), lease);
+    const early = decideSet(etcd(null), override);
     assert.ok(early.may === 'set');
     assert.equal(patched(written(etcd({ theirs: 1 })), early.patch), undefined);
     const annotated = etcd();
     delete annotated.metadata.annotations;
-    const before = decideSet(annotated, lease);
+    const before = decideSet(annotated, override);
     assert.ok(before.may === 'set');
     assert.equal(patched(written(etcd()), before.patch), undefined);
   });
@@ -188,9 +188,9 @@ describe('A temporary override', () => {
 
 describe('Reverting an override', () => {
   it('does nothing if no override is set', () => {
-    assert.equal(decideRevert(etcd(), lease).is, 'gone');
-    assert.equal(decideRevert(etcd({ theirs: 1 }), lease).is, 'gone');
-    assert.equal(decideRevert({}, lease).is, 'gone');
+    assert.equal(decideRevert(etcd(), override).is, 'gone');
+    assert.equal(decideRevert(etcd({ theirs: 1 }), override).is, 'gone');
+    assert.equal(decideRevert({}, override).is, 'gone');
   });
 
   const held = set(etcd({ theirs: 1 }));
@@ -198,41 +198,41 @@ describe('Reverting an override', () => {
     ['the key changed', changedKey(held, false), true],
     ['the key is now a string', changedKey(held, 'true'), true],
     ['the annotation is gone', { ...held, metadata: { ...held.metadata, annotations: {} } }, true],
-    ['the annotation belongs to another override', set(etcd(), { ...lease, id: 'lease-2' }), true],
+    ['the annotation belongs to another override', set(etcd(), { ...override, id: 'lease-2' }), true],
     ['the key is set without an annotation', etcd({ [key]: true }), true],
     [
       'only the annotation of another override is present',
-      withoutKey(set(etcd(), { ...lease, id: 'lease-2' })),
+      withoutKey(set(etcd(), { ...override, id: 'lease-2' })),
       false,
     ],
   ];
   for (const [name, object, keyRemains] of foreign) {
     it(`changes nothing and reports what it found when ${name}`, () => {
-      const judged = decideRevert(object, lease);
-      assert.ok(judged.is === 'foreign');
-      assert.equal(judged.patch, undefined);
-      assert.equal(judged.keyRemains, keyRemains);
-      assert.ok(judged.evidence.length > 0);
+      const decision = decideRevert(object, override);
+      assert.ok(decision.is === 'foreign');
+      assert.equal(decision.patch, undefined);
+      assert.equal(decision.keyRemains, keyRemains);
+      assert.ok(decision.evidence.length > 0);
     });
   }
 
   it('removes only its annotation if someone else removed the key, and reports the empty field', () => {
     const object = withoutKey(set(etcd()));
-    const judged = decideRevert(object, lease);
-    assert.ok(judged.is === 'foreign' && judged.patch);
-    assert.match(judged.evidence.join('; '), /an empty field remains/);
-    const after = patched(object, judged.patch);
+    const decision = decideRevert(object, override);
+    assert.ok(decision.is === 'foreign' && decision.patch);
+    assert.match(decision.evidence.join('; '), /an empty field remains/);
+    const after = patched(object, decision.patch);
     assert.deepEqual(after?.metadata.annotations, { 'a/b': 'theirs' });
     assert.deepEqual(overridesOf(after), {});
   });
 
   it('fails if any of its preconditions changed in the meantime', () => {
-    const alone = decideRevert(set(etcd()), lease);
+    const alone = decideRevert(set(etcd()), override);
     assert.ok(alone.is === 'ours');
     assert.equal(patched(set(etcd({ theirs: 1 })), alone.patch), undefined, 'another key was added');
     assert.equal(patched(changedKey(set(etcd()), false), alone.patch), undefined, 'the key changed');
     assert.equal(
-      patched(set(etcd(), { ...lease, id: 'lease-2' }), alone.patch),
+      patched(set(etcd(), { ...override, id: 'lease-2' }), alone.patch),
       undefined,
       'another override',
     );
@@ -241,12 +241,12 @@ describe('Reverting an override', () => {
   it('names unrelated keys but never their values', () => {
     const secret = 'do-not-tell';
     const object = set(etcd({ theirs: secret }));
-    const said = [
-      decideRevert(changedKey(object, 1), lease),
-      readOverrideIn(changedKey(object, 1), lease.target),
+    const results = [
+      decideRevert(changedKey(object, 1), override),
+      readOverrideIn(changedKey(object, 1), override.target),
     ];
-    assert.doesNotMatch(JSON.stringify(said), new RegExp(secret));
-    const { sentence } = decideRevert(object, lease) as { sentence: string };
+    assert.doesNotMatch(JSON.stringify(results), new RegExp(secret));
+    const { sentence } = decideRevert(object, override) as { sentence: string };
     assert.match(sentence, /theirs left unchanged/);
     assert.doesNotMatch(sentence, new RegExp(secret));
   });
@@ -254,10 +254,10 @@ describe('Reverting an override', () => {
 
 describe('Reading an override', () => {
   it('distinguishes free, held and foreign, whatever the annotation contains', () => {
-    assert.deepEqual(readOverrideIn(etcd(), lease.target), { state: 'free' });
-    const byHand = readOverrideIn(etcd({ [key]: true }), lease.target);
-    assert.deepEqual([byHand.state, 'noted' in byHand], ['foreign', false]);
-    const changed = readOverrideIn(changedKey(set(etcd()), false), lease.target);
+    assert.deepEqual(readOverrideIn(etcd(), override.target), { state: 'free' });
+    const manual = readOverrideIn(etcd({ [key]: true }), override.target);
+    assert.deepEqual([manual.state, 'noted' in manual], ['foreign', false]);
+    const changed = readOverrideIn(changedKey(set(etcd()), false), override.target);
     assert.deepEqual([changed.state, 'noted' in changed], ['foreign', true]);
     for (const note of [
       '',
@@ -268,10 +268,10 @@ describe('Reading an override', () => {
       '{"target":"etcd-unsafe-override","id":1}',
     ]) {
       const object = { metadata: { annotations: { [overrideAnnotation]: note } }, spec: {} };
-      assert.equal(readOverrideIn(object, lease.target).state, 'foreign', note);
+      assert.equal(readOverrideIn(object, override.target).state, 'foreign', note);
     }
     for (const object of [undefined, null, 1, 'x', []])
-      assert.equal(readOverrideIn(object, lease.target).state, 'free');
+      assert.equal(readOverrideIn(object, override.target).state, 'free');
   });
 });
 

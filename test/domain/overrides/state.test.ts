@@ -30,19 +30,19 @@ const foreign: LeaseEnd = {
 describe('The override page', () => {
   it('shows the setting, its owner, the deadline and how to revert it', () => {
     const page = renderOverride(state);
-    for (const told of ['useUnsupportedUnsafe', 'recovery/lab', deadline, '`released`'])
-      assert.ok(page.includes(told), told);
+    for (const expected of ['useUnsupportedUnsafe', 'recovery/lab', deadline, '`released`'])
+      assert.ok(page.includes(expected), expected);
   });
 
   it('shows the revert error until the revert succeeds', () => {
-    const trying: OverrideState = {
+    const reverting: OverrideState = {
       ...state,
       phase: 'putting-back',
       because: 'deadline',
       lastError: 'forbidden',
     };
     assert.match(
-      renderOverride(trying),
+      renderOverride(reverting),
       /reverting\*\* because its deadline passed[\s\S]*retried[\s\S]*forbidden/,
     );
     const end: LeaseEnd = {
@@ -52,7 +52,7 @@ describe('The override page', () => {
       sentence: 'the key was removed',
       evidence: [],
     };
-    const done = renderOverride({ ...trying, phase: 'over', end });
+    const done = renderOverride({ ...reverting, phase: 'over', end });
     assert.doesNotMatch(done, /forbidden/);
     assert.match(done, /the key was removed/);
   });
@@ -65,25 +65,25 @@ describe('The override page', () => {
 });
 
 describe('A watchdog request', () => {
-  const asked = { cluster: 'lab', target: 'etcd-unsafe-override', owner, deadline };
+  const request = { cluster: 'lab', target: 'etcd-unsafe-override', owner, deadline };
   it('is accepted without its unknown fields', () => {
-    assert.deepEqual(parseOverrideRequest({ ...asked, more: 1 }, 'override-lease/lab', now), asked);
+    assert.deepEqual(parseOverrideRequest({ ...request, more: 1 }, 'override-lease/lab', now), request);
   });
   it('needs the cluster of its workflow ID, a known target, an owner and a deadline within an hour', () => {
-    const wrong: [unknown, string][] = [
-      [asked, 'override-lease/other'],
-      [{ ...asked, target: 'toString' }, 'override-lease/lab'],
-      [{ ...asked, owner: 'ada' }, 'override-lease/lab'],
-      [{ ...asked, deadline: '2026-11-22T21:50:01Z' }, 'override-lease/lab'],
-      [{ ...asked, deadline: 1 }, 'override-lease/lab'],
+    const invalid: [unknown, string][] = [
+      [request, 'override-lease/other'],
+      [{ ...request, target: 'toString' }, 'override-lease/lab'],
+      [{ ...request, owner: 'ada' }, 'override-lease/lab'],
+      [{ ...request, deadline: '2026-11-22T21:50:01Z' }, 'override-lease/lab'],
+      [{ ...request, deadline: 1 }, 'override-lease/lab'],
       [new Uint8Array(3), 'override-lease/lab'],
       [undefined, 'override-lease/lab'],
     ];
-    for (const [input, id] of wrong)
+    for (const [input, id] of invalid)
       assert.ok('wrong' in parseOverrideRequest(input, id, now), JSON.stringify(input));
   });
   it('cannot create an override on a retired target, but can revert one from an earlier release', () => {
-    const retired = { ...asked, target: 'lab-lease-proof' } as const;
+    const retired = { ...request, target: 'lab-lease-proof' } as const;
     assert.match(checkNewOverride(retired) ?? '', /"lab-lease-proof" is retired: no new override/);
     assert.equal(checkNewOverride({ ...retired, because: 'deadline' }), undefined);
     assert.equal(checkNewOverride({ ...retired, target: 'etcd-unsafe-override' }), undefined);

@@ -90,12 +90,12 @@ describe('the line diff of two plans', () => {
     const after = drifted();
     after.plan.steps.splice(1, 1);
     const lines = driftLines(before, after);
-    const young = new Set(renderPlan(after.plan, after.digest).split('\n'));
-    const old = new Set(renderPlan(before.plan, before.digest).split('\n'));
+    const newLines = new Set(renderPlan(after.plan, after.digest).split('\n'));
+    const oldLines = new Set(renderPlan(before.plan, before.digest).split('\n'));
     for (const line of lines.filter((each) => !each.startsWith('  …'))) {
       const text = line.slice(2);
-      if (!line.startsWith('+')) assert.ok(old.has(text), line);
-      if (!line.startsWith('-')) assert.ok(young.has(text), line);
+      if (!line.startsWith('+')) assert.ok(oldLines.has(text), line);
+      if (!line.startsWith('-')) assert.ok(newLines.has(text), line);
     }
     assert.ok(lines.some((line) => line.startsWith('- ') && line.includes('bootstrap [')));
   });

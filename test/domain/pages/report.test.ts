@@ -3,19 +3,19 @@ import { test } from 'node:test';
 import { renderReport } from '../../../domain/pages/report.ts';
 import { renderDetails } from '../../../domain/pages/run-page.ts';
 import type { StepState } from '../../../domain/run/run.ts';
-import { blockedRun, healedRun, runState } from '../../support/run-state.ts';
+import { blockedRun, recoveredRun, runState } from '../../support/run-state.ts';
 
 function sectionsOf(report: string): string[] {
   return [...report.matchAll(/^## (.*)$/gm)].map((match) => match[1] ?? '');
 }
 
 /** Undoes the line wrapping of the summary. */
-function unfolded(report: string): string {
+function unwrapped(report: string): string {
   return report.replaceAll(/\n {2}(?=\S)/g, ' ');
 }
 
 test('the report of a successful run is a complete incident report', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   const report = renderReport(state);
   assert.deepEqual(sectionsOf(report), [
     'Run',
@@ -47,30 +47,30 @@ test('the report of a successful run is a complete incident report', () => {
 test('a risk that lasts until the node recovers is reported only if the run did not recover it', () => {
   const risk = 'Until master-1 is a healthy voter again, one more failure causes an outage.';
   for (const status of ['healed', 'aborted'] as const) {
-    const state = healedRun();
+    const state = recoveredRun();
     state.outcome = { ...state.outcome!, status };
     state.plan = { ...state.plan!, residualRisk: [...state.plan!.residualRisk, risk] };
-    const told = renderReport(state).split('## Residual risks and leftovers')[1] ?? '';
-    assert.equal(told.includes('one more failure causes an outage'), status === 'aborted');
-    assert.match(told, /stays valid for up to one hour/);
+    const section = renderReport(state).split('## Residual risks and leftovers')[1] ?? '';
+    assert.equal(section.includes('one more failure causes an outage'), status === 'aborted');
+    assert.match(section, /stays valid for up to one hour/);
   }
 });
 
 test('the report omits an empty section on residual risks', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   state.plan = { ...state.plan!, residualRisk: [] };
   assert.ok(!sectionsOf(renderReport(state)).includes('Residual risks and leftovers'));
 });
 
 test('a run that leaves a kubelet with cluster-admin reports the required follow-up and its owner', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   const keptBy = 'workflow follow-up/lab/master-1';
   const owed = { what: 'finalize the credentials of master-1', keptBy };
   state.outcome = { ...state.outcome!, status: 'owed', owed };
   const report = renderReport(state);
   assert.match(report, /^Recovered with follow-up required on /m);
   const left = `**Left to do:** finalize the credentials of master-1. Owner: ${keptBy}.`;
-  assert.ok(unfolded(report).includes(left), report);
+  assert.ok(unwrapped(report).includes(left), report);
   assert.ok(sectionsOf(report).includes('Verification'));
   assert.doesNotMatch(report, /^Recovered on /m);
   assert.ok(renderDetails(state).includes(left));
@@ -90,13 +90,13 @@ test('refused messages are listed with their reason, and older ones are counted'
   const refused = [
     { at: '2026-11-22T12:00:01Z', what: 'vote', why: 'WrongNonce: not that of plan-1', by: 'Eve' },
   ];
-  const report = renderReport({ ...healedRun(), refused, refusedCount: 51 });
+  const report = renderReport({ ...recoveredRun(), refused, refusedCount: 51 });
   assert.ok(report.includes('| vote | Eve | WrongNonce: not that of plan-1 |'));
   assert.ok(report.includes('Earlier messages not retained: 50.'));
 });
 
 test('with signed approvals, the report shows the key for each name', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   const [vote] = state.outcome!.votes;
   state.approvals = 'signed';
   Object.assign(state.gate!, { mode: 'signed' });
@@ -117,11 +117,11 @@ test('the report shows replaced plans as a diff, and starts with who paused an o
 });
 
 test('the report of an aborted run lists the incomplete and the rolled back steps', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   const ended: StepState['state'][] = ['undone', 'undone', 'blocked', 'pending'];
   state.steps.forEach((step, index) => (step.state = ended[index] ?? 'pending'));
   state.outcome = { ...state.outcome!, status: 'aborted', sentence: 'Anna aborted the run: wrong cluster.' };
-  const summary = unfolded(renderReport(state).split('## Run')[0] ?? '');
+  const summary = unwrapped(renderReport(state).split('## Run')[0] ?? '');
   for (const wanted of [
     /^Aborted on 22 November 2026/m,
     /\*\*What was done:\*\* Possibly incomplete: Restart the kubelet\. Rolled back: Back up/,
@@ -131,10 +131,10 @@ test('the report of an aborted run lists the incomplete and the rolled back step
 });
 
 test('the summary names skipped steps, even after a successful run', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   state.steps[1]!.state = 'skipped';
   state.outcome = { ...state.outcome!, sentence: 'Completed except for skipped steps: bootstrap.' };
-  const summary = unfolded(renderReport(state).split('## Run')[0] ?? '');
+  const summary = unwrapped(renderReport(state).split('## Run')[0] ?? '');
   assert.match(
     summary,
     /\*\*What was done:\*\* .*Skipped, possibly incomplete: Install a one-hour bootstrap credential/,
@@ -143,7 +143,7 @@ test('the summary names skipped steps, even after a successful run', () => {
 });
 
 test('a dry run leaves the entire plan to do and shows how to start it', () => {
-  const state = runState({ outcome: { ...healedRun().outcome!, status: 'dry-run' } });
+  const state = runState({ outcome: { ...recoveredRun().outcome!, status: 'dry-run' } });
   assert.match(
     renderReport(state),
     /\*\*Left to do:\*\* The entire plan\. To start it, run "cpr recover lab"\./,
@@ -151,7 +151,7 @@ test('a dry run leaves the entire plan to do and shows how to start it', () => {
 });
 
 test('text from a person or a node cannot break the summary', () => {
-  const state = healedRun();
+  const state = recoveredRun();
   const sentence = '# not a heading\n- no list | no cell <b> ' + '- # 1. '.repeat(40);
   state.outcome = { ...state.outcome!, status: 'aborted', sentence };
   const summary = renderReport(state).split('\n## Run')[0] ?? '';

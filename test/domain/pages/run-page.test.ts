@@ -5,7 +5,7 @@ import { validateResponse } from '../../../domain/approvals/validate-response.ts
 import { renderDetails, renderPlan } from '../../../domain/pages/run-page.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
-import { blockedRun, healedRun, runState, waitingRun } from '../../support/run-state.ts';
+import { blockedRun, recoveredRun, runState, waitingRun } from '../../support/run-state.ts';
 
 /** The page's first JSON block, filled in as a person would. */
 function pastedFrom(page: string): Record<string, string> {
@@ -73,7 +73,7 @@ test('past the point of no return a blocked run offers no abort', () => {
 });
 
 test('a finished run asks for no input', () => {
-  const page = renderDetails(healedRun());
+  const page = renderDetails(recoveredRun());
   assert.match(page, /^## .*: recovered/);
   assert.ok(!page.includes('Send a Signal') && !page.includes('cpr approve'));
 });
@@ -128,13 +128,13 @@ test('the terminal plan fits 100 columns except for hashes and names, and shows 
 });
 
 test('a paused run first shows who paused it, why, and how to resume', () => {
-  const brake = {
+  const pause = {
     by: 'olga',
     reason: 'the switch',
     since: observedAt,
     proof: { principal: 'olga', key: 'SHA256:abc' },
   };
-  const page = renderDetails({ ...waitingRun({ phase: 'acting' }), paused: brake });
+  const page = renderDetails({ ...waitingRun({ phase: 'acting' }), paused: pause });
   assert.match(page, /^## .*\*\*paused\*\*/);
   for (const wanted of ['Paused by olga (key `SHA256:abc`)', 'the switch', 'cpr resume lab', '`brake/lab`'])
     assert.ok(page.includes(wanted), wanted);

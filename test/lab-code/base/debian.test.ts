@@ -40,7 +40,7 @@ describe("the host's Debian mirror", () => {
       { main: 'http://deb.debian.org/debian', security: 'http://deb.debian.org/debian-security' },
     ],
   ];
-  for (const [claim, sources, mirror] of cases) it(claim, () => assert.deepEqual(mirrorIn(sources), mirror));
+  for (const [title, sources, mirror] of cases) it(title, () => assert.deepEqual(mirrorIn(sources), mirror));
 
   it('produces sources for another suite, including updates and security', () => {
     const text = debianSources(

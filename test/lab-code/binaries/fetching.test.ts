@@ -29,11 +29,11 @@ describe('a failed tool download', () => {
   const fetchGo = () => ensureGo({ what: 'it', module: directory }, { progress: silentProgress() });
 
   it('does not try a fallback if the cache is not writable', async () => {
-    const said: string[] = [];
-    const progress = { ...silentProgress(), say: (text: string) => void said.push(text) };
+    const messages: string[] = [];
+    const progress = { ...silentProgress(), say: (text: string) => void messages.push(text) };
     const env = { XDG_CACHE_HOME: file };
     await assert.rejects(resolveTemporalBinary({ progress, build, env, atTerminal: true }), unwritable);
-    assert.deepEqual(said, []);
+    assert.deepEqual(messages, []);
     process.env['XDG_CACHE_HOME'] = file;
     await assert.rejects(fetchGo(), unwritable);
   });

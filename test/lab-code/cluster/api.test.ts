@@ -3,33 +3,33 @@ import { test } from 'node:test';
 import { ApiError, untilReady } from '../../../lab/cluster/api/client.ts';
 
 /** Rejects with each status in turn, then resolves to `done`. */
-function answering(...statuses: number[]) {
-  let asked = 0;
+function fakeServer(...statuses: number[]) {
+  let requests = 0;
   const ask = () => {
-    const status = statuses[asked++];
+    const status = statuses[requests++];
     return status === undefined ? Promise.resolve('done') : Promise.reject(new ApiError(status, `${status}`));
   };
-  return { ask, asked: () => asked };
+  return { ask, asked: () => requests };
 }
 
-const patience = { attempts: 3, everyMs: 1 };
+const retryOptions = { attempts: 3, everyMs: 1 };
 
 test('a request is retried while the API server returns 429', async () => {
-  const server = answering(429, 429);
-  assert.equal(await untilReady(server.ask, patience), 'done');
+  const server = fakeServer(429, 429);
+  assert.equal(await untilReady(server.ask, retryOptions), 'done');
   assert.equal(server.asked(), 3);
 });
 
 test('a request fails if the API server returns 429 on every attempt', async () => {
-  const server = answering(429, 429, 429);
-  await assert.rejects(untilReady(server.ask, patience), { status: 429 });
+  const server = fakeServer(429, 429, 429);
+  await assert.rejects(untilReady(server.ask, retryOptions), { status: 429 });
   assert.equal(server.asked(), 3);
 });
 
 test('a request is not retried after any other error, because it may have been applied', async () => {
   for (const status of [404, 409, 500, 503]) {
-    const server = answering(status);
-    await assert.rejects(untilReady(server.ask, patience), { status });
+    const server = fakeServer(status);
+    await assert.rejects(untilReady(server.ask, retryOptions), { status });
     assert.equal(server.asked(), 1);
   }
 });

@@ -6,10 +6,10 @@ import { issue, loadSigner, makeSigner } from '../../../lab/cluster/certificates
 const BOOTSTRAPPER = 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper';
 
 for (const kind of ['EC', 'RSA'] as const) {
-  test(`a certificate is signed by an ${kind} signer that was reloaded from PEM`, () => signed(kind));
+  test(`a certificate is signed by an ${kind} signer that was reloaded from PEM`, () => assertSignedBy(kind));
 }
 
-async function signed(kind: 'EC' | 'RSA'): Promise<void> {
+async function assertSignedBy(kind: 'EC' | 'RSA'): Promise<void> {
   const signer = await makeSigner('csr-signer', kind);
   assert.equal(createPrivateKey(signer.key).asymmetricKeyType, kind.toLowerCase());
   const loaded = await loadSigner({ cert: signer.cert, key: signer.key });

@@ -6,13 +6,13 @@ import { isCertificateOf } from '../../../lab/faults/shared/kubelet-credential.t
 const signer = await makeSigner('csr-signer');
 const own: Request = { commonName: 'system:node:master-1', organizations: ['system:nodes'], use: ['client'] };
 
-async function pemOf(change: Partial<Request> = {}, by = signer): Promise<string> {
+async function issuePem(change: Partial<Request> = {}, by = signer): Promise<string> {
   const { cert, key } = await issue(by, { ...own, ...change });
   return `${cert}${key}`;
 }
 
 test("a node's own certificate with its key qualifies for backup", async () => {
-  assert.equal(isCertificateOf(await pemOf(), 'master-1', signer.cert), true);
+  assert.equal(isCertificateOf(await issuePem(), 'master-1', signer.cert), true);
 });
 
 test('an invalid certificate does not qualify, so it never overwrites a valid backup', async (t) => {
@@ -23,11 +23,11 @@ test('an invalid certificate does not qualify, so it never overwrites a valid ba
     empty: '',
     'no key': cert,
     'mismatched key': `${cert}${key}`,
-    expired: await pemOf(past),
-    'another node': await pemOf({ commonName: 'system:node:master-2' }),
-    'admin identity': await pemOf({ commonName: 'system:admin', organizations: ['system:masters'] }),
-    'extra group': await pemOf({ organizations: ['system:nodes', 'system:masters'] }),
-    'another signer with the same name': await pemOf({}, await makeSigner('csr-signer')),
+    expired: await issuePem(past),
+    'another node': await issuePem({ commonName: 'system:node:master-2' }),
+    'admin identity': await issuePem({ commonName: 'system:admin', organizations: ['system:masters'] }),
+    'extra group': await issuePem({ organizations: ['system:nodes', 'system:masters'] }),
+    'another signer with the same name': await issuePem({}, await makeSigner('csr-signer')),
   };
   for (const [what, pem] of Object.entries(broken)) {
     await t.test(what, () => assert.equal(isCertificateOf(pem, 'master-1', signer.cert), false));

@@ -52,8 +52,8 @@ describe('a cached build', () => {
 
   it('reports the full disk and the required space instead of an error code', async () => {
     const target = join(await scratch(), 'thing');
-    const ofTar = new Error('tar exited with code 2\n    tar: x: Wrote only 4096 of 10240 bytes');
-    for (const fault of [Object.assign(new Error('write failed'), { code: 'ENOSPC' }), ofTar]) {
+    const tarError = new Error('tar exited with code 2\n    tar: x: Wrote only 4096 of 10240 bytes');
+    for (const fault of [Object.assign(new Error('write failed'), { code: 'ENOSPC' }), tarError]) {
       await assert.rejects(
         buildOnce(target, () => Promise.reject(fault), { ...options, needs: 1000 }),
         /^Error: The disk filled up while creating a thing at \/.*it needs about 1 MB.*XDG_CACHE_HOME/,

@@ -34,8 +34,8 @@ describe('a download', () => {
   });
 
   /** Starts a server on loopback and returns its URL. */
-  async function serve(answer: RequestListener): Promise<string> {
-    const server = createServer(answer);
+  async function serve(listener: RequestListener): Promise<string> {
+    const server = createServer(listener);
     servers.push(server);
     await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -61,25 +61,25 @@ describe('a download', () => {
   });
 
   it('resumes at the byte where the connection was lost', async () => {
-    const asked: (string | undefined)[] = [];
+    const requests: (string | undefined)[] = [];
     const url = await serve((request, response) => {
-      asked.push(request.headers.range);
-      if (asked.length > 1) return sendRange(request, response);
+      requests.push(request.headers.range);
+      if (requests.length > 1) return sendRange(request, response);
       response.writeHead(200, { 'content-length': content.length });
       response.write(content.subarray(0, 100_000));
       // Data in flight is lost with the connection, so wait until some is on disk.
-      void somethingIn(`${path}.part`).then(() => response.destroy());
+      void untilNotEmpty(`${path}.part`).then(() => response.destroy());
     });
     await fetch(url);
     assert.deepEqual(await readFile(path), content);
-    assert.equal(asked.length, 2);
-    assert.match(asked[1] ?? '', /^bytes=[1-9]\d*-$/);
+    assert.equal(requests.length, 2);
+    assert.match(requests[1] ?? '', /^bytes=[1-9]\d*-$/);
   });
 
   it('resumes after an earlier process was killed, even if the partial file is complete', async () => {
     const url = await serve(sendRange);
-    for (const there of [1000, content.length]) {
-      await writeFile(`${path}.part`, content.subarray(0, there));
+    for (const length of [1000, content.length]) {
+      await writeFile(`${path}.part`, content.subarray(0, length));
       await fetch(url);
       assert.deepEqual(await readFile(path), content);
       await rm(path);
@@ -93,15 +93,15 @@ describe('a download', () => {
   });
 
   it('of a missing file fails without retries and reports the URL', async () => {
-    let asked = 0;
+    let requests = 0;
     const url = await serve((_, response) => {
-      asked += 1;
+      requests += 1;
       response.writeHead(404).end();
     });
     await assert.rejects(fetch(`${url}/v1/file`), {
       message: `Cannot download ${url}/v1/file: the server returned 404 Not Found.`,
     });
-    assert.equal(asked, 1);
+    assert.equal(requests, 1);
   });
 
   it('from an unreachable server suggests what to check', async () => {
@@ -185,7 +185,7 @@ function digestOf(bytes: Uint8Array): string {
   return `sha512:${createHash('sha512').update(bytes).digest('hex')}`;
 }
 
-async function somethingIn(file: string): Promise<void> {
+async function untilNotEmpty(file: string): Promise<void> {
   while (!(await stat(file).catch(() => undefined))?.size) await setTimeout(5);
 }
 

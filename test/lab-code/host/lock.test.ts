@@ -13,16 +13,16 @@ describe('a lock', only, () => {
   it('serializes its holders, and does not report waiting within one process', async () => {
     const name = unique();
     const seen: string[] = [];
-    const told: string[] = [];
+    const messages: string[] = [];
     const work = (who: string) => async () => {
       seen.push(`${who} in`);
       await new Promise((resolve) => setImmediate(resolve));
       seen.push(`${who} out`);
     };
-    await Promise.all(['a', 'b', 'c'].map((who) => withLock(name, options(told), work(who))));
+    await Promise.all(['a', 'b', 'c'].map((who) => withLock(name, options(messages), work(who))));
     for (let i = 0; i < 6; i += 2)
       assert.equal(seen[i]?.slice(0, 1), seen[i + 1]?.slice(0, 1), seen.join(', '));
-    assert.deepEqual(told, []);
+    assert.deepEqual(messages, []);
   });
 
   it('is released when the work throws', async () => {
@@ -36,24 +36,24 @@ describe('a lock', only, () => {
 
   it('passes to a waiting process when its holder is killed, after reporting the holder', async () => {
     const name = unique();
-    const holder = await holderOf(name);
-    const told: string[] = [];
-    const waiting = withLock(name, options(told), async () => 'in');
-    await until(() => told.length > 0);
+    const holder = await spawnHolder(name);
+    const messages: string[] = [];
+    const waiting = withLock(name, options(messages), async () => 'in');
+    await until(() => messages.length > 0);
     holder.kill('SIGKILL');
     assert.equal(await waiting, 'in');
-    assert.deepEqual(told, [
+    assert.deepEqual(messages, [
       `Process ${holder.pid} (holding) is already doing this; waiting for it to finish.`,
     ]);
   });
 
   it('stops waiting after an abort', async () => {
     const name = unique();
-    const holder = await holderOf(name);
+    const holder = await spawnHolder(name);
     const controller = new AbortController();
-    const told: string[] = [];
-    const waiting = withLock(name, { ...options(told), signal: controller.signal }, async () => 'in');
-    await until(() => told.length > 0);
+    const messages: string[] = [];
+    const waiting = withLock(name, { ...options(messages), signal: controller.signal }, async () => 'in');
+    await until(() => messages.length > 0);
     controller.abort(new Error('Ctrl-C'));
     await assert.rejects(waiting, /Ctrl-C/);
     holder.kill('SIGKILL');
@@ -65,13 +65,13 @@ function unique(): string {
   return `test-${process.pid}-${++count}`;
 }
 
-function options(told: string[] = []) {
-  const progress: Progress = { ...silentProgress(), say: (text) => void told.push(text) };
+function options(messages: string[] = []) {
+  const progress: Progress = { ...silentProgress(), say: (text) => void messages.push(text) };
   return { what: 'holding', progress };
 }
 
 /** Starts a process that holds the lock until it is killed. */
-async function holderOf(name: string): Promise<ChildProcess> {
+async function spawnHolder(name: string): Promise<ChildProcess> {
   const program = `
     import { withLock } from ${JSON.stringify(lockModule)};
     const progress = { step() {}, say() {} };

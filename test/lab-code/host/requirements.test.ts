@@ -7,39 +7,42 @@ import {
   unsupportedHostReason,
 } from '../../../lab/host/requirements.ts';
 
-const fit: Machine = { platform: 'linux', uid: 0, has: () => true };
+const supported: Machine = { platform: 'linux', uid: 0, has: () => true };
 
 describe("the lab's host requirements", () => {
   it('are met on Linux as root with every command installed', () => {
-    assert.equal(unsupportedHostReason(fit), undefined);
-    assert.equal(missingPackages(fit).size, 0);
+    assert.equal(unsupportedHostReason(supported), undefined);
+    assert.equal(missingPackages(supported).size, 0);
   });
 
   it('include Linux', () => {
     assert.match(
-      unsupportedHostReason({ ...fit, platform: 'darwin' }) ?? '',
+      unsupportedHostReason({ ...supported, platform: 'darwin' }) ?? '',
       /requires Linux.*runs darwin\. Use a Linux machine/,
     );
   });
 
   it('include apt-get', () => {
-    assert.match(unsupportedHostReason({ ...fit, has: () => false }) ?? '', /requires Debian or Ubuntu/);
+    assert.match(
+      unsupportedHostReason({ ...supported, has: () => false }) ?? '',
+      /requires Debian or Ubuntu/,
+    );
   });
 
   it('include root', () => {
     assert.match(
-      unsupportedHostReason({ ...fit, uid: 1000 }) ?? '',
+      unsupportedHostReason({ ...supported, uid: 1000 }) ?? '',
       /requires root.*Run the same command as root/,
     );
   });
 
   it('list a missing package once, even if it provides several commands', () => {
-    const bare: Machine = { ...fit, has: (command) => !['ip', 'ssh', 'ssh-keygen'].includes(command) };
+    const bare: Machine = { ...supported, has: (command) => !['ip', 'ssh', 'ssh-keygen'].includes(command) };
     assert.deepEqual([...missingPackages(bare).keys()], ['iproute2', 'openssh-client']);
   });
 
   it('explain why a package is needed if it cannot be installed', () => {
-    const bare: Machine = { ...fit, has: (command) => command !== 'ip' };
+    const bare: Machine = { ...supported, has: (command) => command !== 'ip' };
     assert.match(
       cannotInstall(missingPackages(bare)),
       /^Missing: ip for the nodes' network \(Debian package iproute2\)/,

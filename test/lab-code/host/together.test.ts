@@ -5,7 +5,7 @@ import { together } from '../../../lab/host/together.ts';
 /** Runs until it is aborted, then cleans up. */
 function endless(log: string[]): (signal: AbortSignal) => Promise<never> {
   return async (signal) => {
-    await new Promise((cut) => signal.addEventListener('abort', cut));
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
     await Promise.resolve();
     log.push('cleaned up');
     throw signal.reason;
@@ -28,9 +28,9 @@ describe('concurrent tasks', () => {
 
   it('all finish after Ctrl-C', async () => {
     const log: string[] = [];
-    const person = new AbortController();
-    const running = together(person.signal, [endless(log), endless(log)]);
-    person.abort(new Error('interrupted'));
+    const controller = new AbortController();
+    const running = together(controller.signal, [endless(log), endless(log)]);
+    controller.abort(new Error('interrupted'));
     await assert.rejects(running, /interrupted/);
     assert.equal(log.length, 2);
   });

@@ -13,7 +13,7 @@ import { master, status, three } from './support.ts';
 
 const signer = await makeSigner('etcd-signer', 'RSA');
 
-function nothing(): Promise<never> {
+function unexpectedCall(): Promise<never> {
   return Promise.reject(new Error('unexpected call'));
 }
 
@@ -22,7 +22,7 @@ function base64(text: string): string {
 }
 
 /** A rollout is in progress, and one key was removed from etcd-all-certs. */
-function world(addressOf: (index: number) => string) {
+function createFixture(addressOf: (index: number) => string) {
   const masters = three((index) => ({ ...master(index), address: addressOf(index) }));
   const secrets = new Map<string, DataObject>();
   for (const index of [0, 1, 2]) {
@@ -48,7 +48,7 @@ function world(addressOf: (index: number) => string) {
   };
   const operator: Operator = {
     api: {
-      get: nothing,
+      get: unexpectedCall,
       send: async <T>(_method: string, path: string) => {
         written.push(path.split('/').at(-1) ?? '');
         return {} as T;
@@ -60,8 +60,14 @@ function world(addressOf: (index: number) => string) {
     ownStatus: openStatus(resource, PROFILES.main),
     record: () => {},
     log: () => {},
-    etcd: { members: nothing, health: nothing, addLearner: nothing, promote: nothing, remove: nothing },
-    cache: { now: () => undefined, run: nothing },
+    etcd: {
+      members: unexpectedCall,
+      health: unexpectedCall,
+      addLearner: unexpectedCall,
+      promote: unexpectedCall,
+      remove: unexpectedCall,
+    },
+    cache: { now: () => undefined, run: unexpectedCall },
     liveMembers: () => undefined,
     due: (_what, need) => need !== undefined,
   };
@@ -80,21 +86,23 @@ function world(addressOf: (index: number) => string) {
 }
 
 test('when a key is missing in etcd-all-certs, stale certificates are renewed before they are copied', async () => {
-  const { operator, view, written } = world((index) => (index === 2 ? '10.0.0.23' : master(index).address));
+  const { operator, view, written } = createFixture((index) =>
+    index === 2 ? '10.0.0.23' : master(index).address,
+  );
   await syncCertificates(view, operator);
   assert.ok(written.includes('etcd-peer-master-2'));
   assert.ok(!written.includes('etcd-all-certs'));
 });
 
 test('if all certificates are current, the missing key is restored', async () => {
-  const { operator, view, written } = world((index) => master(index).address);
+  const { operator, view, written } = createFixture((index) => master(index).address);
   await syncCertificates(view, operator);
   assert.ok(!written.includes('etcd-peer-master-2'));
   assert.ok(written.includes('etcd-all-certs'));
 });
 
 test('nothing is signed if the existing signer is missing', async () => {
-  const { operator, view, written } = world((index) => master(index).address);
+  const { operator, view, written } = createFixture((index) => master(index).address);
   const without = { ...view, object: () => undefined };
   await assert.rejects(async () => syncCertificates(without, operator), /secrets "etcd-signer" not found/);
   assert.deepEqual(written, []);

@@ -46,10 +46,10 @@ test('a node that is not ready is listed, although the reason is MasterNodesRead
     reason: 'NodeStatusUnknown',
     message: 'Kubelet stopped posting node status.',
   };
-  const said = nodesCondition([master(0), bad]);
-  assert.equal(said.reason, 'MasterNodesReady');
+  const condition = nodesCondition([master(0), bad]);
+  assert.equal(condition.reason, 'MasterNodesReady');
   assert.equal(
-    said.message,
+    condition.message,
     'The master nodes not ready: node "master-1" not ready since 2026-11-22 17:39:16 +0000 UTC because NodeStatusUnknown (Kubelet stopped posting node status.)',
   );
 });
@@ -67,9 +67,9 @@ test('the ClusterOperator becomes Degraded only ten minutes after the cause', ()
 test('events are rate-limited to a burst of five, then one every five minutes', () => {
   let bucket: ReturnType<typeof takeToken>['bucket'] | undefined;
   const send = (at: number) => {
-    const answer = takeToken(bucket, at);
-    bucket = answer.bucket;
-    return answer.allowed;
+    const result = takeToken(bucket, at);
+    bucket = result.bucket;
+    return result.allowed;
   };
   assert.deepEqual(
     [1, 2, 3, 4, 5, 6, 7].map((at) => send(at)),

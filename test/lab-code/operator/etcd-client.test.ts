@@ -15,7 +15,7 @@ const servers: Server[] = [];
 after(() => servers.forEach((server) => server.close()));
 
 /** Starts a member that returns this response to every request. Resolves to its client URL. */
-async function answering(status: number, body: object): Promise<string> {
+async function startFakeMember(status: number, body: object): Promise<string> {
   const tls = { cert: serving.cert, key: serving.key, ca: signer.cert, requestCert: true };
   const server = createServer(tls, (_request, response) => {
     response.writeHead(status).end(JSON.stringify(body));
@@ -37,43 +37,43 @@ const LIST = {
 };
 
 test('a member list keeps every digit of an ID, and omitted fields default to empty', async () => {
-  const [first, second] = await etcdAt(await answering(200, LIST)).members();
+  const [first, second] = await etcdAt(await startFakeMember(200, LIST)).members();
   assert.deepEqual([first?.id, first?.learner], ['2955203424586857209', false]);
   assert.deepEqual([second?.name, second?.clientUrls, second?.learner], ['', [], true]);
 });
 
 test('an unavailable member is skipped, but a rejection is final', async () => {
-  const busy = await answering(503, { message: 'etcdserver: no leader' });
-  const refusing = await answering(400, {
+  const busy = await startFakeMember(503, { message: 'etcdserver: no leader' });
+  const refusing = await startFakeMember(400, {
     message: 'can only promote a learner member which is in sync with leader',
   });
-  const able = await answering(200, LIST);
-  assert.equal((await etcdAt(busy, able).members()).length, 2);
+  const available = await startFakeMember(200, LIST);
+  assert.equal((await etcdAt(busy, available).members()).length, 2);
   await assert.rejects(etcdAt(busy).members(), /no leader/);
-  await assert.rejects(etcdAt(refusing, able).promote('9'), (error) => {
+  await assert.rejects(etcdAt(refusing, available).promote('9'), (error) => {
     return error instanceof EtcdError && /in sync with leader/.test(error.message);
   });
 });
 
 test('a member that responds is healthy, and an unstarted member is not probed', async () => {
-  const url = await answering(200, {});
-  const asked = await etcdAt(url).health([
+  const url = await startFakeMember(200, {});
+  const results = await etcdAt(url).health([
     { ...member(0), clientUrls: [url] },
     { ...member(2), name: '', clientUrls: [] },
   ]);
   assert.deepEqual(
-    asked.map((each) => each.healthy),
+    results.map((each) => each.healthy),
     [true, false],
   );
 });
 
 test('the member cache is empty during a refresh, and keeps the error of a failed list', async () => {
   const failing = etcdAt();
-  const { promise: looked, resolve: release } = Promise.withResolvers<void>();
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const cache = memberCache({
     ...failing,
     members: async () => three(member),
-    health: async () => looked.then(() => three(healthy)),
+    health: async () => released.then(() => three(healthy)),
   });
   const stop = new AbortController();
   const running = cache.run(stop.signal, () => true);
@@ -86,9 +86,9 @@ test('the member cache is empty during a refresh, and keeps the error of a faile
   await running;
   const broken = memberCache(failing);
   const again = new AbortController();
-  const looking = broken.run(again.signal, () => true);
+  const refreshing = broken.run(again.signal, () => true);
   await sleep(5);
   assert.equal(broken.now(), 'no etcd endpoint is known');
   again.abort();
-  await looking;
+  await refreshing;
 });

@@ -110,18 +110,18 @@ async function start({
   netstat = 'exit 0',
   needsClusterId,
 }: Case) {
-  const place = join(dir, String(count++));
-  const bin = join(place, 'bin');
-  const dataDir = join(place, 'data');
+  const directory = join(dir, String(count++));
+  const bin = join(directory, 'bin');
+  const dataDir = join(directory, 'data');
   mkdirSync(bin, { recursive: true });
   mkdirSync(join(dataDir, data ? 'member/snap' : ''), { recursive: true });
   const list = members === undefined ? 'exit 1' : `cat <<'X'\n${members.join('\n')}\nX`;
   command(bin, 'etcdctl', list);
   command(bin, 'etcd', 'echo "etcd of $ETCD_NAME in [$ETCD_INITIAL_CLUSTER] with $*"');
   command(bin, 'netstat', netstat);
-  const script = join(place, 'etcd-start.sh');
+  const script = join(directory, 'etcd-start.sh');
   copyFileSync(SCRIPT, script);
-  writeFileSync(join(place, 'etcd.env'), `SOCKETS=${sockets}\nNEEDS_CLUSTER_ID=${needsClusterId}\n`);
+  writeFileSync(join(directory, 'etcd.env'), `SOCKETS=${sockets}\nNEEDS_CLUSTER_ID=${needsClusterId}\n`);
   const env = {
     PATH: `${bin}:${process.env['PATH']}`,
     ETCD_DATA_DIR: dataDir,

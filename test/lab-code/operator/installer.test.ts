@@ -23,14 +23,14 @@ test('a node whose pod is not ready gets a revision first, then the others one a
 });
 
 test("a newer revision replaces a node's target immediately, and a failed installer is counted and retried under a new name", () => {
-  const going = status(2, 2, 3);
-  const progress = { status: going, latest: 3, installer: 'running', operand: operand(2) } as const;
+  const installing = status(2, 2, 3);
+  const progress = { status: installing, latest: 3, installer: 'running', operand: operand(2) } as const;
   assert.equal(progressOf({ ...progress, latest: 4 }).targetRevision, 4);
-  assert.deepEqual(progressOf(progress), going);
+  assert.deepEqual(progressOf(progress), installing);
   const failed = progressOf({ ...progress, installer: 'failed' });
   assert.deepEqual([failed.lastFailedRevision, failed.lastFailedCount], [3, 1]);
   assert.equal(installerName(failed), 'installer-3-retry-1-master-2');
-  assert.equal(installerName(going), 'installer-3-master-2');
+  assert.equal(installerName(installing), 'installer-3-master-2');
 });
 
 test('a node reaches a revision only when the pod of that revision is ready', () => {

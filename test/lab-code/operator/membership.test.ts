@@ -50,9 +50,9 @@ test('a learner is added for a running, unready pod whose Machine has that addre
     [{ operands: three(operand) }, /etcd on master-2 is not running and not ready/],
   ];
   for (const [without, why] of refused) {
-    const answer = additionOf({ ...addition, ...without });
-    assert.ok('skip' in answer);
-    assert.match(answer.skip, why);
+    const result = additionOf({ ...addition, ...without });
+    assert.ok('skip' in result);
+    assert.match(result.skip, why);
   }
   assert.ok(
     'skip' in

@@ -43,8 +43,8 @@ test('a crash-looping container is reported, but one that is waiting for init co
   assert.deepEqual(operandOf(mirrorPod(waiting('CrashLoopBackOff')))?.failures, [
     'pod/etcd-master-2 container "etcd" is waiting: CrashLoopBackOff: ',
   ]);
-  assert.equal(operandOf(mirrorPod(ended(1)))?.failures.length, 1);
-  assert.equal(operandOf(mirrorPod(ended(0)))?.failures.length, 0);
+  assert.equal(operandOf(mirrorPod(terminated(1)))?.failures.length, 1);
+  assert.equal(operandOf(mirrorPod(terminated(0)))?.failures.length, 0);
 });
 
 test('a starting container is reported without degrading the operator', () => {
@@ -118,6 +118,6 @@ function waiting(reason: string): ContainerStatus {
   return { name: 'etcd', ready: false, state: { waiting: { reason } } };
 }
 
-function ended(exitCode: number): ContainerStatus {
+function terminated(exitCode: number): ContainerStatus {
   return { name: 'etcd', ready: false, state: { terminated: { exitCode } } };
 }

@@ -53,18 +53,18 @@ test('a revision in progress opens the quorum guard, even if members are unhealt
 
 test("the member conditions use the real operator's messages", () => {
   const unstarted = { ...healthy(2), member: { ...member(2), name: '', clientUrls: [] }, healthy: false };
-  assert.deepEqual(said(allHealthy, 'EtcdMembersAvailable'), [
+  assert.deepEqual(conditionFields(allHealthy, 'EtcdMembersAvailable'), [
     'True',
     'EtcdQuorate',
     '3 members are available',
   ]);
   const dead = '2 of 3 members are available, master-2 is unhealthy';
-  assert.deepEqual(said(oneDead, 'EtcdMembersAvailable'), ['True', 'EtcdQuorate', dead]);
-  assert.deepEqual(said(oneDead, 'EtcdMembersDegraded'), ['True', 'UnhealthyMembers', dead]);
+  assert.deepEqual(conditionFields(oneDead, 'EtcdMembersAvailable'), ['True', 'EtcdQuorate', dead]);
+  assert.deepEqual(conditionFields(oneDead, 'EtcdMembersDegraded'), ['True', 'UnhealthyMembers', dead]);
   const pending = [...allHealthy.slice(0, 2), unstarted];
   const text = '2 of 3 members are available, NAME-PENDING-10.0.0.13 has not started';
-  assert.deepEqual(said(pending, 'EtcdMembersProgressing'), ['True', 'MembersNotStarted', text]);
-  assert.deepEqual(said(pending, 'EtcdMembersDegraded'), [
+  assert.deepEqual(conditionFields(pending, 'EtcdMembersProgressing'), ['True', 'MembersNotStarted', text]);
+  assert.deepEqual(conditionFields(pending, 'EtcdMembersDegraded'), [
     'False',
     'AsExpected',
     'No unhealthy members found',
@@ -94,7 +94,7 @@ test('etcd-endpoints lists voters by hex ID, and only the newer operator falls b
   assert.equal(endpointsOf('timed out', [master(0)], false), undefined);
 });
 
-function said(members: Parameters<typeof memberConditions>[0], type: string): unknown[] {
+function conditionFields(members: Parameters<typeof memberConditions>[0], type: string): unknown[] {
   const found = memberConditions(members).find((each) => each.type === type);
   return [found?.status, found?.reason, found?.message];
 }

@@ -41,7 +41,7 @@ async function requestFor(address: string, ...dns: string[]): Promise<string> {
   return Buffer.from(made.toString('pem')).toString('base64');
 }
 
-function csr(changed: Partial<Csr> = {}, asked = request): Csr {
+function csr(changed: Partial<Csr> = {}, encodedRequest = request): Csr {
   const name = 'csr-1';
   return {
     name,
@@ -54,7 +54,7 @@ function csr(changed: Partial<Csr> = {}, asked = request): Csr {
     issued: false,
     object: {
       metadata: { name, uid: 'u1', creationTimestamp: '2026-11-22T20:00:00Z' },
-      spec: { signerName: '', username: '', request: asked },
+      spec: { signerName: '', username: '', request: encodedRequest },
     },
     ...changed,
   };
@@ -73,8 +73,8 @@ test('a CSR for an address that the Machine does not have stays pending', () => 
 });
 
 test('a CSR for a name that does not belong to the node stays pending', async () => {
-  const asked = await requestFor(ADDRESS, 'master-2', 'api-int.lab.test');
-  assert.match(reasonNotToApprove(csr({}, asked), [machine]) ?? '', /does not have api-int/);
+  const encodedRequest = await requestFor(ADDRESS, 'master-2', 'api-int.lab.test');
+  assert.match(reasonNotToApprove(csr({}, encodedRequest), [machine]) ?? '', /does not have api-int/);
 });
 
 test('a CSR for another node is not approved', () => {

@@ -1,4 +1,4 @@
-import { testFourWays } from './support/four-ways.ts';
-import { openNight } from './support/night.ts';
+import { openRestoreFixture } from './support/restore-fixture.ts';
+import { testRestoreScenarios } from './support/restore-scenarios.ts';
 
-testFourWays(await openNight('quo416', '10.71.0', '4.16'));
+testRestoreScenarios(await openRestoreFixture('quo416', '10.71.0', '4.16'));

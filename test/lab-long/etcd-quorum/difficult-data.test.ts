@@ -8,28 +8,28 @@ import { startRollout } from '../../../lab/faults/shared/rollout.ts';
 import { changeDelays, readDelays, resetDelays } from '../../../lab/platform/delays.ts';
 import { runCpr } from '../../lab/support/cpr.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { requireWhole } from '../support/etcd-cases.ts';
-import { assertWhole } from '../support/etcd-health.ts';
+import { requireHealthyEtcd } from '../support/etcd-cases.ts';
+import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { revisionOf, until, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
-import { untilEtcdGate } from '../support/etcd-recoveries.ts';
+import { untilEtcdApprovalRequest } from '../support/etcd-recoveries.ts';
 import { editApiServer } from '../support/etcd-servers.ts';
-import { removeKept } from '../support/left-behind.ts';
-import { assertAsPromised, openNight } from './support/night.ts';
+import { removeRetained } from '../support/leftovers.ts';
+import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
-const night = await openNight('quodata', '10.69.0', 'main');
-const { lab, fixture: stage } = night;
+const restore = await openRestoreFixture('quodata', '10.69.0', 'main');
+const { lab, fixture } = restore;
 const backup = '/home/core/backup/snapshot_1.db';
 const config = `${API_POD}/secrets/encryption-config/encryption-config`;
 const onAll = (script: string) =>
   Promise.all(lab.masters.map((node) => on(lab, node, 'bash', '-ec', script)));
 
-await stage.startWorker();
+await fixture.startWorker();
 beforeEach(async () => {
-  await requireWhole(lab);
-  await removeKept(lab);
+  await requireHealthyEtcd(lab);
+  await removeRetained(lab);
   await onAll('mkdir -p /home/core/backup');
 });
-afterEach(() => stage.endRecovery());
+afterEach(() => fixture.endRecovery());
 
 async function setEncryptionKey(name: string) {
   const providers = [{ aescbc: { keys: [{ name, secret: btoa(name.repeat(32)) }] } }, { identity: {} }];
@@ -62,34 +62,34 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
     );
   await lab.kubectl(['create', 'secret', 'generic', 'encrypted', '--from-literal=key=value']);
   const revision = await revisionOf(lab);
-  await night.break('etcd-full', 'master-0');
+  await restore.break('etcd-full', 'master-0');
   await lab.etcdctl('master-0', ['snapshot', 'save', backup]);
-  await night.heal('etcd-full', 'master-0');
+  await restore.heal('etcd-full', 'master-0');
   await untilThreeVoters(lab, 'master-0');
   await startRollout(lab, 'after the backup');
   await untilSettled(lab, revision + 1);
   const quick = readDelays(lab.settings);
   t.after(() => changeDelays(lab.settings, quick));
   resetDelays(lab.settings, 'etcdWaitsForClosedConnections', 'operatorLeaseSeconds');
-  await night.break('etcd-all-corrupt', 'master-0');
+  await restore.break('etcd-all-corrupt', 'master-0');
   await powerOff(lab, lab.masters);
   await powerOn(lab, lab.masters);
 
   await setEncryptionKey('2');
-  await night.recover('--runbook=EtcdQuorumRestore');
-  const { state, outcome } = await night.expectOutcome(t, 'EncryptionKeyMissing');
+  await restore.recover('--runbook=EtcdQuorumRestore');
+  const { state, outcome } = await restore.expectOutcome(t, 'EncryptionKeyMissing');
   assert.equal(state.gate, undefined, 'refused before approval');
   assert.match(outcome.sentence, /aescbc:1/);
 
   await setEncryptionKey('1');
-  await night.recover();
-  const pins = await night.approve(t);
+  await restore.recover();
+  const pins = await restore.approve(t);
   assert.deepEqual(
     [pins.restore?.source.path, pins.alarms, pins.restore?.unchecked],
     [backup, ['NOSPACE'], []],
   );
   await until('cpr status shows what the step is waiting for', 10, async () => {
-    const { stdout } = await runCpr(stage, ['status', lab.name]);
+    const { stdout } = await runCpr(fixture, ['status', lab.name]);
     if (!stdout.includes('Waiting: the etcd operator has not acquired')) return stdout;
     t.diagnostic(stdout);
     return true;
@@ -105,7 +105,7 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
   assert.equal(Number(label), revision);
   await untilThreeVoters(lab, 'master-0', 15);
   assert.equal(
-    await mostDownUntil(night.expectOutcome(t, 'healed')),
+    await mostDownUntil(restore.expectOutcome(t, 'healed')),
     1,
     'the rollout restarts one member at a time',
   );
@@ -113,7 +113,7 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
     await lab.kubectl(['get', 'secret', 'encrypted', '-o', 'jsonpath={.data.key}']),
     btoa('value'),
   );
-  await assertWhole(lab);
+  await assertEtcdHealthy(lab);
 });
 
 test('every WAL is damaged: the newest database is restored, not the older backup', async (t) => {
@@ -131,23 +131,23 @@ test('every WAL is damaged: the newest database is restored, not the older backu
     );
     return counts.every((count) => Number(count) > 0) || 'not yet';
   });
-  await night.recover();
-  const pins = await night.approve(t);
+  await restore.recover();
+  const pins = await restore.approve(t);
   assert.equal(pins.restore?.source.way, 'database');
-  await night.expectOutcome(t, 'healed');
+  await restore.expectOutcome(t, 'healed');
   await lab.kubectl(['get', 'configmap', 'after-the-backup']);
-  await assertAsPromised(t, writer, pins);
-  await assertWhole(lab);
+  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertEtcdHealthy(lab);
 });
 
 test('if the kubelet certificates have also expired, the other members join after NodeCertificates', async (t) => {
-  await night.break('all-masters-off-for-weeks', 'master-0');
-  await night.break('power-cut-two-disks', 'master-1');
-  await night.recover();
-  await night.approve(t);
-  assert.equal((await night.expectOutcome(t, 'owed')).outcome.nextRunbook, 'NodeCertificates');
-  const { digest } = await untilEtcdGate(await night.recover());
-  await night.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
-  await night.expectOutcome(t, 'healed');
+  await restore.break('all-masters-off-for-weeks', 'master-0');
+  await restore.break('power-cut-two-disks', 'master-1');
+  await restore.recover();
+  await restore.approve(t);
+  assert.equal((await restore.expectOutcome(t, 'owed')).outcome.nextRunbook, 'NodeCertificates');
+  const { digest } = await untilEtcdApprovalRequest(await restore.recover());
+  await restore.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
+  await restore.expectOutcome(t, 'healed');
   await untilThreeVoters(lab, 'master-1', 20);
 });

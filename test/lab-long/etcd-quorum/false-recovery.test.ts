@@ -26,7 +26,7 @@ const pins = {
   lastSeen: { revision: 0 },
   asTheyAre: lab.masters.map((node) => ({ node, path: '' })),
 };
-const prove = (timeoutMs: number) =>
+const verify = (timeoutMs: number) =>
   verifyQuorumServes(
     { cluster, transport: transportTo(cluster), signal: new AbortController().signal, pins },
     { soakMs: 0, timeoutMs },
@@ -79,15 +79,15 @@ test('verification fails on a cluster that was restored without a revision bump'
     withinMs: 180_000,
   });
 
-  await assert.rejects(prove(0), /the revision was not bumped/);
+  await assert.rejects(verify(0), /the revision was not bumped/);
 });
 
 test('verification fails on an object that exists only in the API server caches, even if the revisions match', async () => {
   await write(3000);
-  await assert.rejects(prove(0), /phantom configmaps\/default\/phantom/);
+  await assert.rejects(verify(0), /phantom configmaps\/default\/phantom/);
 });
 
 test('verification passes after the API servers and controllers are restarted', async () => {
   await onAll("crictl --timeout=60s ps -q --name '^kube-' | xargs crictl --timeout=60s stop");
-  assert.equal((await prove(10 * 60_000)).proofs.length, 6);
+  assert.equal((await verify(10 * 60_000)).proofs.length, 6);
 });

@@ -4,15 +4,15 @@ import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { assertWhole } from '../support/etcd-health.ts';
+import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { watchClusters } from './support/clusters.ts';
-import { assertAsPromised, openNight } from './support/night.ts';
+import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
-const night = await openNight('quokill', '10.72.0', 'main');
-const { lab, fixture: stage } = night;
+const restore = await openRestoreFixture('quokill', '10.72.0', 'main');
+const { lab, fixture } = restore;
 const shim = makeSshShim();
-const startWorker = () => stage.startWorker({ path: shim.directory });
-const sprung = () =>
+const startWorker = () => fixture.startWorker({ path: shim.directory });
+const untilTriggered = () =>
   waitUntil('the breakpoint', async () => shim.sprung() || 'not reached', {
     withinMs: 480_000,
     everyMs: 50,
@@ -23,18 +23,18 @@ after(() => {
   writer.stop();
   shim.remove();
 });
-await night.break('etcd-quorum-lost', 'master-0');
+await restore.break('etcd-quorum-lost', 'master-0');
 writer.stop();
 
 test('an abort after fencing restores the data and manifests', async (t) => {
-  await night.recover();
+  await restore.recover();
   shim.holdAt({ script: 'fence-etcd', when: 'ended', address: lab.address('master-0') });
-  const { runId } = await night.approve(t);
-  await sprung();
+  const { runId } = await restore.approve(t);
+  await untilTriggered();
   assert.doesNotMatch(await on(lab, 'master-0', 'ls', '/var/lib/etcd'), /^member$/m);
-  await night.runAs('ada', 'abort', lab.name);
+  await restore.runAs('ada', 'abort', lab.name);
   shim.release();
-  await night.expectOutcome(t, 'aborted');
+  await restore.expectOutcome(t, 'aborted');
   await on(lab, 'master-0', 'test', '-s', '/var/lib/etcd/member/snap/db');
   for (const node of lab.masters) {
     await on(lab, node, 'test', '-s', '/etc/kubernetes/manifests/etcd-pod.yaml');
@@ -46,7 +46,7 @@ test('an abort after fencing restores the data and manifests', async (t) => {
 });
 
 /** Each interruption restarts its step, which then reaches the next one. Temporal is killed during `holdAt`. */
-const blows = [
+const interruptions = [
   ['killAt', 'prepare-restore', 'begun'],
   ['killAt', 'fence-etcd', 'begun'],
   ['cutAt', 'fence-etcd', 'begun'],
@@ -61,7 +61,7 @@ const blows = [
 ] as const;
 
 const arm = (at: number) => {
-  const [how, script, when] = blows[at] ?? [];
+  const [how, script, when] = interruptions[at] ?? [];
   if (how) shim[how]({ script, when });
 };
 
@@ -69,27 +69,27 @@ test('killing the worker, SSH or Temporal at each step up to the first write sti
   using clusters = watchClusters(lab);
   // Without the manifest, the snapshot needs its own pod.
   await on(lab, 'master-0', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
-  await night.recover();
+  await restore.recover();
   arm(0);
-  const pins = await night.approve(t);
-  for (const [at, [how]] of blows.entries()) {
-    await sprung();
+  const pins = await restore.approve(t);
+  for (const [at, [how]] of interruptions.entries()) {
+    await untilTriggered();
     if (how === 'holdAt') {
-      await stage.temporal.killServer();
+      await fixture.temporal.killServer();
       shim.release();
-      await stage.temporal.startServerAgain();
+      await fixture.temporal.startServerAgain();
     }
     arm(at + 1);
     if (how !== 'killAt') continue;
     await worker.kill();
     worker = await startWorker();
   }
-  await night.expectOutcome(t, 'healed');
+  await restore.expectOutcome(t, 'healed');
   assert.equal((await clusters.finish()).length, 1);
-  await assertAsPromised(t, writer, pins);
-  await assertWhole(lab);
+  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertEtcdHealthy(lab);
   const journal = await on(lab, 'master-0', 'journalctl', '-t', 'control-plane-recovery');
-  for (const act of ['prepared a restore', 'moved /var/lib/etcd/member', 'moved the selected data to'])
-    assert.equal(journal.split(`run ${pins.runId}: ${act}`).length - 1, 1, act);
+  for (const change of ['prepared a restore', 'moved /var/lib/etcd/member', 'moved the selected data to'])
+    assert.equal(journal.split(`run ${pins.runId}: ${change}`).length - 1, 1, change);
   assert.doesNotMatch(await on(lab, 'master-0', 'ls', '-a', '/etc/kubernetes/manifests'), /cpr/);
 });

@@ -5,18 +5,18 @@ import { test, type TestContext } from 'node:test';
 import { lowerQuota, restoreQuota } from '../../../lab/faults/etcd/full.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { etcdClient, startWriter } from '../../lab/support/writer.ts';
-import { requireWhole } from '../support/etcd-cases.ts';
-import { assertWhole } from '../support/etcd-health.ts';
+import { requireHealthyEtcd } from '../support/etcd-cases.ts';
+import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { until } from '../support/etcd-operator.ts';
-import { untilEtcdGate } from '../support/etcd-recoveries.ts';
-import { removeKept } from '../support/left-behind.ts';
-import { assertAsPromised, openNight } from './support/night.ts';
+import { untilEtcdApprovalRequest } from '../support/etcd-recoveries.ts';
+import { removeRetained } from '../support/leftovers.ts';
+import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
 // Needs 20 GB of disk and 20 GB of memory.
-const night = await openNight('large', '10.68.0', 'main');
-const { lab, fixture: stage } = night;
+const restore = await openRestoreFixture('large', '10.68.0', 'main');
+const { lab, fixture } = restore;
 const GiB = 1024 ** 3;
-await stage.startWorker();
+await fixture.startWorker();
 
 const post = await etcdClient(lab);
 const megabyte = randomBytes(1_000_000).toString('base64');
@@ -90,14 +90,14 @@ function reportPeakMemory(t: TestContext) {
 }
 
 async function untilPlanned(t: TestContext) {
-  const began = performance.now();
-  const state = await untilEtcdGate(await night.recover());
-  t.diagnostic(`${state.runbook} planned after ${Math.round((performance.now() - began) / 1000)} s`);
+  const startedAt = performance.now();
+  const state = await untilEtcdApprovalRequest(await restore.recover());
+  t.diagnostic(`${state.runbook} planned after ${Math.round((performance.now() - startedAt) / 1000)} s`);
   return state;
 }
 
 test('EtcdSpace recovers etcd at a quota of 2 GiB', async (t) => {
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   const data = { text: 'x'.repeat(100_000) };
   for (let n = 0; n < 2000; n++) await writeConfigMap(`large-${n}`, data);
   await growTo(1.4 * GiB);
@@ -107,26 +107,26 @@ test('EtcdSpace recovers etcd at a quota of 2 GiB', async (t) => {
     assert.ok(n < 2500, 'etcd fills up');
   reportPeakMemory(t);
   const { digest } = await untilPlanned(t);
-  await night.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
-  await night.expectOutcome(t, 'healed');
+  await restore.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
+  await restore.expectOutcome(t, 'healed');
   for (const node of lab.masters) assert.ok((await fileBytes(node)) < 1.7 * GiB, node);
   await put('history');
 });
 
 test('EtcdQuorumRestore restores more than 2 GiB', async (t) => {
-  await removeKept(lab);
+  await removeRetained(lab);
   await growTo(1.4 * GiB);
   await flushRaftLog();
   for (const node of lab.masters) await restoreQuota(lab, node);
   await growTo(2.1 * GiB);
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await night.break('etcd-quorum-lost', 'master-0');
+  await restore.break('etcd-quorum-lost', 'master-0');
   reportPeakMemory(t);
   await untilPlanned(t);
-  const pins = await night.approve(t);
-  await night.expectOutcome(t, 'healed');
-  await assertAsPromised(t, writer, pins);
-  await assertWhole(lab);
+  const pins = await restore.approve(t);
+  await restore.expectOutcome(t, 'healed');
+  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertEtcdHealthy(lab);
 });

@@ -1,4 +1,4 @@
-import { testFourWays } from './support/four-ways.ts';
-import { openNight } from './support/night.ts';
+import { openRestoreFixture } from './support/restore-fixture.ts';
+import { testRestoreScenarios } from './support/restore-scenarios.ts';
 
-testFourWays(await openNight('quomain', '10.70.0', 'main'));
+testRestoreScenarios(await openRestoreFixture('quomain', '10.70.0', 'main'));

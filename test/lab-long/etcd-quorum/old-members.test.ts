@@ -5,28 +5,32 @@ import { eraseData } from '../../../lab/faults/shared/data-backup.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { assertWhole } from '../support/etcd-health.ts';
+import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { watchClusters } from './support/clusters.ts';
-import { openNight } from './support/night.ts';
+import { openRestoreFixture } from './support/restore-fixture.ts';
 
-const night = await openNight('quoold', '10.73.0', 'main');
-const { lab, fixture: stage } = night;
-await stage.startWorker();
+const restore = await openRestoreFixture('quoold', '10.73.0', 'main');
+const { lab, fixture } = restore;
+await fixture.startWorker();
 const timeout = 25 * 60_000;
 
 /** Restores without these masters, then powers them on with their old data. */
-async function restoreWithout(t: TestContext, silent: string[]): Promise<void> {
-  const pins = await night.approve(t);
-  assert.deepEqual(pins.silent, silent);
-  await night.expectOutcome(t, 'owed');
+async function restoreWithout(t: TestContext, unreachable: string[]): Promise<void> {
+  const pins = await restore.approve(t);
+  assert.deepEqual(pins.silent, unreachable);
+  await restore.expectOutcome(t, 'owed');
   using clusters = watchClusters(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await powerOn(lab, silent);
-  const told = await stage.temporal.client.workflow.getHandle(guardWorkflowId(lab.name, pins.runId)).result();
-  t.diagnostic(told.join(' '));
+  await powerOn(lab, unreachable);
+  const messages = await fixture.temporal.client.workflow
+    .getHandle(guardWorkflowId(lab.name, pins.runId))
+    .result();
+  t.diagnostic(messages.join(' '));
   // The operator restarts the members in the meantime.
-  await waitUntil('one cluster of three', () => assertWhole(lab).then(() => true), { withinMs: 300_000 });
+  await waitUntil('one cluster of three', () => assertEtcdHealthy(lab).then(() => true), {
+    withinMs: 300_000,
+  });
   assert.equal((await clusters.finish()).length, 1);
   const { acknowledged, lost } = await writer.finish();
   t.diagnostic(`${acknowledged} writes were acknowledged`);
@@ -38,9 +42,9 @@ test(
   { timeout },
   async (t) => {
     await powerOff(lab, ['master-1', 'master-2']);
-    await night.recover();
-    await night.expectOutcome(t, 'MastersSilent');
-    await night.recover('--off=master-1,master-2');
+    await restore.recover();
+    await restore.expectOutcome(t, 'MastersSilent');
+    await restore.recover('--off=master-1,master-2');
     await restoreWithout(t, ['master-1', 'master-2']);
   },
 );
@@ -52,7 +56,7 @@ test(
     await powerOff(lab, ['master-1', 'master-2']);
     await eraseData(lab, 'master-2');
     await powerOn(lab, ['master-2']);
-    await night.recover();
+    await restore.recover();
     await restoreWithout(t, ['master-1']);
   },
 );

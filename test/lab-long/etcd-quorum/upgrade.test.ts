@@ -8,12 +8,12 @@ import { reached } from '../../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { checkOutRelease, noRelease, released } from '../../support/released.ts';
-import { requireWhole } from '../support/etcd-cases.ts';
-import { assertWhole } from '../support/etcd-health.ts';
-import { assertAsPromised, openNight } from './support/night.ts';
+import { requireHealthyEtcd } from '../support/etcd-cases.ts';
+import { assertEtcdHealthy } from '../support/etcd-health.ts';
+import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
-const night = await openNight('quoup', '10.67.0', 'main');
-const { lab, fixture: stage } = night;
+const restore = await openRestoreFixture('quoup', '10.67.0', 'main');
+const { lab, fixture } = restore;
 
 test(
   `this worker finishes a restore that release ${released} took past its point of no return`,
@@ -26,22 +26,22 @@ test(
       rmSync(directory, { recursive: true });
     });
     const release = await checkOutRelease(join(directory, 'release'));
-    const old = await stage.startWorker({ entry: join(release, 'worker/main.ts'), path: shim.directory });
-    await requireWhole(lab);
+    const old = await fixture.startWorker({ entry: join(release, 'worker/main.ts'), path: shim.directory });
+    await requireHealthyEtcd(lab);
     const writer = await startWriter(lab);
     t.after(() => writer.stop());
-    await night.break('etcd-quorum-lost', 'master-0');
-    await night.recover('--runbook=EtcdQuorumRestore');
+    await restore.break('etcd-quorum-lost', 'master-0');
+    await restore.recover('--runbook=EtcdQuorumRestore');
     shim.killAt({ script: 'start-etcd', when: 'ended' });
-    const pins = await night.approve(t);
-    await reached(shim, night.current());
+    const pins = await restore.approve(t);
+    await reached(shim, restore.current());
     await old.kill();
 
-    await stage.startWorker();
-    await night.expectOutcome(t, 'healed');
-    await assertAsPromised(t, writer, pins);
-    await assertWhole(lab);
-    const { stdout } = await runCpr(stage, ['diagnose', lab.name, '-o', 'json']);
+    await fixture.startWorker();
+    await restore.expectOutcome(t, 'healed');
+    await assertDataLossMatchesPlan(t, writer, pins);
+    await assertEtcdHealthy(lab);
+    const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
     assert.ok(stdout.includes(`/var/lib/etcd/quarantine-${pins.runId}`), 'the old quarantine is found');
   },
 );

@@ -1,7 +1,7 @@
 import { after, test } from 'node:test';
-import { atTheSameAddress, recoverFrom, recoverWhileStillListed } from '../support/etcd-cases.ts';
+import { recoverFrom, recoverWhileStillListed, sameAddressCases } from '../support/etcd-cases.ts';
 import { patchSpec } from '../support/etcd-operator.ts';
-import { openEtcdStage } from '../support/etcd-recoveries.ts';
+import { openEtcdFixture } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 /**
@@ -9,27 +9,27 @@ import { ownLab } from '../support/own-lab.ts';
  */
 const { lab, close } = await ownLab('rec416', '10.98.0', '4.16');
 // Other files cover the default of two observations two minutes apart.
-const stage = await openEtcdStage({ seenFor: '20s' });
-await stage.startWorker();
+const fixture = await openEtcdFixture({ seenFor: '20s' });
+await fixture.startWorker();
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   await close();
 });
 
 test('address change with the quorum guard closed: the member is replaced, and a foreign override is preserved', async (t) => {
   await patchSpec(lab, { unsupportedConfigOverrides: { theirs: { kept: true } } });
-  await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-2' });
+  await recoverFrom(t, fixture, { fault: 'etcd-address-change', node: 'master-2' });
   await patchSpec(lab, { unsupportedConfigOverrides: null });
 });
 
 test('lost data', async (t) => {
-  await recoverFrom(t, stage, { fault: 'etcd-data-lost', node: 'master-1' });
+  await recoverFrom(t, fixture, { fault: 'etcd-data-lost', node: 'master-1' });
 });
 
-for (const { title, ...broken } of atTheSameAddress) {
+for (const { title, ...broken } of sameAddressCases) {
   test(title, async (t) => {
-    await recoverFrom(t, stage, broken);
+    await recoverFrom(t, fixture, broken);
   });
 }
 
-test('address change while the old member is still listed', (t) => recoverWhileStillListed(t, stage));
+test('address change while the old member is still listed', (t) => recoverWhileStillListed(t, fixture));

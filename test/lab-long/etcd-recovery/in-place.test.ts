@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
-import { ended } from '../../lab/support/stage.ts';
-import { recoverFrom, requireWhole } from '../support/etcd-cases.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
+import { recoverFrom, requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { memberLines } from '../support/etcd-operator.ts';
-import { openEtcdStage, recoverEtcd } from '../support/etcd-recoveries.ts';
-import { keptOn } from '../support/left-behind.ts';
+import { openEtcdFixture, recoverEtcd } from '../support/etcd-recoveries.ts';
+import { retainedPaths } from '../support/leftovers.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 /** Needs a dedicated lab because a node's address changes permanently. */
 const { lab, close } = await ownLab('recplace', '10.91.0', 'main');
-const stage = await openEtcdStage({ inPlace: true, seenFor: '20s' });
-await stage.startWorker();
+const fixture = await openEtcdFixture({ inPlace: true, seenFor: '20s' });
+await fixture.startWorker();
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   await close();
 });
 
@@ -23,12 +23,12 @@ const options = { progress: silentProgress() };
 
 /** While the Machine has the old address, the operator neither removes the stale member nor adds a new one. */
 test('an address change is repaired in place, keeping the member and its data, even if the Machine is never updated', async (t) => {
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   const before = await memberIds();
   const stuck = faultNamed('machine-status-stuck');
   try {
     await stuck.break(lab, NODE, options);
-    const { state } = await recoverFrom(t, stage, {
+    const { state } = await recoverFrom(t, fixture, {
       fault: 'etcd-address-change',
       node: NODE,
       kept: (paths) => assert.deepEqual(quarantined(paths), [], 'no data was quarantined'),
@@ -43,10 +43,10 @@ test('an address change is repaired in place, keeping the member and its data, e
 });
 
 test('after the repair, the same request is refused and leaves no files behind', async () => {
-  await requireWhole(lab);
-  const { outcome } = await ended(await recoverEtcd(stage, { node: NODE }), 5 * 60_000);
+  await requireHealthyEtcd(lab);
+  const { outcome } = await waitForResult(await recoverEtcd(fixture, { node: NODE }), 5 * 60_000);
   assert.equal(outcome.reason, 'EtcdHealthy', outcome.sentence);
-  assert.deepEqual(await keptOn(lab), []);
+  assert.deepEqual(await retainedPaths(lab), []);
 });
 
 async function memberIds(): Promise<string[]> {

@@ -3,30 +3,30 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Instruction, makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
+import { type Breakpoint, makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import type { WorkerProcess } from '../../temporal/support/worker-process.ts';
 import { recoverFrom } from '../support/etcd-cases.ts';
 import { memberLines } from '../support/etcd-operator.ts';
-import { openEtcdStage, untilRun } from '../support/etcd-recoveries.ts';
+import { openEtcdFixture, untilRun } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 const { lab, close } = await ownLab('reckill', '10.99.0', 'main');
 // Other files cover the default of two observations two minutes apart.
-const stage = await openEtcdStage({ seenFor: '20s' });
+const fixture = await openEtcdFixture({ seenFor: '20s' });
 const shim = makeSshShim();
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   shim.remove();
   await close();
 });
 
 const NODE = 'master-1';
-const startWorker = () => stage.startWorker({ path: shim.directory });
+const startWorker = () => fixture.startWorker({ path: shim.directory });
 const COPIES = join(lab.dir, 'snapshots');
 
 /** The script breakpoints at which successive workers are killed. */
-const killedAt: readonly Instruction[] = [
+const killedAt: readonly Breakpoint[] = [
   { script: 'snapshot-etcd', when: 'ended' },
   { script: 'quarantine-etcd', when: 'begun' },
   // etcd has applied the removal, but the worker has not received the result.
@@ -41,7 +41,7 @@ test('five workers are killed at five steps of one recovery, and the sixth compl
   const [first, ...others] = killedAt;
   shim.killAt(first!);
   let worker = await startWorker();
-  const { state } = await recoverFrom(t, stage, {
+  const { state } = await recoverFrom(t, fixture, {
     fault: 'etcd-data-corrupt',
     node: NODE,
     async meanwhile(recovery) {
@@ -72,14 +72,14 @@ test('five workers are killed at five steps of one recovery, and the sixth compl
 
 test('the run continues after Temporal is killed during the wait for the new member', async (t) => {
   const worker = await startWorker();
-  await recoverFrom(t, stage, {
+  await recoverFrom(t, fixture, {
     fault: 'etcd-data-lost',
     node: NODE,
     async meanwhile(recovery) {
       await untilStep(recovery, 'await-voter');
-      await stage.temporal.killServer();
+      await fixture.temporal.killServer();
       await sleep(2000);
-      await stage.temporal.startServerAgain();
+      await fixture.temporal.startServerAgain();
     },
   });
   await worker.kill();

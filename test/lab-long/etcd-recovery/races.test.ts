@@ -5,28 +5,33 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { type EtcdMember, parseMembers } from '../../../lab/faults/shared/etcd-members.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { changeDelays, DEFAULT_DELAYS, readDelays } from '../../../lab/platform/delays.ts';
+import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
-import { requestsByCpr, writesByCpr } from '../../lab/support/proof/audit.ts';
-import { approve, ended } from '../../lab/support/stage.ts';
-import { recoverFrom, requireSteady, requireWhole, whileEtcdBroken } from '../support/etcd-cases.ts';
+import { approve, waitForResult } from '../../lab/support/lab-fixture.ts';
+import { recoverFrom, requireHealthyEtcd, requireSteady, whileEtcdBroken } from '../support/etcd-cases.ts';
 import {
-  assertCertificatesNameAddress,
-  assertSecretsNameAddress,
-  assertWhole,
+  assertCertificatesHaveAddress,
+  assertEtcdHealthy,
+  assertSecretsHaveAddress,
 } from '../support/etcd-health.ts';
 import { memberLines, override, revisionOf, until, untilThreeVoters } from '../support/etcd-operator.ts';
-import { openEtcdStage, recoverEtcd, untilEtcdGate, untilRun } from '../support/etcd-recoveries.ts';
-import { assertNothingLeft, keptOn, removeKept, surroundings } from '../support/left-behind.ts';
+import {
+  openEtcdFixture,
+  recoverEtcd,
+  untilEtcdApprovalRequest,
+  untilRun,
+} from '../support/etcd-recoveries.ts';
+import { assertNothingLeft, preservedState, removeRetained, retainedPaths } from '../support/leftovers.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 const progress = silentProgress();
 const { lab, close } = await ownLab('recraces', '10.93.0', 'main');
 // Other files cover the default of two observations two minutes apart.
-const stage = await openEtcdStage({ seenFor: '20s' });
+const fixture = await openEtcdFixture({ seenFor: '20s' });
 const shim = makeSshShim();
-await stage.startWorker({ path: shim.directory });
+await fixture.startWorker({ path: shim.directory });
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   shim.remove();
   await close();
 });
@@ -34,24 +39,24 @@ after(async () => {
 const NODE = 'master-1';
 
 test('if the member is manually removed and re-added during the run, the run succeeds and removes no other member', async () => {
-  await requireWhole(lab);
-  const others = await idsBut(NODE);
+  await requireHealthyEtcd(lab);
+  const others = await memberIdsExcept(NODE);
   await whileEtcdBroken(lab, { fault: 'etcd-data-lost', node: NODE }, async () => {
-    const before = await surroundings(lab);
-    const recovery = await recoverEtcd(stage, { node: NODE });
-    await untilEtcdGate(recovery);
+    const before = await preservedState(lab);
+    const recovery = await recoverEtcd(fixture, { node: NODE });
+    await untilEtcdApprovalRequest(recovery);
     // Hold before the snapshot copy, which precedes the removal.
     shim.holdAt({ script: 'stream-snapshot', when: 'before', after: 'snapshot-etcd' });
     await approve(recovery);
     await until('the run is held in its second step', 5, async () => shim.sprung() || 'not yet');
-    await replacedByOthers();
+    await replaceMemberManually();
     shim.release();
-    const { outcome, report, state } = await ended(recovery, 25 * 60_000);
+    const { outcome, report, state } = await waitForResult(recovery, 25 * 60_000);
     assert.ok(['healed', 'resolved'].includes(outcome.status), outcome.sentence);
     const removal = state.steps.find(({ id }) => id === 'remove-member');
     assert.notEqual(removal?.state, 'done', removal?.note);
     await untilThreeVoters(lab, 'master-0');
-    assert.deepEqual(await idsBut(NODE), others);
+    assert.deepEqual(await memberIdsExcept(NODE), others);
     await assertNothingLeft(lab, before, report);
   });
 });
@@ -59,9 +64,9 @@ test('if the member is manually removed and re-added during the run, the run suc
 test('the run reports that it is waiting for a lagging Machine, and continues once the Machine is updated', async (t) => {
   const stuck = faultNamed('machine-status-stuck');
   const follow = () => stuck.healByForce(lab, 'master-2', { progress });
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   // An earlier failed test may have left files behind.
-  await removeKept(lab);
+  await removeRetained(lab);
   try {
     await stuck.break(lab, 'master-2', { progress });
     await whileEtcdBroken(lab, { fault: 'etcd-address-change', node: 'master-2' }, () => lagging(t, follow));
@@ -75,19 +80,19 @@ function lags({ verdict }: RunState): boolean {
 }
 
 async function lagging(t: TestContext, follow: () => Promise<void>): Promise<void> {
-  const recovery = await recoverEtcd(stage, { node: 'master-2', dryRun: true });
+  const recovery = await recoverEtcd(fixture, { node: 'master-2', dryRun: true });
   try {
     await untilRun(recovery, 'MachineLags', lags);
-    await refusedWithoutPatience('master-2');
+    await assertRefusedWithoutWaiting('master-2');
     await follow();
-    const { outcome } = await ended(recovery, 10 * 60_000);
+    const { outcome } = await waitForResult(recovery, 10 * 60_000);
     assert.equal(outcome.status, 'dry-run', outcome.sentence);
   } finally {
     // The run may already have finished.
     await recovery.terminate('the test is over').catch(() => {});
   }
   // Continue with the same fault. The operator has removed the member by now.
-  await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-2', broken: true });
+  await recoverFrom(t, fixture, { fault: 'etcd-address-change', node: 'master-2', broken: true });
 }
 
 test('address change during a rollout: the stale certificates are detected and renewed', async (t) => {
@@ -96,7 +101,11 @@ test('address change during a rollout: the stale certificates are detected and r
   changeDelays(lab.settings, { installerWaitSeconds: DEFAULT_DELAYS.installerWaitSeconds });
   const beforehand = async () => changeDelays(lab.settings, before);
   try {
-    await recoverFrom(t, stage, { fault: 'etcd-address-change-mid-roll-out', node: 'master-0', beforehand });
+    await recoverFrom(t, fixture, {
+      fault: 'etcd-address-change-mid-roll-out',
+      node: 'master-0',
+      beforehand,
+    });
   } finally {
     changeDelays(lab.settings, before);
   }
@@ -104,10 +113,10 @@ test('address change during a rollout: the stale certificates are detected and r
 
 test('if the operator repairs an address change on its own, the run resolves without making changes', async () => {
   await requireSteady(lab);
-  await removeKept(lab);
+  await removeRetained(lab);
   await whileEtcdBroken(lab, { fault: 'etcd-address-change', node: NODE }, async () => {
-    await openGateOnce();
-    await healedByOthers();
+    await overrideQuorumGuardOnce();
+    await assertResolvedWithoutChanges();
   });
 });
 
@@ -115,13 +124,13 @@ test('if the operator repairs an address change on its own, the run resolves wit
  * The quorum guard stays open for a few seconds until the operator notices the missing member. That window has passed
  * here, so override the guard for long enough to create one revision.
  */
-async function openGateOnce(): Promise<void> {
+async function overrideQuorumGuardOnce(): Promise<void> {
   await until('the operator has removed the stale member', 5, async () => {
     const now = await members();
     return now.every(({ name }) => name !== NODE) || JSON.stringify(now);
   });
   await until('its certificates are renewed', 5, async () => {
-    await assertSecretsNameAddress(lab, NODE);
+    await assertSecretsHaveAddress(lab, NODE);
     return true;
   });
   const revision = await revisionOf(lab);
@@ -133,9 +142,9 @@ async function openGateOnce(): Promise<void> {
   }
 }
 
-async function healedByOthers(): Promise<void> {
+async function assertResolvedWithoutChanges(): Promise<void> {
   const since = new Date().toISOString();
-  const { outcome, state } = await ended(await recoverEtcd(stage, { node: NODE }), 15 * 60_000);
+  const { outcome, state } = await waitForResult(await recoverEtcd(fixture, { node: NODE }), 15 * 60_000);
   assert.equal(outcome.status, 'resolved', outcome.sentence);
   assert.deepEqual(
     state.steps.filter((step) => step.startedAt !== undefined),
@@ -143,31 +152,31 @@ async function healedByOthers(): Promise<void> {
   );
   assert.ok((await requestsByCpr(lab, since)) > 0, "the audit log has cpr's reads, so it would show a write");
   assert.deepEqual(await writesByCpr(lab, since), []);
-  assert.deepEqual(await keptOn(lab), []);
+  assert.deepEqual(await retainedPaths(lab), []);
   // The operator's rollouts continue for a while after every member is healthy.
-  await requireWhole(lab);
-  await assertWhole(lab);
-  await assertCertificatesNameAddress(lab, NODE);
+  await requireHealthyEtcd(lab);
+  await assertEtcdHealthy(lab);
+  await assertCertificatesHaveAddress(lab, NODE);
 }
 
 /** With no wait for the Machine, the same situation is refused. */
-async function refusedWithoutPatience(node: string): Promise<void> {
-  await using hasty = await openEtcdStage({ machinePatience: '0s', seenFor: '20s' });
-  await hasty.startWorker();
-  const { outcome } = await ended(await recoverEtcd(hasty, { node }), 5 * 60_000);
+async function assertRefusedWithoutWaiting(node: string): Promise<void> {
+  await using noWait = await openEtcdFixture({ machinePatience: '0s', seenFor: '20s' });
+  await noWait.startWorker();
+  const { outcome } = await waitForResult(await recoverEtcd(noWait, { node }), 5 * 60_000);
   const { status, reason } = outcome;
   assert.deepEqual([status, reason], ['refused', 'MachineNeverFollowed'], outcome.sentence);
   assert.ok(outcome.handOver, 'the outcome includes a next step');
-  assert.deepEqual(await keptOn(lab), []);
+  assert.deepEqual(await retainedPaths(lab), []);
 }
 
-async function replacedByOthers(): Promise<void> {
-  const mine = (await members()).find(({ name }) => name === NODE);
-  assert.ok(mine);
-  await lab.etcdctl('master-0', ['member', 'remove', mine.id]);
+async function replaceMemberManually(): Promise<void> {
+  const member = (await members()).find(({ name }) => name === NODE);
+  assert.ok(member);
+  await lab.etcdctl('master-0', ['member', 'remove', member.id]);
   await until('the operator has added a new member', 5, async () => {
     const now = await members();
-    return (now.length === 3 && !now.some(({ id }) => id === mine.id)) || JSON.stringify(now);
+    return (now.length === 3 && !now.some(({ id }) => id === member.id)) || JSON.stringify(now);
   });
 }
 
@@ -175,6 +184,6 @@ async function members(): Promise<EtcdMember[]> {
   return parseMembers((await memberLines(lab, 'master-0')).join('\n'));
 }
 
-async function idsBut(node: string): Promise<string[]> {
+async function memberIdsExcept(node: string): Promise<string[]> {
   return (await members()).flatMap(({ id, name }) => (name === node ? [] : [id])).toSorted();
 }

@@ -2,22 +2,22 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
-import { whileAlso } from '../../lab/support/broken.ts';
-import { requestsByCpr, writesByCpr } from '../../lab/support/proof/audit.ts';
-import { fingerprint } from '../../lab/support/proof/fingerprint.ts';
-import { ended } from '../../lab/support/stage.ts';
-import { requireWhole, whileEtcdBroken } from '../support/etcd-cases.ts';
+import { withFault } from '../../lab/support/broken.ts';
+import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
+import { fingerprint } from '../../lab/support/checks/fingerprint.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
+import { requireHealthyEtcd, whileEtcdBroken } from '../support/etcd-cases.ts';
 import { memberLines } from '../support/etcd-operator.ts';
-import { openEtcdStage, recoverEtcd } from '../support/etcd-recoveries.ts';
-import { keptOn, surroundings } from '../support/left-behind.ts';
+import { openEtcdFixture, recoverEtcd } from '../support/etcd-recoveries.ts';
+import { preservedState, retainedPaths } from '../support/leftovers.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 const { lab, close } = await ownLab('recno', '10.94.0', 'main');
 /** With no wait time, conditions that the run would wait for are refused immediately. */
-const stage = await openEtcdStage({ patience: '0s' });
-await stage.startWorker();
+const fixture = await openEtcdFixture({ patience: '0s' });
+await fixture.startWorker();
 after(async () => {
-  await stage[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   await close();
 });
 
@@ -25,7 +25,7 @@ const NODE = 'master-1';
 const options = { progress: silentProgress() };
 
 test('a healthy cluster is not changed', async () => {
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   await assertRefused('EtcdHealthy');
 });
 
@@ -45,11 +45,11 @@ const onTop: readonly [fault: string, node: string, ...reasons: string[]][] = [
 ];
 
 test('lost data combined with a second fault is refused', async (t) => {
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   await whileEtcdBroken(lab, { fault: 'etcd-data-lost', node: NODE }, async () => {
     for (const [fault, node, ...reasons] of onTop) {
       await t.test(`${fault}: ${reasons.join(' or ')}`, () =>
-        whileAlso(lab, fault, node, () => assertRefused(...reasons)),
+        withFault(lab, fault, node, () => assertRefused(...reasons)),
       );
     }
   });
@@ -57,7 +57,7 @@ test('lost data combined with a second fault is refused', async (t) => {
 
 /** The learner must be added first, because etcd rejects new members while one is unhealthy. */
 test('lost data and a leftover learner: LearnerInTheWay', async () => {
-  await requireWhole(lab);
+  await requireHealthyEtcd(lab);
   const learner = faultNamed('etcd-learner-left');
   try {
     await learner.break(lab, NODE, options);
@@ -74,9 +74,9 @@ test('lost data and a leftover learner: LearnerInTheWay', async () => {
 async function assertRefused(...reasons: string[]): Promise<void> {
   const since = new Date().toISOString();
   const quorum = !reasons.includes('QuorumLost');
-  const before = await changeable(quorum);
-  const recovery = await recoverEtcd(stage, { node: NODE });
-  const { outcome, report } = await ended(recovery, 5 * 60_000);
+  const before = await mutableState(quorum);
+  const recovery = await recoverEtcd(fixture, { node: NODE });
+  const { outcome, report } = await waitForResult(recovery, 5 * 60_000);
   const { status, reason = 'none', handOver = '' } = outcome;
   assert.equal(status, 'refused', outcome.sentence);
   assert.ok(
@@ -91,13 +91,13 @@ async function assertRefused(...reasons: string[]): Promise<void> {
   assert.match(report, new RegExp(reason));
   assert.ok((await requestsByCpr(lab, since)) > 0, "the audit log has cpr's reads, so it would show a write");
   assert.deepEqual(await writesByCpr(lab, since), []);
-  assert.deepEqual(await keptOn(lab), []);
-  assert.deepEqual(await changeable(quorum), before);
+  assert.deepEqual(await retainedPaths(lab), []);
+  assert.deepEqual(await mutableState(quorum), before);
 }
 
 /** Without quorum, neither the API nor etcd responds, so only the files can be compared. */
-async function changeable(quorum: boolean): Promise<unknown> {
+async function mutableState(quorum: boolean): Promise<unknown> {
   const files = await Promise.all(lab.masters.map((node) => fingerprint(lab, node)));
   if (!quorum) return files;
-  return [files, await surroundings(lab), await memberLines(lab, 'master-0')];
+  return [files, await preservedState(lab), await memberLines(lab, 'master-0')];
 }

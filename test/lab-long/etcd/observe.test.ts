@@ -50,7 +50,7 @@ function decide(observation: EtcdObservation): EtcdVerdict {
   );
 }
 
-function saying(verdict: EtcdVerdict): string {
+function describeVerdict(verdict: EtcdVerdict): string {
   return [verdict.kind, verdict.kind === 'proceed' ? '' : verdict.reason, verdict.because].join(' ');
 }
 
@@ -58,16 +58,16 @@ function saying(verdict: EtcdVerdict): string {
 async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sighting: Sighting }> {
   const deadline = Date.now() + 12 * 60_000;
   let before: Sighting | undefined;
-  let said = '';
+  let lastVerdict = '';
   for (;;) {
     const observation = await observeEtcd(cluster, transport, { before, signal });
     const verdict = decide(observation);
     before = sightingOf(observation);
-    if (saying(verdict) !== said)
-      t.diagnostic(`${observation.at} (${observation.cost.milliseconds} ms): ${saying(verdict)}`);
-    said = saying(verdict);
+    if (describeVerdict(verdict) !== lastVerdict)
+      t.diagnostic(`${observation.at} (${observation.cost.milliseconds} ms): ${describeVerdict(verdict)}`);
+    lastVerdict = describeVerdict(verdict);
     if (verdict.kind === 'proceed' && before) return { verdict, sighting: before };
-    assert.ok(Date.now() < deadline, `no plan within 12 minutes; last: ${said}`);
+    assert.ok(Date.now() < deadline, `no plan within 12 minutes; last: ${lastVerdict}`);
     await sleep(15_000);
   }
 }
@@ -77,7 +77,7 @@ test('a healthy cluster is fully observed and needs no recovery', async (t) => {
   const observation = await observeEtcd(cluster, transport, { signal });
   t.diagnostic(`three masters in ${observation.cost.milliseconds} ms, ${observation.cost.apiCalls} calls`);
   const verdict = decide(observation);
-  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdHealthy', saying(verdict));
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdHealthy', describeVerdict(verdict));
   assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
 });
 

@@ -28,10 +28,10 @@ test('an address change blocks everything in the older operator except member re
   const before = await revisionOf(lab);
   const old = lab.address(NODE);
   await faultNamed('etcd-address-change').break(lab, NODE, { progress });
-  const shut = await untilCondition(lab, 'EtcdEndpointsDegraded', 'True');
-  assert.equal(shut.reason, 'ErrorUpdatingEtcdEndpoints');
+  const degraded = await untilCondition(lab, 'EtcdEndpointsDegraded', 'True');
+  assert.equal(degraded.reason, 'ErrorUpdatingEtcdEndpoints');
   assert.match(
-    shut.message ?? '',
+    degraded.message ?? '',
     /^EtcdEndpointsController can't evaluate whether quorum is safe: etcd cluster has quorum of 2 /,
   );
   await until('the stale member removed', 5, async () => {

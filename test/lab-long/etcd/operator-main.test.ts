@@ -54,8 +54,8 @@ test('an unhealthy member closes the quorum guard once the cache is refreshed, w
     (await untilCondition(lab, 'GuardControllerDegraded', 'True')).message ?? '',
     /Missing operand on node master-2/,
   );
-  const shut = await untilCondition(lab, 'RevisionControllerDegraded', 'True');
-  assert.deepEqual(shut, {
+  const degraded = await untilCondition(lab, 'RevisionControllerDegraded', 'True');
+  assert.deepEqual(degraded, {
     reason: 'SyncError',
     message:
       'CheckSafeToScaleCluster found 2 healthy member(s) out of the 3 required by the HAScalingStrategy',

@@ -6,32 +6,32 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { requireHealthy, whileBroken } from '../../lab/support/broken.ts';
-import { writesByCpr } from '../../lab/support/proof/audit.ts';
-import { faultsOf, rememberHealthy, requestsLeft } from '../../lab/support/proof/node-proof.ts';
-import { ended } from '../../lab/support/stage.ts';
-import { untilGate } from '../../temporal/support/recoveries.ts';
-import { approveAll, ownStage } from '../support/kubelet-lab.ts';
+import { writesByCpr } from '../../lab/support/checks/audit.ts';
+import { captureBaseline, faultsOf, pendingCsrsSince } from '../../lab/support/checks/node-checks.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
+import { untilApprovalRequest } from '../../temporal/support/recoveries.ts';
+import { approveAll, ownFixture } from '../support/kubelet-lab.ts';
 
 const node = 'master-1';
 const options = { progress: silentProgress() };
-const stage = await ownStage();
-const { lab } = stage;
-await stage.startWorker();
+const fixture = await ownFixture();
+const { lab } = fixture;
+await fixture.startWorker();
 
 test("with the signer down, two approvers grant the node's admin kubeconfig, and the kubelet gets its own identity once the signer is back", async (t) => {
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   const names = ['signer-stopped', 'bootstrap-rejected', 'kubelet-certificate-missing'];
   try {
     for (const name of names) await faultNamed(name).break(lab, node, options);
     await t.test('without break-glass, the run is refused and writes nothing', async () => {
       const since = new Date().toISOString();
-      const unasked = await ended(await stage.recover());
-      assert.equal(unasked.outcome.reason, 'SignerDown', unasked.outcome.sentence);
+      const withoutBreakGlass = await waitForResult(await fixture.recover());
+      assert.equal(withoutBreakGlass.outcome.reason, 'SignerDown', withoutBreakGlass.outcome.sentence);
       assert.deepEqual(await writesByCpr(lab, since), []);
     });
-    const recovery = await stage.recover({ breakGlass: true });
-    const { gate, plan } = await untilGate(recovery);
+    const recovery = await fixture.recover({ breakGlass: true });
+    const { gate, plan } = await untilApprovalRequest(recovery);
     await t.test('the plan states the risk and needs two approvals', () => {
       assert.ok(plan?.runbook === 'KubeletAuthRecovery');
       assert.equal(planOf<KubeletPlan>('KubeletAuthRecovery', plan).pins.rung, 'R4b', plan.because);
@@ -40,7 +40,7 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
     });
     const { at, voters } = await approveAll(recovery);
     assert.equal(voters.length, 2);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     t.diagnostic(`approval to Ready with the temporary identity: ${(Date.now() / 1000 - at).toFixed(1)} s`);
     await t.test('the outcome is "follow-up required", not "recovered"', () => {
       assert.deepEqual(
@@ -50,7 +50,7 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
     });
 
     await t.test('a follow-up workflow is running', async () => {
-      const open = stage.temporal.client.workflow.list({
+      const open = fixture.temporal.client.workflow.list({
         query: "WorkflowType = 'KubeletFollowUp' AND ExecutionStatus = 'Running'",
       });
       const found = async (): Promise<true | string> => {
@@ -62,10 +62,10 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
 
     await faultNamed('signer-stopped').healByForce(lab, node, options);
     // The follow-up would start the same recovery within minutes, but a user can start it sooner.
-    const second = await stage.recover();
-    const { plan: graduation, at: again } = await approveAll(second);
-    t.diagnostic(`the follow-up uses strategy ${graduation.pins.rung}`);
-    const { outcome: end } = await ended(second);
+    const second = await fixture.recover();
+    const { plan: finalizingPlan, at: again } = await approveAll(second);
+    t.diagnostic(`the follow-up uses strategy ${finalizingPlan.pins.rung}`);
+    const { outcome: end } = await waitForResult(second);
     assert.equal(end.status, 'healed', end.sentence);
     t.diagnostic(`second approval to the node's own identity: ${(Date.now() / 1000 - again).toFixed(1)} s`);
     assert.deepEqual(await faultsOf(lab, node, healthy, 0), []);
@@ -76,33 +76,33 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
 
 test('if cpr may not approve CSRs, two approvers grant a temporary cluster-admin bootstrap kubeconfig, and the same run removes it', async (t) => {
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
-  await stage.endRecovery();
-  await mayApprove('nobody');
+  const healthy = await captureBaseline(lab, node);
+  await fixture.endRecovery();
+  await grantCsrApprovalTo('nobody');
   try {
     await whileBroken(lab, 'kubelet-anonymous', node, async () => {
-      const unasked = await ended(await stage.recover());
-      assert.equal(unasked.outcome.reason, 'PowersMissing', 'break-glass was not requested');
+      const withoutBreakGlass = await waitForResult(await fixture.recover());
+      assert.equal(withoutBreakGlass.outcome.reason, 'PowersMissing', 'break-glass was not requested');
 
-      const recovery = await stage.recover({ breakGlass: true });
-      const { gate } = await untilGate(recovery);
+      const recovery = await fixture.recover({ breakGlass: true });
+      const { gate } = await untilApprovalRequest(recovery);
       assert.deepEqual([gate?.risk, gate?.votesNeeded], ['break-glass', 2]);
       const { plan, at } = await approveAll(recovery);
       assert.equal(plan.pins.rung, 'R4a', plan.because);
       assert.match(JSON.stringify(plan), /system:masters/);
-      const { outcome } = await ended(recovery);
+      const { outcome } = await waitForResult(recovery);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       t.diagnostic(`approval to recovered, finalized and verified: ${(Date.now() / 1000 - at).toFixed(1)} s`);
       assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
-      assert.deepEqual(await requestsLeft(lab, node, at), []);
+      assert.deepEqual(await pendingCsrsSince(lab, node, at), []);
     });
   } finally {
-    await mayApprove('cpr');
+    await grantCsrApprovalTo('cpr');
   }
 });
 
 /** Grants the permission to approve kubelet CSRs to this service account only. */
-async function mayApprove(serviceAccount: string): Promise<void> {
+async function grantCsrApprovalTo(serviceAccount: string): Promise<void> {
   const patch = [{ op: 'replace', path: '/subjects/0/name', value: serviceAccount }];
   const binding = 'control-plane-recovery:approve-kubelet-client';
   await lab.kubectl(['patch', 'clusterrolebinding', binding, '--type=json', '-p', JSON.stringify(patch)]);

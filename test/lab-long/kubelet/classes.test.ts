@@ -7,17 +7,17 @@ import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
+import { fingerprint } from '../../lab/support/checks/fingerprint.ts';
+import { captureBaseline, faultsOf, pendingCsrsSince } from '../../lab/support/checks/node-checks.ts';
+import { kubeletStarts } from '../../lab/support/checks/times.ts';
 import { healthCheckWorkflow, isFault } from '../../lab/support/health-check.ts';
-import { fingerprint } from '../../lab/support/proof/fingerprint.ts';
-import { faultsOf, rememberHealthy, requestsLeft } from '../../lab/support/proof/node-proof.ts';
-import { kubeletStarts } from '../../lab/support/proof/times.ts';
-import { ended } from '../../lab/support/stage.ts';
-import { approveAll, ownStage, whileAllBroken } from '../support/kubelet-lab.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
+import { approveAll, ownFixture, whileAllBroken } from '../support/kubelet-lab.ts';
 
 const node = 'master-1';
 const options = { progress: silentProgress() };
-const stage = await ownStage();
-await stage.startWorker();
+const fixture = await ownFixture();
+await fixture.startWorker();
 
 interface Case {
   /** Applied in this order. */
@@ -68,39 +68,39 @@ const cases: Case[] = [
 for (const one of cases) {
   const { faults, class: kind, rung } = one;
   test(`${faults.join(' + ')}: class ${kind} is recovered with strategy ${rung}, and the kubelet ends with its own identity`, (t) =>
-    heals(t, one));
+    assertRecovers(t, one));
 }
 
 test('kubelet-certificate-deleted: class C3 is recovered without a restart until a new certificate is installed', (t) =>
-  heals(t, { faults: ['kubelet-certificate-deleted'], class: 'C3', rung: 'R3', works: true }));
+  assertRecovers(t, { faults: ['kubelet-certificate-deleted'], class: 'C3', rung: 'R3', works: true }));
 
 test('a CSR approved while the signer is down: class C2 is refused after a wait without changes, and resolves once the signer is back', async () => {
-  const { lab } = stage;
-  await stage.endRecovery();
+  const { lab } = fixture;
+  await fixture.endRecovery();
   await requireHealthy(lab);
   const names = ['signer-stopped', 'kubelet-certificate-missing'];
   try {
     for (const name of names) await faultNamed(name).break(lab, node, options);
-    await waitUntil('the kubelet has submitted a CSR', () => approvePendingOf(lab), { withinMs: 60_000 });
-    const { findings } = await healthCheckWorkflow(stage);
+    await waitUntil('the kubelet has submitted a CSR', () => approvePendingCsr(lab), { withinMs: 60_000 });
+    const { findings } = await healthCheckWorkflow(fixture);
     assert.match(JSON.stringify(findings), new RegExp(`fault class: ${kubeletClasses.C2}`));
 
     const before = await fingerprint(lab, node);
-    const { outcome, report } = await ended(await stage.recover(), 300_000);
+    const { outcome, report } = await waitForResult(await fixture.recover(), 300_000);
     assert.deepEqual([outcome.status, outcome.reason], ['refused', 'SignerDown'], outcome.sentence);
     assert.match(report, /approved but not issued/);
     assert.equal(await fingerprint(lab, node), before);
 
     await faultNamed('signer-stopped').healByForce(lab, node, options);
     await requireHealthy(lab);
-    assert.equal((await ended(await stage.recover())).outcome.reason, 'NodeHealthy');
+    assert.equal((await waitForResult(await fixture.recover())).outcome.reason, 'NodeHealthy');
   } finally {
     for (const name of names.toReversed()) await faultNamed(name).healByForce(lab, node, options);
   }
 });
 
 /** Approves the node's pending CSR manually. */
-async function approvePendingOf(lab: Lab): Promise<true | string> {
+async function approvePendingCsr(lab: Lab): Promise<true | string> {
   const csr = (await listCsrs(lab.api)).find((one) => one.node === node && one.pending);
   if (!csr) return 'the node has no pending CSR';
   await lab.kubectl(['certificate', 'approve', csr.name]);
@@ -108,32 +108,32 @@ async function approvePendingOf(lab: Lab): Promise<true | string> {
 }
 
 /** Applies the faults, diagnoses, recovers with the expected strategy, and verifies the result on the node. */
-async function heals(
+async function assertRecovers(
   t: { diagnostic(text: string): void },
   { faults, class: kind, rung, restarts = 1, works }: Case,
 ): Promise<void> {
-  const { lab } = stage;
-  const healthy = await rememberHealthy(lab, node);
+  const { lab } = fixture;
+  const healthy = await captureBaseline(lab, node);
   await whileAllBroken(lab, node, faults, async () => {
-    const { findings } = await healthCheckWorkflow(stage);
+    const { findings } = await healthCheckWorkflow(fixture);
     const [finding, ...more] = findings.filter(isFault);
     assert.deepEqual(more, [], 'one fault produces one finding');
     assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses[kind]}`));
     assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: node });
 
     // A failed test may have left a recovery open.
-    await stage.endRecovery();
-    const recovery = await stage.recover();
+    await fixture.endRecovery();
+    const recovery = await fixture.recover();
     const { plan, at } = await approveAll(recovery);
     assert.equal(plan.pins.rung, rung, plan.because);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     t.diagnostic(`${rung}: approval to recovered and verified ${(Date.now() / 1000 - at).toFixed(1)} s`);
     const undisturbed = works || restarts === 0;
     assert.deepEqual(await faultsOf(lab, node, healthy, undisturbed ? 0 : at), []);
     // A kubelet that systemd started with the new credential just before cpr's restart has also submitted a CSR.
     if (restarts === 'by systemd too') return;
-    if (!undisturbed) assert.deepEqual(await requestsLeft(lab, node, at), []);
+    if (!undisturbed) assert.deepEqual(await pendingCsrsSince(lab, node, at), []);
     const starts = (await kubeletStarts(lab, node, at)).length;
     assert.equal(starts, restarts, 'number of kubelet starts');
   });

@@ -5,46 +5,46 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
+import { captureBaseline, faultsOf, lastMirrorPodAt } from '../../lab/support/checks/node-checks.ts';
 import { etcdLeader } from '../../lab/support/etcd-leader.ts';
 import { healthCheckWorkflow, isFault } from '../../lab/support/health-check.ts';
-import { faultsOf, lastMirrorPodAt, rememberHealthy } from '../../lab/support/proof/node-proof.ts';
-import { ended } from '../../lab/support/stage.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { approveAll, ownStage } from '../support/kubelet-lab.ts';
+import { approveAll, ownFixture } from '../support/kubelet-lab.ts';
 
 const node = 'master-1';
 const options = { progress: silentProgress() };
-const stage = await ownStage();
-const { lab } = stage;
-await stage.startWorker();
+const fixture = await ownFixture();
+const { lab } = fixture;
+await fixture.startWorker();
 
 /** In the order of the original incident. The flaky endpoint is last because it would disrupt applying the others. */
-const told = ['kubelet-anonymous', 'installer-pod-pending', 'metal3-stuck', 'endpoint-flaky'];
+const incidentFaults = ['kubelet-anonymous', 'installer-pod-pending', 'metal3-stuck', 'endpoint-flaky'];
 
 test('the original incident: one diagnosis reports the cause and its consequences, and one approval recovers everything', async (t) => {
   await requireHealthy(lab);
-  const healthy = await rememberHealthy(lab, node);
+  const healthy = await captureBaseline(lab, node);
   const leader = await etcdLeader(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
   try {
-    for (const name of told) await faultNamed(name).break(lab, node, options);
+    for (const name of incidentFaults) await faultNamed(name).break(lab, node, options);
 
-    const began = Date.now();
-    const { findings } = await healthCheckWorkflow(stage);
-    t.diagnostic(`diagnosis: ${((Date.now() - began) / 1000).toFixed(1)} s`);
+    const startedAt = Date.now();
+    const { findings } = await healthCheckWorkflow(fixture);
+    t.diagnostic(`diagnosis: ${((Date.now() - startedAt) / 1000).toFixed(1)} s`);
     const proposed = findings.filter(({ remedy }) => remedy !== undefined && 'runbook' in remedy);
     const [finding] = proposed;
     await t.test(
       'one finding reports the cause and its runbook, and the only other fault is the API endpoint',
       () => {
         assert.equal(finding?.code, 'KubeletClientCredentialLost');
-        const beside = findings
+        const others = findings
           .filter((other) => other !== finding && isFault(other))
           .map(({ code }) => code);
         assert.ok(
-          beside.every((code) => code === 'ApiEndpointDown'),
-          beside.join(),
+          others.every((code) => code === 'ApiEndpointDown'),
+          others.join(),
         );
         assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: node });
         assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses.C5}`));
@@ -56,9 +56,9 @@ test('the original incident: one diagnosis reports the cause and its consequence
       assert.equal(proposed.length, 1, 'one runbook is proposed');
     });
 
-    const recovery = await stage.recover();
+    const recovery = await fixture.recover();
     const { at } = await approveAll(recovery);
-    const { outcome, report } = await ended(recovery);
+    const { outcome, report } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     await faultNamed('endpoint-flaky').healByForce(lab, node, options);
     t.diagnostic(`approval to recovered and verified: ${(Date.now() / 1000 - at).toFixed(1)} s`);
@@ -70,7 +70,7 @@ test('the original incident: one diagnosis reports the cause and its consequence
       assert.deepEqual(await faultsOf(lab, node, healthy, at), []),
     );
     await t.test('the installer pod has run, and metal3 is available again', async () => {
-      await waitUntil('the operators are healthy', () => operatorsAreWell(), { withinMs: 60_000 });
+      await waitUntil('the operators are healthy', () => operatorsAreHealthy(), { withinMs: 60_000 });
     });
     await t.test('the report records the cause, evidence, approval, steps and outcome', () => {
       const texts = [
@@ -87,7 +87,7 @@ test('the original incident: one diagnosis reports the cause and its consequence
       for (const text of texts) assert.ok(report.includes(text), `the report includes ${text}`);
     });
   } finally {
-    for (const name of told.toReversed()) await faultNamed(name).healByForce(lab, node, options);
+    for (const name of incidentFaults.toReversed()) await faultNamed(name).healByForce(lab, node, options);
   }
   const { acknowledged, failed, lost } = await writer.finish();
   t.diagnostic(`the writer: ${acknowledged} writes acknowledged`);
@@ -95,7 +95,7 @@ test('the original incident: one diagnosis reports the cause and its consequence
   assert.equal(await etcdLeader(lab), leader, 'etcd has the same leader');
 });
 
-async function operatorsAreWell(): Promise<true | string> {
+async function operatorsAreHealthy(): Promise<true | string> {
   const installer =
     'get pod installer-7-master-1 -n openshift-kube-controller-manager -o jsonpath={.status.phase}';
   const phase = await lab.kubectl(installer.split(' '));

@@ -5,25 +5,25 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
+import { captureBaseline, faultsOf } from '../../lab/support/checks/node-checks.ts';
 import { etcdLeader } from '../../lab/support/etcd-leader.ts';
-import { faultsOf, rememberHealthy } from '../../lab/support/proof/node-proof.ts';
-import { ended } from '../../lab/support/stage.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { startRecovery } from '../../temporal/support/recoveries.ts';
-import { approveAll, ownStage } from '../support/kubelet-lab.ts';
+import { approveAll, ownFixture } from '../support/kubelet-lab.ts';
 
 const options = { progress: silentProgress() };
 /** Each run observes three masters several times, which is slow on a busy machine. */
-const PATIENCE_MS = 10 * 60_000;
-const stage = await ownStage();
-const { lab } = stage;
-await stage.startWorker();
+const TIMEOUT_MS = 10 * 60_000;
+const fixture = await ownFixture();
+const { lab } = fixture;
+await fixture.startWorker();
 
 test('all three kubelet certificates expired: consecutive runs recover the masters, and no etcd write fails', async (t) => {
   await requireHealthy(lab);
   const healthy = Object.fromEntries(
     await Promise.all(
-      lab.masters.map(async (master) => [master, await rememberHealthy(lab, master)] as const),
+      lab.masters.map(async (master) => [master, await captureBaseline(lab, master)] as const),
     ),
   );
   const fault = faultNamed('all-masters-expired');
@@ -31,24 +31,24 @@ test('all three kubelet certificates expired: consecutive runs recover the maste
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
   const order: string[] = [];
-  const rungs: string[] = [];
+  const strategies: string[] = [];
   try {
     await fault.break(lab, 'master-0', { ...options, untilNodeNotReady: true });
-    const began = Date.now();
+    const startedAt = Date.now();
     for (const _ of lab.masters) {
       // No node is specified, so the runbook selects the next one.
-      const recovery = await startRecovery(stage.temporal, { cluster: lab.name });
+      const recovery = await startRecovery(fixture.temporal, { cluster: lab.name });
       const { plan, at } = await approveAll(recovery);
       order.push(plan.target);
-      rungs.push(String(plan.pins.rung));
-      const { outcome } = await ended(recovery, PATIENCE_MS);
+      strategies.push(String(plan.pins.rung));
+      const { outcome } = await waitForResult(recovery, TIMEOUT_MS);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       const before = healthy[plan.target];
       assert.ok(before);
       assert.deepEqual(await faultsOf(lab, plan.target, before, at), [], plan.target);
     }
     t.diagnostic(
-      `order ${order.join(', ')} by ${rungs.join(', ')}: ${((Date.now() - began) / 1000).toFixed(0)} s`,
+      `order ${order.join(', ')} by ${strategies.join(', ')}: ${((Date.now() - startedAt) / 1000).toFixed(0)} s`,
     );
     assert.deepEqual(
       order.toSorted((a, b) => a.localeCompare(b)),

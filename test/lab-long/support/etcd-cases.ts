@@ -8,14 +8,14 @@ import { silentProgress } from '../../../lab/host/progress.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { listMachines, MACHINES } from '../../../lab/platform/machines.ts';
 import { type RecoveryResult, stateQuery } from '../../../workflows/messages.ts';
-import { approve, approveGate, ended, type Stage } from '../../lab/support/stage.ts';
+import { approve, approveRequest, type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
-import { assertCertificatesNameAddress, assertWhole } from './etcd-health.ts';
+import { assertCertificatesHaveAddress, assertEtcdHealthy } from './etcd-health.ts';
 import { revisionOf, untilCondition, untilSettled, untilThreeVoters } from './etcd-operator.ts';
-import { assertHealed, recoverEtcd, stepTimes, untilEtcdGate } from './etcd-recoveries.ts';
+import { assertRecovered, recoverEtcd, stepTimes, untilEtcdApprovalRequest } from './etcd-recoveries.ts';
 import { updateEtcdServers } from './etcd-servers.ts';
-import { assertNothingLeft, keptOn, removeKept, surroundings } from './left-behind.ts';
+import { assertNothingLeft, preservedState, removeRetained, retainedPaths } from './leftovers.ts';
 
 const options = { progress: silentProgress() };
 /** Allows for two rollouts across three nodes on a busy machine. */
@@ -40,27 +40,31 @@ export interface EtcdCase {
  * Applies the fault, recovers with one approval, and asserts the postconditions as soon as the run reports success. It
  * does not wait for them, because users act on the reported outcome.
  */
-export async function recoverFrom(t: TestContext, stage: Stage, of: EtcdCase): Promise<RecoveryResult> {
-  const { lab } = stage;
+export async function recoverFrom(
+  t: TestContext,
+  fixture: LabFixture,
+  of: EtcdCase,
+): Promise<RecoveryResult> {
+  const { lab } = fixture;
   const { node } = of;
-  if (!of.broken) await requireWhole(lab);
+  if (!of.broken) await requireHealthyEtcd(lab);
   // Files left by a failed test would show up as a finding in this one.
-  await removeKept(lab);
-  const before = await surroundings(lab);
+  await removeRetained(lab);
+  const before = await preservedState(lab);
   const writer = await startWriter(lab);
   const recovered = whileEtcdBroken(lab, of, async () => {
     await of.beforehand?.();
-    const asked = Date.now();
-    const recovery = await (of.ask?.() ?? recoverEtcd(stage, { node }));
-    await untilEtcdGate(recovery);
-    t.diagnostic(`start to approval request: ${((Date.now() - asked) / 1000).toFixed(1)} s`);
+    const requestedAt = Date.now();
+    const recovery = await (of.ask?.() ?? recoverEtcd(fixture, { node }));
+    await untilEtcdApprovalRequest(recovery);
+    t.diagnostic(`start to approval request: ${((Date.now() - requestedAt) / 1000).toFixed(1)} s`);
     const approvedAt = await approve(recovery);
     await of.meanwhile?.(recovery);
-    const healed = await endedWithVotes(recovery);
+    const healed = await approveUntilFinished(recovery);
     t.diagnostic(`approval to recovered and verified: ${(Date.now() / 1000 - approvedAt).toFixed(1)} s`);
     t.diagnostic(stepTimes(healed.state));
-    assertHealed(healed);
-    await assertWhole(lab);
+    assertRecovered(healed);
+    await assertEtcdHealthy(lab);
     return healed;
   });
   // The writer runs until it is stopped, so stop it on failure too.
@@ -70,58 +74,58 @@ export async function recoverFrom(t: TestContext, stage: Stage, of: EtcdCase): P
   t.diagnostic(`the writer: ${acknowledged} writes acknowledged, ${failed.length} failed`);
   assert.deepEqual(lost, [], 'no acknowledged write is lost');
   assert.ok(acknowledged > 50, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
-  await assertCertificatesNameAddress(lab, node);
+  await assertCertificatesHaveAddress(lab, node);
   await assertNothingLeft(lab, before, result.report);
   assert.equal(result.state.refusedCount, 0);
-  of.kept?.(await keptOn(lab));
-  await removeKept(lab);
+  of.kept?.(await retainedPaths(lab));
+  await removeRetained(lab);
   return result;
 }
 
 /**
  * Without a running Machine, the operator removes no member, so the old member stays listed at an unreachable address.
  */
-export async function recoverWhileStillListed(t: TestContext, stage: Stage): Promise<void> {
-  const { api } = stage.lab;
+export async function recoverWhileStillListed(t: TestContext, fixture: LabFixture): Promise<void> {
+  const { api } = fixture.lab;
   const setPhase = async (phase: string) => {
     for (const { metadata } of await listMachines(api))
       await api.send('PATCH', `${MACHINES}/${metadata.name}/status`, { status: { phase } });
   };
   await setPhase('Provisioned');
   t.after(() => setPhase('Running'));
-  const { state } = await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-1' });
+  const { state } = await recoverFrom(t, fixture, { fault: 'etcd-address-change', node: 'master-1' });
   assert.ok((state.plan as EtcdPlan).pins.target.member, 'the old member was listed');
   assert.equal(state.steps.find(({ id }) => id === 'remove-member')?.state, 'done');
 }
 
 /** Permanent member failures without an address change, other than lost data. They are the same on every platform. */
-export const atTheSameAddress = [
+export const sameAddressCases = [
   { title: 'corrupt data', fault: 'etcd-data-corrupt', node: 'master-0' },
   { title: 'a certificate that does not match its key', fault: 'etcd-bad-certificate', node: 'master-1' },
   { title: 'a manually edited manifest', fault: 'etcd-bad-manifest', node: 'master-1' },
 ] as const;
 
 /** The operator can make a plan outdated. Approve each replacement plan, as a user would. */
-async function endedWithVotes(recovery: Recovery): Promise<RecoveryResult> {
-  const voted = new Set(['plan-1']);
-  const over = new AbortController();
-  const voting = (async () => {
-    while (!over.signal.aborted) {
+async function approveUntilFinished(recovery: Recovery): Promise<RecoveryResult> {
+  const approved = new Set(['plan-1']);
+  const stop = new AbortController();
+  const approving = (async () => {
+    while (!stop.signal.aborted) {
       const state = await recovery.query(stateQuery).catch(() => undefined);
       const { gate } = state ?? {};
-      if (state?.phase === 'waiting-for-approval' && gate && !voted.has(gate.id)) {
-        voted.add(gate.id);
+      if (state?.phase === 'waiting-for-approval' && gate && !approved.has(gate.id)) {
+        approved.add(gate.id);
         // If this request has just become outdated, another one follows.
-        await approveGate(recovery, gate).catch(() => {});
+        await approveRequest(recovery, gate).catch(() => {});
       }
-      await sleep(1000, undefined, { signal: over.signal }).catch(() => {});
+      await sleep(1000, undefined, { signal: stop.signal }).catch(() => {});
     }
   })();
   try {
-    return await ended(recovery, ENDS_WITHIN_MS);
+    return await waitForResult(recovery, ENDS_WITHIN_MS);
   } finally {
-    over.abort();
-    await voting;
+    stop.abort();
+    await approving;
   }
 }
 
@@ -147,7 +151,7 @@ export async function whileEtcdBroken<T>(
  * Waits for the starting state of every case: three voters, an idle operator with current status, and API servers that
  * have the current etcd addresses.
  */
-export async function requireWhole(lab: Lab): Promise<void> {
+export async function requireHealthyEtcd(lab: Lab): Promise<void> {
   await untilThreeVoters(lab, 'master-0', 5);
   await updateEtcdServers(lab);
   await untilSettled(lab, 2, 15);
@@ -164,7 +168,7 @@ const STEADY_MS = 25_000;
 export async function requireSteady(lab: Lab): Promise<void> {
   let before: number | undefined;
   for (;;) {
-    await requireWhole(lab);
+    await requireHealthyEtcd(lab);
     const revision = await revisionOf(lab);
     if (revision === before) return;
     before = revision;

@@ -7,7 +7,7 @@ import { memberLines, secretOf, until } from './etcd-operator.ts';
 /**
  * Asserts, without waiting, that three started voters serve a linearizable read and have the same data at one revision.
  */
-export async function assertWhole(lab: Lab): Promise<void> {
+export async function assertEtcdHealthy(lab: Lab): Promise<void> {
   const members = await memberLines(lab, 'master-0');
   const voters = members.filter((line) => line.includes(', started, ') && line.endsWith('false'));
   assert.equal(members.length, 3, members.join('\n'));
@@ -19,11 +19,11 @@ export async function assertWhole(lab: Lab): Promise<void> {
   await assertSameData(lab);
 }
 
-interface HashAnswer {
+interface HashResponse {
   HashKV: { hash: number; compact_revision?: number };
 }
 
-interface StatusAnswer {
+interface StatusResponse {
   Status: { header: { revision: number } };
 }
 
@@ -34,12 +34,12 @@ interface StatusAnswer {
 async function assertSameData(lab: Lab): Promise<void> {
   await until('the same hash on all three members', 1, async () => {
     const status = await lab.etcdctl('master-0', ['endpoint', 'status', '-w', 'json']);
-    const [first] = JSON.parse(status) as StatusAnswer[];
+    const [first] = JSON.parse(status) as StatusResponse[];
     const revision = `--rev=${first?.Status.header.revision}`;
     const hashes = await Promise.all(
       lab.masters.map(async (node) => {
-        const answer = await lab.etcdctl(node, ['endpoint', 'hashkv', revision, '-w', 'json']);
-        return (JSON.parse(answer) as HashAnswer[])[0]?.HashKV.hash;
+        const response = await lab.etcdctl(node, ['endpoint', 'hashkv', revision, '-w', 'json']);
+        return (JSON.parse(response) as HashResponse[])[0]?.HashKV.hash;
       }),
     );
     return (new Set(hashes).size === 1 && hashes[0] !== undefined) || `${revision}: ${hashes.join(', ')}`;
@@ -49,8 +49,8 @@ async function assertSameData(lab: Lab): Promise<void> {
 /**
  * Asserts that the node's certificates include its current address: in the secrets, in the pod mounts, and as served.
  */
-export async function assertCertificatesNameAddress(lab: Lab, node: string): Promise<void> {
-  await assertSecretsNameAddress(lab, node);
+export async function assertCertificatesHaveAddress(lab: Lab, node: string): Promise<void> {
+  await assertSecretsHaveAddress(lab, node);
   const name = `IP Address:${lab.address(node)}`;
   assert.ok(
     (await servedNames(lab.address(node))).includes(name),
@@ -59,7 +59,7 @@ export async function assertCertificatesNameAddress(lab: Lab, node: string): Pro
 }
 
 /** Checks the certificates that the next revision would install on the node. */
-export async function assertSecretsNameAddress(lab: Lab, node: string): Promise<void> {
+export async function assertSecretsHaveAddress(lab: Lab, node: string): Promise<void> {
   const name = `IP Address:${lab.address(node)}`;
   const all = await secretOf(lab, 'etcd-all-certs');
   for (const kind of ['etcd-peer', 'etcd-serving', 'etcd-serving-metrics']) {

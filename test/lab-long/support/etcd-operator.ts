@@ -29,8 +29,8 @@ export async function conditionOf(lab: Lab, type: string) {
 }
 
 /** The lines of `etcdctl member list`. */
-export async function memberLines(lab: Lab, asker: string): Promise<string[]> {
-  return (await lab.etcdctl(asker, ['member', 'list'])).trim().split('\n');
+export async function memberLines(lab: Lab, node: string): Promise<string[]> {
+  return (await lab.etcdctl(node, ['member', 'list'])).trim().split('\n');
 }
 
 export interface SecretObject {
@@ -79,13 +79,13 @@ export async function untilSettled(lab: Lab, atLeast: number, minutes = 10): Pro
 }
 
 /** Waits for three voters that all serve a linearizable read, running etcdctl on `node`. */
-export async function untilThreeVoters(lab: Lab, asker: string, minutes = 10): Promise<void> {
+export async function untilThreeVoters(lab: Lab, node: string, minutes = 10): Promise<void> {
   await until('three healthy voters', minutes, async () => {
-    const members = await memberLines(lab, asker);
+    const members = await memberLines(lab, node);
     const voters = members.filter((line) => line.endsWith('false') && line.includes(', started, '));
     if (voters.length !== 3 || members.length !== 3) return members.join('\n');
     const endpoints = voters.map((line) => line.split(', ')[4]).join(',');
-    await lab.etcdctl(asker, [`--endpoints=${endpoints}`, 'endpoint', 'health']);
+    await lab.etcdctl(node, [`--endpoints=${endpoints}`, 'endpoint', 'health']);
     return true;
   });
 }

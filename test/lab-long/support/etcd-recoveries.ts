@@ -3,26 +3,29 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
 import { recoveryWorkflowId, runbookQueue, stateQuery } from '../../../workflows/messages.ts';
 import type { EtcdRecovery } from '../../../workflows/runbooks/etcd-recovery.ts';
-import { openStage, type Stage } from '../../lab/support/stage.ts';
+import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 
 /** Allows for two observations two minutes apart, the operator's delays, and a busy machine. */
-const MINUTES_TO_GATE = 12;
+const MINUTES_TO_APPROVAL_REQUEST = 12;
 
 /**
  * A fixture with timeouts long enough for the operator and short waits for people. `policy` overrides `policy.etcd`,
  * and `more` overrides the cluster's inventory entry.
  */
-export function openEtcdStage(policy: Record<string, unknown> = {}, more: object = {}): Promise<Stage> {
+export function openEtcdFixture(
+  policy: Record<string, unknown> = {},
+  more: object = {},
+): Promise<LabFixture> {
   const etcd = { seenFor: '2m', operatorGrace: '0s', patience: '15m', machinePatience: '15m', ...policy };
-  return openStage((cluster) => {
+  return openLabFixture((cluster) => {
     cluster.policy = { gateDeadline: '30m', reobserveEvery: '30s', soak: '5s', etcd };
     Object.assign(cluster, more);
   });
 }
 
 export function recoverEtcd(
-  { temporal, lab }: Stage,
+  { temporal, lab }: LabFixture,
   request: Partial<RecoveryRequest> = {},
 ): Promise<Recovery> {
   return temporal.client.workflow.start<typeof EtcdRecovery>('EtcdRecovery', {
@@ -37,7 +40,7 @@ export async function untilRun(
   recovery: Recovery,
   what: string,
   holds: (state: RunState) => boolean,
-  minutes = MINUTES_TO_GATE,
+  minutes = MINUTES_TO_APPROVAL_REQUEST,
 ): Promise<RunState> {
   const deadline = Date.now() + minutes * 60_000;
   for (;;) {
@@ -51,7 +54,7 @@ export async function untilRun(
   }
 }
 
-export function untilEtcdGate(recovery: Recovery): Promise<RunState> {
+export function untilEtcdApprovalRequest(recovery: Recovery): Promise<RunState> {
   return untilRun(
     recovery,
     'the approval request',
@@ -70,6 +73,6 @@ export function stepTimes({ steps }: RunState): string {
     .join(', ');
 }
 
-export function assertHealed({ outcome }: { outcome: { status: string; sentence: string } }): void {
+export function assertRecovered({ outcome }: { outcome: { status: string; sentence: string } }): void {
   assert.equal(outcome.status, 'healed', outcome.sentence);
 }

@@ -4,7 +4,7 @@ import type { Lab } from '../../../lab/handle.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 
 const MANIFEST = `${MANIFESTS}/kube-apiserver-pod.yaml`;
-const BESIDE = '/etc/kubernetes/.kube-apiserver-pod.yaml';
+const TEMPORARY_MANIFEST = '/etc/kubernetes/.kube-apiserver-pod.yaml';
 
 /**
  * Stands in for the kube-apiserver operator, which rolls out the members of `etcd-endpoints` one master at a time. That
@@ -34,7 +34,7 @@ export async function editApiServer(
   if (wanted === stdout) return;
   const before = await hashOf(lab, node);
   // Write atomically, because the kubelet would read a partial file in that directory.
-  const write = `umask 077 && cat > ${BESIDE} && mv ${BESIDE} ${MANIFEST}`;
+  const write = `umask 077 && cat > ${TEMPORARY_MANIFEST} && mv ${TEMPORARY_MANIFEST} ${MANIFEST}`;
   const written = await lab.sh(node, ['sh', '-c', write], { input: wanted });
   if (written.code !== 0) throw new Error(`${node}: cannot write ${MANIFEST}: ${written.stderr.trim()}`);
   const what = `${node}: the API server is running with the new manifest`;

@@ -5,9 +5,9 @@ import { CLIENT_SIGNER, CSRS, SERVING_SIGNER } from '../../../lab/cluster/api/si
 import { issue, loadSigner, type Signer } from '../../../lab/cluster/certificates/issue.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { certificateRequest } from '../../activities/support/certificates.ts';
-import { stubLane } from '../../activities/support/stub-lane.ts';
+import { stubTransport } from '../../activities/support/stub-transport.ts';
 
-interface Hollow {
+interface HollowKubelet {
   startedAt: number;
   invocation: number;
   requests: { client?: string; serving?: string };
@@ -24,17 +24,17 @@ interface Csr {
  */
 export async function hollowKubelets(lab: Lab) {
   const { pki, settings } = lab;
-  const authorities = pki.read('kube-apiserver-server-ca.crt');
+  const caBundle = pki.read('kube-apiserver-server-ca.crt');
   const read = (user: string) => ({ cert: pki.read(`${user}.crt`), key: pki.read(`${user}.key`) });
-  const bootstrapper = openApi(settings, authorities, read('node-bootstrapper'));
+  const bootstrapper = openApi(settings, caBundle, read('node-bootstrapper'));
   const signer: Signer = await loadSigner(read('csr-signer'));
-  const kubelets = new Map<string, Hollow>();
+  const kubelets = new Map<string, HollowKubelet>();
 
-  async function file(node: string, kind: 'client' | 'serving'): Promise<string> {
+  async function submitCsr(node: string, kind: 'client' | 'serving'): Promise<string> {
     const isServing = kind === 'serving';
     const identity = { commonName: `system:node:${node}`, organizations: ['system:nodes'] };
     const api = isServing
-      ? openApi(settings, authorities, await issue(signer, { ...identity, use: ['client'] }))
+      ? openApi(settings, caBundle, await issue(signer, { ...identity, use: ['client'] }))
       : bootstrapper;
     const { metadata } = await api.send<Csr>('POST', CSRS, {
       apiVersion: 'certificates.k8s.io/v1',
@@ -58,9 +58,9 @@ export async function hollowKubelets(lab: Lab) {
     return Buffer.from(status?.certificate ?? '', 'base64').toString('utf8');
   };
 
-  async function look(kubelet: Hollow, node: string) {
+  async function observe(kubelet: HollowKubelet, node: string) {
     const clientPem = await certificateFor(kubelet.requests.client);
-    if (clientPem !== '') kubelet.requests.serving ??= await file(node, 'serving');
+    if (clientPem !== '') kubelet.requests.serving ??= await submitCsr(node, 'serving');
     const serves = (await certificateFor(kubelet.requests.serving)) !== '';
     const [day, clock = ''] = new Date(kubelet.startedAt).toISOString().split('T');
     return {
@@ -84,7 +84,7 @@ export async function hollowKubelets(lab: Lab) {
     const [, kind = '', known, seconds] = args;
     const until = Date.now() + Number(seconds) * 1000;
     for (;;) {
-      const seen = await look(kubelet, node);
+      const seen = await observe(kubelet, node);
       const serial = kind === 'client' ? seen.clientSerial : seen.servingSerial;
       if (Date.now() >= until || (serial !== 'none' && serial !== known)) return seen;
       await sleep(250);
@@ -93,12 +93,12 @@ export async function hollowKubelets(lab: Lab) {
 
   /** `startedAt` defaults to now. */
   async function start(node: string, invocation = 1, startedAt = Date.now()): Promise<void> {
-    kubelets.set(node, { startedAt, invocation, requests: { client: await file(node, 'client') } });
+    kubelets.set(node, { startedAt, invocation, requests: { client: await submitCsr(node, 'client') } });
   }
 
   return {
     start,
-    transport: stubLane(run),
+    transport: stubTransport(run),
     restarts: () => [...kubelets.values()].filter(({ invocation }) => invocation > 1).length,
   };
 }

@@ -6,26 +6,26 @@ import { silentProgress } from '../../../lab/host/progress.ts';
 import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
 import type { Platform } from '../../../lab/platforms.ts';
 import { voteUpdate } from '../../../workflows/messages.ts';
-import { whileAlso, whileBroken } from '../../lab/support/broken.ts';
-import { openStage, type Stage } from '../../lab/support/stage.ts';
-import { type Recovery, untilGate } from '../../temporal/support/recoveries.ts';
+import { whileBroken, withFault } from '../../lab/support/broken.ts';
+import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
+import { type Recovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
 
 /** A fixture on a dedicated lab. Both are removed after the file's tests, unless the lab was already running. */
-export async function ownStage(
+export async function ownFixture(
   platform: Platform = 'none',
-  change?: Parameters<typeof openStage>[0],
-): Promise<Stage> {
+  change?: Parameters<typeof openLabFixture>[0],
+): Promise<LabFixture> {
   process.env['CPR_LAB_NAME'] ??= 'kubelets';
   process.env['CPR_LAB_SUBNET'] ??= '10.96.0';
   const options = { progress: silentProgress() };
-  const ranBefore = (await openLab()) !== undefined;
+  const wasRunning = (await openLab()) !== undefined;
   await labUp({ ...options, platform });
-  const stage = await openStage(change);
+  const fixture = await openLabFixture(change);
   after(async () => {
-    await stage[Symbol.asyncDispose]();
-    if (!ranBefore) await labDown(options);
+    await fixture[Symbol.asyncDispose]();
+    if (!wasRunning) await labDown(options);
   });
-  return stage;
+  return fixture;
 }
 
 /** Applies the faults in order, runs `work`, and leaves the lab healthy. */
@@ -36,7 +36,7 @@ export function whileAllBroken<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const then = others.reduceRight<() => Promise<T>>(
-    (inner, fault) => () => whileAlso(lab, fault, node, inner),
+    (inner, fault) => () => withFault(lab, fault, node, inner),
     work,
   );
   return whileBroken(lab, first, node, then);
@@ -45,16 +45,16 @@ export function whileAllBroken<T>(
 /** Gives the pending plan all required approvals. `at` is the approval time in Unix seconds. */
 export async function approveAll(
   recovery: Recovery,
-  gateId = 'plan-1',
+  requestId = 'plan-1',
 ): Promise<{ plan: KubeletPlan; at: number; voters: string[] }> {
   const people = ['grace', 'barbara', 'radia'];
-  const { gate, plan } = await untilGate(recovery, gateId);
+  const { gate, plan } = await untilApprovalRequest(recovery, requestId);
   assert.ok(gate && plan?.runbook === 'KubeletAuthRecovery');
   const voters = people.slice(0, gate.votesNeeded);
   const at = Date.now() / 1000;
   for (const by of voters) {
     const { id, nonce, subject } = gate;
-    const vote = {
+    const approval = {
       gate: id,
       nonce,
       decision: 'approve',
@@ -62,7 +62,7 @@ export async function approveAll(
       reason: 'as planned',
       cluster: subject.cluster,
     } as const;
-    await recovery.executeUpdate(voteUpdate, { args: [vote] });
+    await recovery.executeUpdate(voteUpdate, { args: [approval] });
   }
   return { plan: planOf<KubeletPlan>('KubeletAuthRecovery', plan), at, voters };
 }

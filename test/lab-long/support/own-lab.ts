@@ -25,12 +25,12 @@ export async function ownLab(
   process.env['CPR_LAB_NAME'] ??= name;
   process.env['CPR_LAB_SUBNET'] ??= subnet;
   const progress = silentProgress();
-  const ranBefore = (await openLab()) !== undefined;
+  const wasRunning = (await openLab()) !== undefined;
   const lab = await labUp({ progress, platform, worker, delays });
   return {
     lab,
     close: async () => {
-      if (!ranBefore) await labDown({ progress });
+      if (!wasRunning) await labDown({ progress });
     },
   };
 }

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import type { Lab } from '../../../lab/lab.ts';
-import type { Stage } from '../../lab/support/stage.ts';
+import type { LabFixture } from '../../lab/support/lab-fixture.ts';
 
 const manifest = join(import.meta.dirname, '../../../deploy/worker/worker.yaml');
 const namespace = 'cpr-worker';
@@ -27,12 +27,16 @@ export async function importImage(lab: Lab, node: string, file: string): Promise
  * Runs the worker on a master from the project's manifest, as OpenShift would admit it. The lab has no second cluster,
  * so the pod uses the host network of a master, which must not be the one being recovered.
  */
-export async function runWorkerPod(stage: Stage, node: string, temporalAddress: string): Promise<void> {
-  const { lab } = stage;
+export async function runWorkerPod(
+  fixture: LabFixture,
+  node: string,
+  temporalAddress: string,
+): Promise<void> {
+  const { lab } = fixture;
   const apply = (object: object) => lab.kubectl(['apply', '-f', '-'], { input: JSON.stringify(object) });
   await apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   const metadata = { name: 'cpr-worker', namespace };
-  const { plain, secret } = filesFor(stage);
+  const { plain, secret } = filesFor(fixture);
   await apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: plain });
   await apply({ apiVersion: 'v1', kind: 'Secret', metadata, stringData: secret });
 
@@ -55,7 +59,7 @@ export async function removeWorkerPod(lab: Lab): Promise<void> {
 }
 
 /** The contents of the ConfigMap and the Secret: the lab's files, with paths rewritten to the mount point. */
-function filesFor({ lab, inventory }: Stage): Record<'plain' | 'secret', Record<string, string>> {
+function filesFor({ lab, inventory }: LabFixture): Record<'plain' | 'secret', Record<string, string>> {
   const read = (...path: string[]) => readFileSync(join(lab.dir, ...path), 'utf8');
   const { clusters } = parse(readFileSync(inventory, 'utf8')) as { clusters: Record<string, object> };
   for (const cluster of Object.values(clusters)) {
@@ -77,13 +81,13 @@ function filesFor({ lab, inventory }: Stage): Record<'plain' | 'secret', Record<
 }
 
 /** Temporal's dev server listens only on loopback, so proxy it to this machine's address on the lab's bridge. */
-export async function openToLab(lab: Lab, address: string): Promise<{ address: string; close(): void }> {
+export async function exposeToLab(lab: Lab, address: string): Promise<{ address: string; close(): void }> {
   const { hostname, port } = new URL(`tcp://${address}`);
   const server = createServer((socket) => {
-    const onward = connect(Number(port), hostname);
-    socket.pipe(onward).pipe(socket);
-    socket.on('error', () => onward.destroy());
-    onward.on('error', () => socket.destroy());
+    const upstream = connect(Number(port), hostname);
+    socket.pipe(upstream).pipe(socket);
+    socket.on('error', () => upstream.destroy());
+    upstream.on('error', () => socket.destroy());
   });
   const host = `${lab.settings.subnet}.1`;
   await new Promise<void>((resolve) => server.listen(0, host, resolve));

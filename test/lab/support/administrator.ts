@@ -6,13 +6,13 @@ import { adminKubeconfig } from '../../../lab/handle.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
 const rbac = join(import.meta.dirname, '../../../deploy/rbac');
-const ofApiServer = ['-n', 'openshift-kube-apiserver'];
+const apiServerNamespace = ['-n', 'openshift-kube-apiserver'];
 
 /**
  * Removes the account that the lab created for `cpr`, so that the lab resembles a cluster that was never set up. Also
  * creates OpenShift's node-kubeconfigs secret from the corresponding file on a master.
  */
-export async function takeAccountAway(lab: Lab): Promise<void> {
+export async function removeAccount(lab: Lab): Promise<void> {
   await lab.kubectl(['delete', '--ignore-not-found', '-f', rbac]);
   const { stdout } = await lab.sh('master-0', ['cat', `${NODE_KUBECONFIGS}/localhost.kubeconfig`]);
   const manifest = {
@@ -24,13 +24,13 @@ export async function takeAccountAway(lab: Lab): Promise<void> {
   await lab.kubectl(['apply', '-f', '-'], { input: JSON.stringify(manifest) });
 }
 
-export async function giveAccountBack(lab: Lab): Promise<void> {
-  await lab.kubectl(['delete', ...ofApiServer, 'secret', 'node-kubeconfigs']);
+export async function restoreAccount(lab: Lab): Promise<void> {
+  await lab.kubectl(['delete', ...apiServerNamespace, 'secret', 'node-kubeconfigs']);
   await makeIdentity(lab.settings, lab.pki, lab.api, (args) => lab.kubectl(args));
 }
 
 /** Writes an admin kubeconfig like the installer's, which does not trust the masters' localhost certificates. */
-export async function writeAdministrator(lab: Lab, directory: string): Promise<string> {
+export async function writeAdminKubeconfig(lab: Lab, directory: string): Promise<string> {
   const text = await readFile(adminKubeconfig(lab.settings), 'utf8');
   const signers = ['kube-apiserver-lb-signer', 'kube-apiserver-service-network-signer'];
   const bundle = signers.map((signer) => lab.pki.read(`${signer}.crt`)).join('\n');

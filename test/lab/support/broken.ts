@@ -30,12 +30,12 @@ export async function whileBroken<T>(
     return result;
   } finally {
     // After a failure, even a healthy kubelet may still have temporary credentials.
-    if (!isDone || (await ailment(lab, node)) !== true) await known.healByForce(lab, node, options);
+    if (!isDone || (await checkMaster(lab, node)) !== true) await known.healByForce(lab, node, options);
   }
 }
 
 /** Applies an additional fault while `work` runs, and always reverts it. */
-export async function whileAlso<T>(
+export async function withFault<T>(
   lab: Lab,
   fault: string,
   node: string,
@@ -58,12 +58,12 @@ export async function requireHealthy(lab: Lab): Promise<void> {
   for (const master of lab.masters) {
     await lab.sh(master, ['rm', '-rf', '/var/lib/kubelet-recovery']);
     const what = `${master} is healthy before the test starts`;
-    await waitUntil(what, () => ailment(lab, master), { withinMs: MIRROR_PODS_MS });
+    await waitUntil(what, () => checkMaster(lab, master), { withinMs: MIRROR_PODS_MS });
   }
 }
 
 /** True if the master is healthy, otherwise the reason. Also checks the kubelet, because Ready lags by 45 s. */
-async function ailment(lab: Lab, node: string): Promise<true | string> {
+async function checkMaster(lab: Lab, node: string): Promise<true | string> {
   if (!(await isOwnIdentity(lab, node))) return "no client certificate with the node's identity";
   const { stdout } = await lab.sh(node, ['systemctl', 'is-active', 'kubelet']);
   if (stdout.trim() !== 'active') return `kubelet ${stdout.trim()}`;

@@ -129,8 +129,8 @@ async function submit(dialog: Locator): Promise<void> {
   const sent = dialog.page().waitForRequest((request) => /\/(signal|update)\//.test(request.url()));
   sent.catch(() => {});
   await button.click();
-  const answer = await Promise.race([sent, dialog.page().waitForTimeout(1000)]);
-  if (!answer) await button.click();
+  const firstRequest = await Promise.race([sent, dialog.page().waitForTimeout(1000)]);
+  if (!firstRequest) await button.click();
   await sent;
 }
 

@@ -1,11 +1,11 @@
 import type { HealthCheck } from '../../../workflows/health-check.ts';
 import { type HealthCheckResult, runbookQueue } from '../../../workflows/messages.ts';
-import type { Stage } from './stage.ts';
+import type { LabFixture } from './lab-fixture.ts';
 
 export type { HealthCheckResult };
 
 /** Runs a read-only health check, like `cpr diagnose`. */
-export function healthCheckWorkflow({ lab, temporal }: Stage): Promise<HealthCheckResult> {
+export function healthCheckWorkflow({ lab, temporal }: LabFixture): Promise<HealthCheckResult> {
   return temporal.client.workflow.execute<typeof HealthCheck>('HealthCheck', {
     workflowId: `diagnosis-${Date.now()}`,
     taskQueue: runbookQueue,

@@ -54,12 +54,12 @@ export async function startWriter(lab: Lab): Promise<Writer> {
       await work;
       const range = { key: base64(prefix), range_end: base64(`${prefix.slice(0, -1)}0`) };
       const onAny = (path: string) => Promise.any(lab.masters.map((member) => post(member, path, range)));
-      const answer = await onAny('/v3/kv/range');
-      const there = new Map(
-        ((answer.kvs ?? []) as KeyValue[]).map(({ key, value }) => [fromBase64(key), fromBase64(value)]),
+      const result = await onAny('/v3/kv/range');
+      const stored = new Map(
+        ((result.kvs ?? []) as KeyValue[]).map(({ key, value }) => [fromBase64(key), fromBase64(value)]),
       );
       await onAny('/v3/kv/deleterange');
-      const lost = [...acknowledged].filter(([key, value]) => there.get(key) !== value).map(([key]) => key);
+      const lost = [...acknowledged].filter(([key, value]) => stored.get(key) !== value).map(([key]) => key);
       return { acknowledged: acknowledged.size, failed, lost, writes };
     },
   };
@@ -111,10 +111,10 @@ export async function etcdClient(lab: Lab): Promise<Post> {
         call.end(JSON.stringify(body));
       });
   const range = { key: base64(prefix) };
-  const answers = PORTS.flatMap((port) =>
+  const probes = PORTS.flatMap((port) =>
     lab.masters.map((member) => postTo(port)(member, '/v3/kv/range', range).then(() => postTo(port))),
   );
-  return Promise.any(answers);
+  return Promise.any(probes);
 }
 
 function base64(text: string): string {

@@ -5,7 +5,7 @@ import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { countSignatures } from '../../../must-gather/read/etcd-log.ts';
 import { etcdNode } from '../../activities/support/etcd-node.ts';
 import { dataCorrupt } from '../../support/etcd/faults.ts';
-import { healthyLook, inDirectory, look, standardFiles } from '../support/archives.ts';
+import { healthyGathering, inDirectory, readGathered, standardFiles } from '../support/archives.ts';
 
 /** One line for each signature, plus near misses. */
 const lines = [
@@ -44,9 +44,9 @@ describe('the tail of an etcd log in a must-gather', () => {
   });
 
   it('identifies the member that cannot read its data', async (t) => {
-    const seen = { ...healthyLook(), etcd: dataCorrupt('master-2') };
+    const seen = { ...healthyGathering(), etcd: dataCorrupt('master-2') };
     const log = 'namespaces/openshift-etcd/pods/etcd-master-2/etcd/etcd/logs/previous.log';
-    const { observation, open, etcd } = await look(
+    const { observation, open, etcd } = await readGathered(
       inDirectory(t, [...standardFiles(seen), [log, `2026-11-22T12:00:00Z ${lines[1]}\n`]]),
     );
     const [first] = diagnose(observation, open, etcd);

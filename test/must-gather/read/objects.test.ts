@@ -51,12 +51,12 @@ describe('the objects in a file', () => {
     ]);
   });
 
-  it('are either complete or omitted, wherever the file is truncated', () => {
+  it('are either complete or omitted, wherever the file is truncated', async () => {
     const text = listOf('a', 'b', 'c');
     const whole = objectsIn(text);
     // Truncation at a line boundary is undetectable.
     const lengths = fc.nat(text.length - 1).filter((length) => text[length - 1] !== '\n');
-    fc.assert(
+    await fc.assert(
       fc.property(lengths, (length) => {
         const objects = objectsOrNone(text.slice(0, length));
         assert.deepEqual(objects, whole.slice(0, objects.length));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { inDirectory, look, standardFiles } from '../support/archives.ts';
+import { inDirectory, readGathered, standardFiles } from '../support/archives.ts';
 
 const path =
   'namespaces/openshift-etcd-operator/pods/etcd-operator-7d/etcd-operator/etcd-operator/logs/current.log';
@@ -14,7 +14,7 @@ it('shows the members that the etcd operator cannot reach, ignoring errors from 
     line('11:58:01', 'no route to host'),
     '2026-11-22T12:00:00.000000001Z I1122 1 status_controller.go:218] clusteroperator/etcd diff',
   ].join('\n');
-  const { observation } = await look(inDirectory(t, [...standardFiles(), [path, log]]));
+  const { observation } = await readGathered(inDirectory(t, [...standardFiles(), [path, log]]));
   const { unreached } = observation.platform;
   assert.ok(unreached?.known);
   assert.deepEqual(unreached.value, [

@@ -13,13 +13,13 @@ import { healthyObservation } from '../../support/observations.ts';
 
 export type Files = [path: string, text: string | Buffer][];
 
-export function healthyLook(): GatheredObservation {
+export function healthyGathering(): GatheredObservation {
   const observation = healthyObservation();
   return { observation, open: known({ runs: [], leaseWatched: false }, 'Temporal'), etcd: healthyCluster() };
 }
 
 /** The files as another tool would write them, without cpr's observation file. */
-export function standardFiles(seen = healthyLook()): Files {
+export function standardFiles(seen = healthyGathering()): Files {
   return filesOf(seen).filter(([path]) => path !== observationFile);
 }
 
@@ -57,7 +57,7 @@ export function fileOf(t: TestContext, bytes: Buffer, name = 'must-gather.tar.gz
   return path;
 }
 
-export function look(path: string, signal = new AbortController().signal): Promise<MustGatherResult> {
+export function readGathered(path: string, signal = new AbortController().signal): Promise<MustGatherResult> {
   return readMustGather(path, { signal, progress: () => {} });
 }
 

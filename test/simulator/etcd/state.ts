@@ -37,7 +37,7 @@ export function healthyEtcd(name: string, options: TestEtcdOptions = {}): TestEt
 }
 
 // Each of these injects a fault into a healthy model and returns the model.
-export function fillsUp(cluster: TestEtcd, { objects = 9, history = 54 } = {}): TestEtcd {
+export function fillEtcd(cluster: TestEtcd, { objects = 9, history = 54 } = {}): TestEtcd {
   fillDatabase(cluster.model, {
     objects: [{ kind: 'configmaps', count: 64, bytes: objects * mebibyte }],
     historyBytes: history * mebibyte,
@@ -47,17 +47,21 @@ export function fillsUp(cluster: TestEtcd, { objects = 9, history = 54 } = {}): 
 
 const mebibyte = 1024 ** 2;
 
-export function addressChanges(cluster: TestEtcd, name = 'master-2', to = '10.78.0.23'): TestEtcd {
+export function changeMemberAddress(cluster: TestEtcd, name = 'master-2', to = '10.78.0.23'): TestEtcd {
   etcdMasterIn(cluster, name).address = to;
   return cluster;
 }
 
-export function dataGoes(cluster: TestEtcd, data: 'lost' | 'corrupt' = 'lost', name = 'master-2'): TestEtcd {
+export function damageMemberData(
+  cluster: TestEtcd,
+  data: 'lost' | 'corrupt' = 'lost',
+  name = 'master-2',
+): TestEtcd {
   etcdMasterIn(cluster, name).data = data;
   return cluster;
 }
 
-export function certificateBreaks(cluster: TestEtcd, name = 'master-2'): TestEtcd {
+export function breakMemberCertificate(cluster: TestEtcd, name = 'master-2'): TestEtcd {
   etcdMasterIn(cluster, name).files = 'key-mismatch';
   return cluster;
 }

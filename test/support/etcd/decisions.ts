@@ -63,6 +63,6 @@ export function idsOf({ steps }: EtcdPlan): string[] {
 }
 
 /** The verdict's kind and reason, or `proceed`. */
-export function answerOf(verdict: EtcdVerdict): string {
+export function outcomeOf(verdict: EtcdVerdict): string {
   return verdict.kind === 'proceed' ? 'proceed' : `${verdict.kind} ${verdict.reason}`;
 }

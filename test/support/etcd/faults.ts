@@ -35,12 +35,12 @@ export function memberDown(observation: EtcdObservation, name: string): EtcdObse
       if (seen.memberId === id) Object.assign(seen, { healthy: false, detail: 'connection refused' });
     }
   }
-  closeGate(observation);
+  activateQuorumGuard(observation);
   return observation;
 }
 
 /** The condition as operators 4.18 and later report it. */
-function closeGate(observation: EtcdObservation): void {
+function activateQuorumGuard(observation: EtcdObservation): void {
   const operator = knownValue(observation.operator);
   const message =
     'CheckSafeToScaleCluster found 2 healthy member(s) out of the 3 required by the HAScalingStrategy';

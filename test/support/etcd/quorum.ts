@@ -13,7 +13,7 @@ import { inspectionOf } from '../../../simulator/etcd/inspect.ts';
 import { knownValue } from '../../../simulator/observations/etcd.ts';
 import { etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
 
-export const fates = {
+export const masterStates = {
   runs: {},
   stopped: { stopped: true },
   lost: { data: 'lost' },
@@ -22,13 +22,13 @@ export const fates = {
   unreached: { ssh: false },
 } as const;
 
-export type Fate = keyof typeof fates;
+export type MasterState = keyof typeof masterStates;
 
 /** A cluster without an API, with the given states of master-0, master-1 and master-2. */
-export function afterOutage(name: string, ...each: Fate[]) {
+export function afterOutage(name: string, ...each: MasterState[]) {
   const cluster = healthyEtcd(name);
-  for (const [at, fate] of each.entries()) {
-    Object.assign(etcdMasterIn(cluster, `master-${at}`), fates[fate]);
+  for (const [at, state] of each.entries()) {
+    Object.assign(etcdMasterIn(cluster, `master-${at}`), masterStates[state]);
   }
   return Object.assign(cluster, { scripts: scriptHashes(), apiReachable: false, signerAlive: false });
 }
@@ -36,12 +36,12 @@ export function afterOutage(name: string, ...each: Fate[]) {
 /** An hour after the last write. */
 export const now = '2026-11-22T09:00:00.000Z';
 
-export function surveyed(...each: Fate[]): Inspection {
+export function inspected(...each: MasterState[]): Inspection {
   return inspectionOf(afterOutage('prod', ...each), new Date(now));
 }
 
-export function on(survey: Inspection, master: number) {
-  return knownValue(survey.masters[master]!.seen);
+export function on(inspection: Inspection, master: number) {
+  return knownValue(inspection.masters[master]!.seen);
 }
 
 export function snapshotFile(more: Partial<SnapshotFile> = {}): SnapshotFile {

@@ -151,7 +151,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     'ForeignOverride',
     (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['it is true'] }),
   ],
-  ['another run holds the override', 'ForeignOverride', (seen) => lease(seen, 'another-run')],
+  ['another run holds the override', 'ForeignOverride', (seen) => holdOverride(seen, 'another-run')],
   [
     'the cluster has a single node',
     'TopologyNotSupported',
@@ -270,7 +270,7 @@ function machine(observation: EtcdObservation, change: object): void {
 }
 
 /** Marks the operator's override as held by the given run. */
-export function lease(observation: EtcdObservation, run: string): void {
+export function holdOverride(observation: EtcdObservation, run: string): void {
   const owner = { workflow: 'recovery/lab', run };
   const held = {
     state: 'held' as const,

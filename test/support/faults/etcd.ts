@@ -146,14 +146,14 @@ function quorumLost(observation: Observation): void {
 function stopped(observation: Observation, name: string): void {
   const master = masterOf(observation, name);
   master.etcd = known({ healthy: false, detail: 'connection refused' }, `ssh ${name}`);
-  const silent = unknown('connection refused', `etcdctl on ${name}`);
+  const unreachable = unknown('connection refused', `etcdctl on ${name}`);
   master.member = {
-    self: silent,
-    members: silent,
-    status: silent,
-    read: silent,
-    reach: silent,
-    alarms: silent,
+    self: unreachable,
+    members: unreachable,
+    status: unreachable,
+    read: unreachable,
+    reach: unreachable,
+    alarms: unreachable,
   };
 }
 

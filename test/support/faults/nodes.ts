@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import { keptOfEtcd, leavePaused, lend } from '../lent.ts';
+import { addOverride, leavePaused, retainedEtcdData } from '../leftovers.ts';
 import {
   apiUnreachable,
   kubeletOf,
-  leftRun,
+  leftoverRun,
   masterOf,
   masters,
   nodeOf,
@@ -36,7 +36,7 @@ export const nodeFaults: Fault[] = [
     ['KubeletHung on master-1'],
     (observation, kubelet) => {
       kubelet.healthz = 'silent';
-      goesSilent(observation);
+      becomesUnresponsive(observation);
     },
   ],
   [
@@ -56,7 +56,7 @@ export const nodeFaults: Fault[] = [
     (observation, kubelet) => {
       kubelet.identity = { accepted: 'unknown', detail: 'Unable to connect to the server' };
       kubelet.apiFaults![reason] = 9;
-      goesSilent(observation);
+      becomesUnresponsive(observation);
     },
   ]),
   [
@@ -64,7 +64,7 @@ export const nodeFaults: Fault[] = [
     ['KubeletCutOff on master-1'],
     (observation, kubelet) => {
       kubelet.apiFaults!.deadConnection = 9;
-      goesSilent(observation);
+      becomesUnresponsive(observation);
     },
   ],
   [
@@ -76,14 +76,14 @@ export const nodeFaults: Fault[] = [
         const kubelet = kubeletOf(observation, name);
         kubelet.identity = { accepted: 'unknown', detail: 'Unable to connect to the server' };
         kubelet.apiFaults!.refused = 9;
-        goesSilent(observation, name);
+        becomesUnresponsive(observation, name);
       }
     },
   ],
   [
     'no master has reported recently, although their kubelets are healthy',
     ['NodesLostTogether', ...masters.map((name) => `NodeNotReady on ${name} < NodesLostTogether`)],
-    (observation) => masters.forEach((name) => goesSilent(observation, name)),
+    (observation) => masters.forEach((name) => becomesUnresponsive(observation, name)),
   ],
   [
     'a master is unreachable over SSH',
@@ -178,7 +178,7 @@ export const nodeFaults: Fault[] = [
   [
     'a run exited without recording its outcome on the node',
     ['UnfinishedRecoveryOnNode on master-1'],
-    (_, kubelet) => kubelet.traces.runs.push(leftRun()),
+    (_, kubelet) => kubelet.traces.runs.push(leftoverRun()),
   ],
   [
     'a node script holds the lock but no run is open',
@@ -190,7 +190,7 @@ export const nodeFaults: Fault[] = [
     ['TemporaryCredentialLeft on master-1'],
     (_, kubelet) => (kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, 1_800)),
   ],
-  ['a temporary override has no watchdog', ['OverrideLeaseLeft'], (observation) => lend(observation)],
+  ['a temporary override has no watchdog', ['OverrideLeaseLeft'], (observation) => addOverride(observation)],
   [
     'a finished run left a health check paused',
     ['RemediatorLeftPaused'],
@@ -199,11 +199,11 @@ export const nodeFaults: Fault[] = [
   [
     'an etcd recovery kept a snapshot on the node',
     ['EtcdDataKept on master-1'],
-    (_, kubelet) => (kubelet.traces.etcd = [keptOfEtcd()]),
+    (_, kubelet) => (kubelet.traces.etcd = [retainedEtcdData()]),
   ],
 ];
 
-function goesSilent(observation: Observation, name = 'master-1'): void {
+function becomesUnresponsive(observation: Observation, name = 'master-1'): void {
   const readySince = secondsAfter(observedAt, -300);
   masterOf(observation, name).node = known({ ...unresponsiveNode(), readySince }, `GET nodes/${name}`);
 }

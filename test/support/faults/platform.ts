@@ -21,7 +21,7 @@ export const platformFaults: Fault[] = [
     ['UpdateUnderWay', 'MasterUpdating on master-1', 'NodeNotReady on master-1 < MasterUpdating on master-1'],
     (observation) => {
       updating(observation);
-      configures(observation);
+      updateMasterPool(observation);
       masterOf(observation, 'master-1').node = known(
         { ...unresponsiveNode(), readySince: ago(200) },
         'GET nodes',
@@ -32,7 +32,7 @@ export const platformFaults: Fault[] = [
     'a master has just gone down for an update and its Node is still Ready',
     ['MasterUpdating on master-1', 'NodeUnreachable on master-1 < MasterUpdating on master-1'],
     (observation) => {
-      configures(observation);
+      updateMasterPool(observation);
       unreachableBySsh(observation, 'master-1');
       nodeOf(observation, 'master-1').leaseRenewedAt = ago(25);
     },
@@ -45,9 +45,9 @@ export const platformFaults: Fault[] = [
       'ApiServerUnhealthy on master-1 < MasterUpdating on master-1',
     ],
     (observation) => {
-      configures(observation);
+      updateMasterPool(observation);
       nodeOf(observation, 'master-1').readySince = ago(70);
-      goesAway(observation);
+      stopStaticPods(observation);
     },
   ],
   [
@@ -58,8 +58,8 @@ export const platformFaults: Fault[] = [
       'ApiServerUnhealthy on master-1 < EtcdRollOut on master-1',
     ],
     (observation) => {
-      installs(observation, 'etcd');
-      goesAway(observation);
+      rollOutRevision(observation, 'etcd');
+      stopStaticPods(observation);
     },
   ],
   [
@@ -70,14 +70,14 @@ export const platformFaults: Fault[] = [
       'ApiServerUnhealthy on master-1 < RevisionRollOut on master-1',
     ],
     (observation) => {
-      installs(observation);
-      goesAway(observation);
+      rollOutRevision(observation);
+      stopStaticPods(observation);
     },
   ],
   [
     'an operator is degraded for an unrelated reason',
     ['OperatorDegraded'],
-    (observation) => complains(observation, { name: 'image-registry', message: 'the volume is full' }),
+    (observation) => degradeOperator(observation, { name: 'image-registry', message: 'the volume is full' }),
   ],
   [
     'a machine config rollout is stuck and its operator is degraded',
@@ -86,7 +86,7 @@ export const platformFaults: Fault[] = [
       const degraded = '7 nodes are reporting degraded status on sync: failed to drain node worker-3';
       const pool = { name: 'worker', updating: true, since: ago(9000), degraded };
       observation.platform.pools = known([pool], 'GET pools');
-      complains(observation, { name: 'machine-config', message: 'Failed to resync' });
+      degradeOperator(observation, { name: 'machine-config', message: 'Failed to resync' });
     },
   ],
   [
@@ -125,20 +125,20 @@ export const platformFaults: Fault[] = [
   [
     'a serving CSR is pending',
     ['CertificateRequestsWaiting'],
-    (observation) => waits(observation, { kind: 'serving', requester: 'system:node:worker-0' }),
+    (observation) => addPendingCsr(observation, { kind: 'serving', requester: 'system:node:worker-0' }),
   ],
   [
     'a master has no serving certificate and has just submitted its CSR',
     ['CertificateRequestsWaiting'],
     (observation, kubelet) => {
       kubelet.servingCertificate = { state: 'missing' };
-      waits(observation, { kind: 'serving', requester: 'system:node:master-1' }, 5);
+      addPendingCsr(observation, { kind: 'serving', requester: 'system:node:master-1' }, 5);
     },
   ],
   [
     'another node has just submitted a CSR',
     [],
-    (observation) => waits(observation, { kind: 'serving', requester: 'system:node:worker-0' }, 5),
+    (observation) => addPendingCsr(observation, { kind: 'serving', requester: 'system:node:worker-0' }, 5),
   ],
   [
     'a serving certificate has expired',
@@ -155,7 +155,7 @@ export const platformFaults: Fault[] = [
   [
     'the cluster was off for weeks',
     ['ClusterWasOff', ...masters.map((name) => `KubeletAuthenticationFault on ${name} < ClusterWasOff`)],
-    (observation) => masters.forEach((name) => ended(observation, name)),
+    (observation) => masters.forEach((name) => expireCertificate(observation, name)),
   ],
 ];
 
@@ -171,16 +171,19 @@ function updating({ platform }: Observation): void {
 }
 
 /** A machine config is rolling out to the masters. */
-function configures({ platform }: Observation): void {
+function updateMasterPool({ platform }: Observation): void {
   platform.pools = known([{ name: 'master', updating: true, since: ago(1200) }], 'GET pools');
 }
 
-function goesAway(observation: Observation): void {
+function stopStaticPods(observation: Observation): void {
   const master = masterOf(observation, 'master-1');
   master.etcd = master.apiServer = known({ healthy: false, detail: 'connection refused' }, 'ssh');
 }
 
-export function installs({ platform }: Observation, kind: 'etcd' | 'kubeapiserver' = 'kubeapiserver'): void {
+export function rollOutRevision(
+  { platform }: Observation,
+  kind: 'etcd' | 'kubeapiserver' = 'kubeapiserver',
+): void {
   platform.operators = known(
     [
       {
@@ -196,14 +199,17 @@ export function installs({ platform }: Observation, kind: 'etcd' | 'kubeapiserve
   );
 }
 
-function complains({ platform }: Observation, operator: Pick<ClusterOperator, 'name' | 'message'>): void {
+function degradeOperator(
+  { platform }: Observation,
+  operator: Pick<ClusterOperator, 'name' | 'message'>,
+): void {
   platform.clusterOperators = known(
     [{ ...operator, available: true, progressing: false, degraded: true, since: ago(3600) }],
     'GET clusteroperators',
   );
 }
 
-function waits(
+function addPendingCsr(
   observation: Observation,
   request: Pick<PendingKubeletCsr, 'kind' | 'requester'>,
   seconds = 600,
@@ -215,7 +221,7 @@ function waits(
 }
 
 /** The bootstrap credential is valid, and the node has been up for a few minutes. */
-function ended(observation: Observation, name: string): void {
+function expireCertificate(observation: Observation, name: string): void {
   const kubelet = kubeletOf(observation, name);
   Object.assign(kubelet.clientCertificate, { notBefore: ago(47 * 86_400), notAfter: ago(17 * 86_400) });
   kubelet.clientFiles = [];

@@ -8,17 +8,17 @@ export const podFaults: Fault[] = [
   [
     'a static pod stays unresponsive',
     ['StaticPodSilent on master-1'],
-    (observation) => logs(observation, { ...silentGuard, goesOn: true }),
+    (observation) => logFailingPods(observation, { ...unresponsiveGuard, goesOn: true }),
   ],
   [
     'a pod is crash-looping',
     ['PodsCrashLooping on master-1'],
-    (observation) => logs(observation, crashing('openshift-x/a')),
+    (observation) => logFailingPods(observation, crashing('openshift-x/a')),
   ],
 ];
 
 /** etcd was restarted and has responded since. */
-export const silentGuard: FailingPod = {
+export const unresponsiveGuard: FailingPod = {
   fault: 'health check',
   pod: 'openshift-etcd/etcd-guard-master-1',
   times: 4,
@@ -27,10 +27,10 @@ export const silentGuard: FailingPod = {
 };
 
 export function crashing(pod: string): FailingPod {
-  return { ...silentGuard, fault: 'crash loop', pod, goesOn: true };
+  return { ...unresponsiveGuard, fault: 'crash loop', pod, goesOn: true };
 }
 
-export function logs(observation: Observation, ...failingPods: FailingPod[]): void {
+export function logFailingPods(observation: Observation, ...failingPods: FailingPod[]): void {
   const { journal, apiFaults } = kubeletOf(observation, 'master-1');
   const log = { journal, apiFaults: apiFaults!, failingPods };
   masterOf(observation, 'master-1').kubeletLog = known(log, 'kubelet_service.log');

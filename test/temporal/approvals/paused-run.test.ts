@@ -5,10 +5,16 @@ import { awaitBrake, readBrake as readRealBrake } from '../../../activities/temp
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster, nodeIn } from '../../simulator/state.ts';
-import { pause, resume } from '../support/approvals/brakes.ts';
-import { abort, approve, castVote, voteAt } from '../support/approvals/commands.ts';
+import { abort, approve, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
+import { pause, resume } from '../support/approvals/pauses.ts';
 import { lastTask, reset } from '../support/approvals/resets.ts';
-import { ended, type Recovery, refusalOf, untilGate, untilState } from '../support/recoveries.ts';
+import {
+  type Recovery,
+  refusalOf,
+  untilApprovalRequest,
+  untilFinished,
+  untilState,
+} from '../support/recoveries.ts';
 import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
 
 const names = [
@@ -23,7 +29,7 @@ const names = [
 ];
 
 /** How many more times a cluster's runs misread the pause state as off. The worker's guard reads the real state. */
-const blind = new Map<string, number>();
+const misreadsLeft = new Map<string, number>();
 
 describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names, {
@@ -32,36 +38,36 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   /** A run that is paused just before the restart, with the rest of that step done. */
-  async function heldBeforeRestart(name: string) {
+  async function pausedBeforeRestart(name: string) {
     const simulator = recoveries.host(brokenCluster(name));
-    let brake: WorkflowHandle | undefined;
+    let pauseHandle: WorkflowHandle | undefined;
     simulator.intercept('recordCsrs', async (perform, call) => {
-      if (call === 1) brake = await pause(recoveries, name);
+      if (call === 1) pauseHandle = await pause(recoveries, name);
       return await perform();
     });
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
     await untilState(recovery, ({ paused }) => paused !== undefined);
-    return { simulator, recovery, brake: brake! };
+    return { simulator, recovery, brake: pauseHandle! };
   }
 
   it('after a reset just before the restart, nothing is restarted without new approvals', async () => {
-    const { simulator, recovery, brake } = await heldBeforeRestart('reset');
+    const { simulator, recovery, brake: pauseHandle } = await pausedBeforeRestart('reset');
     const again = await reset(recoveries, recovery, lastTask);
     await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('was reset')));
-    await resume(brake);
-    await untilGate(again, 'plan-2');
+    await resume(pauseHandle);
+    await untilApprovalRequest(again, 'plan-2');
     assert.equal(restarts(simulator), 0);
     await approve(again, 'plan-2');
-    assert.equal((await ended(again)).outcome.status, 'healed');
+    assert.equal((await untilFinished(again)).outcome.status, 'healed');
     assert.equal(restarts(simulator), 1);
   });
 
   it('an abort just before the restart is honored, and the restart is shown as never started', async () => {
-    const { simulator, recovery, brake } = await heldBeforeRestart('aborted');
+    const { simulator, recovery, brake: pauseHandle } = await pausedBeforeRestart('aborted');
     await abort(recovery);
-    await resume(brake);
-    const { outcome, state } = await ended(recovery);
+    await resume(pauseHandle);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.equal(restarts(simulator), 0);
     assert.equal(simulator.cluster.effects.at(-1), 'restore master-1');
@@ -71,22 +77,22 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
 
   it('a rejection ends the run before its first action', async () => {
     const { cluster } = recoveries.host(brokenCluster('rejected'));
-    const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
+    const { recovery, brake: pauseHandle } = await approvedWhilePaused(recoveries, cluster);
     assert.deepEqual((await recovery.describe()).searchAttributes['IncidentState'], ['paused']);
-    await vote(recovery, 'reject', 'ben');
-    assert.equal((await ended(recovery)).outcome.status, 'rejected');
+    await respond(recovery, 'reject', 'ben');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'rejected');
     assert.deepEqual(cluster.effects, []);
-    await resume(brake);
+    await resume(pauseHandle);
   });
 
   it('a withdrawn approval returns the run to the same approval request', async () => {
     const { cluster } = recoveries.host(brokenCluster('withdrawn'));
-    const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
-    await vote(recovery, 'withdraw', 'grace');
-    await untilGate(recovery);
-    await resume(brake);
+    const { recovery, brake: pauseHandle } = await approvedWhilePaused(recoveries, cluster);
+    await respond(recovery, 'withdraw', 'grace');
+    await untilApprovalRequest(recovery);
+    await resume(pauseHandle);
     await approve(recovery, 'plan-1', 'ben');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   // The run reads the pause state once it is approved, and again before its first action.
@@ -96,58 +102,58 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
   ] as const) {
     it(`a plan that changes during a pause ${place} needs new approvals`, async () => {
       const { cluster } = recoveries.host(brokenCluster(place.replaceAll(' ', '-')));
-      blind.set(cluster.name, misread);
-      const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
+      misreadsLeft.set(cluster.name, misread);
+      const { recovery, brake: pauseHandle } = await approvedWhilePaused(recoveries, cluster);
       nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
-      await resume(brake);
-      await untilGate(recovery, 'plan-2');
+      await resume(pauseHandle);
+      await untilApprovalRequest(recovery, 'plan-2');
       assert.deepEqual(cluster.effects, []);
       await abort(recovery);
-      await ended(recovery);
+      await untilFinished(recovery);
     });
   }
 
   it('an abort is still possible when the worker did not start the restart', async () => {
-    const { simulator, recovery, brake } = await pausedAtRestart('not-started', 0);
+    const { simulator, recovery, brake: pauseHandle } = await pausedAtRestart('not-started', 0);
     await abort(recovery);
-    await resume(brake);
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    await resume(pauseHandle);
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
     assert.equal(restarts(simulator), 0);
   });
 
   it('no abort is possible when the restart may have happened and its reply was lost', async () => {
-    const { recovery, brake } = await pausedAtRestart('in-doubt', 1);
+    const { recovery, brake: pauseHandle } = await pausedAtRestart('in-doubt', 1);
     const refusal = await refusalOf(abort(recovery));
     assert.equal(refusal.type, 'PastPointOfNoReturn');
     const { steps } = await untilState(recovery, ({ paused }) => paused !== undefined);
     assert.match(steps.find(({ id }) => id === 'restart')?.note ?? '', /an earlier one may have/);
-    await resume(brake);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    await resume(pauseHandle);
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   /** Pauses after the run's last read of the pause state, and before the attempt that follows the `lost` attempts. */
   async function pausedAtRestart(name: string, lost: number) {
     const simulator = recoveries.host(brokenCluster(name));
-    let brake: WorkflowHandle | undefined;
-    const goOn = async () => {
-      brake = await pause(recoveries, name);
+    let pauseHandle: WorkflowHandle | undefined;
+    const pauseNow = async () => {
+      pauseHandle = await pause(recoveries, name);
     };
     simulator.intercept('recordCsrs', async (perform, call) => {
       if (call > 1) return await perform();
-      blind.set(name, 1);
-      if (lost === 0) await goOn();
+      misreadsLeft.set(name, 1);
+      if (lost === 0) await pauseNow();
       return await perform();
     });
     simulator.intercept('restartKubelet', async (perform, call) => {
       const report = await perform();
       if (call > lost) return report;
-      await goOn();
+      await pauseNow();
       throw new Error('socket hang up');
     });
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
     await untilState(recovery, ({ paused }) => paused !== undefined);
-    return { simulator, recovery, brake: brake! };
+    return { simulator, recovery, brake: pauseHandle! };
   }
 });
 
@@ -156,22 +162,22 @@ function restarts({ cluster }: Simulator): number {
 }
 
 async function approvedWhilePaused(recoveries: Recoveries, cluster: Simulator['cluster']) {
-  const brake = await pause(recoveries, cluster.name);
+  const pauseHandle = await pause(recoveries, cluster.name);
   const recovery = await recoveries.start(cluster);
   await approve(recovery);
   await untilState(recovery, ({ paused }) => paused !== undefined);
-  return { recovery, brake };
+  return { recovery, brake: pauseHandle };
 }
 
-async function vote(recovery: Recovery, decision: 'reject' | 'withdraw', by: string): Promise<void> {
+async function respond(recovery: Recovery, decision: 'reject' | 'withdraw', by: string): Promise<void> {
   const { gate } = await untilState(recovery, (state) => state.gate !== undefined);
-  await castVote(recovery, voteAt(gate!, by, decision));
+  await sendResponse(recovery, unsignedResponse(gate!, by, decision));
 }
 
 async function reading(workflowId: string): Promise<PauseReading> {
   const name = workflowId.replace('brake/', '');
-  const left = blind.get(name) ?? 0;
+  const left = misreadsLeft.get(name) ?? 0;
   if (left === 0) return await readRealBrake({ workflowId });
-  blind.set(name, left - 1);
+  misreadsLeft.set(name, left - 1);
   return { state: 'off' };
 }

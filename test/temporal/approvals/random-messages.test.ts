@@ -4,7 +4,7 @@ import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { statementFor } from '../../../domain/approvals/statement.ts';
 import { stateQuery, voteSignal } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
-import { ended, untilGate } from '../support/recoveries.ts';
+import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 import {
   type Message,
@@ -39,7 +39,7 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
       const { cluster } = recoveries.host(brokenCluster(name, policy));
       const recovery = await recoveries.start(cluster);
       const target = { recoveries, recovery };
-      const vote = goodVote(await untilGate(recovery));
+      const vote = validApproval(await untilApprovalRequest(recovery));
       // The simulator accepts only the signature `good`; any other is checked and refused.
       const invalid: Record<string, string> = { ...vote, signature: 'of a stranger' };
       if (approvals === 'open') delete invalid['cluster'];
@@ -57,7 +57,7 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
       assert.deepEqual(cluster.effects, []);
 
       await recovery.signal(voteSignal, { ...vote, signature: 'good' });
-      const { outcome } = await ended(recovery);
+      const { outcome } = await untilFinished(recovery);
       assert.equal(outcome.status, 'healed');
       assert.deepEqual(
         outcome.votes.map(({ by }) => by),
@@ -76,9 +76,9 @@ async function sendRound(target: Target, messages: Message[]): Promise<void> {
   ]);
 }
 
-function goodVote(state: Awaited<ReturnType<typeof untilGate>>): ApprovalResponse {
+function validApproval(state: Awaited<ReturnType<typeof untilApprovalRequest>>): ApprovalResponse {
   const expires = new Date(Date.now() + 3_600_000).toISOString();
-  const said = { by: 'grace', reason: 'reviewed', issued: new Date().toISOString(), expires };
-  return statementFor(state, { kind: 'vote', decision: 'approve' }, said) as Record<string, string> &
+  const details = { by: 'grace', reason: 'reviewed', issued: new Date().toISOString(), expires };
+  return statementFor(state, { kind: 'vote', decision: 'approve' }, details) as Record<string, string> &
     ApprovalResponse;
 }

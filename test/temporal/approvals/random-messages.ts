@@ -34,7 +34,7 @@ export function randomMessages(
     .tuple(fc.constantFrom(...names), payloads)
     .map(([name, all]) => ({ name, payloads: all }));
   // Without `unbiased`, fast-check favors the first and last choices.
-  return fc.sample(message, { seed, numRuns: count, plugins: [fc.unbiased()] });
+  return fc.sample<Message>(message, { seed, numRuns: count, plugins: [fc.unbiased()] });
 }
 
 export async function sendSignal(

@@ -4,9 +4,21 @@ import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import type { Intent } from '../../../domain/approvals/statement.ts';
 import type { AbortRequest, ResolveStep } from '../../../domain/run/run.ts';
 import { abortSignal, resolveStepSignal } from '../../../workflows/messages.ts';
-import { castVote, resolveStep, retry, supersede, votesNeeded } from '../support/approvals/commands.ts';
-import { hostSigned, makeApprovers, signed, signedVote } from '../support/approvals/signed-votes.ts';
-import { ended, refusalOf, untilBlocked, untilGate, untilState } from '../support/recoveries.ts';
+import {
+  approvalsRequired,
+  resolveStep,
+  retry,
+  sendResponse,
+  supersede,
+} from '../support/approvals/commands.ts';
+import { hostSigned, makeApprovers, signed, signedResponse } from '../support/approvals/signed-approvals.ts';
+import {
+  refusalOf,
+  untilApprovalRequest,
+  untilBlocked,
+  untilFinished,
+  untilState,
+} from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 const names = ['signed-abort', 'cancelled', 'free-retry', 'superseded-signed'];
@@ -19,10 +31,10 @@ describe('Commands to a run where approvals are signed', { concurrency: 3, timeo
   const abort: Intent = { kind: 'abort' };
 
   it('an abort at a blocked step needs a valid signature for exactly this failure', async () => {
-    const simulator = hostSigned(recoveries, 'signed-abort', approvers, { votes: votesNeeded(1) });
+    const simulator = hostSigned(recoveries, 'signed-abort', approvers, { votes: approvalsRequired(1) });
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);
-    await castVote(recovery, signedVote(await untilGate(recovery), anna()));
+    await sendResponse(recovery, signedResponse(await untilApprovalRequest(recovery), anna()));
     const state = await untilBlocked(recovery);
     const resolve: Intent = { kind: 'resolveStep', action: 'abort' };
     const { stepId, since } = state.blocked;
@@ -45,35 +57,35 @@ describe('Commands to a run where approvals are signed', { concurrency: 3, timeo
     await recovery.signal(abortSignal, stop);
     assert.ok((await untilBlocked(recovery)).blocked, 'the step is still blocked');
     await resolveStep(recovery, decision({}));
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
   });
 
   it('a cancel request cannot be signed, so it is refused; approvals still count', async () => {
-    const { cluster } = hostSigned(recoveries, 'cancelled', approvers, { votes: votesNeeded(1) });
+    const { cluster } = hostSigned(recoveries, 'cancelled', approvers, { votes: approvalsRequired(1) });
     const recovery = await recoveries.start(cluster);
-    const state = await untilGate(recovery);
+    const state = await untilApprovalRequest(recovery);
     await recovery.cancel();
     const { refused, timeline } = await untilState(recovery, ({ refusedCount }) => refusedCount === 1);
     assert.match(refused[0]?.why ?? '', /^NoSignature/);
     assert.match(timeline.at(-1)?.text ?? '', /cpr abort cancelled/);
-    await castVote(recovery, signedVote(state, anna()));
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    await sendResponse(recovery, signedResponse(state, anna()));
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('a retry needs no signature, since it does only what was approved', async () => {
-    const simulator = hostSigned(recoveries, 'free-retry', approvers, { votes: votesNeeded(1) });
+    const simulator = hostSigned(recoveries, 'free-retry', approvers, { votes: approvalsRequired(1) });
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);
-    await castVote(recovery, signedVote(await untilGate(recovery), anna()));
+    await sendResponse(recovery, signedResponse(await untilApprovalRequest(recovery), anna()));
     const { blocked } = await untilBlocked(recovery);
     await retry(recovery, blocked.stepId);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('superseding a run needs a signature for exactly that', async () => {
     const { cluster } = hostSigned(recoveries, 'superseded-signed', approvers);
     const recovery = await recoveries.start(cluster);
-    const state = await untilGate(recovery);
+    const state = await untilApprovalRequest(recovery);
     const unsigned = await refusalOf(supersede(recovery, stop));
     assert.equal(unsigned.type, 'NoSignature');
     const aborting = signed(state, abort, anna()) as Statement & AbortRequest;
@@ -81,6 +93,6 @@ describe('Commands to a run where approvals are signed', { concurrency: 3, timeo
     assert.equal(other.type, 'WrongKind');
     const request = signed(state, { kind: 'supersede' }, anna()) as Statement & AbortRequest;
     await supersede(recovery, request);
-    assert.equal((await ended(recovery)).outcome.status, 'superseded');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'superseded');
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { RunState } from '../../../domain/run/run.ts';
-import type { Ran } from '../../client/support/console.ts';
+import type { CommandResult } from '../../client/support/console.ts';
 import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
@@ -12,15 +12,15 @@ const names = ['cli-healthy', 'cli-broken', 'cli-rejected', 'cli-blocked', 'cli-
 describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
 
-  function cpr(line: string, env: NodeJS.ProcessEnv = {}): Promise<Ran> {
+  function cpr(line: string, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
     return typeCommand(line, { TEMPORAL_ADDRESS: recoveries.temporal.server.address, ...env });
   }
 
   it('diagnoses a healthy cluster and refuses to recover it', async () => {
     recoveries.host(healthyCluster('cli-healthy'));
-    const looked = await cpr('diagnose cli-healthy');
-    assert.equal(looked.code, 0, looked.err);
-    assert.match(looked.out, /cli-healthy: healthy/);
+    const diagnosed = await cpr('diagnose cli-healthy');
+    assert.equal(diagnosed.code, 0, diagnosed.err);
+    assert.match(diagnosed.out, /cli-healthy: healthy/);
     const refused = await cpr('recover cli-healthy --node master-1');
     assert.equal(refused.code, 5, refused.err);
     assert.match(refused.out, /^Refused: the kubelet on master-1 is healthy\.$/m);
@@ -28,9 +28,9 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
 
   it('finds a fault, waits for approval, approves exactly that plan, and follows the run to its report', async () => {
     const { cluster } = recoveries.host(brokenCluster('cli-broken'));
-    const looked = await cpr('diagnose cli-broken');
-    assert.equal(looked.code, 3, looked.err);
-    assert.match(looked.out, /^cli-broken: master-1's kubelet cannot authenticate/);
+    const diagnosed = await cpr('diagnose cli-broken');
+    assert.equal(diagnosed.code, 3, diagnosed.err);
+    assert.match(diagnosed.out, /^cli-broken: master-1's kubelet cannot authenticate/);
 
     const started = await cpr('recover cli-broken -o json');
     assert.equal(started.code, 6, started.err);

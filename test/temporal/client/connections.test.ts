@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { issue, makeSigner } from '../../../lab/cluster/certificates/issue.ts';
 import { isWorkerError } from '../../../worker/errors.ts';
 import { connectToTemporal } from '../../../worker/temporal/connect.ts';
-import type { Ran } from '../../client/support/console.ts';
+import type { CommandResult } from '../../client/support/console.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { startTlsFront } from '../support/tls-front.ts';
@@ -15,7 +15,7 @@ type Front = Awaited<ReturnType<typeof startTlsFront>>;
 
 const client = (commonName: string) => ({ commonName, use: ['client'] }) as const;
 
-async function byWorker(env: NodeJS.ProcessEnv) {
+async function workerConnectionError(env: NodeJS.ProcessEnv) {
   const error: unknown = await connectToTemporal({ env }).then(
     ({ connection }) => connection.close(),
     (failed: unknown) => failed,
@@ -27,7 +27,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
   const directory = mkdtempSync(join(tmpdir(), 'cpr-tls-'));
   let temporal: TestTemporal;
   let mutual: Front;
-  let ended: Front;
+  let expired: Front;
   /** The TLS settings of a working profile. */
   let good: Record<string, string>;
 
@@ -56,7 +56,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
       ca: site.cert,
       requestCert: true,
     });
-    ended = await startTlsFront(address, old);
+    expired = await startTlsFront(address, old);
     good = {
       client_cert_path: file('worker.pem'),
       client_key_path: file('worker.key'),
@@ -65,7 +65,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
     };
   });
   after(async () => {
-    await Promise.all([mutual.close(), ended.close()]);
+    await Promise.all([mutual.close(), expired.close()]);
     await temporal.close();
     rmSync(directory, { recursive: true });
   });
@@ -91,7 +91,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
     assert.equal(code, 3);
     assert.match(out, /✓ TLS: temporal\.site, signed by site-ca, valid until \d{4}-/);
     assert.match(out, /namespace default, profile\s+night\s+from\s+TEMPORAL_PROFILE/);
-    assert.equal(await byWorker(env), undefined);
+    assert.equal(await workerConnectionError(env), undefined);
   });
 
   const faults: [what: string, env: () => NodeJS.ProcessEnv, pattern: RegExp, code: number][] = [
@@ -143,7 +143,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
     ],
     [
       'an expired server certificate',
-      () => profile(ended.address, { server_ca_cert_path: file('site.pem'), server_name: 'temporal.site' }),
+      () => profile(expired.address, { server_ca_cert_path: file('site.pem'), server_name: 'temporal.site' }),
       /the server's certificate expired on \d{4}-/,
       1,
     ],
@@ -160,15 +160,15 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
       1,
     ],
   ];
-  for (const [what, env, says, code] of faults) {
+  for (const [what, env, pattern, code] of faults) {
     it(`reports ${what} and the profile that was used`, async () => {
       const used = env();
-      const asked: Ran = await typeCommand('status', used);
-      assert.equal(asked.code, code, asked.err);
-      assert.match(asked.err, says);
-      assert.match(asked.err, /profile night from TEMPORAL_PROFILE/);
-      const worker = await byWorker(used);
-      assert.match(worker?.message ?? 'connected', says);
+      const result: CommandResult = await typeCommand('status', used);
+      assert.equal(result.code, code, result.err);
+      assert.match(result.err, pattern);
+      assert.match(result.err, /profile night from TEMPORAL_PROFILE/);
+      const worker = await workerConnectionError(used);
+      assert.match(worker?.message ?? 'connected', pattern);
       assert.match(worker?.message ?? '', /profile night from TEMPORAL_PROFILE/);
       assert.equal(worker?.code, code === 4 ? 'NotAuthenticated' : 'TemporalUnreachable');
     });

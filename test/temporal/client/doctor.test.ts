@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import type { Check } from '../../../domain/check.ts';
 import { freePorts } from '../../../lab/temporal/ports.ts';
-import { fakeConsole, type Ran } from '../../client/support/console.ts';
+import { type CommandResult, fakeConsole } from '../../client/support/console.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
@@ -50,7 +50,7 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
     rmSync(directory, { recursive: true });
   });
 
-  async function cpr(...words: string[]): Promise<Ran> {
+  async function cpr(...words: string[]): Promise<CommandResult> {
     const terminal = fakeConsole({ env: { ...env, CPR_CONFIG: config }, io: { now: Date.now } });
     const code = await runCommandLine(words, terminal.io);
     return { code, out: terminal.out(), err: terminal.err() };

@@ -29,7 +29,7 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
   const scheduleOf = (cluster: string) =>
     recoveries.temporal.client.schedule.getHandle(healthCheckScheduleId(cluster));
 
-  async function look(cluster: string): Promise<void> {
+  async function triggerCheck(cluster: string): Promise<void> {
     const before = (await scheduleOf(cluster).describe()).info.recentActions.length;
     await cpr(`schedule trigger ${cluster}`);
     await until(async () => (await scheduleOf(cluster).describe()).info.recentActions.length > before);
@@ -39,14 +39,14 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     recoveries.host(brokenCluster('fleet-broken'));
     await cpr('schedule set fleet-broken --every 1h');
     assert.equal((await statusOf('fleet-broken'))?.health, 'unknown');
-    await look('fleet-broken');
+    await triggerCheck('fleet-broken');
     await until(async () => (await statusOf('fleet-broken'))?.state?.phase === 'waiting-for-approval');
     const first = await statusOf('fleet-broken');
     assert.equal(first?.health, 'critical');
     assert.match(first.headline, /kubelet cannot authenticate/);
     assert.equal(first.since, first.look?.at);
 
-    await look('fleet-broken');
+    await triggerCheck('fleet-broken');
     await until(async () => (await statusOf('fleet-broken'))?.look?.at !== first.look?.at);
     assert.equal((await statusOf('fleet-broken'))?.since, first.since);
     assert.match((await cpr('status')).out, /^critical .* fleet-broken: .*\n.*\n? +Needs approval/m);
@@ -55,13 +55,13 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
   it('uses the most recent result, whether from cpr diagnose or from the schedule', async () => {
     const { cluster } = recoveries.host(healthyCluster('fleet-well'));
     await cpr('schedule set fleet-well --every 1h');
-    await look('fleet-well');
+    await triggerCheck('fleet-well');
     await until(async () => (await statusOf('fleet-well'))?.health === 'healthy');
     nodeIn(cluster, 'master-2').etcdHealthy = false;
     await cpr('diagnose fleet-well');
     await until(async () => (await statusOf('fleet-well'))?.health !== 'healthy');
     nodeIn(cluster, 'master-2').etcdHealthy = true;
-    await look('fleet-well');
+    await triggerCheck('fleet-well');
     await until(async () => (await statusOf('fleet-well'))?.health === 'healthy');
   });
 
@@ -69,9 +69,9 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     const simulator = recoveries.host(healthyCluster('fleet-shared'));
     // A worker runs at most ten observations concurrently, and each one here waits for the twelfth.
     const all = Promise.withResolvers<void>();
-    let begun = 0;
+    let started = 0;
     simulator.intercept('observeControlPlane', async (perform) => {
-      if (++begun === 12) all.resolve();
+      if (++started === 12) all.resolve();
       await all.promise;
       return await perform();
     });

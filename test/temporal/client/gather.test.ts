@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { type HealthCheckResult, runbookQueue } from '../../../workflows/messages.ts';
-import type { Ran } from '../../client/support/console.ts';
+import type { CommandResult } from '../../client/support/console.ts';
 import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { serveClusters } from '../support/served-clusters.ts';
@@ -19,7 +19,7 @@ function newFile(t: TestContext): string {
 describe('cpr gather', { concurrency: 2, timeout: 240_000 }, () => {
   const recoveries = serveClusters(['gathered', 'earlier']);
 
-  function cpr(line: string): Promise<Ran> {
+  function cpr(line: string): Promise<CommandResult> {
     return typeCommand(line, { TEMPORAL_ADDRESS: recoveries.temporal.server.address });
   }
 

@@ -2,25 +2,25 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
 import { brokenCluster } from '../../simulator/state.ts';
-import { castVote, voteAt, votesNeeded } from '../support/approvals/commands.ts';
-import { ended, type Recovery, untilGate } from '../support/recoveries.ts';
+import { approvalsRequired, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
+import { type Recovery, untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
 
-const asked = { by: 'ada', reason: 'enough' };
+const request = { by: 'ada', reason: 'enough' };
 
 describe('When Temporal accepts no more updates for a run', { timeout: 540_000 }, () => {
   const recoveries = serveClusters(['flooded'], {}, ['history.maxTotalUpdates=2']);
 
   it('`cpr abort` still ends the run, however many approvals were sent', async () => {
-    const { cluster } = recoveries.host(brokenCluster('flooded', { votes: votesNeeded(9) }));
+    const { cluster } = recoveries.host(brokenCluster('flooded', { votes: approvalsRequired(9) }));
     const recovery = await recoveries.start(cluster);
-    const { gate } = await untilGate(recovery);
-    for (const by of ['grace', 'edsger']) await castVote(recovery, voteAt(gate!, by));
-    await assert.rejects(castVote(recovery, voteAt(gate!, 'barbara')), 'the limit is reached');
+    const { gate } = await untilApprovalRequest(recovery);
+    for (const by of ['grace', 'edsger']) await sendResponse(recovery, unsignedResponse(gate!, by));
+    await assert.rejects(sendResponse(recovery, unsignedResponse(gate!, 'barbara')), 'the limit is reached');
 
-    const answer = await gatewayTo(recoveries).abort(refOf('flooded', recovery), asked);
+    const answer = await gatewayTo(recoveries).abort(refOf('flooded', recovery), request);
     assert.match(answer, /^Sent without confirmation, because this run has reached its update limit/);
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
   });
 });
 
@@ -30,11 +30,11 @@ describe('When updates are disabled, as by default before server 1.25', { timeou
   it('an approval from `cpr approve` still counts', async () => {
     const { cluster } = recoveries.host(brokenCluster('no-updates'));
     const recovery = await recoveries.start(cluster);
-    const { gate } = await untilGate(recovery);
-    const vote = voteAt(gate!, 'grace');
+    const { gate } = await untilApprovalRequest(recovery);
+    const vote = unsignedResponse(gate!, 'grace');
     const answer = await gatewayTo(recoveries).vote(refOf('no-updates', recovery), vote);
-    assert.match(answer as string, /because Updates are disabled in Temporal/);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.match(answer as string, /because updates are disabled in Temporal/);
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 });
 

@@ -8,7 +8,7 @@ import { workflowBundle } from '../../../worker/bundle.ts';
 import { startWorkers } from '../../../worker/run-worker.ts';
 import { simulate } from '../../simulator/simulator.ts';
 import { brokenCluster } from '../../simulator/state.ts';
-import { startRecovery, untilGate } from '../support/recoveries.ts';
+import { startRecovery, untilApprovalRequest } from '../support/recoveries.ts';
 import { temporalActivities } from '../support/temporal-activities.ts';
 import { startTestTemporal } from '../support/temporal.ts';
 import { testInventory } from '../support/workers.ts';
@@ -35,7 +35,7 @@ it('cpr reports a version mismatch, not a lost run, when the worker cannot conti
   let workers = await serve(codePath);
   try {
     const recovery = await startRecovery(temporal, { cluster: 'versions' });
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     await workers.stop();
     workers = await serve(other);
     const { client, server } = temporal;

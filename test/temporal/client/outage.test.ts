@@ -4,7 +4,7 @@ import { runCommandLine } from '../../../client/command-line.ts';
 import { fakeConsole } from '../../client/support/console.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { until } from '../support/processes.ts';
-import { untilGate } from '../support/recoveries.ts';
+import { untilApprovalRequest } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 describe('an outage of Temporal while a recovery is followed', { timeout: 300_000 }, () => {
@@ -23,13 +23,13 @@ describe('an outage of Temporal while a recovery is followed', { timeout: 300_00
       }
       return perform();
     });
-    const { digest = '' } = await untilGate(await recoveries.start(simulator.cluster));
+    const { digest = '' } = await untilApprovalRequest(await recoveries.start(simulator.cluster));
     const words = ['approve', 'outage', '--digest', digest, '--wait'];
     const code = await runCommandLine(words, terminal.io, { inventory: async () => undefined, pollMs: 50 });
     assert.equal(code, 0, terminal.err());
     assert.match(terminal.out(), /outage: recovered/);
-    const said = terminal.err().replace(/\s+/g, ' ');
-    assert.match(said, /Temporal stopped responding at .*No progress is lost\. Retrying\./);
-    assert.doesNotMatch(said, /Try again/);
+    const stderr = terminal.err().replace(/\s+/g, ' ');
+    assert.match(stderr, /Temporal stopped responding at .*No progress is lost\. Retrying\./);
+    assert.doesNotMatch(stderr, /Try again/);
   });
 });

@@ -4,13 +4,13 @@ import { heartbeating } from '../../../activities/heartbeat.ts';
 import { waitUntilStable } from '../../../activities/wait-until-stable.ts';
 import { waitingIn } from '../../../client/temporal/waiting.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
-import { fillsUp, healthyEtcd } from '../../simulator/etcd/state.ts';
+import { fillEtcd, healthyEtcd } from '../../simulator/etcd/state.ts';
 import { approve } from '../support/approvals/commands.ts';
-import { ended } from '../support/recoveries.ts';
+import { untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 describe('a step that waits', () => {
-  const look = {
+  const verification = {
     missing: ['etcd has not committed a write'],
     changed: false,
     sentence: 'done',
@@ -21,7 +21,7 @@ describe('a step that waits', () => {
     proveSpace: () =>
       heartbeating((signal) =>
         waitUntilStable(
-          async () => look,
+          async () => verification,
           (missing) => new Error(missing),
           { soakMs: 0, timeoutMs: Infinity, pollMs: 50, signal },
         ),
@@ -29,14 +29,14 @@ describe('a step that waits', () => {
   });
 
   it('shows its unmet conditions to a client', async () => {
-    const { cluster } = recoveries.host(fillsUp(healthyEtcd('full')));
+    const { cluster } = recoveries.host(fillEtcd(healthyEtcd('full')));
     const recovery = await recoveries.start(cluster, {}, 'EtcdSpace');
     await approve(recovery);
     const shown = async () => waitingIn(await recovery.describe());
     await waitUntil('a heartbeat', async () => (await shown()).length > 0 || 'none', { withinMs: 120_000 });
-    assert.deepEqual(await shown(), look.missing);
-    look.missing = [];
-    await ended(recovery);
+    assert.deepEqual(await shown(), verification.missing);
+    verification.missing = [];
+    await untilFinished(recovery);
     assert.deepEqual(await shown(), []);
   });
 });

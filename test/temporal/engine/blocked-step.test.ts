@@ -4,7 +4,7 @@ import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { abort, approve, resolveStep } from '../support/approvals/commands.ts';
-import { ended, refusalOf, untilBlocked, untilState } from '../support/recoveries.ts';
+import { refusalOf, untilBlocked, untilFinished, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 const because = { by: 'grace', reason: 'there is a nightly backup' };
@@ -26,7 +26,7 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     );
 
     await resolveStep(recovery, { ...because, stepId: 'backup', action: 'skip' });
-    const { outcome, state, report } = await ended(recovery);
+    const { outcome, state, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const skipped = state.steps.find(({ id }) => id === 'backup');
     assert.equal(skipped?.state, 'skipped');
@@ -49,7 +49,7 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     const refusal = await refusalOf(resolveStep(recovery, skip));
     assert.equal(refusal.type, 'NotSkippable');
     await resolveStep(recovery, { ...skip, action: 'retry' });
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('accepts the first of several decisions and refuses the others', async () => {
@@ -63,7 +63,7 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
       ['ada', 'ben', 'cleo', 'dora'].map((by) => resolveStep(recovery, { ...retry, by })),
     );
     assert.equal(answers.filter(({ status }) => status === 'fulfilled').length, 1);
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.equal(state.timeline.filter(({ text }) => text.includes('chose to retry')).length, 1);
   });
@@ -83,7 +83,7 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
       assert.match(blocked?.skipMeans ?? '', /changes stay in place/);
       await resolveStep(recovery, { ...because, stepId, action: 'skip' });
     }
-    const { outcome, state, report } = await ended(recovery);
+    const { outcome, state, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.match(outcome.sentence, /bootstrap/);
     assert.doesNotMatch(outcome.sentence, /(?<!Possibly incomplete and not )rolled back/i);

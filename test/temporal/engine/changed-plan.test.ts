@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { reportQuery } from '../../../workflows/messages.ts';
 import { brokenCluster, nodeIn } from '../../simulator/state.ts';
-import { approve, castVote, voteAt, votesNeeded } from '../support/approvals/commands.ts';
-import { refusedAs } from '../support/approvals/signed-votes.ts';
-import { ended, untilGate } from '../support/recoveries.ts';
+import { approvalsRequired, approve, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
+import { refusedAs } from '../support/approvals/signed-approvals.ts';
+import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, () => {
@@ -13,9 +13,9 @@ describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, (
   it('when the plan changes while the run waits: the run shows a diff, and approvals of the old plan are refused', async () => {
     const { cluster } = recoveries.host(brokenCluster('drifting', { reobserveEveryMs: 200 }));
     const recovery = await recoveries.start(cluster);
-    const { gate: first } = await untilGate(recovery);
+    const { gate: first } = await untilApprovalRequest(recovery);
     nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
-    const { gate: second, timeline, drifts: [drift] = [] } = await untilGate(recovery, 'plan-2');
+    const { gate: second, timeline, drifts: [drift] = [] } = await untilApprovalRequest(recovery, 'plan-2');
     assert.ok(first && second && drift);
     assert.notEqual(second.nonce, first.nonce);
     assert.notEqual(second.digest, first.digest);
@@ -28,12 +28,12 @@ describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, (
     assert.ok(drift.lines.some((line) => line.startsWith('+ ') && line.includes('efefefefefef')));
     assert.match(await recovery.query(reportQuery), /## Replaced plans/);
 
-    await assert.rejects(castVote(recovery, voteAt(first, 'grace')), (error: Error) =>
+    await assert.rejects(sendResponse(recovery, unsignedResponse(first, 'grace')), (error: Error) =>
       (error.cause as Error).message.includes(second.nonce),
     );
     assert.deepEqual(cluster.effects, []);
     await approve(recovery, 'plan-2');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('when the plan has changed between the last observation and the approval: the new plan needs its own approvals', async () => {
@@ -44,11 +44,11 @@ describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, (
     });
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
-    const { gate } = await untilGate(recovery, 'plan-2');
+    const { gate } = await untilApprovalRequest(recovery, 'plan-2');
     assert.deepEqual(gate?.votes, []);
     assert.deepEqual(cluster.effects, []);
     await approve(recovery, 'plan-2', 'edsger');
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.deepEqual(
       outcome.votes.map((vote) => `${vote.gate} ${vote.by}`),
@@ -57,16 +57,16 @@ describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, (
   });
 
   it('when the inventory starts requiring signatures: unsigned approvals no longer count, and the run logs why', async () => {
-    const policy = { reobserveEveryMs: 300, votes: votesNeeded(2) };
+    const policy = { reobserveEveryMs: 300, votes: approvalsRequired(2) };
     const { cluster } = recoveries.host(brokenCluster('mode-changes', policy));
     const recovery = await recoveries.start(cluster);
-    const { gate } = await untilGate(recovery);
-    await castVote(recovery, voteAt(gate!, 'anna'));
+    const { gate } = await untilApprovalRequest(recovery);
+    await sendResponse(recovery, unsignedResponse(gate!, 'anna'));
     cluster.policy.approvals = 'signed';
-    const state = await untilGate(recovery, 'plan-2');
+    const state = await untilApprovalRequest(recovery, 'plan-2');
     assert.equal(state.gate?.mode, 'signed');
     assert.ok(state.timeline.some(({ text }) => text.includes('approval mode changed from open to signed')));
-    await refusedAs(recovery, voteAt(gate!, 'ben'), 'NoSignature');
+    await refusedAs(recovery, unsignedResponse(gate!, 'ben'), 'NoSignature');
     assert.deepEqual(cluster.effects, []);
     await recovery.terminate();
   });

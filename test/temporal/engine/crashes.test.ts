@@ -5,9 +5,9 @@ import { runbooks } from '../../../domain/runbooks/index.ts';
 import { type Interception, simulate, type Simulator } from '../../simulator/simulator.ts';
 import { healthyCluster } from '../../simulator/state.ts';
 import { isMutating } from '../../support/mutating-activities.ts';
-import { castVote, resolveStep, voteAt } from '../support/approvals/commands.ts';
+import { resolveStep, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { type Incident, incidents } from '../support/incidents.ts';
-import { type Runbook, untilGate, untilState } from '../support/recoveries.ts';
+import { type Runbook, untilApprovalRequest, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 type Name = keyof Simulator['activities'];
@@ -35,51 +35,72 @@ const cases = runbooks.flatMap(({ name }) =>
   ),
 );
 
-describe('a run ends in the same state if every mutating activity fails before or after its effect', { concurrency: 6 }, () => {
-  const recoveries = serveClusters(cases.map((_, index) => `crash-${index}`));
-  const called = new Set<Name>();
+describe(
+  'a run ends in the same state if every mutating activity fails before or after its effect',
+  { concurrency: 6 },
+  () => {
+    const recoveries = serveClusters(cases.map((_, index) => `crash-${index}`));
+    const called = new Set<Name>();
 
-  async function run(name: string, runbook: Runbook, incident: Incident, interception?: Interception) {
-    const { abortAt } = incident;
-    const simulator = recoveries.host(incident.cluster(name));
-    for (const activity of mutating) if (interception) simulator.intercept(activity, interception);
-    if (abortAt) simulator.fail(abortAt, 'PreconditionFailed', Infinity);
-    const recovery = await recoveries.start({ name }, incident.request, runbook);
-    const { gate } = await untilGate(recovery);
-    for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded)) await castVote(recovery, voteAt(gate!, by));
-    for (;;) {
-      const { blocked } = await untilState(recovery, (state) => Boolean(state.blocked) || state.phase === 'closed');
-      if (!blocked) break;
-      const isAbort = blocked.error.includes('injected: PreconditionFailed');
-      assert.ok(isAbort || interception === blockAfterEffect, `${blocked.stepId} is blocked: ${blocked.error}`);
-      await resolveStep(recovery, { stepId: blocked.stepId, action: isAbort ? 'abort' : 'retry', by: 'grace', reason: 'test' });
+    async function run(name: string, runbook: Runbook, incident: Incident, interception?: Interception) {
+      const { abortAt } = incident;
+      const simulator = recoveries.host(incident.cluster(name));
+      for (const activity of mutating) if (interception) simulator.intercept(activity, interception);
+      if (abortAt) simulator.fail(abortAt, 'PreconditionFailed', Infinity);
+      const recovery = await recoveries.start({ name }, incident.request, runbook);
+      const { gate } = await untilApprovalRequest(recovery);
+      for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded))
+        await sendResponse(recovery, unsignedResponse(gate!, by));
+      for (;;) {
+        const { blocked } = await untilState(
+          recovery,
+          (state) => Boolean(state.blocked) || state.phase === 'closed',
+        );
+        if (!blocked) break;
+        const isAbort = blocked.error.includes('injected: PreconditionFailed');
+        assert.ok(
+          isAbort || interception === blockAfterEffect,
+          `${blocked.stepId} is blocked: ${blocked.error}`,
+        );
+        await resolveStep(recovery, {
+          stepId: blocked.stepId,
+          action: isAbort ? 'abort' : 'retry',
+          by: 'grace',
+          reason: 'test',
+        });
+      }
+      const { outcome, state } = await recovery.result();
+      for (const activity of simulator.calls) called.add(activity);
+      return {
+        status: outcome.status,
+        // A retry that finds its change in place reports `already-so`.
+        steps: state.steps.map((step) => `${step.id} ${step.state.replace('already-so', 'done')}`),
+        effects: simulator.cluster.effects,
+      };
     }
-    const { outcome, state } = await recovery.result();
-    for (const activity of simulator.calls) called.add(activity);
-    return {
-      status: outcome.status,
-      // A retry that finds its change in place reports `already-so`.
-      steps: state.steps.map((step) => `${step.id} ${step.state.replace('already-so', 'done')}`),
-      effects: simulator.cluster.effects,
-    };
-  }
 
-  for (const [index, { runbook, title, incident }] of cases.entries()) {
-    it(`${runbook}: ${title}`, async () => {
-      const runWith = (interception?: Interception) => run(`crash-${index}`, runbook, incident, interception);
-      const expected = await runWith();
-      assert.equal(expected.status, incident.outcome ?? (incident.abortAt ? 'aborted' : 'healed'));
-      assert.notDeepEqual(expected.effects, []);
-      assert.deepEqual(await runWith(crash('before')), expected, 'crashes before each effect');
-      assert.deepEqual(await runWith(crash('after')), expected, 'crashes after each effect');
-      // A manual retry may repeat a restart on purpose, so the effects can differ.
-      const { status, steps } = await runWith(blockAfterEffect);
-      assert.deepEqual({ status, steps }, { status: expected.status, steps: expected.steps }, 'manual retries');
+    for (const [index, { runbook, title, incident }] of cases.entries()) {
+      it(`${runbook}: ${title}`, async () => {
+        const runWith = (interception?: Interception) =>
+          run(`crash-${index}`, runbook, incident, interception);
+        const expected = await runWith();
+        assert.equal(expected.status, incident.outcome ?? (incident.abortAt ? 'aborted' : 'healed'));
+        assert.notDeepEqual(expected.effects, []);
+        assert.deepEqual(await runWith(crash('before')), expected, 'crashes before each effect');
+        assert.deepEqual(await runWith(crash('after')), expected, 'crashes after each effect');
+        // A manual retry may repeat a restart on purpose, so the effects can differ.
+        const { status, steps } = await runWith(blockAfterEffect);
+        assert.deepEqual(
+          { status, steps },
+          { status: expected.status, steps: expected.steps },
+          'manual retries',
+        );
+      });
+    }
+
+    after(() => {
+      const missing = mutating.filter((name) => !called.has(name));
+      assert.deepEqual(missing, [], 'no incident calls these mutating activities');
     });
-  }
-
-  after(() => {
-    const missing = mutating.filter((name) => !called.has(name));
-    assert.deepEqual(missing, [], 'no incident calls these mutating activities');
-  });
-});
+  },
+);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { brokenCluster } from '../../simulator/state.ts';
-import { approve, castVote } from '../support/approvals/commands.ts';
-import { hostSigned, makeApprovers, signedVote } from '../support/approvals/signed-votes.ts';
+import { approve, sendResponse } from '../support/approvals/commands.ts';
+import { hostSigned, makeApprovers, signedResponse } from '../support/approvals/signed-approvals.ts';
 import { kubeletRecoveryEffects } from '../support/effects.ts';
-import { ended, untilGate } from '../support/recoveries.ts';
+import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 /** These tests run sequentially because they share the server that is killed. */
@@ -12,7 +12,7 @@ describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
   const approvers = makeApprovers();
   const recoveries = serveClusters(['after-the-vote', 'before-the-act', 'between-votes']);
 
-  async function killedAndBack(): Promise<void> {
+  async function killAndRestartServer(): Promise<void> {
     await recoveries.temporal.killServer();
     await recoveries.temporal.startServerAgain();
   }
@@ -21,34 +21,34 @@ describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
     const { cluster } = recoveries.host(brokenCluster('after-the-vote'));
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
-    await killedAndBack();
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    await killAndRestartServer();
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(cluster.effects, kubeletRecoveryEffects);
   });
 
   it('just before the first action: the run continues, and each action runs once', async () => {
     const simulator = recoveries.host(brokenCluster('before-the-act'));
     simulator.intercept('backUpKubelet', async (perform, call) => {
-      if (call === 1) await killedAndBack();
+      if (call === 1) await killAndRestartServer();
       return await perform();
     });
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(simulator.cluster.effects, kubeletRecoveryEffects);
   });
 
   it('between two signed approvals: the first is kept, and the second approves the plan', async () => {
     const { cluster } = hostSigned(recoveries, 'between-votes', approvers);
     const recovery = await recoveries.start(cluster);
-    const state = await untilGate(recovery);
-    await castVote(recovery, signedVote(state, { keys: approvers.keys, by: 'anna' }));
-    await killedAndBack();
-    const same = await untilGate(recovery);
+    const state = await untilApprovalRequest(recovery);
+    await sendResponse(recovery, signedResponse(state, { keys: approvers.keys, by: 'anna' }));
+    await killAndRestartServer();
+    const same = await untilApprovalRequest(recovery);
     assert.equal(same.gate?.nonce, state.gate?.nonce, 'a server restart is not a reset');
     assert.equal(same.gate?.votes.length, 1);
-    await castVote(recovery, signedVote(same, { keys: approvers.keys, by: 'ben' }));
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    await sendResponse(recovery, signedResponse(same, { keys: approvers.keys, by: 'ben' }));
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(cluster.effects, kubeletRecoveryEffects);
   });
 });

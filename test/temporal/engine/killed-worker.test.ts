@@ -4,33 +4,33 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { overridesOf } from '../../../simulator/etcd/operator.ts';
-import { addressChanges, healthyEtcd, type TestEtcd } from '../../simulator/etcd/state.ts';
+import { changeMemberAddress, healthyEtcd, type TestEtcd } from '../../simulator/etcd/state.ts';
 import { brokenCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
-import { startedAgain } from '../../support/certificates.ts';
+import { afterLongShutdown } from '../../support/certificates.ts';
 import { clusterWithWorkers } from '../../support/stalls.ts';
 import { approve } from '../support/approvals/commands.ts';
 import { kubeletRecoveryEffects } from '../support/effects.ts';
-import { ended, type Runbook, startRecovery } from '../support/recoveries.ts';
+import { type Runbook, startRecovery, untilFinished } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker } from '../support/worker-process.ts';
 
-/** A fault, and what heals it: every change by the recovery, in order. */
+/** A fault, and every change that its recovery makes, in order. */
 interface Incident {
   runbook: Runbook;
   break: (name: string) => TestCluster;
-  acts: string[];
+  effects: string[];
 }
 
 const kubelet: Incident = {
   runbook: 'KubeletAuthRecovery',
   break: brokenCluster,
-  acts: kubeletRecoveryEffects,
+  effects: kubeletRecoveryEffects,
 };
 
 const etcd: Incident = {
   runbook: 'EtcdRecovery',
-  break: (name) => addressChanges(healthyEtcd(name)),
-  acts: [
+  break: (name) => changeMemberAddress(healthyEtcd(name)),
+  effects: [
     'snapshot through master-0',
     'copy off node',
     'pause masters',
@@ -48,21 +48,21 @@ const hungKubelet: Incident = {
     nodeIn(cluster, 'master-1').hangs = 'kubelet';
     return cluster;
   },
-  acts: ['keep traces master-1', 'restart master-1'],
+  effects: ['keep traces master-1', 'restart master-1'],
 };
 
 const certificates: Incident = {
   runbook: 'NodeCertificates',
-  break: (name) => startedAgain(name, []),
-  acts: ['master-0', 'master-1', 'master-2'].flatMap((node) => [
+  break: (name) => afterLongShutdown(name, []),
+  effects: ['master-0', 'master-1', 'master-2'].flatMap((node) => [
     `approve client ${node}`,
     `approve serving ${node}`,
   ]),
 };
 
-/** Where the worker stops, says so, and is killed: no test relies on a delay. */
-const places = [
-  // Just after the last vote, before the first act.
+/** The worker stops at this point, logs that it did, and is killed, so no test relies on a delay. */
+const killPoints = [
+  // Just after the last approval, before the first change.
   [kubelet, 'before', 'backUpKubelet'],
   [kubelet, 'after', 'backUpKubelet'],
   [kubelet, 'before', 'restartKubelet'],
@@ -89,9 +89,9 @@ describe('A worker killed with SIGKILL', { concurrency: true, timeout: 540_000 }
     await rm(directory, { recursive: true, force: true });
   });
 
-  // All at once: the workers share the queue `runbooks`, so each kill also takes runs away that others must pick up.
-  for (const [{ runbook, break: breakCluster, acts }, when, activity] of places) {
-    it(`${when} the effect of ${activity} is replaced, and ${runbook} goes on there: each act is done once`, async (t) => {
+  // Concurrent on purpose: the workers share the queue `runbooks`, so each kill also interrupts other runs.
+  for (const [{ runbook, break: breakCluster, effects }, when, activity] of killPoints) {
+    it(`${when} the effect of ${activity} is replaced, and ${runbook} resumes and makes each change once`, async (t) => {
       const name = `${activity}-${when}`.toLowerCase();
       const file = join(directory, `${name}.json`);
       await writeFile(file, JSON.stringify(breakCluster(name)));
@@ -108,14 +108,14 @@ describe('A worker killed with SIGKILL', { concurrency: true, timeout: 540_000 }
       await first.untilLogged(({ held }) => held === activity);
       await first.kill();
       await spawn();
-      const { outcome } = await ended(recovery);
+      const { outcome } = await untilFinished(recovery);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       const left = JSON.parse(await readFile(file, 'utf8')) as TestEtcd;
       if (runbook === 'EtcdRecovery') {
         left.effects = left.effects.filter((effect) => !effect.startsWith('operator'));
         assert.equal(overridesOf(left), undefined, 'no override is left');
       }
-      assert.deepEqual(left.effects, acts);
+      assert.deepEqual(left.effects, effects);
     });
   }
 });

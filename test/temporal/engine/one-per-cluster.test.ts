@@ -3,10 +3,10 @@ import { describe, it } from 'node:test';
 import type { WorkflowFailedError } from '@temporalio/client';
 import { ApplicationFailure, WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import { recoveryWorkflowId, runbookQueue } from '../../../workflows/messages.ts';
-import { addressChanges, healthyEtcd } from '../../simulator/etcd/state.ts';
+import { changeMemberAddress, healthyEtcd } from '../../simulator/etcd/state.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { abort, approve, retry, supersede } from '../support/approvals/commands.ts';
-import { ended, refusalOf, untilBlocked, untilGate } from '../support/recoveries.ts';
+import { refusalOf, untilApprovalRequest, untilBlocked, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 describe('One open run per cluster', { concurrency: 4, timeout: 540_000 }, () => {
@@ -34,33 +34,33 @@ describe('One open run per cluster', { concurrency: 4, timeout: 540_000 }, () =>
       assert.ok(error.cause instanceof ApplicationFailure);
       return error.cause.type === 'BadRequest' && error.cause.message.includes('recovery/twice');
     });
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     await abort(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
   });
 
   it('while EtcdRecovery is open, no other recovery of the cluster starts', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-open'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-open'));
     recoveries.host(cluster);
     const recovery = await recoveries.startEtcd(cluster);
     await assert.rejects(recoveries.startEtcd(cluster));
     await assert.rejects(recoveries.start(cluster));
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('a run that waits for approval can be superseded, and then the next one starts', async () => {
     const { cluster } = recoveries.host(brokenCluster('superseded'));
     const recovery = await recoveries.start(cluster);
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     await supersede(recovery);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'superseded');
     assert.equal(outcome.reason, 'SupersededByHuman');
     assert.deepEqual(cluster.effects, []);
     const next = await recoveries.start(cluster);
     await approve(next);
-    assert.equal((await ended(next)).outcome.status, 'healed');
+    assert.equal((await untilFinished(next)).outcome.status, 'healed');
   });
 
   it('a run that has made changes cannot be superseded', async () => {
@@ -72,6 +72,6 @@ describe('One open run per cluster', { concurrency: 4, timeout: 540_000 }, () =>
     const refusal = await refusalOf(supersede(recovery));
     assert.equal(refusal.type, 'NothingToSupersede');
     await retry(recovery, 'bootstrap');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 });

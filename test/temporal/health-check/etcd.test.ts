@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type HealthCheckResult, healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
-import { addressChanges, dataGoes, etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
+import {
+  changeMemberAddress,
+  damageMemberData,
+  etcdMasterIn,
+  healthyEtcd,
+} from '../../simulator/etcd/state.ts';
 import { nodeIn } from '../../simulator/state.ts';
 import { approve } from '../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../support/approvals/health-checks.ts';
 import { until } from '../support/processes.ts';
-import { ended, untilGate } from '../support/recoveries.ts';
+import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
@@ -21,7 +26,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
   ]);
 
   /** The health check and EtcdRecovery see the same fault. */
-  function unwell(cluster: ReturnType<typeof healthyEtcd>) {
+  function hostUnhealthy(cluster: ReturnType<typeof healthyEtcd>) {
     nodeIn(cluster, 'master-2').etcdHealthy = false;
     return recoveries.host(cluster);
   }
@@ -56,22 +61,22 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('names the fault of the member and starts EtcdRecovery, which waits for approval', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-proposed'));
-    unwell(cluster);
+    const cluster = damageMemberData(healthyEtcd('etcd-proposed'));
+    hostUnhealthy(cluster);
     const found = await checkHealth(recoveries, 'etcd-proposed');
     assert.deepEqual(codesOf(found), ['EtcdMemberDataLost']);
     assert.equal(found.recovery?.started, true, found.notProposed);
     const recovery = latestRun(recoveries, 'etcd-proposed');
-    const { runbook, requester } = await untilGate(recovery);
+    const { runbook, requester } = await untilApprovalRequest(recovery);
     assert.deepEqual([runbook, requester], ['EtcdRecovery', 'health-check']);
     assert.equal((await checkHealth(recoveries, 'etcd-proposed')).recovery?.started, false);
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('proposes nothing for a fault that was observed only once, and reports why', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-seen-once', { etcd: { seenForMs: 120_000 } }));
-    unwell(cluster);
+    const cluster = changeMemberAddress(healthyEtcd('etcd-seen-once', { etcd: { seenForMs: 120_000 } }));
+    hostUnhealthy(cluster);
     const found = await checkHealth(recoveries, 'etcd-seen-once');
     assert.deepEqual(codesOf(found), ['EtcdMemberAddressChanged']);
     assert.equal(found.recovery, undefined);
@@ -83,8 +88,8 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('starts EtcdRecovery once a later scheduled check has observed the same fault for long enough', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-again', { etcd: { seenForMs: 3_000 } }));
-    unwell(cluster);
+    const cluster = damageMemberData(healthyEtcd('etcd-again', { etcd: { seenForMs: 3_000 } }));
+    hostUnhealthy(cluster);
     const { client } = recoveries.temporal;
     const schedule = await client.schedule.create({
       scheduleId: healthCheckScheduleId('etcd-again'),
@@ -102,7 +107,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
         const { info } = await schedule.describe();
         return info.recentActions.length >= 3;
       });
-      const { runbook } = await untilGate(latestRun(recoveries, 'etcd-again'));
+      const { runbook } = await untilApprovalRequest(latestRun(recoveries, 'etcd-again'));
       assert.equal(runbook, 'EtcdRecovery');
       assert.ok(!cluster.effects.some((effect) => !effect.startsWith('operator')));
     } finally {
@@ -115,19 +120,19 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('recovers the kubelet first when kubelet and etcd fail on the same master', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-both'));
+    const cluster = damageMemberData(healthyEtcd('etcd-both'));
     Object.assign(nodeIn(cluster, 'master-2'), {
       certificate: 'missing',
       bootstrap: { sha256: 'de'.repeat(32), kind: 'rejected' },
     });
     etcdMasterIn(cluster, 'master-2').kubelet = 'unauthenticated';
-    unwell(cluster);
+    hostUnhealthy(cluster);
     const found = await checkHealth(recoveries, 'etcd-both', false);
     assert.ok(codesOf(found).includes('EtcdMemberDataLost'), String(codesOf(found)));
     assert.ok(codesOf(found).includes('KubeletClientCredentialLost'));
     const started = await checkHealth(recoveries, 'etcd-both');
     assert.equal(
-      (await untilGate(latestRun(recoveries, 'etcd-both'))).runbook,
+      (await untilApprovalRequest(latestRun(recoveries, 'etcd-both'))).runbook,
       'KubeletAuthRecovery',
       started.notProposed,
     );

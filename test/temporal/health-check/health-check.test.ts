@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
-import { castVote, voteAt } from '../support/approvals/commands.ts';
+import { sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { checkHealth, latestRun } from '../support/approvals/health-checks.ts';
 import { until } from '../support/processes.ts';
-import { ended, type Recovery, untilGate } from '../support/recoveries.ts';
+import { type Recovery, untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 const names = [
@@ -32,14 +32,14 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(first.findings[0]?.code, 'KubeletClientCredentialLost');
     assert.equal(first.recovery?.started, true, first.notProposed);
     assert.ok(first.cost.apiCalls > 0);
-    const { plan, requester } = await untilGate(recoveryOf('found'));
+    const { plan, requester } = await untilApprovalRequest(recoveryOf('found'));
     assert.equal(plan?.target, 'master-1');
     assert.equal(requester, 'health-check');
 
     const second = await check('found');
     assert.equal(second.recovery?.started, false);
     assert.deepEqual(cluster.effects, []);
-    await turnDown(recoveryOf('found'));
+    await rejectPlan(recoveryOf('found'));
   });
 
   it('starts one recovery when three checks run at the same moment', async () => {
@@ -47,7 +47,7 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
     const results = await Promise.all([check('raced'), check('raced'), check('raced')]);
     assert.equal(results.filter((result) => result.recovery?.started).length, 1);
     assert.equal(results.filter((result) => result.recovery !== undefined).length, 3);
-    await turnDown(recoveryOf('raced'));
+    await rejectPlan(recoveryOf('raced'));
   });
 
   it('starts nothing when it is not asked to propose', async () => {
@@ -84,21 +84,21 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
   it('does not propose again what a person rejected, until the evidence changes', async () => {
     const { cluster } = recoveries.host(brokenCluster('damped'));
     await check('damped');
-    await turnDown(recoveryOf('damped'));
+    await rejectPlan(recoveryOf('damped'));
 
     const again = await check('damped');
     assert.equal(again.recovery, undefined);
     assert.match(again.notProposed ?? '', /was rejected at/);
 
     const dryRun = await recoveries.start(cluster, { dryRun: true });
-    assert.equal((await ended(dryRun)).outcome.status, 'dry-run');
+    assert.equal((await untilFinished(dryRun)).outcome.status, 'dry-run');
     // An intervening dry run has no effect. Temporal's list of older runs may lag by a second.
     await until(async () => /was rejected at/.test((await check('damped', false)).notProposed ?? ''));
 
     nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
     const changed = await check('damped');
     assert.equal(changed.recovery?.started, true, changed.notProposed);
-    await turnDown(recoveryOf('damped'));
+    await rejectPlan(recoveryOf('damped'));
   });
 
   it('keeps its findings when it cannot determine whether it may propose a recovery', async () => {
@@ -120,8 +120,8 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
   });
 });
 
-async function turnDown(recovery: Recovery): Promise<void> {
-  const { gate } = await untilGate(recovery);
-  await castVote(recovery, voteAt(gate!, 'grace', 'reject', 'not now'));
-  assert.equal((await ended(recovery)).outcome.status, 'rejected');
+async function rejectPlan(recovery: Recovery): Promise<void> {
+  const { gate } = await untilApprovalRequest(recovery);
+  await sendResponse(recovery, unsignedResponse(gate!, 'grace', 'reject', 'not now'));
+  assert.equal((await untilFinished(recovery)).outcome.status, 'rejected');
 }

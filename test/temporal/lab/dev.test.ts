@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { Connection } from '@temporalio/client';
 import { isHeld } from '../../../lab/host/lock.ts';
 import { devServerLockName } from '../../../lab/temporal/dev-lock.ts';
-import { isAlive, serversNaming, until } from '../support/processes.ts';
+import { isAlive, serverPidsMatching, until } from '../support/processes.ts';
 import { launch, spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
 describe('The dev server and its worker', () => {
@@ -24,13 +24,13 @@ describe('The dev server and its worker', () => {
   it('print their addresses, refuse a second instance on the same database, and exit together', async () => {
     const dev = await start();
     await dev.untilLogged(({ msg }) => msg?.startsWith('Inventory') ?? false);
-    const said = dev.lines.map(({ msg }) => msg).join('\n');
-    assert.match(said, /^Temporal {3}127\.0\.0\.1:\d+\nWeb UI {5}http:\/\/127\.0\.0\.1:\d+$/m);
-    assert.match(said, /clusters\.yaml \(lab\)/);
+    const output = dev.lines.map(({ msg }) => msg).join('\n');
+    assert.match(output, /^Temporal {3}127\.0\.0\.1:\d+\nWeb UI {5}http:\/\/127\.0\.0\.1:\d+$/m);
+    assert.match(output, /clusters\.yaml \(lab\)/);
     const refused = new RegExp(`already running with ${dbFile} \\(process ${dev.pid}\\)`);
     await assert.rejects(start(), refused);
     assert.equal(await dev.stop(), 0);
-    assert.deepEqual(serversNaming(dbFile), []);
+    assert.deepEqual(serverPidsMatching(dbFile), []);
   });
 
   it('can be distinguished from another server at the same address, and keep reports for months', async () => {
@@ -49,7 +49,7 @@ describe('The dev server and its worker', () => {
   it('exit together with an error when the server dies', async () => {
     const dev = launch({ entry, args: [dbFile] });
     await dev.untilLogged(({ msg }) => msg?.startsWith('Inventory') ?? false);
-    for (const pid of serversNaming(dbFile)) process.kill(pid, 'SIGKILL');
+    for (const pid of serverPidsMatching(dbFile)) process.kill(pid, 'SIGKILL');
     await assert.rejects(
       dev.untilLogged(() => false),
       /The Temporal server was killed by SIGKILL; its log is/,
@@ -59,7 +59,7 @@ describe('The dev server and its worker', () => {
   it('leave no process behind when they are killed with SIGKILL', async () => {
     const dev = await start();
     await dev.kill();
-    await until(() => serversNaming(dbFile).length === 0);
+    await until(() => serverPidsMatching(dbFile).length === 0);
     assert.ok(!isAlive(dev.pid));
   });
 });

@@ -13,7 +13,7 @@ import { searchAttributeNames } from '../../../domain/search-attributes.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
 import { startTemporalServer } from '../../../lab/temporal/server.ts';
-import { isAlive, serversNaming, until } from '../support/processes.ts';
+import { isAlive, serverPidsMatching, until } from '../support/processes.ts';
 
 describe('The Temporal dev server', () => {
   let directory: string;
@@ -78,7 +78,7 @@ describe('The Temporal dev server', () => {
     assert.ok(isAlive(pid), 'the server runs while its parent process does');
     starter.kill('SIGKILL');
     await once(starter, 'exit');
-    await until(() => !isAlive(pid) && serversNaming(dbFile('orphan')).length === 0);
+    await until(() => !isAlive(pid) && serverPidsMatching(dbFile('orphan')).length === 0);
   });
 
   it('stops when aborted during startup', async () => {
@@ -91,7 +91,7 @@ describe('The Temporal dev server', () => {
     });
     setTimeout(() => stopping.abort(new Error('Ctrl-C')), 100);
     await assert.rejects(starting, /Ctrl-C/);
-    await until(() => serversNaming(dbFile('cut')).length === 0);
+    await until(() => serverPidsMatching(dbFile('cut')).length === 0);
   });
 
   it('names the port that is in use', async () => {
@@ -107,7 +107,7 @@ describe('The Temporal dev server', () => {
 
   it('is restarted on other ports after a port conflict, even if a long stack trace hides the error', async () => {
     const starts = join(directory, 'starts');
-    const command = await commandThat(
+    const command = await fakeTemporalCommand(
       directory,
       `echo start >>${starts}`,
       `[ "$(wc -l <${starts})" -gt 1 ] && exec ${binary} "$@"`,
@@ -122,7 +122,7 @@ describe('The Temporal dev server', () => {
 
   it('is not restarted after any other failure, and the first line of its log is shown', async () => {
     const starts = join(directory, 'deaths');
-    const command = await commandThat(
+    const command = await fakeTemporalCommand(
       directory,
       `echo start >>${starts}`,
       'echo "panic: out of memory"; seq 200; exit 2',
@@ -143,7 +143,7 @@ describe('The Temporal dev server', () => {
 });
 
 /** Creates a fake `temporal` command: a shell script with these lines. */
-async function commandThat(directory: string, ...lines: string[]): Promise<string> {
+async function fakeTemporalCommand(directory: string, ...lines: string[]): Promise<string> {
   const path = join(await mkdtemp(join(directory, 'command-')), 'temporal');
   await writeFile(path, ['#!/bin/sh', ...lines, ''].join('\n'), { mode: 0o755 });
   return path;

@@ -4,21 +4,21 @@ import { join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { leaseObject, type LeaseObject } from '../../activities/support/lease-object.ts';
+import { overrideObject, type OverrideObject } from '../../activities/support/override-object.ts';
 import { until } from '../support/processes.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
-import { leaseBundle, leaseWorker, takeLease, watchdogOf } from './support/leases.ts';
+import { overrideBundle, overrideWorker, startOverride, watchdogOf } from './support/overrides.ts';
 
 /** The etcd operator's spec, without the field that the override adds. */
 const spec = { managementState: 'Managed' };
 
 describe('A temporary override is reverted', { timeout: 540_000 }, () => {
   let temporal: TestTemporal;
-  let bundle: Awaited<ReturnType<typeof leaseBundle>>;
+  let bundle: Awaited<ReturnType<typeof overrideBundle>>;
   let worker: WorkerProcess;
   before(async () => {
-    bundle = await leaseBundle();
+    bundle = await overrideBundle();
     writeFileSync(join(bundle.directory, 'clusters.yaml'), inventory());
     temporal = await startTestTemporal();
     worker = await startWorker();
@@ -33,18 +33,18 @@ describe('A temporary override is reverted', { timeout: 540_000 }, () => {
   function startWorker(): Promise<WorkerProcess> {
     const env = { TEMPORAL_ADDRESS: temporal.server.address };
     const file = join(bundle.directory, 'clusters.yaml');
-    return spawnWorker({ entry: leaseWorker, args: [file, bundle.codePath], env });
+    return spawnWorker({ entry: overrideWorker, args: [file, bundle.codePath], env });
   }
 
-  async function cluster(t: TestContext, name: string): Promise<LeaseObject> {
-    const object = await leaseObject(t, 'etcd-unsafe-override', { spec });
+  async function cluster(t: TestContext, name: string): Promise<OverrideObject> {
+    const object = await overrideObject(t, 'etcd-unsafe-override', { spec });
     // The kubeconfig is read for each activity, so it can be created after the worker starts.
     copyFileSync(object.kubeconfig, join(bundle.directory, name));
     return object;
   }
 
   const take = (name: string, holdMs: number) =>
-    takeLease(temporal.client, name, 'for-ever', { target: 'etcd-unsafe-override', holdMs });
+    startOverride(temporal.client, name, 'for-ever', { target: 'etcd-unsafe-override', holdMs });
 
   it('by the next worker after its run and its worker are killed', async (t) => {
     const object = await cluster(t, 'worker');
@@ -93,7 +93,7 @@ describe('A temporary override is reverted', { timeout: 540_000 }, () => {
   });
 });
 
-function isSet(object: LeaseObject): boolean {
+function isSet(object: OverrideObject): boolean {
   const { unsupportedConfigOverrides = {} } = object.read()['spec'] as {
     unsupportedConfigOverrides?: object;
   };

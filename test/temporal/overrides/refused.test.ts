@@ -10,27 +10,27 @@ import type { OverrideLease } from '../../../workflows/override-lease.ts';
 import { until } from '../support/processes.ts';
 import type { TestTemporal } from '../support/temporal.ts';
 import { type LateAttempt, workDone } from './support/lease-workflows.ts';
-import { takeLease, watchdogOf } from './support/leases.ts';
+import { startOverride, watchdogOf } from './support/overrides.ts';
 import {
   failureOf,
   failureTypeOf,
   isHeld,
-  type Leases,
-  serveLeases,
-  setByHand,
-} from './support/serve-leases.ts';
+  type OverrideEnvironment,
+  serveOverrides,
+  setExternally,
+} from './support/serve-overrides.ts';
 
 describe(
   'A temporary override that must not be set or cannot be reverted yet',
   { concurrency: 4, timeout: 540_000 },
   () => {
     let temporal: TestTemporal;
-    let leases: Leases;
+    let overrides: OverrideEnvironment;
     before(async () => {
-      leases = await serveLeases(['not-ours', 'second', 'zombie', 'api-away', 'by-hand', 'retired']);
-      ({ temporal } = leases);
+      overrides = await serveOverrides(['not-ours', 'second', 'zombie', 'api-away', 'by-hand', 'retired']);
+      ({ temporal } = overrides);
     });
-    after(() => leases.close());
+    after(() => overrides.close());
 
     /** The failure type of an attempt to set the override now. */
     async function lateAttempt({ cluster: name, target, id, owner, deadline }: OverrideState) {
@@ -43,18 +43,18 @@ describe(
     }
 
     it('is not set if its key already exists, and the existing value is kept', async (t) => {
-      const object = await leases.cluster(t, 'not-ours');
-      setByHand(object, true);
+      const object = await overrides.cluster(t, 'not-ours');
+      setExternally(object, true);
       const theirs = object.text();
-      const run = await takeLease(temporal.client, 'not-ours', 'until-told');
+      const run = await startOverride(temporal.client, 'not-ours', 'until-told');
       assert.equal(await failureTypeOf(run), 'LeaseForeign');
       assert.equal(object.text(), theirs);
       assert.equal(object.patches().length, 0);
     });
 
     it('is refused while the cluster has another active override', async (t) => {
-      const object = await leases.cluster(t, 'second');
-      const first = await takeLease(temporal.client, 'second', 'until-told');
+      const object = await overrides.cluster(t, 'second');
+      const first = await startOverride(temporal.client, 'second', 'until-told');
       await until(() => isHeld(object));
       const second = temporal.client.workflow.start('OverrideLease', {
         taskQueue: 'runbooks',
@@ -81,20 +81,20 @@ describe(
     });
 
     it('is not set again by a delayed request or activity attempt after it was reverted', async (t) => {
-      const object = await leases.cluster(t, 'zombie');
+      const object = await overrides.cluster(t, 'zombie');
       const found = object.text();
       object.interfere = ({ method }) =>
         method === 'PATCH' && object.patches().length === 1 ? 'cut' : undefined;
-      const run = await takeLease(temporal.client, 'zombie', 'until-told');
+      const run = await startOverride(temporal.client, 'zombie', 'until-told');
       await until(() => isHeld(object));
       const lease = await watchdogOf(temporal.client, 'zombie').query(leaseStateQuery);
       await run.signal(workDone);
       assert.equal((await run.result()).end.outcome, 'restored');
-      const [onItsWay] = object.patches();
-      assert.equal(patched(object.read(), onItsWay?.body as JsonPatch), undefined);
+      const [inFlight] = object.patches();
+      assert.equal(patched(object.read(), inFlight?.body as JsonPatch), undefined);
       assert.equal(await lateAttempt(lease), 'LeaseOver');
       // The watchdog of a different override does not count.
-      const another = await takeLease(temporal.client, 'zombie', 'until-told');
+      const another = await startOverride(temporal.client, 'zombie', 'until-told');
       await until(() => isHeld(object));
       assert.equal(await lateAttempt(lease), 'LeaseOver');
       await another.signal(workDone);
@@ -103,9 +103,9 @@ describe(
     });
 
     it('is reverted as soon as the API is available again, however long that takes', async (t) => {
-      const object = await leases.cluster(t, 'api-away');
+      const object = await overrides.cluster(t, 'api-away');
       const found = object.text();
-      const run = await takeLease(temporal.client, 'api-away', 'for-ever');
+      const run = await startOverride(temporal.client, 'api-away', 'for-ever');
       await until(() => isHeld(object));
       // A non-retryable error: the RBAC permission was removed.
       object.interfere = ({ method }) =>
@@ -121,7 +121,7 @@ describe(
     });
 
     it('cannot be started manually with invalid input', async (t) => {
-      await leases.cluster(t, 'by-hand');
+      await overrides.cluster(t, 'by-hand');
       const owner = { workflow: 'w', run: 'r' };
       const good = {
         cluster: 'by-hand',
@@ -155,7 +155,7 @@ describe(
       assert.equal((await run.result()).end.outcome, 'already-gone');
     });
 
-    const openByHand = (input: OverrideRequest) =>
+    const startManually = (input: OverrideRequest) =>
       temporal.client.workflow.start<typeof OverrideLease>('OverrideLease', {
         taskQueue: 'runbooks',
         workflowId: watchdogId(input.cluster),
@@ -163,7 +163,7 @@ describe(
       });
 
     it('is not created for a retired target, but one created by an earlier release is reverted', async (t) => {
-      const object = await leases.cluster(t, 'retired', 'lab-lease-proof');
+      const object = await overrides.cluster(t, 'retired', 'lab-lease-proof');
       const found = object.text();
       const request = {
         cluster: 'retired',
@@ -172,15 +172,15 @@ describe(
         deadline: new Date().toISOString(),
       } as const;
       assert.match(
-        await failureOf(await openByHand(request)),
+        await failureOf(await startManually(request)),
         /"lab-lease-proof" is retired: no new override can be created/,
       );
       assert.equal(object.patches().length, 0);
       object.interfere = () => ({ status: 403, body: { message: 'not before the override is set' } });
-      const continued = await openByHand({ ...request, because: 'deadline' });
-      const judged = decideSet(object.read(), { ...request, id: continued.firstExecutionRunId });
-      assert.ok(judged.may === 'set');
-      object.change((fields) => Object.assign(fields, patched(fields, judged.patch)));
+      const continued = await startManually({ ...request, because: 'deadline' });
+      const decision = decideSet(object.read(), { ...request, id: continued.firstExecutionRunId });
+      assert.ok(decision.may === 'set');
+      object.change((fields) => Object.assign(fields, patched(fields, decision.patch)));
       object.interfere = () => undefined;
       assert.equal((await continued.result()).end?.outcome, 'restored');
       assert.equal(object.text(), found);

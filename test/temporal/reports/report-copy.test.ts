@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import type { ArchivedReport } from '../../../domain/run/archived-report.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
-import { ended, startRecovery } from '../support/recoveries.ts';
+import { startRecovery, untilFinished } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
@@ -63,10 +63,10 @@ describe('The report of a recovery', { timeout: 300_000 }, () => {
     const runs = await Promise.all(
       clusters.map((cluster) => startRecovery(temporal, { cluster, dryRun: true })),
     );
-    for (const run of runs) assert.equal((await ended(run)).outcome.status, 'dry-run');
+    for (const run of runs) assert.equal((await untilFinished(run)).outcome.status, 'dry-run');
     await until(async () => {
-      const said = await failuresOf(temporal);
-      return said.length === 2 && said.every((message) => /git push in .*remote\.git/.test(message));
+      const messages = await failuresOf(temporal);
+      return messages.length === 2 && messages.every((message) => /git push in .*remote\.git/.test(message));
     });
     await first.kill();
     git('init', '--quiet', '--bare', '--initial-branch=main', bare);

@@ -7,17 +7,17 @@ import { newCsr } from '../../../simulator/actions.ts';
 import { hasQuorum } from '../../../simulator/etcd/operator.ts';
 import { breakKubelet, healthyNode, nodeIn } from '../../../simulator/state.ts';
 import {
-  addressChanges,
-  certificateBreaks,
-  dataGoes,
+  breakMemberCertificate,
+  changeMemberAddress,
+  damageMemberData,
   etcdMasterIn,
-  fillsUp,
+  fillEtcd,
   healthyEtcd,
   type TestEtcd,
 } from '../../simulator/etcd/state.ts';
-import { castVote, voteAt } from './approvals/commands.ts';
+import { sendResponse, unsignedResponse } from './approvals/commands.ts';
 import { checkHealth, codesOf } from './approvals/health-checks.ts';
-import { ended, type Runbook, untilState } from './recoveries.ts';
+import { type Runbook, untilFinished, untilState } from './recoveries.ts';
 import { type Recoveries, serveClusters } from './served-clusters.ts';
 
 /** The broken component. The first three are per master, and a master can have only one fault per component. */
@@ -37,19 +37,20 @@ const faults: Record<string, [Part, (cluster: TestEtcd, node: string) => unknown
   'kubelet-stopped': ['process', (cluster, node) => (nodeIn(cluster, node).kubeletActive = false)],
   'runtime-hung': ['process', (cluster, node) => (nodeIn(cluster, node).hangs = 'runtime')],
   'worker-stopped': ['worker', (cluster) => (nodeIn(cluster, 'worker-0').kubeletActive = false)],
-  'etcd-full': ['space', (cluster) => fillsUp(cluster)],
-  'etcd-data-lost': ['member', (cluster, node) => dataGoes(cluster, 'lost', node)],
-  'etcd-data-corrupt': ['member', (cluster, node) => dataGoes(cluster, 'corrupt', node)],
+  'etcd-full': ['space', (cluster) => fillEtcd(cluster)],
+  'etcd-data-lost': ['member', (cluster, node) => damageMemberData(cluster, 'lost', node)],
+  'etcd-data-corrupt': ['member', (cluster, node) => damageMemberData(cluster, 'corrupt', node)],
   'etcd-address-change': [
     'member',
-    (cluster, node) => addressChanges(cluster, node, `10.78.0.2${node.at(-1)}`),
+    (cluster, node) => changeMemberAddress(cluster, node, `10.78.0.2${node.at(-1)}`),
   ],
-  'etcd-bad-certificate': ['member', certificateBreaks],
+  'etcd-bad-certificate': ['member', breakMemberCertificate],
   'etcd-bad-manifest': ['member', (cluster, node) => (etcdMasterIn(cluster, node).manifest = 'differs')],
   'etcd-quorum-lost': [
     'quorum',
     (cluster, survivor) => {
-      for (const node of Object.keys(cluster.nodes)) if (node !== survivor) dataGoes(cluster, 'lost', node);
+      for (const node of Object.keys(cluster.nodes))
+        if (node !== survivor) damageMemberData(cluster, 'lost', node);
     },
   ],
 };
@@ -121,8 +122,8 @@ async function recoverAll(recoveries: Recoveries, cluster: TestEtcd) {
       ({ phase }) => phase === 'waiting-for-approval' || phase === 'closed',
     );
     for (const by of ['grace', 'radia'].slice(0, gate?.votesNeeded ?? 0))
-      await castVote(recovery, voteAt(gate!, by));
-    const { outcome, state } = await ended(recovery);
+      await sendResponse(recovery, unsignedResponse(gate!, by));
+    const { outcome, state } = await untilFinished(recovery);
     if (outcome.status === 'refused') return { ...outcome, runbook };
     assert.equal(diagnosis.notProposed, undefined, 'the health check would have proposed it');
     if (state.steps.some(({ id }) => id === 'guard'))

@@ -1,8 +1,14 @@
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
-import { addressChanges, certificateBreaks, dataGoes, fillsUp, healthyEtcd } from '../../simulator/etcd/state.ts';
+import {
+  breakMemberCertificate,
+  changeMemberAddress,
+  damageMemberData,
+  fillEtcd,
+  healthyEtcd,
+} from '../../simulator/etcd/state.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
-import { startedAgain } from '../../support/certificates.ts';
+import { afterLongShutdown } from '../../support/certificates.ts';
 import { afterOutage } from '../../support/etcd/quorum.ts';
 import { clusterWithWorkers } from '../../support/stalls.ts';
 
@@ -22,7 +28,7 @@ const changed =
     return cluster;
   };
 const master = (cluster: TestCluster) => nodeIn(cluster, 'master-1');
-const corruptMember = (name: string) => dataGoes(healthyEtcd(name), 'corrupt');
+const corruptMember = (name: string) => damageMemberData(healthyEtcd(name), 'corrupt');
 const lostQuorum = (name: string) => afterOutage(name, 'runs', 'lost', 'lost');
 
 /** Faults on simulated clusters, by runbook. The crash test requires that together they call every mutating activity. */
@@ -40,16 +46,20 @@ export const incidents: Record<string, Record<string, Incident>> = {
     },
     rollback: { cluster: brokenCluster, abortAt: 'recordCsrs' },
   },
-  NodeCertificates: { 'cluster was off': { cluster: (name) => startedAgain(name, []) } },
+  NodeCertificates: { 'cluster was off': { cluster: (name) => afterLongShutdown(name, []) } },
   KubeletRestart: {
-    'hung kubelet': { cluster: changed(clusterWithWorkers, (cluster) => (master(cluster).hangs = 'kubelet')) },
-    'hung runtime': { cluster: changed(clusterWithWorkers, (cluster) => (master(cluster).hangs = 'runtime')) },
+    'hung kubelet': {
+      cluster: changed(clusterWithWorkers, (cluster) => (master(cluster).hangs = 'kubelet')),
+    },
+    'hung runtime': {
+      cluster: changed(clusterWithWorkers, (cluster) => (master(cluster).hangs = 'runtime')),
+    },
   },
-  EtcdSpace: { 'full database': { cluster: (name) => fillsUp(healthyEtcd(name)) } },
+  EtcdSpace: { 'full database': { cluster: (name) => fillEtcd(healthyEtcd(name)) } },
   EtcdRecovery: {
-    'changed address': { cluster: (name) => addressChanges(healthyEtcd(name)) },
+    'changed address': { cluster: (name) => changeMemberAddress(healthyEtcd(name)) },
     'corrupt data': { cluster: corruptMember },
-    'broken certificate': { cluster: (name) => certificateBreaks(healthyEtcd(name)) },
+    'broken certificate': { cluster: (name) => breakMemberCertificate(healthyEtcd(name)) },
   },
   EtcdQuorumRestore: {
     'one survivor': { cluster: lostQuorum },

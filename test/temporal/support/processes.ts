@@ -11,7 +11,7 @@ export function isAlive(pid: number): boolean {
 }
 
 /** PIDs of the dev servers and their watchers whose arguments contain this text. */
-export function serversNaming(text: string): number[] {
+export function serverPidsMatching(text: string): number[] {
   return globSync('/proc/[0-9]*/cmdline')
     .filter((file) => {
       try {

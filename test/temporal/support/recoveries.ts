@@ -36,28 +36,38 @@ export function startRecovery(
 }
 
 /** Generous, because running all test files at once slows the machine down. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 /** Returns the first state for which `holds` is true. */
 export async function untilState(
-  recovery: Pick<Recovery, 'query'>,
+  recovery: Pick<Recovery, 'query'> & Partial<Pick<Recovery, 'describe'>>,
   holds: (state: RunState) => boolean,
 ): Promise<RunState> {
   let state: RunState | undefined;
-  const until = Date.now() + PATIENCE_MS;
+  let error: unknown;
+  const until = Date.now() + TIMEOUT_MS;
   while (Date.now() < until) {
-    // A query fails while a killed worker is replaced.
-    state = await recovery.query(stateQuery).catch(() => state);
-    if (state && holds(state)) return state;
-    await sleep(50);
+    try {
+      [state, error] = [await recovery.query(stateQuery), undefined];
+    } catch (failure) {
+      // Queries fail while a killed worker is being replaced.
+      error = failure;
+    }
+    if (state && !error && holds(state)) return state;
+    await sleep(100);
   }
+  // The last state can be stale, so also report what the server is waiting for.
+  const { pendingWorkflowTask, pendingActivities, pendingChildren } =
+    (await recovery.describe?.())?.raw ?? {};
+  const pending = JSON.stringify({ pendingWorkflowTask, pendingActivities, pendingChildren });
   throw new Error(
-    `the run never reached the expected state; its last state was ${JSON.stringify(state, null, 2)}`,
+    `the run never reached that state. Pending: ${pending}. Last state: ${JSON.stringify(state)}`,
+    { cause: error },
   );
 }
 
 /** Waits for the result. Fails immediately if a step blocks, so that the test does not hang. */
-export async function ended(recovery: Recovery): Promise<RecoveryResult> {
+export async function untilFinished(recovery: Recovery): Promise<RecoveryResult> {
   const state = await untilState(
     recovery,
     ({ blocked, phase }) => blocked !== undefined || phase === 'closed',
@@ -66,7 +76,7 @@ export async function ended(recovery: Recovery): Promise<RecoveryResult> {
   return await recovery.result();
 }
 
-export function untilGate(recovery: Pick<Recovery, 'query'>, id = 'plan-1'): Promise<RunState> {
+export function untilApprovalRequest(recovery: Pick<Recovery, 'query'>, id = 'plan-1'): Promise<RunState> {
   return untilState(recovery, (state) => state.phase === 'waiting-for-approval' && state.gate?.id === id);
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection, type WorkflowClientInterceptor } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
-import { retryIfDiscarded } from '../../../client/temporal/messaging.ts';
+import { withResend } from '../../../client/temporal/messaging.ts';
 import { terminalProgress } from '../../../lab/host/progress.ts';
 import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
 import { startTemporalServer, type TemporalServer } from '../../../lab/temporal/server.ts';
@@ -37,7 +37,7 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
   const client = new Client({
     connection,
     identity: 'someone@test',
-    interceptors: { workflow: [asCpr] },
+    interceptors: { workflow: [retryingInterceptor] },
   });
   return {
     get server() {
@@ -60,8 +60,8 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
 }
 
 /** Retries like `cpr`: if an activity completes just as an update ends the run, the server drops both. */
-const asCpr: WorkflowClientInterceptor = {
-  startUpdate: (input, next) => retryIfDiscarded(() => next(input)),
+const retryingInterceptor: WorkflowClientInterceptor = {
+  startUpdate: (input, next) => withResend(() => next(input)),
 };
 
 let installed = false;

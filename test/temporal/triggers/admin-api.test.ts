@@ -9,13 +9,13 @@ import {
   idIn,
   patchCommand,
   postCommand,
-  typeCommand,
-} from '../../client/triggers/azure/typed.ts';
-import { serve, type Served } from '../../client/triggers/support/serve.ts';
-import { dataGoes, healthyEtcd } from '../../simulator/etcd/state.ts';
+  runDocumentedCommand,
+} from '../../client/triggers/azure/documented-commands.ts';
+import { serve, type TestServer } from '../../client/triggers/support/serve.ts';
+import { damageMemberData, healthyEtcd } from '../../simulator/etcd/state.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { abort, approve } from '../support/approvals/commands.ts';
-import { type Recovery, untilGate } from '../support/recoveries.ts';
+import { type Recovery, untilApprovalRequest } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 import { testInventory } from '../support/workers.ts';
 
@@ -31,25 +31,25 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
   const { clusters } = testInventory(names);
   for (const [name, cluster] of Object.entries(clusters))
     cluster.azure = { resourceId: pathOf(name), location: 'westeurope' };
-  const ends: (() => unknown)[] = [];
-  let fromHere: Served;
-  let strict: Served;
+  const cleanups: (() => unknown)[] = [];
+  let fromHere: TestServer;
+  let strict: TestServer;
 
   before(async () => {
     const { client, server } = recoveries.temporal;
     const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
-    const test = { after: (end: () => unknown) => void ends.push(end) };
+    const test = { after: (end: () => unknown) => void cleanups.push(end) };
     const many = { burst: 10_000, perSecond: 10_000 };
     const options = { apis: [azureApi], clusters, gateway, limits: { address: many, caller: many } };
     fromHere = await serve(test, { ...options, triggers: { fromThisHost: true } });
     strict = await serve(test, options);
   });
   after(async () => {
-    for (const end of ends.toReversed()) await end();
+    for (const end of cleanups.toReversed()) await end();
   });
 
   const type = (command: string, cluster: string) =>
-    typeCommand(command, { port: fromHere.port, subscription, group: 'prod', cluster });
+    runDocumentedCommand(command, { port: fromHere.port, subscription, group: 'prod', cluster });
 
   function runAt(address: string, cluster: string): Recovery {
     const { client } = recoveries.temporal;
@@ -72,14 +72,14 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
   }
 
   it('the documented command requests approval, and its operation succeeds once a person has approved', async () => {
-    recoveries.host(dataGoes(healthyEtcd('aro-healed')));
+    recoveries.host(damageMemberData(healthyEtcd('aro-healed')));
     const { head, body } = await type(patchCommand, 'aro-healed');
     assert.match(head, /^HTTP\/1.1 200 /);
     assert.equal(JSON.parse(body).properties.provisioningState, 'AdminUpdating');
     const address = addressIn(head);
     assert.ok(address.startsWith(`https://localhost:${fromHere.port}/subscriptions/`), address);
     const run = runAt(address, 'aro-healed');
-    const { requester } = await untilGate(run);
+    const { requester } = await untilApprovalRequest(run);
     assert.match(requester, /^this host \(/);
     const { pathname, search } = new URL(address);
     const open = await fromHere.ask('GET', `${pathname}${search}`, { token: null });
@@ -103,7 +103,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
   });
 
   it('ten concurrent requests and a later one all join the same run', async () => {
-    recoveries.host(dataGoes(healthyEtcd('aro-ten')));
+    recoveries.host(damageMemberData(healthyEtcd('aro-ten')));
     const path = `${pathOf('aro-ten').toUpperCase()}?api-version=admin`;
     const ask = () => fromHere.ask('PATCH', path, { token: null, body: task });
     const answers = await Promise.all(Array.from({ length: 10 }, ask));
@@ -112,7 +112,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     const [address, ...others] = new Set(answers.map(({ headers }) => headers['azure-asyncoperation']));
     assert.deepEqual(others, []);
     const run = runAt(String(address), 'aro-ten');
-    await untilGate(run);
+    await untilApprovalRequest(run);
     await abort(run);
     await run.result();
     assert.equal((await newestRun('aro-ten')).runId, idIn(String(address)), 'no other run was queued');
@@ -121,7 +121,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
   it('while another runbook is open, the response names it', async () => {
     const { cluster } = recoveries.host(brokenCluster('aro-other'));
     const other = await recoveries.start(cluster);
-    await untilGate(other);
+    await untilApprovalRequest(other);
     const path = `${pathOf('aro-other')}?api-version=admin`;
     const { status, body } = await fromHere.ask('PATCH', path, { token: null, body: task });
     assert.deepEqual([status, body.error.code], [409, 'RequestNotAllowed']);
@@ -130,15 +130,15 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
   });
 
   it('an unauthenticated caller cannot start a run', async () => {
-    recoveries.host(dataGoes(healthyEtcd('aro-strangers')));
+    recoveries.host(damageMemberData(healthyEtcd('aro-strangers')));
     const path = `${pathOf('aro-strangers')}?api-version=admin`;
-    const sentOn = { 'x-forwarded-for': '192.0.2.7' };
+    const forwarded = { 'x-forwarded-for': '192.0.2.7' };
     const answers = [
       // The inventory does not allow it from this host.
       await strict.ask('PATCH', path, { token: null, body: task }),
       await strict.ask('PATCH', path, { token: 'not-the-token-of-the-portal', body: task }),
       // The request comes from this host, but a proxy forwarded it.
-      await fromHere.ask('PATCH', path, { token: null, body: task, headers: sentOn }),
+      await fromHere.ask('PATCH', path, { token: null, body: task, headers: forwarded }),
     ];
     for (const { status, body } of answers) {
       assert.deepEqual([status, body.error.code], [403, 'Forbidden']);
@@ -150,14 +150,14 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
   });
 
   it('the POST endpoint responds with instructions in plain text', async () => {
-    recoveries.host(dataGoes(healthyEtcd('aro-text')));
+    recoveries.host(damageMemberData(healthyEtcd('aro-text')));
     const { head, body } = await type(postCommand, 'aro-text');
     assert.match(head, /^content-type: text\/plain/im);
     assert.match(body, /^EtcdRecovery on aro-text started: recovery\/aro-text\./);
     assert.match(body, /^ {2}cpr approve aro-text$/m);
     const [, address = ''] = /^ {2}(https:.*)$/m.exec(body) ?? [];
     const run = runAt(address, 'aro-text');
-    await untilGate(run);
+    await untilApprovalRequest(run);
     await abort(run, { by: 'ada', reason: 'only asked' });
     const { status, error } = await poll(address);
     assert.deepEqual([status, error.code], ['Failed', 'AbortedByHuman']);

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { serverCertificate } from '../../activities/support/certificates.ts';
-import { ask } from '../../client/triggers/support/serve.ts';
-import { castVote } from '../support/approvals/commands.ts';
-import { makeApprovers, signedVote } from '../support/approvals/signed-votes.ts';
+import { sendRequest } from '../../client/triggers/support/serve.ts';
+import { sendResponse } from '../support/approvals/commands.ts';
+import { makeApprovers, signedResponse } from '../support/approvals/signed-approvals.ts';
 import { until } from '../support/processes.ts';
-import { ended, type Recovery, untilGate } from '../support/recoveries.ts';
+import { type Recovery, untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { launch, type WorkerProcess } from '../support/worker-process.ts';
 
@@ -78,31 +78,32 @@ describe(
       const alert = { token, body: readFileSync(recorded) };
       const first = await start('serve');
       // No worker is running yet, so Temporal queues the check.
-      const heard = await ask(first.port, pem, 'POST', '/v1/alerts', alert);
-      assert.equal(heard.status, 200, JSON.stringify(heard.body));
+      const received = await sendRequest(first.port, pem, 'POST', '/v1/alerts', alert);
+      assert.equal(received.status, 200, JSON.stringify(received.body));
       await first.kill();
 
       await start('worker');
       const server = await start('serve');
       const recoveries = `/v1/clusters/${cluster}/recoveries`;
-      const list = async () => (await ask(server.port, pem, 'GET', recoveries, { token })).body.recoveries;
+      const list = async () =>
+        (await sendRequest(server.port, pem, 'GET', recoveries, { token })).body.recoveries;
       await until(async () => (await list()).length > 0);
       const recovery = temporal.client.workflow.getHandle(`recovery/${cluster}`) as Recovery;
-      const state = await untilGate(recovery);
+      const state = await untilApprovalRequest(recovery);
       assert.equal(state.requester, 'alertmanager (127.0.0.1)');
 
-      assert.equal((await ask(server.port, pem, 'POST', '/v1/alerts', alert)).status, 200);
-      const joined = await ask(server.port, pem, 'POST', recoveries, { token });
+      assert.equal((await sendRequest(server.port, pem, 'POST', '/v1/alerts', alert)).status, 200);
+      const joined = await sendRequest(server.port, pem, 'POST', recoveries, { token });
       assert.equal(joined.status, 200, JSON.stringify(joined.body));
       assert.match(joined.body.waitsFor, /^1 signed approval until/);
       assert.equal((await list()).length, 1);
 
-      await castVote(recovery, signedVote(state, { keys: approvers.keys, by: 'anna' }));
-      const { outcome, report } = await ended(recovery);
+      await sendResponse(recovery, signedResponse(state, { keys: approvers.keys, by: 'anna' }));
+      const { outcome, report } = await untilFinished(recovery);
       assert.equal(outcome.status, 'healed');
       assert.match(report, /alertmanager \(127\.0\.0\.1\)/);
       const { pathname } = new URL(joined.body.address);
-      assert.equal((await ask(server.port, pem, 'GET', pathname, { token })).body.status, 'healed');
+      assert.equal((await sendRequest(server.port, pem, 'GET', pathname, { token })).body.status, 'healed');
 
       assert.equal(await server.stop(), 0);
       assert.doesNotMatch(JSON.stringify(server.lines), new RegExp(token));

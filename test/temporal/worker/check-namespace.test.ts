@@ -59,9 +59,9 @@ describe('at startup, a worker warns about the Temporal namespace:', { timeout: 
   });
 
   it('a retention that is shorter than the damping of a cluster', async () => {
-    const said = (await check('default', { dampingMs: 30 * day })).at(-1);
+    const warning = (await check('default', { dampingMs: 30 * day })).at(-1);
     assert.match(
-      said ?? '',
+      warning ?? '',
       /deletes closed runs.* after 72 hours.*for lab needs 720 hours.*--retention 720h/,
     );
   });

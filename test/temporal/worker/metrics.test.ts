@@ -6,12 +6,12 @@ import { after, before, describe, it } from 'node:test';
 import { freePorts } from '../../../lab/temporal/ports.ts';
 import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { until } from '../support/processes.ts';
-import { startRecovery, untilGate } from '../support/recoveries.ts';
+import { startRecovery, untilApprovalRequest } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
 const cluster = 'simulated-eu-1';
-const ended = (outcome: string) =>
+const runsEnded = (outcome: string) =>
   `cpr_runs_ended_total{cluster="${cluster}",namespace="default",outcome="${outcome}"`;
 
 describe('The monitoring endpoint of a worker', { timeout: 300_000 }, () => {
@@ -40,32 +40,32 @@ describe('The monitoring endpoint of a worker', { timeout: 300_000 }, () => {
     return { worker: await spawnWorker({ args, env }), at: metrics };
   }
 
-  async function ask(path: string, address = at) {
+  async function get(path: string, address = at) {
     const response = await fetch(`http://${address}${path}`);
     return { status: response.status, text: await response.text() };
   }
 
   /** The value of the first sample with this prefix. */
   async function valueOf(sample: string, address = at): Promise<number | undefined> {
-    const { text } = await ask('/metrics', address);
+    const { text } = await get('/metrics', address);
     const line = text.split('\n').find((each) => each.startsWith(sample));
     return line === undefined ? undefined : Number(line.split(' ').at(-1));
   }
 
   it('is ready while the worker polls Temporal, and gives the reason while the server is down', async () => {
-    await until(async () => (await ask('/healthz')).status === 200);
+    await until(async () => (await get('/healthz')).status === 200);
     assert.equal(await valueOf('cpr_worker_ready'), 1);
     await temporal.killServer();
-    await until(async () => (await ask('/healthz')).status === 503);
-    assert.match((await ask('/healthz')).text, /^Temporal at 127\.0\.0\.1:\d+ is not responding/);
+    await until(async () => (await get('/healthz')).status === 503);
+    assert.match((await get('/healthz')).text, /^Temporal at 127\.0\.0\.1:\d+ is not responding/);
     assert.equal(await valueOf('cpr_worker_ready'), 0);
     await temporal.startServerAgain();
-    await until(async () => (await ask('/healthz')).status === 200);
+    await until(async () => (await get('/healthz')).status === 200);
   });
 
   it('reports when a plan started waiting, even after another worker has taken over', async () => {
     const recovery = await startRecovery(temporal, { cluster });
-    const { gate } = await untilGate(recovery);
+    const { gate } = await untilApprovalRequest(recovery);
     const opened = `cpr_gate_opened_timestamp_seconds{cluster="${cluster}"}`;
     const since = Date.parse(gate?.opened ?? '') / 1000;
     await until(async () => (await valueOf(opened)) === since);
@@ -76,14 +76,14 @@ describe('The monitoring endpoint of a worker', { timeout: 300_000 }, () => {
     await recovery.result();
     await until(async () => (await valueOf(opened)) === undefined);
     // Every outcome starts at 0, or Prometheus would not see an increase on its first run.
-    assert.deepEqual([await valueOf(ended('aborted')), await valueOf(ended('healed'))], [1, 0]);
+    assert.deepEqual([await valueOf(runsEnded('aborted')), await valueOf(runsEnded('healed'))], [1, 0]);
   });
 
   it('counts each run once, although two workers serve it', async () => {
     const other = await startWorker();
     try {
       const count = async () =>
-        ((await valueOf(ended('dry-run'))) ?? 0) + ((await valueOf(ended('dry-run'), other.at)) ?? 0);
+        ((await valueOf(runsEnded('dry-run'))) ?? 0) + ((await valueOf(runsEnded('dry-run'), other.at)) ?? 0);
       const earlier = await count();
       for (let runs = 0; runs < 4; runs++)
         await (await startRecovery(temporal, { cluster, dryRun: true })).result();

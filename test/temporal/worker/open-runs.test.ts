@@ -12,7 +12,7 @@ import { simulate, type Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { approve } from '../support/approvals/commands.ts';
 import { until } from '../support/processes.ts';
-import { ended, startRecovery, untilGate } from '../support/recoveries.ts';
+import { startRecovery, untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { temporalActivities } from '../support/temporal-activities.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { testInventory } from '../support/workers.ts';
@@ -36,7 +36,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
   });
 
   /** Starts a worker with these workflows and captures its log. */
-  async function serve({ activities, cluster }: Simulator, codePath: string, silentMs = 75_000) {
+  async function serve({ activities, cluster }: Simulator, codePath: string, timeoutMs = 75_000) {
     const log = join(directory, `${cluster.name}-${codePath === ours ? 'ours' : 'others'}.log`);
     // Two workers of one queue cannot share a connection.
     const connection = await NativeConnection.connect({ address: temporal.server.address });
@@ -51,7 +51,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
         shutdownGraceMs: 0,
         logger: createLogger({ destination: log }),
       },
-      { checkIntervalMs: 200, pollerTimeoutMs: silentMs, maxBacklogAgeMs: 1_000 },
+      { checkIntervalMs: 200, pollerTimeoutMs: timeoutMs, maxBacklogAgeMs: 1_000 },
     );
     let stopped: Promise<void> | undefined;
     const stop = () => (stopped ??= workers.stop().then(() => connection.close()));
@@ -62,7 +62,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     const simulator = simulate(brokenCluster('left'));
     const first = await serve(simulator, ours);
     const recovery = await startRecovery(temporal, { cluster: 'left' });
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     const second = await serve(simulator, others);
     try {
       assert.deepEqual(second.queues, ['cluster/left']);
@@ -71,7 +71,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
         /serving the runs: ours@test.*Before you stop them, let these runs finish: recovery\/left/,
       );
       await approve(recovery);
-      assert.equal((await ended(recovery)).outcome.status, 'healed');
+      assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
       const events = (await recovery.fetchHistory()).events ?? [];
       assert.ok(
         !events.some((event) => event.workflowTaskFailedEventAttributes),
@@ -96,7 +96,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     const simulator = simulate(brokenCluster('still'));
     const able = await serve(simulator, ours);
     const recovery = await startRecovery(temporal, { cluster: 'still' });
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     await able.stop();
     const unable = await serve(simulator, others, 1_000);
     try {
@@ -109,14 +109,14 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
 
   it('reports the runs that it could not replay: a history that is too large, and runs past the time limit', async () => {
     const { client } = temporal;
-    const look = (withinMs: number, historyBytes: number) =>
+    const replay = (withinMs: number, historyBytes: number) =>
       replayOpenRuns(client, { codePath: ours }, 'no such code', { withinMs, historyBytes });
-    const long = await look(60_000, 10);
+    const long = await replay(60_000, 10);
     assert.equal(long.fine, 0);
     assert.match(long.unknown[0] ?? '', /^recovery\/\w+: its history of 0 MB is too large/);
     // The second run is the follow-up for the kubelet that was recovered above.
-    const late = await look(0, 1e9);
+    const late = await replay(0, 1e9);
     assert.deepEqual(late.unknown, ['2 more runs: the replay time limit was reached.']);
-    assert.deepEqual(await look(60_000, 1e9), { fine: 2, stuck: [], unknown: [] });
+    assert.deepEqual(await replay(60_000, 1e9), { fine: 2, stuck: [], unknown: [] });
   });
 });

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { onCluster } from '../../../simulator/file.ts';
-import { castVote } from '../support/approvals/commands.ts';
-import { makeApprovers, refusedAs, signedVote } from '../support/approvals/signed-votes.ts';
-import { ended, startRecovery, untilGate, untilState } from '../support/recoveries.ts';
+import { sendResponse } from '../support/approvals/commands.ts';
+import { makeApprovers, refusedAs, signedResponse } from '../support/approvals/signed-approvals.ts';
+import { startRecovery, untilApprovalRequest, untilFinished, untilState } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
@@ -47,19 +47,19 @@ describe('A practice cluster of the inventory', { timeout: 300_000 }, () => {
   it('is recovered only with a signed approval, and each action runs once although the worker is killed', async () => {
     const first = await startWorker();
     const recovery = await startRecovery(temporal, { cluster });
-    const state = await untilGate(recovery);
-    const vote = signedVote(state, { keys: approvers.keys, by: 'anna' });
+    const state = await untilApprovalRequest(recovery);
+    const vote = signedResponse(state, { keys: approvers.keys, by: 'anna' });
     const { signature: _, ...unsigned } = vote;
     await refusedAs(recovery, unsigned, 'NoSignature');
-    await refusedAs(recovery, signedVote(state, { keys: approvers.keys, by: 'mallory' }), 'UnknownKey');
-    await castVote(recovery, vote);
+    await refusedAs(recovery, signedResponse(state, { keys: approvers.keys, by: 'mallory' }), 'UnknownKey');
+    await sendResponse(recovery, vote);
 
     await untilState(recovery, ({ steps }) =>
       steps.some(({ id, state: is }) => id === 'restart' && is === 'running'),
     );
     await first.kill();
     await startWorker();
-    const { outcome, report } = await ended(recovery);
+    const { outcome, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.match(report, /\| simulated GET nodes\/master-1 \|/);
     assert.match(report, /Restarted the kubelet on master-1 \(simulated\)\./);

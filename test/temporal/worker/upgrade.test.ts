@@ -6,11 +6,17 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onCluster } from '../../../simulator/file.ts';
 import { breakKubelet, nodeIn } from '../../../simulator/state.ts';
-import { dataGoes, fillsUp, type TestEtcd } from '../../simulator/etcd/state.ts';
+import { damageMemberData, fillEtcd, type TestEtcd } from '../../simulator/etcd/state.ts';
 import { checkOutRelease, noRelease, released, releasedHashes } from '../../support/released.ts';
-import { approve, castVote, voteAt } from '../support/approvals/commands.ts';
+import { approve, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { expireCertificates } from '../support/fault-pairs.ts';
-import { ended, type Recovery, type Runbook, startRecovery, untilGate } from '../support/recoveries.ts';
+import {
+  type Recovery,
+  type Runbook,
+  startRecovery,
+  untilApprovalRequest,
+  untilFinished,
+} from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
@@ -18,10 +24,10 @@ const faults: Record<Exclude<Runbook, 'Cleanup'>, (cluster: TestEtcd) => unknown
   KubeletAuthRecovery: (cluster) => breakKubelet(cluster),
   NodeCertificates: expireCertificates,
   KubeletRestart: (cluster) => (nodeIn(cluster, 'master-1').hangs = 'kubelet'),
-  EtcdSpace: fillsUp,
-  EtcdRecovery: (cluster) => dataGoes(cluster, 'corrupt'),
+  EtcdSpace: fillEtcd,
+  EtcdRecovery: (cluster) => damageMemberData(cluster, 'corrupt'),
   EtcdQuorumRestore: (cluster) => {
-    for (const node of ['master-1', 'master-2']) dataGoes(cluster, 'lost', node);
+    for (const node of ['master-1', 'master-2']) damageMemberData(cluster, 'lost', node);
     Object.assign(cluster, { apiReachable: false, signerAlive: false });
   },
 };
@@ -34,7 +40,7 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
   let directory: string;
   let worker: WorkerProcess | undefined;
   let waiting: Recovery;
-  const begun = new Map<string, Recovery>();
+  const started = new Map<string, Recovery>();
   const killed = Promise.withResolvers<void>();
   const fileOf = (name: string) => ({ path: join(directory, `${name}.db`), name, scripts: {} });
 
@@ -50,19 +56,19 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
     worker = await spawnWorker({ args: ['--config', config], env, ...(entry && { entry }) });
   }
 
-  async function begin(runbook: (typeof runbooks)[number], release: string) {
+  async function startRun(runbook: (typeof runbooks)[number], release: string) {
     const cluster = clusterOf(runbook);
     const { healthyEtcd } = await import(join(release, 'test/simulator/etcd/state.ts'));
     await onCluster(fileOf(cluster), AbortSignal.timeout(60_000), async (state) => {
       faults[runbook](Object.assign(state, healthyEtcd(cluster)));
     });
     const recovery = await startRecovery(temporal, { cluster }, runbook);
-    begun.set(runbook, recovery);
-    const { gate } = await untilGate(recovery);
-    const voters = ['grace', 'radia'].slice(0, gate!.votesNeeded);
+    started.set(runbook, recovery);
+    const { gate } = await untilApprovalRequest(recovery);
+    const approvers = ['grace', 'radia'].slice(0, gate!.votesNeeded);
     await Promise.all([
       holdAfterFirstChange(cluster),
-      ...voters.map((by) => castVote(recovery, voteAt(gate!, by))),
+      ...approvers.map((by) => sendResponse(recovery, unsignedResponse(gate!, by))),
     ]);
   }
 
@@ -89,10 +95,10 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
     const release = await checkOutRelease(join(directory, 'release'));
     await startWorker(join(release, 'worker/main.ts'));
     waiting = await startRecovery(temporal, { cluster: unapproved });
-    await Promise.all([untilGate(waiting), ...runbooks.map((one) => begin(one, release))]);
+    await Promise.all([untilApprovalRequest(waiting), ...runbooks.map((one) => startRun(one, release))]);
     await worker?.kill();
     killed.resolve();
-    for (const recovery of begun.values()) assert.equal((await recovery.describe()).status.name, 'RUNNING');
+    for (const recovery of started.values()) assert.equal((await recovery.describe()).status.name, 'RUNNING');
     await startWorker();
   });
   after(async () => {
@@ -104,7 +110,7 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
   describe('finish on this worker', { concurrency: true }, () => {
     for (const runbook of runbooks) {
       it(`${runbook} after its first change, with the released scripts and no new approval`, async () => {
-        const { outcome, state } = await ended(begun.get(runbook)!);
+        const { outcome, state } = await untilFinished(started.get(runbook)!);
         assert.equal(outcome.status, 'healed', outcome.sentence);
         assert.partialDeepStrictEqual(releasedHashes(released), state.plan!.pins.scripts);
       });
@@ -113,7 +119,7 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
     it('a plan that was waiting, after its changed scripts are approved too', async () => {
       await approve(waiting);
       await approve(waiting, 'plan-2');
-      assert.equal((await ended(waiting)).outcome.status, 'healed');
+      assert.equal((await untilFinished(waiting)).outcome.status, 'healed');
     });
   });
 });

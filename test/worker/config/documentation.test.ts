@@ -38,9 +38,9 @@ it('the SSH configuration in docs/node-access.md gives each master its own host 
     const file = join(directory, 'config');
     writeFileSync(file, config);
     for (const master of ['master-0', 'master-2']) {
-      const said = execFileSync('ssh', ['-G', '-F', file, master], { encoding: 'utf8' });
-      assert.match(said, new RegExp(`^hostkeyalias ${master}$`, 'm'));
-      assert.match(said, /^proxyjump bastion\.example\.net$/m);
+      const resolved = execFileSync('ssh', ['-G', '-F', file, master], { encoding: 'utf8' });
+      assert.match(resolved, new RegExp(`^hostkeyalias ${master}$`, 'm'));
+      assert.match(resolved, /^proxyjump bastion\.example\.net$/m);
     }
   } finally {
     rmSync(directory, { recursive: true });

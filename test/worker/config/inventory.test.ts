@@ -85,7 +85,7 @@ describe('an inventory', () => {
   });
 });
 
-function withLane(...lines: string[]): string {
+function withTransport(...lines: string[]): string {
   return healthy.replace(
     '    approvals: open\n',
     `    approvals: open\n${lines.map((line) => `    ${line}\n`).join('')}`,
@@ -95,14 +95,17 @@ function withLane(...lines: string[]): string {
 describe('access to a master', () => {
   it('uses SSH by default', () => {
     assert.equal(parse(healthy)['prod-eu-1']?.nodeAccess, undefined);
-    assert.equal(parse(withLane('nodeAccess: pod'))['prod-eu-1']?.nodeAccess, 'pod');
-    assert.match(problemsOf(withLane('nodeAccess: telnet')).join(), /nodeAccess: expected `ssh` or `pod`/);
+    assert.equal(parse(withTransport('nodeAccess: pod'))['prod-eu-1']?.nodeAccess, 'pod');
+    assert.match(
+      problemsOf(withTransport('nodeAccess: telnet')).join(),
+      /nodeAccess: expected `ssh` or `pod`/,
+    );
   });
 
   it('accepts a custom image only with a digest', () => {
     const image = `quay.io/tools@sha256:${'0a'.repeat(32)}`;
-    assert.deepEqual(parse(withLane(`nodePod: { image: '${image}' }`))['prod-eu-1']?.nodePod, { image });
-    const problems = problemsOf(withLane('nodePod: { image: quay.io/tools:latest }')).join();
+    assert.deepEqual(parse(withTransport(`nodePod: { image: '${image}' }`))['prod-eu-1']?.nodePod, { image });
+    const problems = problemsOf(withTransport('nodePod: { image: quay.io/tools:latest }')).join();
     assert.match(problems, /nodePod\.image: expected an image with its digest/);
   });
 });

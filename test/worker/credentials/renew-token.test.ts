@@ -13,7 +13,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { Inventory } from '../../../worker/config/inventory.ts';
 import { keepTokensRenewed } from '../../../worker/credentials/keep-renewed.ts';
 import { renewToken } from '../../../worker/credentials/renew-token.ts';
-import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../../activities/support/fakes/api.ts';
+import { fakeApi, type FakeCall, type FakeResponse, refused } from '../../activities/support/fakes/api.ts';
 import { ownToken } from '../../activities/support/own-tokens.ts';
 
 const tokenPath = '/api/v1/namespaces/control-plane-recovery/serviceaccounts/cpr/token';
@@ -22,7 +22,11 @@ const { signal } = new AbortController();
 /** A cluster whose API issues tokens. By default, the token in the kubeconfig is due for renewal. */
 async function site(
   t: TestContext,
-  { old = ownToken({ old: 11 }), fresh = ownToken(), answer = (): FakeAnswer | undefined => undefined } = {},
+  {
+    old = ownToken({ old: 11 }),
+    fresh = ownToken(),
+    answer = (): FakeResponse | undefined => undefined,
+  } = {},
 ) {
   const tokens = [old];
   const api = await fakeApi(
@@ -168,14 +172,14 @@ it('a worker renews tokens at startup, and logs one warning per failure without 
   ]);
   // No other cluster settings are read.
   const inventory = { clusters: Object.fromEntries(clusters) } as unknown as Inventory;
-  const said: string[] = [];
+  const logged: string[] = [];
   const stop = new AbortController();
-  const log = (_: object, text: string) => said.push(text) === 2 && stop.abort();
+  const log = (_: object, text: string) => logged.push(text) === 2 && stop.abort();
   await keepTokensRenewed({ inventory, logger: { info: log, warn: log } as never, signal: stop.signal });
-  assert.equal(said[0], 'service account token renewed');
+  assert.equal(logged[0], 'service account token renewed');
   assert.match(
-    said[1] ?? '',
+    logged[1] ?? '',
     /^Could not renew the cpr service account token for forbidden: .*403.* The token expires at 20.*05-own-token\.yaml/,
   );
-  assert.doesNotMatch(said.join(), /eyJ/);
+  assert.doesNotMatch(logged.join(), /eyJ/);
 });

@@ -16,14 +16,14 @@ describe('/metrics and /healthz', () => {
   });
   after(() => endpoint.close());
 
-  async function ask(path: string, method = 'GET') {
+  async function request(path: string, method = 'GET') {
     const response = await fetch(`${base}${path}`, { method });
     return { status: response.status, text: await response.text() };
   }
 
   it('respond while the worker is starting', async () => {
-    assert.deepEqual(await ask('/healthz'), { status: 503, text: 'The worker is starting.\n' });
-    const { status, text } = await ask('/metrics?of=any');
+    assert.deepEqual(await request('/healthz'), { status: 503, text: 'The worker is starting.\n' });
+    const { status, text } = await request('/metrics?of=any');
     assert.equal(status, 200);
     assert.match(text, /^cpr_worker_ready 0$/m);
   });
@@ -31,12 +31,12 @@ describe('/metrics and /healthz', () => {
   it('are the only paths, and are read-only', async () => {
     for (const path of ['/', '/metrics/', '/constructor', '/%00'])
       assert.deepEqual(
-        await ask(path),
+        await request(path),
         { status: 404, text: 'Not found. Use /metrics or /healthz.\n' },
         path,
       );
-    assert.equal((await ask('/metrics', 'POST')).status, 405);
-    assert.deepEqual(await ask('/healthz', 'HEAD'), { status: 503, text: '' });
+    assert.equal((await request('/metrics', 'POST')).status, 405);
+    assert.deepEqual(await request('/healthz', 'HEAD'), { status: 503, text: '' });
   });
 
   for (const address of [

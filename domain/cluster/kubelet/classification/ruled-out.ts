@@ -2,7 +2,7 @@ import { valueOf } from '../../reading.ts';
 import { clientFileFault, needsReplacement, reusableFiles } from '../certificate.ts';
 import { isOwnSubject } from '../identity.ts';
 import { kubeletCsrs } from '../kubelet-csrs.ts';
-import { type KubeletClass, type ObservedKubelet, kubeletClassNames } from './classes.ts';
+import { type KubeletClass, kubeletClassNames, type ObservedKubelet } from './classes.ts';
 
 /** The other fault classes an operator would check next, each with the fact that excludes it, if there is one. */
 export function ruledOut(observed: ObservedKubelet, found: KubeletClass | undefined): string[] {

@@ -12,43 +12,43 @@ import { servingCertificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import {
   apiToken,
-  type FakeAnswer,
   fakeApi,
   type FakeApi,
   type FakeCall,
+  type FakeResponse,
   refused,
 } from '../../support/fakes/api.ts';
 
 const names = ['master-0', 'master-1', 'master-2'] as const;
-type ApiAnswer = (call: FakeCall) => FakeAnswer;
+type Responder = (call: FakeCall) => FakeResponse;
 
 interface Cluster {
   endpoint: FakeApi;
   masters: FakeApi[];
   api: Kubernetes;
   /** How each server responds; tests may change it. Index 0 is the endpoint. */
-  responders: ApiAnswer[];
+  responders: Responder[];
   /** Open connections to masters. */
   open: Set<Duplex>;
 }
 
-const fine: ApiAnswer = ({ path }) => ({ body: path === '/readyz' ? 'ok' : { path } });
-const cut: ApiAnswer = () => 'cut';
-const losesPosts: ApiAnswer = (call) => (call.method === 'POST' ? 'cut' : fine(call));
-const hang: ApiAnswer = () => 'hang';
-const sick: ApiAnswer = ({ path }) =>
-  path === '/readyz' ? { status: 500, body: '[-]etcd failed' } : fine({ path } as FakeCall);
+const healthy: Responder = ({ path }) => ({ body: path === '/readyz' ? 'ok' : { path } });
+const cut: Responder = () => 'cut';
+const losesPosts: Responder = (call) => (call.method === 'POST' ? 'cut' : healthy(call));
+const hang: Responder = () => 'hang';
+const unready: Responder = ({ path }) =>
+  path === '/readyz' ? { status: 500, body: '[-]etcd failed' } : healthy({ path } as FakeCall);
 
 const ready =
-  (status: number): ApiAnswer =>
+  (status: number): Responder =>
   ({ path }) =>
     path === '/readyz' ? { status, body: 'ok' } : { body: { path } };
 
 /** An API endpoint and three masters of one cluster. */
 async function clusterWith(
   t: TestContext,
-  first: ApiAnswer,
-  masters: ApiAnswer[] = [fine, fine, fine],
+  first: Responder,
+  masters: Responder[] = [healthy, healthy, healthy],
   { timeoutMs = 3000, budget = createBudget() } = {},
 ): Promise<Cluster> {
   const responders = [first, ...masters];
@@ -56,7 +56,7 @@ async function clusterWith(
     responders.map((_, index) => fakeApi(t, (call) => responders[index]!(call))),
   );
   const open = new Set<Duplex>();
-  const doors = rest.map(({ server }, index) => ({
+  const dialers = rest.map(({ server }, index) => ({
     name: names[index]!,
     dial: () => {
       const socket = connectTcp(Number(new URL(server).port), '127.0.0.1');
@@ -66,14 +66,14 @@ async function clusterWith(
     },
   }));
   const { kubeconfig } = endpoint!;
-  const api = await connectKubernetes({ kubeconfig, budget, timeoutMs, masters: doors });
+  const api = await connectKubernetes({ kubeconfig, budget, timeoutMs, masters: dialers });
   t.after(() => api.close());
   return { endpoint: endpoint!, masters: rest, api, responders, open };
 }
 
 describe('the route to the API', { concurrency: 4 }, () => {
   it('is the endpoint while it responds, and no master is contacted', async (t) => {
-    const { api, masters } = await clusterWith(t, fine);
+    const { api, masters } = await clusterWith(t, healthy);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.deepEqual(await api.post('/x', {}), { path: '/x' });
     assert.equal(api.detour(), undefined);
@@ -88,10 +88,10 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-0');
     assert.match(api.detour()?.because ?? '', /socket hang up|ECONNRESET/);
-    assert.deepEqual(masters.map(asked), [['/x'], [], []]);
+    assert.deepEqual(masters.map(requestedPaths), [['/x'], [], []]);
   });
 
-  const refusals: [what: string, answer: FakeAnswer, is: (error: unknown) => boolean][] = [
+  const refusals: [what: string, answer: FakeResponse, is: (error: unknown) => boolean][] = [
     ['401', refused(401, 'Unauthorized'), (error) => isFailure(error, 'ApiForbidden')],
     ['403', refused(403, 'nodes is forbidden'), (error) => isFailure(error, 'ApiForbidden')],
     ['404', refused(404, 'not found'), isNotFound],
@@ -120,20 +120,20 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 
   it('skips masters that are not ready or do not respond', async (t) => {
-    const { api, masters } = await clusterWith(t, cut, [sick, cut, fine]);
+    const { api, masters } = await clusterWith(t, cut, [unready, cut, healthy]);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-2');
-    assert.deepEqual(masters.map(asked), [[], [], ['/x']]);
+    assert.deepEqual(masters.map(requestedPaths), [[], [], ['/x']]);
   });
 
   it('skips a master that does not report that it is ready', async (t) => {
-    const { api } = await clusterWith(t, cut, [ready(403), ready(404), fine]);
+    const { api } = await clusterWith(t, cut, [ready(403), ready(404), healthy]);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-2');
   });
 
   it('does not wait for a master that hangs', async (t) => {
-    const { api } = await clusterWith(t, cut, [hang, fine, fine]);
+    const { api } = await clusterWith(t, cut, [hang, healthy, healthy]);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-1');
   });
@@ -143,21 +143,21 @@ describe('the route to the API', { concurrency: 4 }, () => {
     await Promise.all(['/a', '/b', '/c', '/d'].map((path) => api.get(path)));
     const probes = masters[0]!.calls.filter(({ path }) => path === '/readyz').length;
     assert.equal(probes, 1);
-    responders[0] = fine;
+    responders[0] = healthy;
     const soFar = endpoint.calls.length;
     await api.put('/e', {});
     await api.get('/f');
     assert.equal(endpoint.calls.length, soFar);
-    assert.deepEqual(asked(masters[0]!).toSorted(), ['/a', '/b', '/c', '/d', '/e', '/f']);
+    assert.deepEqual(requestedPaths(masters[0]!).toSorted(), ['/a', '/b', '/c', '/d', '/e', '/f']);
   });
 
   it('stays on the endpoint after a dropped connection', async (t) => {
     let calls = 0;
-    const { api, masters } = await clusterWith(t, (call) => (calls++ % 3 === 0 ? 'cut' : fine(call)));
+    const { api, masters } = await clusterWith(t, (call) => (calls++ % 3 === 0 ? 'cut' : healthy(call)));
     for (const path of ['/a', '/b', '/c', '/d']) assert.deepEqual(await api.get(path), { path });
     assert.equal(api.detour(), undefined);
     assert.deepEqual(
-      masters.flatMap((master) => asked(master)),
+      masters.flatMap((master) => requestedPaths(master)),
       [],
     );
   });
@@ -165,7 +165,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
   it('returns to the endpoint when the master fails', async (t) => {
     const { api, responders } = await clusterWith(t, cut);
     await api.get('/a');
-    responders[0] = fine;
+    responders[0] = healthy;
     responders[1] = cut;
     assert.deepEqual(await api.get('/b'), { path: '/b' });
     assert.equal(api.detour(), undefined);
@@ -192,7 +192,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 
   it('fails with the reason for each master, and no secret, when nothing responds', async (t) => {
-    const { api } = await clusterWith(t, cut, [cut, sick, cut]);
+    const { api } = await clusterWith(t, cut, [cut, unready, cut]);
     await assert.rejects(api.get('/x'), (error: Error) => {
       for (const name of names) assert.match(error.message, new RegExp(`through ${name}: `));
       assert.match(error.message, /through master-1: GET \/readyz: 500 \[-\]etcd failed/);
@@ -204,14 +204,14 @@ describe('the route to the API', { concurrency: 4 }, () => {
   it('is probed again by the next call', async (t) => {
     const { api, responders } = await clusterWith(t, cut, [cut, cut, cut]);
     await assert.rejects(api.get('/x'), fails('ApiUnreachable'));
-    responders[2] = fine;
+    responders[2] = healthy;
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-1');
   });
 
   it('is probed within the observation budget', async (t) => {
     const budget = createBudget({ apiCalls: 6, bytes: 10_000 });
-    const { api, masters } = await clusterWith(t, cut, [fine, fine, fine], { budget });
+    const { api, masters } = await clusterWith(t, cut, [healthy, healthy, healthy], { budget });
     await api.get('/x');
     const spent = 'one failed call, two endpoint probes, two master probes, one successful call';
     assert.equal(budget.cost().apiCalls, 6, spent);
@@ -232,25 +232,25 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 
   it('never uses a server whose certificate is not signed by a CA in the kubeconfig', async (t) => {
-    const stranger = await fakeApi(t, fine, { serving: servingCertificate('stranger') });
+    const untrusted = await fakeApi(t, healthy, { serving: servingCertificate('stranger') });
     const { kubeconfig } = await fakeApi(t, cut);
-    const api = await connectVia(t, kubeconfig, stranger);
+    const api = await connectVia(t, kubeconfig, untrusted);
     await assert.rejects(api.get('/x'), /through master-0: .*certificate/);
-    assert.deepEqual(stranger.calls, []);
+    assert.deepEqual(untrusted.calls, []);
   });
 
   it('accepts the ten-year recovery certificate when the regular one has expired', async (t) => {
     const serving = servingCertificate('localhost-recovery');
-    const master = await fakeApi(t, fine, { serving });
+    const master = await fakeApi(t, healthy, { serving });
     const { kubeconfig } = await fakeApi(t, cut);
-    addAuthority(kubeconfig, (await serving).pem);
+    addCa(kubeconfig, (await serving).pem);
     const api = await connectVia(t, kubeconfig, master);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
   });
 });
 
 /** The requested paths, excluding probes. */
-function asked({ calls }: FakeApi): string[] {
+function requestedPaths({ calls }: FakeApi): string[] {
   return calls
     .map(({ path }) => path)
     .filter((path) => path !== '/readyz' && path !== '/api/v1/nodes/master-0');
@@ -268,7 +268,7 @@ interface Kubeconfig {
   clusters: { cluster: { 'certificate-authority-data': string } }[];
 }
 
-function addAuthority(kubeconfig: string, pem: string): void {
+function addCa(kubeconfig: string, pem: string): void {
   const config = parse(readFileSync(kubeconfig, 'utf8')) as Kubeconfig;
   const { cluster } = config.clusters[0]!;
   const all = Buffer.from(cluster['certificate-authority-data'], 'base64').toString() + pem;

@@ -14,7 +14,7 @@ users: [{ name: cpr, user: { token: abc } }]
 `;
 
 /** Returns a path for a kubeconfig, next to its CA file. */
-function place(t: TestContext): string {
+function kubeconfigPath(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-kubeconfig-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'ca.crt'), 'the CA');
@@ -22,7 +22,7 @@ function place(t: TestContext): string {
 }
 
 it('reads a UTF-16 kubeconfig saved by PowerShell, and resolves paths relative to it', async (t) => {
-  const file = place(t);
+  const file = kubeconfigPath(t);
   for (const saved of [kubeconfig, Buffer.from(`\uFEFF${kubeconfig}`, 'utf16le')]) {
     writeFileSync(file, saved);
     const { server, tls } = await readKubeconfig(file);
@@ -32,7 +32,7 @@ it('reads a UTF-16 kubeconfig saved by PowerShell, and resolves paths relative t
 });
 
 it('reuses connections while only the token in the kubeconfig changes', async (t) => {
-  const file = place(t);
+  const file = kubeconfigPath(t);
   const agentFor = async (text: string) => {
     writeFileSync(file, text);
     return (await readKubeconfig(file, { keep: true })).agent;

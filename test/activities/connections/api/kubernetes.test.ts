@@ -7,7 +7,7 @@ import { listClientCsrs } from '../../../../activities/connections/objects/reads
 import { isFailure } from '../../../../activities/failure.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
 import { fails } from '../../support/failures.ts';
-import { apiToken, type FakeAnswer, fakeApi, type FakeApi, refused } from '../../support/fakes/api.ts';
+import { apiToken, fakeApi, type FakeApi, type FakeResponse, refused } from '../../support/fakes/api.ts';
 
 async function connect(t: TestContext, { kubeconfig }: FakeApi, timeoutMs = 2000): Promise<Kubernetes> {
   const api = await connectKubernetes({ kubeconfig, budget: createBudget(), timeoutMs });
@@ -34,7 +34,7 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     assert.ok(budget.cost().bytes < JSON.stringify(items).length / 2);
   });
 
-  const answers: { name: string; answer: FakeAnswer; type: ActivityErrorType }[] = [
+  const responses: { name: string; answer: FakeResponse; type: ActivityErrorType }[] = [
     { name: 'a timeout', answer: 'hang', type: 'ApiUnreachable' },
     { name: 'a dropped connection', answer: 'cut', type: 'ApiUnreachable' },
     { name: '403', answer: refused(403, 'nodes is forbidden'), type: 'ApiForbidden' },
@@ -44,7 +44,7 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     { name: '422', answer: refused(422, 'invalid'), type: 'PreconditionFailed' },
     { name: 'an HTML page from a proxy', answer: { body: '<html>hello</html>' }, type: 'ApiUnreachable' },
   ];
-  for (const { name, answer, type } of answers) {
+  for (const { name, answer, type } of responses) {
     it(`reports ${name} as ${type}`, async (t) => {
       const api = await connect(t, await fakeApi(t, () => answer), answer === 'hang' ? 300 : 5000);
       await assert.rejects(api.get('/api/v1/nodes/x'), (error: Error) => {

@@ -54,7 +54,7 @@ describe('SSH control sockets', () => {
       { ...master1, user: 'root' },
       { ...master1, config: '/etc/cpr/other' },
     ];
-    const paths = [master1, ...others].map((way) => sockets.pathFor(way));
+    const paths = [master1, ...others].map((destination) => sockets.pathFor(destination));
     assert.equal(new Set(paths).size, paths.length);
     assert.equal(sockets.pathFor({ ...master1 }), paths[0]);
     sockets.remove();
@@ -89,13 +89,13 @@ describe('SSH control sockets', () => {
     mkdirSync(dead);
     writeFileSync(join(dead, `0-${'a'.repeat(24)}`), '');
     writeFileSync(join(dead, 'other'), '');
-    const said = recordSsh(t);
+    const sshCalls = recordSsh(t);
     const sockets = createControlSockets([parent]);
     const own = sockets.pathFor(master1);
     writeFileSync(own, '');
     sockets.remove();
     assert.deepEqual(
-      said(),
+      sshCalls(),
       [join(dead, `0-${'a'.repeat(24)}`), own].map((path) => `-F none -O exit -o ControlPath=${path} -- any`),
     );
     assert.deepEqual(readdirSync(parent), []);

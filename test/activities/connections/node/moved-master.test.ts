@@ -74,7 +74,7 @@ exit 255
 const works = 'begin; echo "@@cpr-result run-1 restart-kubelet $nonce ok "; exit 0';
 
 const wrongName = Buffer.from("error=the machine at this address calls itself 'master-2', not 'master-1'\0");
-const stranger = `begin; echo "@@cpr-result run-1 restart-kubelet $nonce precondition ${wrongName.toString('base64')}"; exit 0`;
+const otherHost = `begin; echo "@@cpr-result run-1 restart-kubelet $nonce precondition ${wrongName.toString('base64')}"; exit 0`;
 
 describe('a master whose address changed', { concurrency: 4 }, () => {
   it('is reached at the address from the cluster when the inventory address is unreachable', async (t) => {
@@ -109,10 +109,10 @@ describe('a master whose address changed', { concurrency: 4 }, () => {
 
   it('is not confused with another host at its address', async (t) => {
     const { transport, at, dialed } = network(t);
-    at(OLD, stranger);
+    at(OLD, otherHost);
     at(NEW, works);
     await transport.run(call);
-    at(NEW, stranger);
+    at(NEW, otherHost);
     await assert.rejects(transport.run(call), fails('PreconditionFailed', /calls itself 'master-2'/));
     at(NEW, works);
     await transport.run(call);
@@ -154,7 +154,7 @@ describe('a master whose address changed', { concurrency: 4 }, () => {
 
 describe('the addresses of a master in the cluster', () => {
   it('come from its Node, then from its Machine', async (t) => {
-    const addresses = await ask(t, ({ path }) =>
+    const addresses = await addressesFromApi(t, ({ path }) =>
       path.startsWith('/api/v1/nodes/master-1')
         ? node({ type: 'Hostname', address: 'master-1' }, internal(OLD))
         : { body: { items: [machine('master-0', '10.0.0.11'), machine('master-1', NEW)] } },
@@ -163,14 +163,14 @@ describe('the addresses of a master in the cluster', () => {
   });
 
   it('come only from its Node if there is no Machine API', async (t) => {
-    const addresses = await ask(t, ({ path }) =>
+    const addresses = await addressesFromApi(t, ({ path }) =>
       path.startsWith('/api/v1/nodes/master-1') ? node(internal(NEW)) : refused(404, 'not found'),
     );
     assert.deepEqual(addresses, [NEW]);
   });
 
   it('contain only valid IP addresses, since ssh may pass them to a shell', async (t) => {
-    const addresses = await ask(t, ({ path }) =>
+    const addresses = await addressesFromApi(t, ({ path }) =>
       path.startsWith('/api/v1/nodes/master-1')
         ? node(internal("10.0.0.22'; touch /tmp/x; '"), internal('host.example'), internal(NEW))
         : refused(404, 'not found'),
@@ -179,7 +179,7 @@ describe('the addresses of a master in the cluster', () => {
   });
 
   it('are empty while the API is unavailable', async (t) => {
-    assert.deepEqual(await ask(t, () => refused(500, 'etcd leader changed')), []);
+    assert.deepEqual(await addressesFromApi(t, () => refused(500, 'etcd leader changed')), []);
   });
 });
 
@@ -192,7 +192,7 @@ const machine = (name: string, address: string) => ({
   status: { nodeRef: { name }, addresses: [internal(address)] },
 });
 
-async function ask(t: TestContext, answer: Parameters<typeof fakeApi>[1]): Promise<string[]> {
+async function addressesFromApi(t: TestContext, answer: Parameters<typeof fakeApi>[1]): Promise<string[]> {
   const { kubeconfig } = await fakeApi(t, answer);
   return findAddressesInCluster(clusterWith('master-1', kubeconfig), {})('master-1');
 }

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createStreamParts } from '../../../../activities/connections/node/script-stream.ts';
 import { fails } from '../../support/failures.ts';
-import { laneBy } from '../../support/fakes/node.ts';
+import { fakeSshTransport } from '../../support/fakes/node.ts';
 
 const marker = { runId: 'er-1', step: 'stream-snapshot', nonce: 'abc' };
 const header = (bytes: number | string) => `@@cpr-stream er-1 stream-snapshot abc ${bytes}\n`;
 const begin = 'a banner\n@@cpr-begin er-1 stream-snapshot abc\n';
 const result = '\n@@cpr-result er-1 stream-snapshot abc ok \n';
 
-async function part(output: Buffer, size: number, most = 1_000_000) {
+async function part(output: Buffer, size: number, maxBytes = 1_000_000) {
   const body: Buffer[] = [];
-  const parts = createStreamParts(marker, most, async (bytes) => void body.push(Buffer.from(bytes)));
+  const parts = createStreamParts(marker, maxBytes, async (bytes) => void body.push(Buffer.from(bytes)));
   for (let at = 0; at < output.length; at += size) await parts.take(output.subarray(at, at + size));
   return { body: Buffer.concat(body), text: parts.text(), whole: parts.isComplete() };
 }
@@ -49,9 +49,9 @@ describe('a streamed response', () => {
 });
 
 /** A transport that imitates a script, using the nonce of the call. */
-const says = (t: TestContext, what: string) => {
+const fakeScript = (t: TestContext, what: string) => {
   const read = `text=$(cat); nonce=$(sed -n "s/^CPR_NONCE='\\(.*\\)'/\\1/p" <<<"$text" | head -n1)`;
-  return laneBy(
+  return fakeSshTransport(
     t,
     'master-1',
     `${read}\nsay() { printf '@@cpr-%s er-1 stream-snapshot %s%s\\n' "$1" "$nonce" "$2"; }\n${what}`,
@@ -71,36 +71,36 @@ const fullDisk = async () => Promise.reject(new Error('the disk is full'));
 
 describe('a streaming transport', () => {
   it('delivers every byte, one chunk at a time', async (t) => {
-    const transport = says(
+    const transport = fakeScript(
       t,
       `say begin; say stream ' 500000'; head -c 500000 /dev/zero; echo; say result ' ok '`,
     );
-    let came = 0;
+    let received = 0;
     let busy = 0;
     await transport.stream(
       call(async (bytes) => {
         assert.equal(++busy, 1, 'the previous chunk must be finished first');
         await new Promise((resolve) => setTimeout(resolve, 1));
-        came += bytes.length;
+        received += bytes.length;
         busy -= 1;
       }, 500_000),
     );
-    assert.equal(came, 500_000);
+    assert.equal(received, 500_000);
   });
 
   it('fails when the file is truncated', async (t) => {
-    const transport = says(t, `say begin; say stream ' 500'; head -c 100 /dev/zero; exit 0`);
+    const transport = fakeScript(t, `say begin; say stream ' 500'; head -c 100 /dev/zero; exit 0`);
     await assert.rejects(transport.stream(call(async () => {})), fails('OutcomeUnknown'));
   });
 
   it('kills the script when its output cannot be written', async (t) => {
-    const transport = says(t, `say begin; say stream ' 500'; head -c 500 /dev/zero; exec sleep 600`);
+    const transport = fakeScript(t, `say begin; say stream ' 500'; head -c 500 /dev/zero; exec sleep 600`);
     await assert.rejects(transport.stream(call(fullDisk)), /the disk is full/);
   });
 
   it('reports a failed precondition from the script', async (t) => {
     const refusal = Buffer.from('error=there is none\0').toString('base64');
-    const transport = says(t, `say begin; say result ' precondition ${refusal}'`);
+    const transport = fakeScript(t, `say begin; say result ' precondition ${refusal}'`);
     await assert.rejects(transport.stream(call(async () => {})), fails('PreconditionFailed'));
   });
 });

@@ -8,10 +8,10 @@ import {
   readClusterVersionAsTable,
 } from '../../../../activities/connections/objects/platform-reads.ts';
 import { listNodes } from '../../../../activities/connections/objects/reads.ts';
-import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../../support/fakes/api.ts';
+import { fakeApi, type FakeCall, type FakeResponse, refused } from '../../support/fakes/api.ts';
 import { table } from '../../support/fakes/tables.ts';
 
-async function connect(t: TestContext, answer: (call: FakeCall) => FakeAnswer) {
+async function connect(t: TestContext, answer: (call: FakeCall) => FakeResponse) {
   const fake = await fakeApi(t, answer);
   const api = await connectKubernetes({ kubeconfig: fake.kubeconfig, budget: createBudget() });
   t.after(() => api.close());
@@ -19,16 +19,16 @@ async function connect(t: TestContext, answer: (call: FakeCall) => FakeAnswer) {
 }
 
 const operators = 'Name Version Available Progressing Degraded Since';
-const well = (name: string) => [name, '4.16.21', 'True', 'False', 'False', '5d'];
-const bad = (name: string) => [name, '4.16.21', 'True', 'False', 'True', '5d'];
-const whole = (name: string) => ({
+const healthy = (name: string) => [name, '4.16.21', 'True', 'False', 'False', '5d'];
+const degraded = (name: string) => [name, '4.16.21', 'True', 'False', 'True', '5d'];
+const fullObject = (name: string) => ({
   metadata: { name },
   status: { conditions: [{ type: 'Degraded', status: 'True', message: `why ${name} is degraded` }] },
 });
 
 describe('a brief list', { concurrency: 4 }, () => {
   it('makes one call when every object is healthy', async (t) => {
-    const { api, calls } = await connect(t, () => table(operators, well('dns'), well('etcd')));
+    const { api, calls } = await connect(t, () => table(operators, healthy('dns'), healthy('etcd')));
     const [dns, etcd] = await listClusterOperators(api);
     assert.deepEqual([dns?.metadata?.name, etcd?.metadata?.name], ['dns', 'etcd']);
     assert.equal(calls.length, 1);
@@ -37,7 +37,9 @@ describe('a brief list', { concurrency: 4 }, () => {
 
   it('reads only unhealthy objects in full', async (t) => {
     const { api, calls } = await connect(t, ({ asTable }) =>
-      asTable ? table(operators, well('dns'), bad('etcd')) : { body: { items: [whole('etcd')] } },
+      asTable
+        ? table(operators, healthy('dns'), degraded('etcd'))
+        : { body: { items: [fullObject('etcd')] } },
     );
     const [, etcd] = await listClusterOperators(api);
     assert.equal(etcd?.status?.conditions?.[0]?.message, 'why etcd is degraded');
@@ -49,7 +51,7 @@ describe('a brief list', { concurrency: 4 }, () => {
 
   it('omits an object that was deleted in the meantime', async (t) => {
     const { api } = await connect(t, ({ asTable }) =>
-      asTable ? table(operators, well('dns'), bad('etcd')) : { body: { items: [] } },
+      asTable ? table(operators, healthy('dns'), degraded('etcd')) : { body: { items: [] } },
     );
     assert.equal((await listClusterOperators(api)).length, 1);
   });
@@ -58,8 +60,8 @@ describe('a brief list', { concurrency: 4 }, () => {
     const names = Array.from({ length: 30 }, (_, number) => `operator-${number}`);
     const { api, calls } = await connect(t, ({ asTable, query }) =>
       asTable
-        ? table(operators, ...names.map(bad))
-        : { body: { items: [whole(query.get('fieldSelector')?.split('=')[1] ?? '')] } },
+        ? table(operators, ...names.map(degraded))
+        : { body: { items: [fullObject(query.get('fieldSelector')?.split('=')[1] ?? '')] } },
     );
     const seen = await listClusterOperators(api);
     assert.equal(calls.length, 11);
@@ -69,13 +71,13 @@ describe('a brief list', { concurrency: 4 }, () => {
 
   it('falls back to the full list when the columns are missing', async (t) => {
     const { api } = await connect(t, ({ asTable }) =>
-      asTable ? table('Name Age', ['etcd', '5d']) : { body: { items: [whole('etcd')] } },
+      asTable ? table('Name Age', ['etcd', '5d']) : { body: { items: [fullObject('etcd')] } },
     );
     assert.equal((await listClusterOperators(api))[0]?.status?.conditions?.length, 1);
   });
 
   it('falls back to the full list when the server does not support tables', async (t) => {
-    const { api, calls } = await connect(t, () => ({ body: { items: [whole('etcd')] } }));
+    const { api, calls } = await connect(t, () => ({ body: { items: [fullObject('etcd')] } }));
     assert.equal((await listClusterOperators(api))[0]?.status?.conditions?.length, 1);
     assert.equal(calls.length, 1);
   });

@@ -8,9 +8,9 @@ import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import type { CertificateRenewal } from '../../../../domain/runbooks/etcd-recovery/plan/strategy.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
-import { pins as pinsWith } from '../../support/fakes/masters.ts';
+import { etcdParameters as pinsWith } from '../../support/fakes/masters.ts';
 import { fakeObjects } from '../../support/fakes/objects.ts';
-import { noLane } from '../../support/stub-lane.ts';
+import { noTransport } from '../../support/stub-transport.ts';
 
 const node = 'master-2';
 const [peer = '', serving = '', metrics = ''] = certificateSecrets(node);
@@ -28,11 +28,11 @@ async function pemFor(address: string): Promise<string> {
   return Buffer.from(pem).toString('base64');
 }
 
-function pins(cure: CertificateRenewal['cure'], secrets = certificateSecrets(node)) {
+function parametersFor(cure: CertificateRenewal['cure'], secrets = certificateSecrets(node)) {
   return pinsWith({ certificates: { cure, secrets } });
 }
 
-async function stage(t: TestContext, ages: { secrets?: Age[]; inAll?: Age } = {}) {
+async function setUp(t: TestContext, ages: { secrets?: Age[]; inAll?: Age } = {}) {
   const api = await fakeObjects(t);
   const { secrets = ['stale', 'stale', 'stale'], inAll = 'stale' } = ages;
   for (const [at, name] of certificateSecrets(node).entries())
@@ -44,30 +44,30 @@ async function stage(t: TestContext, ages: { secrets?: Age[]; inAll?: Age } = {}
   api.put(all, { data: { ...Object.fromEntries(entries), 'etcd-peer-master-0.key': 'b3RoZXI=' } });
   return {
     api,
-    access: { cluster: api.connection, transport: noLane(), signal: new AbortController().signal },
+    access: { cluster: api.connection, transport: noTransport(), signal: new AbortController().signal },
   };
 }
 
 describe('removing one key from etcd-all-certs', { concurrency: 4 }, () => {
   it('removes only that key, once', async (t) => {
-    const { api, access } = await stage(t);
+    const { api, access } = await setUp(t);
     const before = api.objects.get(all)?.['data'] as Record<string, string>;
-    assert.equal((await renewCertificates(access, pins('drop-from-all-certs'))).changed, true);
+    assert.equal((await renewCertificates(access, parametersFor('drop-from-all-certs'))).changed, true);
     const { [key]: gone, ...rest } = before;
     assert.equal(gone, 'a2V5');
     assert.deepEqual(api.objects.get(all)?.['data'], rest);
-    assert.equal((await renewCertificates(access, pins('drop-from-all-certs'))).changed, false);
+    assert.equal((await renewCertificates(access, parametersFor('drop-from-all-certs'))).changed, false);
     assert.equal(api.writes().length, 1);
   });
 
   it('keeps certificates that have become valid', async (t) => {
-    const { api, access } = await stage(t, { secrets: ['fresh', 'fresh', 'fresh'], inAll: 'fresh' });
-    assert.equal((await renewCertificates(access, pins('drop-from-all-certs'))).changed, false);
+    const { api, access } = await setUp(t, { secrets: ['fresh', 'fresh', 'fresh'], inAll: 'fresh' });
+    assert.equal((await renewCertificates(access, parametersFor('drop-from-all-certs'))).changed, false);
     assert.deepEqual(api.writes(), []);
   });
 
   it('rechecks when the operator wrote in the meantime', async (t) => {
-    const { api, access } = await stage(t);
+    const { api, access } = await setUp(t);
     api.interfere = ({ method }) => {
       if (method !== 'PATCH') return undefined;
       for (const name of certificateSecrets(node))
@@ -79,22 +79,22 @@ describe('removing one key from etcd-all-certs', { concurrency: 4 }, () => {
       api.put(all, { data: Object.fromEntries(data) });
       return undefined;
     };
-    assert.equal((await renewCertificates(access, pins('drop-from-all-certs'))).changed, false);
+    assert.equal((await renewCertificates(access, parametersFor('drop-from-all-certs'))).changed, false);
     assert.equal((api.objects.get(all)?.['data'] as Record<string, string> | undefined)?.[key], 'bmV3');
   });
 
   it('is not repeated when the response was lost', async (t) => {
-    const { api, access } = await stage(t);
+    const { api, access } = await setUp(t);
     api.interfere = ({ method }) => (method === 'PATCH' ? 'after' : undefined);
-    assert.equal((await renewCertificates(access, pins('drop-from-all-certs'))).changed, true);
+    assert.equal((await renewCertificates(access, parametersFor('drop-from-all-certs'))).changed, true);
     assert.equal(api.writes().length, 1);
   });
 });
 
 describe('deleting stale certificates', { concurrency: 4 }, () => {
   it('deletes only the stale Secrets in the plan, by UID and resource version', async (t) => {
-    const { api, access } = await stage(t, { secrets: ['stale', 'fresh', 'stale'] });
-    const { sentence } = await renewCertificates(access, pins('delete-secrets', [peer, serving]));
+    const { api, access } = await setUp(t, { secrets: ['stale', 'fresh', 'stale'] });
+    const { sentence } = await renewCertificates(access, parametersFor('delete-secrets', [peer, serving]));
     assert.match(sentence, new RegExp(`^deleted ${peer}:`));
     assert.deepEqual(
       [...api.objects.keys()].sort(),
@@ -108,24 +108,24 @@ describe('deleting stale certificates', { concurrency: 4 }, () => {
   });
 
   it('accepts a Secret that is already deleted', async (t) => {
-    const { api, access } = await stage(t);
+    const { api, access } = await setUp(t);
     api.objects.delete(`${root}/${peer}`);
-    assert.equal((await renewCertificates(access, pins('delete-secrets', [peer]))).changed, false);
+    assert.equal((await renewCertificates(access, parametersFor('delete-secrets', [peer]))).changed, false);
   });
 
   it('never deletes a Secret that the operator recreated in the meantime', async (t) => {
-    const { api, access } = await stage(t);
+    const { api, access } = await setUp(t);
     api.interfere = ({ method, path }) => {
       if (method === 'DELETE') api.put(path, { data: { 'tls.crt': pems.fresh, 'tls.key': 'bmV3' } });
       return undefined;
     };
-    assert.equal((await renewCertificates(access, pins('delete-secrets', [peer]))).changed, false);
+    assert.equal((await renewCertificates(access, parametersFor('delete-secrets', [peer]))).changed, false);
     assert.ok(api.objects.has(`${root}/${peer}`));
   });
 
   it('deletes nothing that belongs to another master', async (t) => {
-    const { api, access } = await stage(t);
-    const foreign = pins('delete-secrets', ['etcd-peer-master-1']);
+    const { api, access } = await setUp(t);
+    const foreign = parametersFor('delete-secrets', ['etcd-peer-master-1']);
     await assert.rejects(renewCertificates(access, foreign), fails('PreconditionFailed'));
     assert.deepEqual(api.writes(), []);
   });
@@ -135,7 +135,7 @@ describe('forcing a redeployment', { concurrency: 4 }, () => {
   const etcd = '/apis/operator.openshift.io/v1/etcds/cluster';
 
   it('sets a reason that names the run, once, and nothing else', async (t) => {
-    const { api, access } = await stage(t);
+    const { api, access } = await setUp(t);
     api.put(etcd, { spec: { managementState: 'Managed', unsupportedConfigOverrides: { theirs: 1 } } });
     assert.equal((await forceRedeployment(access, pinsWith())).changed, true);
     assert.equal((await forceRedeployment(access, pinsWith())).changed, false);

@@ -8,11 +8,11 @@ import { quarantineEtcd, restoreEtcd } from '../../../../activities/etcd/change/
 import { failure } from '../../../../activities/failure.ts';
 import { fails } from '../../support/failures.ts';
 import {
+  etcdParameters,
   fakeMasters,
   type FakeMasters,
   memberIds,
   peerOf,
-  pins,
   runId,
 } from '../../support/fakes/masters.ts';
 import { shortenPauses } from '../../support/short-pauses.ts';
@@ -34,9 +34,9 @@ function losingReplies(transport: NodeTransport): NodeTransport {
   return {
     ...transport,
     async run(call) {
-      const said = await transport.run(call);
+      const output = await transport.run(call);
       if (call.script === 'change-member.sh') throw failure('NodeUnreachable', 'connection lost');
-      return said;
+      return output;
     },
   };
 }
@@ -48,11 +48,11 @@ describe('removing a member', { concurrency }, () => {
 
   it('removes only the approved member by ID, once, and waits until no survivor lists it', async (t) => {
     const masters = fakeMasters(t);
-    const { changed } = await removeMember(masters.transport, pins(), signal);
+    const { changed } = await removeMember(masters.transport, etcdParameters(), signal);
     assert.equal(changed, true);
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
     assert.match(removals(masters).join(), new RegExp(`member remove ${broken}$`));
-    assert.equal((await removeMember(masters.transport, pins(), signal)).changed, false);
+    assert.equal((await removeMember(masters.transport, etcdParameters(), signal)).changed, false);
     assert.equal(removals(masters).length, 1);
   });
 
@@ -60,7 +60,7 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${another} master-2 ${peerOf('master-2')}`]);
-    assert.equal((await removeMember(masters.transport, pins(), signal)).changed, false);
+    assert.equal((await removeMember(masters.transport, etcdParameters(), signal)).changed, false);
     assert.deepEqual(ids(masters)[2], another);
     assert.deepEqual(removals(masters), []);
   });
@@ -70,7 +70,7 @@ describe('removing a member', { concurrency }, () => {
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${broken} master-2 https://10.0.0.99:2380`]);
     await assert.rejects(
-      removeMember(masters.transport, pins(), signal),
+      removeMember(masters.transport, etcdParameters(), signal),
       fails('PreconditionFailed', /10\.0\.0\.99/),
     );
     assert.deepEqual(removals(masters), []);
@@ -78,14 +78,14 @@ describe('removing a member', { concurrency }, () => {
 
   it('refuses if a different cluster or member responds', async (t) => {
     const masters = fakeMasters(t);
-    const foreign = pins({ clusterId: 'abc' });
+    const foreign = etcdParameters({ clusterId: 'abc' });
     await assert.rejects(
       removeMember(masters.transport, foreign, signal),
       fails('PreconditionFailed', /cluster/),
     );
-    const [executor] = pins().survivors;
+    const [executor] = etcdParameters().survivors;
     assert.ok(executor);
-    const moved = pins({ executor: { ...executor, memberId: another } });
+    const moved = etcdParameters({ executor: { ...executor, memberId: another } });
     await assert.rejects(
       removeMember(masters.transport, moved, signal),
       fails('PreconditionFailed', /the local member is/),
@@ -98,13 +98,13 @@ describe('removing a member', { concurrency }, () => {
     const [one = '', , three = ''] = masters.members();
     const hostile = `${memberIds['master-1']} master-1","ID":${BigInt(`0x${broken}`)} ${peerOf('master-1')}`;
     masters.setMembers([one, hostile, three]);
-    await removeMember(masters.transport, pins(), signal);
+    await removeMember(masters.transport, etcdParameters(), signal);
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
   });
 
   it('is not repeated when the script result was lost', async (t) => {
     const masters = fakeMasters(t);
-    const { changed } = await removeMember(losingReplies(masters.transport), pins(), signal);
+    const { changed } = await removeMember(losingReplies(masters.transport), etcdParameters(), signal);
     assert.equal(changed, true);
     assert.equal(removals(masters).length, 1);
   });
@@ -112,7 +112,7 @@ describe('removing a member', { concurrency }, () => {
   it('is not repeated when the response from etcd was lost', async (t) => {
     const masters = fakeMasters(t);
     masters.writeShared('loses-reply');
-    assert.equal((await removeMember(masters.transport, pins(), signal)).changed, true);
+    assert.equal((await removeMember(masters.transport, etcdParameters(), signal)).changed, true);
   });
 
   it('fails with a retryable error and keeps the member when etcd refuses', async (t) => {
@@ -122,7 +122,7 @@ describe('removing a member', { concurrency }, () => {
       'Error: etcdserver: re-configuration failed due to not enough started members',
     );
     await assert.rejects(
-      removeMember(masters.transport, pins(), signal),
+      removeMember(masters.transport, etcdParameters(), signal),
       fails('OutcomeUnknown', /not enough started/),
     );
     assert.equal(masters.members().length, 3);
@@ -139,7 +139,7 @@ describe('removing a member', { concurrency }, () => {
         .concat('\n'),
     );
     await assert.rejects(
-      removeMember(masters.transport, pins(), signal),
+      removeMember(masters.transport, etcdParameters(), signal),
       fails('MembershipUnclear', /master-1 lists it at/),
     );
   });
@@ -148,15 +148,15 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
     await assert.rejects(
-      removeMember(masters.transport, pins(), signal),
+      removeMember(masters.transport, etcdParameters(), signal),
       fails('MembershipUnclear', /master-1 does not respond/),
     );
   });
 
   it('never runs on the member that is being removed', async (t) => {
     const masters = fakeMasters(t);
-    const { target } = pins();
-    const itself = pins({
+    const { target } = etcdParameters();
+    const itself = etcdParameters({
       executor: { node: 'master-2', memberId: broken, peerUrls: target.member?.peerUrls ?? [] },
     });
     await assert.rejects(
@@ -170,8 +170,8 @@ describe('removing a member', { concurrency }, () => {
 describe('updating a peer URL', { concurrency }, () => {
   const to = ['https://10.0.0.22:2380'];
   const inPlace = () => {
-    const { target } = pins();
-    return pins({ strategy: 'in-place', target: { ...target, newPeerUrl: to[0] ?? '' } });
+    const { target } = etcdParameters();
+    return etcdParameters({ strategy: 'in-place', target: { ...target, newPeerUrl: to[0] ?? '' } });
   };
 
   it('updates the approved member once, and can be rolled back', async (t: TestContext) => {
@@ -225,10 +225,13 @@ describe('data of a removed member', () => {
     const masters = fakeMasters(t);
     const all = masters.members();
     masters.of('master-1').write('fake/member-silent', '');
-    await assert.rejects(restoreEtcd(masters.transport, pins(), signal), fails('MembershipUnclear'));
+    await assert.rejects(
+      restoreEtcd(masters.transport, etcdParameters(), signal),
+      fails('MembershipUnclear'),
+    );
     const removed = fakeMasters(t);
     removed.setMembers(all.slice(0, 2));
-    await assert.rejects(restoreEtcd(removed.transport, pins(), signal), fails('MemberRemoved'));
+    await assert.rejects(restoreEtcd(removed.transport, etcdParameters(), signal), fails('MemberRemoved'));
     assert.equal(removed.of('master-2').calls().length, 0);
   });
 
@@ -237,12 +240,12 @@ describe('data of a removed member', () => {
     const on = masters.of('master-2');
     const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
     const before = on.read(manifest);
-    await quarantineEtcd(masters.transport, pins(), signal);
+    await quarantineEtcd(masters.transport, etcdParameters(), signal);
     // Simulates a script that was killed while the manifest was removed.
     rmSync(join(on.root, manifest));
     masters.setMembers(masters.members().slice(0, 2));
     await assert.rejects(
-      restoreEtcd(masters.transport, pins(), signal),
+      restoreEtcd(masters.transport, etcdParameters(), signal),
       fails('MemberRemoved', /its data was not restored; the manifest is in place/),
     );
     assert.equal(on.read(manifest), before);

@@ -21,7 +21,7 @@ import { copySnapshot } from '../../../../activities/etcd/change/copy.ts';
 import { takeSnapshot } from '../../../../activities/etcd/change/snapshot.ts';
 import { failure } from '../../../../activities/failure.ts';
 import { fails } from '../../support/failures.ts';
-import { fakeMasters, type FakeMasters, pins, runId } from '../../support/fakes/masters.ts';
+import { etcdParameters, fakeMasters, type FakeMasters, runId } from '../../support/fakes/masters.ts';
 import { clusterWith } from '../../support/fakes/node.ts';
 
 const { signal } = new AbortController();
@@ -38,7 +38,7 @@ describe('a snapshot', { concurrency }, () => {
   it('is taken on the executor, is readable only by root, and leaves nothing in the data directory', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
-    const taken = await takeSnapshot(masters.transport, pins(), signal);
+    const taken = await takeSnapshot(masters.transport, etcdParameters(), signal);
     const file = join(on.root, onNode);
     assert.deepEqual(
       { path: taken.path, bytes: taken.bytes, sha256: taken.sha256, revision: taken.revision },
@@ -51,9 +51,9 @@ describe('a snapshot', { concurrency }, () => {
 
   it('is taken only once per run, even if the cluster has new revisions', async (t) => {
     const masters = fakeMasters(t);
-    const first = await takeSnapshot(masters.transport, pins(), signal);
+    const first = await takeSnapshot(masters.transport, etcdParameters(), signal);
     masters.writeShared('revision', '9999');
-    const second = await takeSnapshot(masters.transport, pins(), signal);
+    const second = await takeSnapshot(masters.transport, etcdParameters(), signal);
     assert.deepEqual({ ...second, changed: true, sentence: first.sentence }, first);
     assert.equal(second.changed, false);
   });
@@ -61,7 +61,7 @@ describe('a snapshot', { concurrency }, () => {
   it('is retaken after an hour, and the old one is kept', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
-    const first = await takeSnapshot(masters.transport, pins(), signal);
+    const first = await takeSnapshot(masters.transport, etcdParameters(), signal);
     const old = readFileSync(join(on.root, onNode));
     const takenAt = statSync(join(on.root, onNode)).mtimeMs;
     const aged = (minutes: number) => {
@@ -69,17 +69,17 @@ describe('a snapshot', { concurrency }, () => {
       utimesSync(join(on.root, onNode), then, then);
     };
     aged(55);
-    assert.equal((await takeSnapshot(masters.transport, pins(), signal)).changed, false);
+    assert.equal((await takeSnapshot(masters.transport, etcdParameters(), signal)).changed, false);
     aged(65);
     masters.writeShared('revision', '9999');
-    const second = await takeSnapshot(masters.transport, pins(), signal);
+    const second = await takeSnapshot(masters.transport, etcdParameters(), signal);
     assert.deepEqual([second.changed, second.revision], [true, 9999]);
     assert.notEqual(second.sha256, first.sha256);
     const files = readdirSync(join(on.root, onNode, '..'));
     const kept = files.find((name) => /^snapshot-\d{8}T\d{6}Z\.db$/.test(name)) ?? '';
     assert.deepEqual(readFileSync(join(on.root, onNode, '..', kept)), old);
     assert.ok(files.includes(kept.replace(/db$/, 'record')));
-    assert.equal((await takeSnapshot(masters.transport, pins(), signal)).changed, false);
+    assert.equal((await takeSnapshot(masters.transport, etcdParameters(), signal)).changed, false);
   });
 
   it('is taken, and sent if large, at the lowest priority to protect the local member', async (t) => {
@@ -92,7 +92,7 @@ sha256sum() { nice >>"$CPR_ROOT/fake/niceness"; command sha256sum "$@"; }
 head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] || command head "$@"; }
 `,
     );
-    const { sha256: hash } = await takeSnapshot(masters.transport, pins(), signal);
+    const { sha256: hash } = await takeSnapshot(masters.transport, etcdParameters(), signal);
     const niceness = (file: string) => [...new Set(on.read(file).trim().split('\n'))];
     assert.deepEqual(niceness('fake/niceness'), ['19']);
     const sentAt = async () => {
@@ -128,13 +128,13 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
       /4710 is older than 4711/,
     ],
   ];
-  for (const [what, file, content, words] of faults) {
+  for (const [what, file, content, message] of faults) {
     it(`fails verification and is not kept if ${what}`, async (t) => {
       const masters = fakeMasters(t);
       masters.of('master-0').write(file, content);
       await assert.rejects(
-        takeSnapshot(masters.transport, pins(), signal),
-        fails('SnapshotNotVerified', words),
+        takeSnapshot(masters.transport, etcdParameters(), signal),
+        fails('SnapshotNotVerified', message),
       );
       assert.equal(masters.of('master-0').has(onNode), false);
       assert.deepEqual(readdirSync(join(masters.of('master-0').root, 'var/lib/etcd')), ['member']);
@@ -145,7 +145,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/revision', '5000');
     await assert.rejects(
-      takeSnapshot(masters.transport, pins(), signal),
+      takeSnapshot(masters.transport, etcdParameters(), signal),
       fails('SnapshotNotVerified', /older than 5000/),
     );
   });
@@ -154,7 +154,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-0').write('fake/full', '');
     await assert.rejects(
-      takeSnapshot(masters.transport, pins(), signal),
+      takeSnapshot(masters.transport, etcdParameters(), signal),
       fails('NodeScriptFailed', /bytes are free/),
     );
     assert.equal(
@@ -168,10 +168,10 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
 
   it('is refused if it was modified afterward', async (t) => {
     const masters = fakeMasters(t);
-    await takeSnapshot(masters.transport, pins(), signal);
+    await takeSnapshot(masters.transport, etcdParameters(), signal);
     masters.of('master-0').write(onNode, 'something else');
     await assert.rejects(
-      takeSnapshot(masters.transport, pins(), signal),
+      takeSnapshot(masters.transport, etcdParameters(), signal),
       fails('NodeScriptFailed', /does not match its record/),
     );
   });
@@ -179,11 +179,14 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
   it('is not taken while a survivor’s revision is unknown', async (t) => {
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
-    await assert.rejects(takeSnapshot(masters.transport, pins(), signal), fails('MembershipUnclear'));
+    await assert.rejects(
+      takeSnapshot(masters.transport, etcdParameters(), signal),
+      fails('MembershipUnclear'),
+    );
   });
 });
 
-interface Stage {
+interface Fixture {
   masters: FakeMasters;
   directory: string;
   copy: (
@@ -193,26 +196,26 @@ interface Stage {
   ) => ReturnType<typeof copySnapshot>;
 }
 
-async function stage(t: TestContext): Promise<Stage> {
+async function setUp(t: TestContext): Promise<Fixture> {
   const masters = fakeMasters(t);
   const parent = mkdtempSync(join(tmpdir(), 'cpr-copies-'));
   t.after(() => rmSync(parent, { recursive: true }));
   const directory = join(parent, 'copies');
-  const taken = await takeSnapshot(masters.transport, pins(), signal);
+  const taken = await takeSnapshot(masters.transport, etcdParameters(), signal);
   return {
     masters,
     directory,
     copy: (change, transport = masters.transport, run = runId) => {
       const snapshots = { directory, recipient, keep: { copies: 5 }, ...change };
       const cluster = { ...clusterWith('master-0'), snapshots };
-      return copySnapshot({ cluster, transport, signal }, pins({ recipient, runId: run }), taken);
+      return copySnapshot({ cluster, transport, signal }, etcdParameters({ recipient, runId: run }), taken);
     },
   };
 }
 
 describe('a snapshot copy', { concurrency }, () => {
   it('is made once, contains the verified bytes, and needs the private key to decrypt', async (t) => {
-    const { masters, directory, copy } = await stage(t);
+    const { masters, directory, copy } = await setUp(t);
     const { path, changed } = await copy();
     assert.equal(changed, true);
     assert.equal(statSync(path).mode & 0o777, 0o600);
@@ -228,18 +231,18 @@ describe('a snapshot copy', { concurrency }, () => {
   });
 
   it('is found again for each of two snapshots in one run', async (t) => {
-    const { masters, directory, copy } = await stage(t);
+    const { masters, directory, copy } = await setUp(t);
     const { path: first } = await copy();
     const on = masters.of('master-0');
     const then = statSync(join(on.root, onNode)).mtimeMs / 1000 - 7_200;
     utimesSync(join(on.root, onNode), then, then);
-    const later = await takeSnapshot(masters.transport, pins(), signal);
+    const later = await takeSnapshot(masters.transport, etcdParameters(), signal);
     // Copy names have a resolution of one second.
     await sleep(1_100);
     const snapshots = { directory, recipient, keep: { copies: 5 } };
     const cluster = { ...clusterWith('master-0'), snapshots };
     const copyLater = () =>
-      copySnapshot({ cluster, transport: masters.transport, signal }, pins({ recipient }), later);
+      copySnapshot({ cluster, transport: masters.transport, signal }, etcdParameters({ recipient }), later);
     const { path, changed } = await copyLater();
     assert.equal(changed, true);
     assert.notEqual(path, first);
@@ -248,14 +251,14 @@ describe('a snapshot copy', { concurrency }, () => {
   });
 
   it('is made again when it was damaged', async (t) => {
-    const { copy } = await stage(t);
+    const { copy } = await setUp(t);
     const { path } = await copy();
     writeFileSync(path, 'damaged');
     assert.equal((await copy()).changed, true);
   });
 
   it('is refused if its bytes differ from the verified snapshot', async (t) => {
-    const { masters, directory, copy } = await stage(t);
+    const { masters, directory, copy } = await setUp(t);
     const file = join(masters.of('master-0').root, onNode);
     const bytes = readFileSync(file);
     bytes[100] = (bytes[100] ?? 0) ^ 1;
@@ -265,7 +268,7 @@ describe('a snapshot copy', { concurrency }, () => {
   });
 
   it('leaves nothing behind when it was interrupted', async (t) => {
-    const { masters, directory, copy } = await stage(t);
+    const { masters, directory, copy } = await setUp(t);
     const broken: NodeTransport = {
       ...masters.transport,
       async stream(call) {
@@ -279,7 +282,7 @@ describe('a snapshot copy', { concurrency }, () => {
   });
 
   it('is encrypted only for the approved key', async (t) => {
-    const { copy } = await stage(t);
+    const { copy } = await setUp(t);
     const other = await identityToRecipient(await generateX25519Identity());
     await assert.rejects(
       copy({ recipient: other }),
@@ -288,13 +291,13 @@ describe('a snapshot copy', { concurrency }, () => {
   });
 
   it('reports a directory that cannot be written', async (t) => {
-    const { directory, copy } = await stage(t);
+    const { directory, copy } = await setUp(t);
     writeFileSync(directory, 'a file where a directory should be');
     await assert.rejects(copy(), fails('PreconditionFailed', /cannot write snapshot copies to .*copies/));
   });
 
   it('prunes the oldest cpr copy, and never other files', async (t) => {
-    const { masters, directory, copy } = await stage(t);
+    const { masters, directory, copy } = await setUp(t);
     const { path: first } = await copy();
     const foreign = ['notes.txt', 'etcd_fake_20200101T000000Z_x.age', 'etcd_other_20200101T000000Z_x.age'];
     for (const name of foreign) writeFileSync(join(directory, name), 'not ours');

@@ -9,8 +9,8 @@ import { isFailure } from '../../../../activities/failure.ts';
 import type { EtcdParameters } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { machineObject, operatorObject, podObject } from '../../support/etcd-platform.ts';
 import { fails } from '../../support/failures.ts';
-import { type FakeAnswer, type FakeCall, refused } from '../../support/fakes/api.ts';
-import { fakeEtcd, hashWords, lookWords } from '../../support/fakes/etcd.ts';
+import { type FakeCall, type FakeResponse, refused } from '../../support/fakes/api.ts';
+import { fakeEtcd, hashOutput, observeEtcdOutput } from '../../support/fakes/etcd.ts';
 
 const { signal } = new AbortController();
 const hex = (id: bigint) => id.toString(16);
@@ -22,7 +22,7 @@ const memberIds: Record<string, string> = {
 };
 
 /** The member on master-2 has been replaced: no member lists the old ID. */
-const pins: EtcdParameters = {
+const parameters: EtcdParameters = {
   runId: 'run-1',
   scripts: {},
   clusterId: hex(15669624906256097394n),
@@ -52,51 +52,58 @@ async function waiting(
   change?: Parameters<typeof fakeEtcd>[1],
 ) {
   const fake = await fakeEtcd(t, change);
-  const whole = { cluster: 'fake', pins, goal: 'recovered' as const, soakMs: 0, timeoutMs: 60_000, ...input };
+  const fullInput = {
+    cluster: 'fake',
+    pins: parameters,
+    goal: 'recovered' as const,
+    soakMs: 0,
+    timeoutMs: 60_000,
+    ...input,
+  };
   return {
     fake,
     waited: awaitEtcd(
       fake.cluster,
       fake.transport,
-      whole,
+      fullInput,
       input.soakMs === -1 ? AbortSignal.abort() : signal,
     ),
   };
 }
 
 /** Applies `change` to the operator object, starting with read number `from`. */
-function operatorSaying(change: (object: ReturnType<typeof operatorObject>) => void, from = 1) {
-  let asked = 0;
-  return ({ path }: FakeCall): FakeAnswer | undefined => {
+function operatorReporting(change: (object: ReturnType<typeof operatorObject>) => void, from = 1) {
+  let reads = 0;
+  return ({ path }: FakeCall): FakeResponse | undefined => {
     if (!path.endsWith('/etcds/cluster')) return undefined;
-    asked += 1;
+    reads += 1;
     const object = operatorObject(names);
-    if (asked >= from) change(object);
+    if (reads >= from) change(object);
     return { body: object };
   };
 }
 
-const newRevision = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3), 2);
+const newRevision = operatorReporting(({ status = {} }) => (status.latestAvailableRevision = 3), 2);
 /** The output on master-1 when only master-1 cannot reach master-2. */
 function unreached(node: string): string {
   const reached = '"health":true,"took":"17.806476ms"';
-  return lookWords(node)['member']?.replace(reached, '"health":false,"error":"refused"') ?? '';
+  return observeEtcdOutput(node)['member']?.replace(reached, '"health":false,"error":"refused"') ?? '';
 }
 
-function oldMachine({ path }: FakeCall): FakeAnswer | undefined {
+function oldMachine({ path }: FakeCall): FakeResponse | undefined {
   if (!path.endsWith('/machines')) return undefined;
   return { body: { items: [machineObject('master-2', '10.79.0.99')] } };
 }
 
 function otherHash({ node, script, args }: NodeScriptCall): Record<string, string> | undefined {
   if (script !== 'hash-etcd.sh' || node !== 'master-2') return undefined;
-  return { hash: hashWords('8761453617033895868', args?.[1] ?? '', '78') };
+  return { hash: hashOutput('8761453617033895868', args?.[1] ?? '', '78') };
 }
 
 async function slowHash({ node, script, args = [] }: NodeScriptCall): Promise<Record<string, string>> {
-  if (script !== 'hash-etcd.sh') return lookWords(node);
+  if (script !== 'hash-etcd.sh') return observeEtcdOutput(node);
   await sleep(300);
-  return { hash: hashWords(memberIds[node] ?? '', args[1] ?? '') };
+  return { hash: hashOutput(memberIds[node] ?? '', args[1] ?? '') };
 }
 
 /** A timeout that expires after the first check. */
@@ -156,14 +163,15 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
       t,
       { goal: 'voter', timeoutMs: short },
       {
-        node: ({ node }) => (node === 'master-1' ? lookWords(node, { member: unreached(node) }) : undefined),
+        node: ({ node }) =>
+          node === 'master-1' ? observeEtcdOutput(node, { member: unreached(node) }) : undefined,
       },
     );
     await assert.rejects(waited, fails('NotYetHealthy', /: master-1 cannot reach .* \(refused\)$/));
   });
 
   it('names the Machine whose old address blocks the new member', async (t) => {
-    const moved = { ...pins, target: { ...pins.target, addresses: ['10.79.0.23'] } };
+    const moved = { ...parameters, target: { ...parameters.target, addresses: ['10.79.0.23'] } };
     for (const goal of ['voter', 'recovered'] as const) {
       const { waited } = await waiting(t, { goal, pins: moved, timeoutMs: short }, { api: oldMachine });
       await assert.rejects(
@@ -202,7 +210,7 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
   });
 
   it('does not compare the data while another criterion fails', async (t) => {
-    const api = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3));
+    const api = operatorReporting(({ status = {} }) => (status.latestAvailableRevision = 3));
     const { fake, waited } = await waiting(t, { timeoutMs: short }, { api });
     await assert.rejects(waited, /the operator has settled: not at the latest revision/);
     assert.ok(!fake.ran.some((one) => one.endsWith('hash-etcd.sh')));
@@ -211,7 +219,7 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
   it('restarts the soak time and compares the data again when a criterion fails', async (t) => {
     let broken = false;
     let seen = 0;
-    const api = ({ path }: FakeCall): FakeAnswer | undefined => {
+    const api = ({ path }: FakeCall): FakeResponse | undefined => {
       if (!path.endsWith('/etcds/cluster')) return undefined;
       seen += 1;
       broken = seen === 2;
@@ -238,31 +246,32 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
   });
 
   it('polls only the API until the operator has settled, then checks everything', async (t) => {
-    const api = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3));
-    let asked = 0;
+    const api = operatorReporting(({ status = {} }) => (status.latestAvailableRevision = 3));
+    let reads = 0;
     const { fake, waited } = await waiting(
       t,
       {},
       {
         api: (call) => {
-          asked += call.path.endsWith('/etcds/cluster') ? 1 : 0;
-          return asked <= 3 ? api(call) : undefined;
+          reads += call.path.endsWith('/etcds/cluster') ? 1 : 0;
+          return reads <= 3 ? api(call) : undefined;
         },
       },
     );
     assert.ok((await waited).proofs.includes('all required data was read'));
-    assert.equal(asked, 5);
+    assert.equal(reads, 5);
     assert.equal(fake.ran.filter((one) => one.endsWith('observe-etcd.sh')).length, 6, 'two full checks');
   });
 
   it('reports every failed criterion on timeout', async (t) => {
-    const api = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3));
+    const api = operatorReporting(({ status = {} }) => (status.latestAvailableRevision = 3));
     const { waited } = await waiting(
       t,
       { timeoutMs: 1_800 },
       {
         api,
-        node: ({ node }) => (node === 'master-1' ? lookWords(node, { member: unreached(node) }) : undefined),
+        node: ({ node }) =>
+          node === 'master-1' ? observeEtcdOutput(node, { member: unreached(node) }) : undefined,
       },
     );
     await assert.rejects(waited, (error: Error) => {
@@ -273,14 +282,14 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
   });
 
   it('retries after a failed check', async (t) => {
-    let asked = 0;
+    let reads = 0;
     const api = ({ path }: FakeCall) => {
-      asked += path.endsWith('/pods') ? 1 : 0;
-      return asked <= 1 && path.endsWith('/pods') ? refused(500, 'no leader') : undefined;
+      reads += path.endsWith('/pods') ? 1 : 0;
+      return reads <= 1 && path.endsWith('/pods') ? refused(500, 'no leader') : undefined;
     };
     const { waited } = await waiting(t, { goal: 'rolled-out' }, { api });
     await waited;
-    assert.equal(asked, 2);
+    assert.equal(reads, 2);
   });
 
   it('stops immediately when aborted', async (t) => {
@@ -294,7 +303,7 @@ describe('the quorum guard', { concurrency: 2 }, () => {
     'CheckSafeToScaleCluster found 2 healthy member(s) out of the 3 required by the HAScalingStrategy';
 
   it('is shut when the operator reports it, with the operator message', async (t) => {
-    const api = operatorSaying(({ status = {} }) => {
+    const api = operatorReporting(({ status = {} }) => {
       status.conditions = [
         { type: 'RevisionControllerDegraded', status: 'True', reason: 'SyncError', message },
       ];
@@ -316,8 +325,8 @@ describe('the quorum guard', { concurrency: 2 }, () => {
     const { cluster, transport } = await fakeEtcd(t, {
       api: ({ path }) => (path.endsWith('/etcds/cluster') ? refused(503, 'no leader') : undefined),
     });
-    const gate = await readQuorumGuard(cluster, transport, signal);
-    assert.equal(gate.gate, 'unknown');
-    assert.match(gate.because, /no leader/);
+    const guard = await readQuorumGuard(cluster, transport, signal);
+    assert.equal(guard.gate, 'unknown');
+    assert.match(guard.because, /no leader/);
   });
 });

@@ -8,16 +8,19 @@ import { type Reading, unknown, valueOf } from '../../../../domain/cluster/readi
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { decideEtcdRecovery } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
 import { refused } from '../../support/fakes/api.ts';
-import { fakeEtcd, type FakeEtcd, gone, lookWords, secretKey } from '../../support/fakes/etcd.ts';
+import { fakeEtcd, type FakeEtcd, gone, observeEtcdOutput, secretKey } from '../../support/fakes/etcd.ts';
 
 const { signal } = new AbortController();
 
-function look({ cluster, transport }: FakeEtcd): Promise<EtcdObservation> {
+function observe({ cluster, transport }: FakeEtcd): Promise<EtcdObservation> {
   return observeEtcd(cluster, transport, { signal });
 }
 
-async function lookAt(t: TestContext, change?: Parameters<typeof fakeEtcd>[1]): Promise<EtcdObservation> {
-  return look(await fakeEtcd(t, change));
+async function observeWith(
+  t: TestContext,
+  change?: Parameters<typeof fakeEtcd>[1],
+): Promise<EtcdObservation> {
+  return observe(await fakeEtcd(t, change));
 }
 
 function decide(observation: EtcdObservation) {
@@ -41,7 +44,7 @@ function whyOf(reading: Reading<unknown> | undefined): string {
 describe('observeEtcd', { concurrency: 2 }, () => {
   it('reads everything that a decision needs, and recognizes a healthy cluster', async (t) => {
     const fake = await fakeEtcd(t);
-    const seen = await look(fake);
+    const seen = await observe(fake);
     const verdict = decide(seen);
     assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdHealthy');
     const readings = seen.masters.flatMap(({ view, node, machine, pod, kubelet, host, certificates, room }) =>
@@ -65,14 +68,14 @@ describe('observeEtcd', { concurrency: 2 }, () => {
 
   it('stays within its budget, reports its cost, and only reads', async (t) => {
     const fake = await fakeEtcd(t);
-    const { cost } = await look(fake);
+    const { cost } = await observe(fake);
     assert.equal(cost.apiCalls, fake.api.calls.length);
     assert.ok(cost.apiCalls < 30, `${cost.apiCalls} calls`);
     assert.ok(fake.api.calls.every(({ method }) => method === 'GET'));
   });
 
   it('takes only certificate metadata from the Secrets', async (t) => {
-    const seen = await lookAt(t);
+    const seen = await observeWith(t);
     const [master] = seen.masters;
     const facts = valueOf(master?.certificates ?? assert.fail());
     const [peer] = facts?.secrets ?? [];
@@ -88,15 +91,15 @@ describe('observeEtcd', { concurrency: 2 }, () => {
 
   it('distinguishes a missing Secret from a forbidden one', async (t) => {
     const name = 'etcd-serving-master-1';
-    const seen = await lookAt(t, {
+    const seen = await observeWith(t, {
       api: ({ path }) => {
         if (path.endsWith(`/secrets/${name}`)) return gone(name);
         return path.endsWith('/secrets/etcd-peer-master-2') ? refused(403, 'not allowed') : undefined;
       },
     });
-    const [whole, lacking, hidden] = seen.masters.map(({ certificates }) => certificates);
+    const [complete, lacking, hidden] = seen.masters.map(({ certificates }) => certificates);
     assert.deepEqual(
-      valueOf(whole ?? assert.fail())?.secrets.map(({ state }) => state),
+      valueOf(complete ?? assert.fail())?.secrets.map(({ state }) => state),
       ['present', 'present', 'present'],
     );
     assert.deepEqual(
@@ -113,7 +116,7 @@ describe('observeEtcd', { concurrency: 2 }, () => {
           ? refused(404, 'page not found')
           : undefined,
     });
-    const seen = await look(fake);
+    const seen = await observe(fake);
     for (const reading of [seen.operator, seen.version, seen.pools, seen.topology])
       assert.match(whyOf(reading), /404/);
     assert.deepEqual(valueOf(seen.remediators), []);
@@ -124,7 +127,7 @@ describe('observeEtcd', { concurrency: 2 }, () => {
 
   it('queries every member without the API, which it tries only once', async (t) => {
     const fake = await fakeEtcd(t, { api: () => refused(503, 'starting') });
-    const seen = await look(fake);
+    const seen = await observe(fake);
     assert.equal(fake.api.calls.length, 1);
     assert.equal(seen.masters[2]?.view.members.known, true);
     assert.match(whyOf(seen.masters[2]?.node), /starting/);
@@ -147,7 +150,7 @@ describe('observeEtcd', { concurrency: 2 }, () => {
   });
 
   it('reports why a master is unreachable, and still observes the others', async (t) => {
-    const seen = await lookAt(t, {
+    const seen = await observeWith(t, {
       node: ({ node }) =>
         node === 'master-1' ? Promise.reject(failure('NodeUnreachable', 'connection refused')) : undefined,
     });
@@ -159,13 +162,15 @@ describe('observeEtcd', { concurrency: 2 }, () => {
   });
 
   it('discards invalid disk values but keeps the responses of the member', async (t) => {
-    const seen = await lookAt(t, { node: ({ node }) => lookWords(node, { 'data.state': 'fine' }) });
+    const seen = await observeWith(t, {
+      node: ({ node }) => observeEtcdOutput(node, { 'data.state': 'fine' }),
+    });
     assert.match(whyOf(seen.masters[0]?.host), /data.state/);
     assert.equal(seen.masters[0]?.view.status.known, true);
   });
 
   it('assumes that a remediator may act on masters when their Machines are unknown', async (t) => {
-    const seen = await lookAt(t, {
+    const seen = await observeWith(t, {
       api: ({ path }) => {
         if (path.endsWith('/machines')) return refused(403, 'no');
         if (!path.endsWith('/machinehealthchecks')) return undefined;
@@ -188,12 +193,12 @@ describe('observeEtcd', { concurrency: 2 }, () => {
 
   it('reports free space for copies, even if the directory does not exist yet', async (t) => {
     const fake = await fakeEtcd(t);
-    assert.deepEqual(valueOf((await look(fake)).copies), { recipient: '', freeBytes: 0 });
+    assert.deepEqual(valueOf((await observe(fake)).copies), { recipient: '', freeBytes: 0 });
     const directory = '/tmp/not-made-yet/copies/of/snapshots';
     fake.cluster.snapshots = { directory, recipient: 'age1x', keep: {} as never };
-    const place = valueOf((await look(fake)).copies);
-    assert.equal(place?.recipient, 'age1x');
-    assert.ok((place?.freeBytes ?? 0) > 0);
+    const destination = valueOf((await observe(fake)).copies);
+    assert.equal(destination?.recipient, 'age1x');
+    assert.ok((destination?.freeBytes ?? 0) > 0);
   });
 
   it('stops when aborted', async (t) => {

@@ -10,10 +10,10 @@ import {
 import { parseView } from '../../../../activities/etcd/parse/member-view.ts';
 import { parseResponses } from '../../../../activities/etcd/parse/responses.ts';
 import { isMemberId } from '../../../../domain/cluster/etcd/member-id.ts';
-import { alarms, members, memberWords, reach, status } from '../../support/etcd-words.ts';
+import { alarms, memberOutput, members, reach, status } from '../../support/etcdctl-output.ts';
 
 /** `endpoint health` output in which every endpoint is unhealthy with this error. */
-function allSay(error: string): string {
+function allUnhealthy(error: string): string {
   return reach.replaceAll('"health":true', `"health":false,"error":${JSON.stringify(error)}`);
 }
 
@@ -33,9 +33,9 @@ describe('parsing etcdctl output', () => {
     assert.equal(old.leader, 4989362199670072499n.toString(16));
     const more =
       '"dbSizeInUse":3026944,"storageVersion":"3.6.0","dbSizeQuota":8589934592,"errors":["etcdserver: no leader"]';
-    const young = parseStatus(status.replace('"dbSizeInUse":3026944', more)).status;
-    assert.equal(young.dbQuotaBytes, 8_589_934_592);
-    assert.deepEqual(young.errors, ['etcdserver: no leader']);
+    const newer = parseStatus(status.replace('"dbSizeInUse":3026944', more)).status;
+    assert.equal(newer.dbQuotaBytes, 8_589_934_592);
+    assert.deepEqual(newer.errors, ['etcdserver: no leader']);
   });
 
   it('reports leader 0 when there is no leader', () => {
@@ -85,14 +85,14 @@ describe('parsing etcdctl output', () => {
 
   it('counts a member as healthy if it only reports an alarm', () => {
     const list = parseMembers(members).members;
-    const under = parseReachability(allSay('Active Alarm(s): NOSPACE '), list);
+    const under = parseReachability(allUnhealthy('Active Alarm(s): NOSPACE '), list);
     assert.deepEqual(
       under.map(({ healthy, detail }) => [healthy, detail.trim()]),
       list.map(() => [true, 'Active Alarm(s): NOSPACE']),
     );
     for (const other of ['Unable to fetch the alarm list', 'no: Active Alarm(s): NOSPACE']) {
       assert.ok(
-        parseReachability(allSay(other), list).every(({ healthy }) => !healthy),
+        parseReachability(allUnhealthy(other), list).every(({ healthy }) => !healthy),
         other,
       );
     }
@@ -144,14 +144,14 @@ describe('parsing etcdctl output', () => {
 describe('framed responses', () => {
   it('cannot be terminated by a member name', () => {
     const name = '\\n@@end members 0 \\n@@ask read';
-    const text = memberWords({ members: members.replace('"master-2"', `"${name}"`) });
-    const answers = parseResponses(text);
-    assert.deepEqual([...answers.keys()], ['status', 'read', 'members', 'alarms', 'reach']);
-    assert.match(parseMembers(answers.get('members')?.stdout ?? '').members[2]?.name ?? '', /^\(altered\)/);
+    const text = memberOutput({ members: members.replace('"master-2"', `"${name}"`) });
+    const responses = parseResponses(text);
+    assert.deepEqual([...responses.keys()], ['status', 'read', 'members', 'alarms', 'reach']);
+    assert.match(parseMembers(responses.get('members')?.stdout ?? '').members[2]?.name ?? '', /^\(altered\)/);
   });
 
   it('are omitted when truncated', () => {
-    const text = memberWords();
+    const text = memberOutput();
     assert.deepEqual(
       [...parseResponses(text.slice(0, text.indexOf('@@end members'))).keys()],
       ['status', 'read'],
@@ -163,7 +163,7 @@ const running = 'etcd\tCONTAINER_RUNNING\t9f0a\netcdctl\tCONTAINER_RUNNING\t77';
 
 function viewOf(change: Record<string, string> = {}) {
   return parseView(
-    { containers: running, member: memberWords(), memberError: '', ...change },
+    { containers: running, member: memberOutput(), memberError: '', ...change },
     'etcdctl on master-1',
   );
 }
@@ -191,21 +191,21 @@ describe('one member’s view', () => {
   });
 
   it('has a failed read and no member list without quorum', () => {
-    const lonely = viewOf({
-      member: memberWords({ read: undefined }, { read: 'Error: context deadline exceeded' }),
+    const isolated = viewOf({
+      member: memberOutput({ read: undefined }, { read: 'Error: context deadline exceeded' }),
     });
-    assert.equal(lonely.status.known, true);
-    assert.deepEqual(lonely.read.known && lonely.read.value, {
+    assert.equal(isolated.status.known, true);
+    assert.deepEqual(isolated.read.known && isolated.read.value, {
       healthy: false,
       detail: 'Error: context deadline exceeded',
     });
-    assert.equal(lonely.members.known, false);
-    assert.equal(lonely.reach.known, false);
+    assert.equal(isolated.members.known, false);
+    assert.equal(isolated.reach.known, false);
   });
 
   it('still identifies the member when only the status query timed out', () => {
     const late = viewOf({
-      member: memberWords({ status: undefined }, { status: 'context deadline exceeded' }),
+      member: memberOutput({ status: undefined }, { status: 'context deadline exceeded' }),
     });
     assert.equal(late.status.known, false);
     assert.equal(late.self.known && late.self.value.memberId, 8452567673654210949n.toString(16));
@@ -214,14 +214,14 @@ describe('one member’s view', () => {
 
   it('does not blame the member for a mismatched client key', () => {
     const why = 'Error: tls: private key does not match public key';
-    const view = viewOf({ member: memberWords({ read: undefined }, { read: why }) });
+    const view = viewOf({ member: memberOutput({ read: undefined }, { read: why }) });
     assert.equal(view.read.known, false);
     assert.match(view.read.known ? '' : view.read.why, /private key/);
   });
 
   it('is unknown when the list and the status came from different members', () => {
     const other = members.replace('"member_id":8452567673654210949', '"member_id":8761453617033895868');
-    const view = viewOf({ member: memberWords({ members: other }) });
+    const view = viewOf({ member: memberOutput({ members: other }) });
     assert.equal(view.members.known, false);
     assert.match(view.members.known ? '' : view.members.why, /member list from/);
     assert.equal(view.reach.known, false);
@@ -229,7 +229,7 @@ describe('one member’s view', () => {
 
   it('contains the reachable members although etcdctl exits with an error', () => {
     const dead = reach.replace('"health":true,"took":"17.806476ms"', '"health":false,"error":"no"');
-    const view = viewOf({ member: memberWords({ reach: dead }, { reach: 'Error: unhealthy cluster' }) });
+    const view = viewOf({ member: memberOutput({ reach: dead }, { reach: 'Error: unhealthy cluster' }) });
     assert.equal(view.reach.known && view.reach.value.filter(({ healthy }) => healthy).length, 2);
   });
 

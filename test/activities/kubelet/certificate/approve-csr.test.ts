@@ -9,8 +9,8 @@ import { until } from '../../../temporal/support/processes.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import { refused } from '../../support/fakes/api.ts';
-import { fakeCluster, type FakeCluster, kubeletRequest } from '../../support/fakes/cluster.ts';
-import { healthyWords, stubLane } from '../../support/stub-lane.ts';
+import { fakeCluster, type FakeCluster, kubeletCsr } from '../../support/fakes/cluster.ts';
+import { healthyOutput, stubTransport } from '../../support/stub-transport.ts';
 
 const input: ApproveCsrInput = {
   cluster: 'fake',
@@ -26,8 +26,8 @@ const { signal } = new AbortController();
 const options = { by: 'the test', settleMs: 20 };
 
 /** The node has no certificate unless `output` overrides that. */
-function approve(cluster: FakeCluster, words: Record<string, string> = {}) {
-  const transport = stubLane(async () => healthyWords(words));
+function approve(cluster: FakeCluster, output: Record<string, string> = {}) {
+  const transport = stubTransport(async () => healthyOutput(output));
   return approveKubeletCsr({ cluster: cluster.connection, transport, signal }, input, options);
 }
 
@@ -38,7 +38,7 @@ const puts = ({ api }: FakeCluster) => api.calls.filter(({ method }) => method =
 describe('approveKubeletCsr', { concurrency: 4 }, () => {
   it('approves the only new CSR, and records the approver', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('old'), await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('old'), await kubeletCsr('new')];
     const done = await approve(cluster);
     assert.deepEqual([done.changed, done.name, done.uid], [true, 'new', 'uid-new']);
     const [condition] = cluster.csrs[1]?.status?.conditions ?? [];
@@ -59,47 +59,47 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
   for (const [what, { subject, enough, ...validity }] of Object.entries(certificates)) {
     it(`${enough ? 'approves nothing' : 'approves the CSR'} when the node has ${what}`, async (t) => {
       const cluster = await fakeCluster(t);
-      cluster.csrs = [await kubeletRequest('new')];
+      cluster.csrs = [await kubeletCsr('new')];
       const { pem } = await certificate(subject, validity);
       const nodeTime = new Date().toISOString();
-      const words = { nodeTime, certState: 'present', certLink: 'kubelet-client-1.pem', certPem: pem };
-      assert.equal((await approve(cluster, words)).changed, !enough);
+      const output = { nodeTime, certState: 'present', certLink: 'kubelet-client-1.pem', certPem: pem };
+      assert.equal((await approve(cluster, output)).changed, !enough);
       assert.equal(puts(cluster).length, enough ? 0 : 1);
     });
   }
 
   it('checks the node during the settle time, and approves nothing until the node responds', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
-    const answered = Promise.withResolvers<Record<string, string>>();
-    const transport = stubLane(() => answered.promise);
+    cluster.csrs = [await kubeletCsr('new')];
+    const response = Promise.withResolvers<Record<string, string>>();
+    const transport = stubTransport(() => response.promise);
     const done = approveKubeletCsr({ cluster: cluster.connection, transport, signal }, input, options);
     await until(() => lists(cluster) === 2);
     await sleep(100);
     assert.equal(puts(cluster).length, 0);
-    answered.resolve(healthyWords());
+    response.resolve(healthyOutput());
     assert.equal((await done).changed, true);
   });
 
   it('approves nothing if the node has its own certificate, however many CSRs exist', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('one'), await kubeletRequest('two')];
+    cluster.csrs = [await kubeletCsr('one'), await kubeletCsr('two')];
     const { pem } = await certificate('O=system:nodes, CN=system:node:master-1');
     const nodeTime = new Date().toISOString();
-    const words = { nodeTime, certState: 'present', certLink: 'kubelet-client-1.pem', certPem: pem };
-    assert.equal((await approve(cluster, words)).changed, false);
+    const output = { nodeTime, certState: 'present', certLink: 'kubelet-client-1.pem', certPem: pem };
+    assert.equal((await approve(cluster, output)).changed, false);
     assert.equal(puts(cluster).length, 0);
   });
 
   it('continues when the node cannot be checked', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     assert.equal((await approve(cluster, { certState: 'nonsense' })).changed, true);
   });
 
   it('sends nothing the second time', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     await approve(cluster);
     assert.equal((await approve(cluster)).changed, false);
     assert.equal(puts(cluster).length, 1);
@@ -107,7 +107,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('rereads the CSR after a conflict', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     let conflicts = 0;
     cluster.interfere = ({ method }) =>
       method === 'PUT' && conflicts++ < 2 ? refused(409, 'modified') : undefined;
@@ -117,7 +117,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('reads back and does not approve twice if the response was lost after the approval', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     cluster.interfere = ({ method }) => (method === 'PUT' ? 'after' : undefined);
     assert.equal((await approve(cluster)).changed, true);
     assert.equal(puts(cluster).length, 1);
@@ -125,7 +125,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('leaves the approval to the next attempt if the request was lost', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     cluster.interfere = ({ method }) => (method === 'PUT' ? 'cut' : undefined);
     await assert.rejects(approve(cluster), fails('ApiUnreachable'));
     cluster.interfere = () => undefined;
@@ -134,10 +134,10 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('waits for a late CSR', async (t) => {
     const cluster = await fakeCluster(t);
-    const late = await kubeletRequest('new');
-    let looks = 0;
+    const late = await kubeletCsr('new');
+    let polls = 0;
     cluster.interfere = () => {
-      if (++looks === 2) cluster.csrs = [late];
+      if (++polls === 2) cluster.csrs = [late];
       return undefined;
     };
     assert.equal((await approve(cluster)).name, 'new');
@@ -145,11 +145,11 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('approves nothing if a second CSR appears during the settle time', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('first')];
-    const second = await kubeletRequest('second');
-    let looks = 0;
+    cluster.csrs = [await kubeletCsr('first')];
+    const second = await kubeletCsr('second');
+    let polls = 0;
     cluster.interfere = ({ path }) => {
-      if (path.endsWith('/certificatesigningrequests') && ++looks === 2) cluster.csrs.push(second);
+      if (path.endsWith('/certificatesigningrequests') && ++polls === 2) cluster.csrs.push(second);
       return undefined;
     };
     await assert.rejects(approve(cluster), fails('TwoMatchingCsrs'));
@@ -158,12 +158,12 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('waits for a late certificate', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     cluster.signs = false;
-    let looks = 0;
+    let polls = 0;
     cluster.interfere = ({ method }) => {
       const [csr] = cluster.csrs;
-      if (method === 'GET' && csr?.status?.conditions && ++looks === 2) csr.status.certificate = 'c2lnbmVk';
+      if (method === 'GET' && csr?.status?.conditions && ++polls === 2) csr.status.certificate = 'c2lnbmVk';
       return undefined;
     };
     assert.equal((await approve(cluster)).changed, true);
@@ -173,13 +173,13 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     [
       {
         name: 'two CSRs match',
-        requests: async () => [await kubeletRequest('one'), await kubeletRequest('two')],
+        requests: async () => [await kubeletCsr('one'), await kubeletCsr('two')],
         type: 'TwoMatchingCsrs',
       },
       {
         name: 'the CSR was denied',
         requests: async () => [
-          { ...(await kubeletRequest('new')), status: { conditions: [{ type: 'Denied' }] } },
+          { ...(await kubeletCsr('new')), status: { conditions: [{ type: 'Denied' }] } },
         ],
         type: 'CsrDenied',
       },
@@ -187,7 +187,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
         name: 'the CSR was approved and then failed',
         requests: async () => [
           {
-            ...(await kubeletRequest('new')),
+            ...(await kubeletCsr('new')),
             status: { conditions: [{ type: 'Approved' }, { type: 'Failed' }] },
           },
         ],
@@ -203,7 +203,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     });
   }
 
-  const strangers = {
+  const mismatches = {
     'another node': { subject: 'O=system:nodes, CN=system:node:master-2' },
     'cluster-admin': { subject: 'O=system:masters, CN=system:node:master-1' },
     'two organizations': { subject: 'O=system:nodes, O=system:masters, CN=system:node:master-1' },
@@ -211,10 +211,10 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     'subject alternative names': { dnsName: 'master-1' },
     'another requester': { username: 'system:admin' },
   };
-  for (const [name, change] of Object.entries(strangers)) {
+  for (const [name, change] of Object.entries(mismatches)) {
     it(`ignores a CSR with ${name}`, async (t) => {
       const cluster = await fakeCluster(t);
-      cluster.csrs = [await kubeletRequest('strange', change), await kubeletRequest('new')];
+      cluster.csrs = [await kubeletCsr('strange', change), await kubeletCsr('new')];
       assert.equal((await approve(cluster)).name, 'new');
       assert.equal(cluster.csrs[0]?.status?.conditions, undefined);
     });
@@ -222,27 +222,27 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   it('ignores a CSR that cannot be parsed', async (t) => {
     const cluster = await fakeCluster(t);
-    const broken = await kubeletRequest('broken');
+    const broken = await kubeletCsr('broken');
     broken.spec = {
       ...broken.spec,
       request: Buffer.from('-----BEGIN CERTIFICATE REQUEST-----').toString('base64'),
     };
-    cluster.csrs = [broken, await kubeletRequest('new')];
+    cluster.csrs = [broken, await kubeletCsr('new')];
     assert.equal((await approve(cluster)).name, 'new');
   });
 
   it('fails without permission to approve', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     cluster.interfere = ({ method }) => (method === 'PUT' ? refused(403, 'forbidden') : undefined);
     await assert.rejects(approve(cluster), fails('ApiForbidden'));
   });
 
   it('fails if the CSR was replaced by another with the same name', async (t) => {
     const cluster = await fakeCluster(t);
-    cluster.csrs = [await kubeletRequest('new')];
+    cluster.csrs = [await kubeletCsr('new')];
     const other = {
-      ...(await kubeletRequest('new')),
+      ...(await kubeletCsr('new')),
       metadata: { name: 'new', uid: 'uid-of-another', resourceVersion: '9' },
     };
     cluster.interfere = ({ method, path }) =>

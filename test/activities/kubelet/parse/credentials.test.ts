@@ -7,8 +7,8 @@ import {
   accept,
   admins,
   giveCertificate,
-  look,
-  own,
+  nodeSubject,
+  observeKubelet,
   pemOf,
   pki,
   put,
@@ -27,7 +27,7 @@ describe('the kubelet identity', { concurrency: 4 }, () => {
     await withAdminKubeconfigs(node);
     await giveCertificate(node);
     node.setIdentity('kubeconfig', 'system:node:master-1', 'system:nodes', 'system:authenticated');
-    const { identity, adminKubeconfigs } = await look(node);
+    const { identity, adminKubeconfigs } = await observeKubelet(node);
     assert.deepEqual(identity, {
       accepted: 'yes',
       detail: 'yes',
@@ -45,19 +45,19 @@ describe('the kubelet identity', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await giveCertificate(node);
     node.setIdentity('kubeconfig', 'system:node:master-2', 'system:nodes');
-    const { identity } = await look(node);
+    const { identity } = await observeKubelet(node);
     assert.deepEqual([identity.accepted, identity.username], ['yes', 'system:node:master-2']);
   });
 
   it('is rejected, or unknown when the API server does not respond', async (t) => {
     const node = fakeNode(t);
-    const { accepted, detail } = (await look(node)).identity;
+    const { accepted, detail } = (await observeKubelet(node)).identity;
     assert.equal(accepted, 'unknown');
     assert.match(detail, /^unable to read client-cert .*current.pem$/);
     await giveCertificate(node);
-    assert.deepEqual((await look(node)).identity, { accepted: 'rejected', detail: 'Unauthorized' });
+    assert.deepEqual((await observeKubelet(node)).identity, { accepted: 'rejected', detail: 'Unauthorized' });
     node.write('fake/api-down', 'Unable to connect to the server: dial tcp: i/o timeout');
-    const { identity } = await look(node);
+    const { identity } = await observeKubelet(node);
     assert.equal(identity.accepted, 'unknown');
     assert.match(identity.detail, /exit code 1: Unable to connect/);
   });
@@ -66,20 +66,20 @@ describe('the kubelet identity', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await giveCertificate(node);
     node.write('fake/who/kubeconfig', '<html>login</html>');
-    assert.equal((await look(node)).identity.accepted, 'unknown');
+    assert.equal((await observeKubelet(node)).identity.accepted, 'unknown');
   });
 });
 
 describe('an endpoint that drops connections', { concurrency: 4 }, () => {
   it('is retried, so two dropped connections leave nothing unknown', async (t) => {
     const node = fakeNode(t);
-    const valid = await certificate(own);
+    const valid = await certificate(nodeSubject);
     put(node, 'kubelet-client-2026-10-01.pem', pemOf(valid), 50);
     await giveCertificate(node);
     accept(node, valid);
     // The concurrent etcd and API server health checks also use curl.
     drop(node, 2);
-    const { identity, bootstrap, clientFiles } = await look(node);
+    const { identity, bootstrap, clientFiles } = await observeKubelet(node);
     assert.deepEqual([identity.accepted, bootstrap.accepted], ['rejected', 'rejected']);
     assert.deepEqual(
       clientFiles.map(({ accepted }) => accepted),
@@ -91,7 +91,7 @@ describe('an endpoint that drops connections', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await giveCertificate(node);
     drop(node, 100);
-    const { identity, bootstrap } = await look(node);
+    const { identity, bootstrap } = await observeKubelet(node);
     assert.deepEqual([identity.accepted, bootstrap.accepted], ['unknown', 'unknown']);
     assert.equal(node.calls().filter((call) => call === 'who is /var/lib/kubelet/kubeconfig').length, 3);
     assert.equal(node.read('fake/drops-may').trim().split('\n').length, 97);
@@ -109,7 +109,7 @@ describe('an overloaded node', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     writeWithComment(node);
     node.write('fake/slow', 'too long\n');
-    const { kubeconfig, bootstrap } = await look(node);
+    const { kubeconfig, bootstrap } = await observeKubelet(node);
     assert.deepEqual([kubeconfig.state, bootstrap.file.state], ['present', 'present']);
   });
 
@@ -117,20 +117,20 @@ describe('an overloaded node', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     writeWithComment(node);
     node.write('fake/slow', 'too long\n'.repeat(100));
-    await assert.rejects(look(node), /kubectl timed out after 10 s reading/);
+    await assert.rejects(observeKubelet(node), /kubectl timed out after 10 s reading/);
   });
 });
 
 describe("the kubelet's certificate files", { concurrency: 4 }, () => {
   it('are listed newest first, and the valid one is tried against the API', async (t) => {
     const node = fakeNode(t);
-    const valid = await certificate(own);
+    const valid = await certificate(nodeSubject);
     put(node, 'kubelet-client-2026-10-01.pem', pemOf(valid), 50);
     put(node, 'kubelet-client-2026-11-01.pem', '', 10);
     put(node, 'kubelet-server-2026-11-01.pem', pemOf(await certificate('CN=serving')));
     symlinkSync('gone.pem', join(node.root, pki, 'kubelet-client-current.pem'));
     accept(node, valid);
-    const { clientFiles } = await look(node);
+    const { clientFiles } = await observeKubelet(node);
     assert.deepEqual(
       clientFiles.map(({ path, isCurrent, keyMatches, accepted, certificate: one }) => ({
         path,
@@ -161,18 +161,18 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
   it('are not tried if they are expired, belong to another node or lack their key', async (t) => {
     const node = fakeNode(t);
     const past = { notAfter: new Date(Date.now() - 60_000) };
-    const [expired, other, keyless, stranger] = [
-      await certificate(own, past),
+    const [expired, other, keyless, unrelated] = [
+      await certificate(nodeSubject, past),
       await certificate('O=system:nodes, CN=system:node:master-10'),
-      await certificate(own),
-      await certificate(own),
+      await certificate(nodeSubject),
+      await certificate(nodeSubject),
     ];
     put(node, 'kubelet-client-1.pem', pemOf(expired));
     put(node, 'kubelet-client-2.pem', pemOf(other));
     put(node, 'kubelet-client-3.pem', keyless.pem);
-    put(node, 'kubelet-client-4.pem', keyless.pem + stranger.key);
-    accept(node, expired, other, keyless, stranger);
-    const { clientFiles } = await look(node);
+    put(node, 'kubelet-client-4.pem', keyless.pem + unrelated.key);
+    accept(node, expired, other, keyless, unrelated);
+    const { clientFiles } = await observeKubelet(node);
     assert.deepEqual(
       clientFiles.map(({ accepted }) => accepted),
       ['unknown', 'unknown', 'unknown', 'unknown'],
@@ -187,9 +187,9 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     const node = fakeNode(t);
     accept(node);
     for (const number of [1, 2, 3, 4, 5]) {
-      put(node, `kubelet-client-${number}.pem`, pemOf(await certificate(own)), number);
+      put(node, `kubelet-client-${number}.pem`, pemOf(await certificate(nodeSubject)), number);
     }
-    const { clientFiles } = await look(node);
+    const { clientFiles } = await observeKubelet(node);
     assert.deepEqual(
       clientFiles.map(({ accepted }) => accepted),
       ['rejected', 'rejected', 'rejected', 'unknown', 'unknown'],
@@ -198,10 +198,10 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
 
   it('reuse the identity check for the current certificate', async (t) => {
     const node = fakeNode(t);
-    put(node, 'kubelet-client-1.pem', pemOf(await certificate(own)));
+    put(node, 'kubelet-client-1.pem', pemOf(await certificate(nodeSubject)));
     symlinkSync('kubelet-client-1.pem', join(node.root, pki, 'kubelet-client-current.pem'));
     node.setIdentity('kubeconfig', 'system:node:master-1', 'system:nodes');
-    const { clientFiles } = await look(node);
+    const { clientFiles } = await observeKubelet(node);
     assert.deepEqual(
       clientFiles.map(({ isCurrent, accepted }) => [isCurrent, accepted]),
       [[true, 'yes']],
@@ -217,10 +217,10 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     await withAdminKubeconfigs(node);
     node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/localhost.kubeconfig`));
     node.setIdentity('kubeconfig', 'system:admin', 'system:masters');
-    put(node, 'kubelet-client-1.pem', pemOf(await certificate(own)));
+    put(node, 'kubelet-client-1.pem', pemOf(await certificate(nodeSubject)));
     symlinkSync('kubelet-client-1.pem', join(node.root, pki, 'kubelet-client-current.pem'));
     accept(node);
-    const { clientFiles } = await look(node);
+    const { clientFiles } = await observeKubelet(node);
     assert.deepEqual(
       clientFiles.map(({ accepted }) => accepted),
       ['rejected'],
@@ -229,8 +229,8 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
 
   it('include the current file when it is not a symlink', async (t) => {
     const node = fakeNode(t);
-    put(node, 'kubelet-client-current.pem', pemOf(await certificate(own)));
-    const { clientFiles, clientCertificate } = await look(node);
+    put(node, 'kubelet-client-current.pem', pemOf(await certificate(nodeSubject)));
+    const { clientFiles, clientCertificate } = await observeKubelet(node);
     assert.deepEqual(
       clientFiles.map(({ isCurrent }) => isCurrent),
       [true],
@@ -241,8 +241,8 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
   it('with hostile names are listed, marked as altered, and never executed', async (t) => {
     const node = fakeNode(t);
     put(node, 'kubelet-client-$(touch owned)`id`\n\u001b[31m.pem', '');
-    put(node, 'kubelet-client--out=x.pem', pemOf(await certificate(own)));
-    const { clientFiles } = await look(node);
+    put(node, 'kubelet-client--out=x.pem', pemOf(await certificate(nodeSubject)));
+    const { clientFiles } = await observeKubelet(node);
     assert.equal(clientFiles.length, 2);
     const hostile = clientFiles.find(({ path }) => path.includes('touch'));
     assert.match(hostile?.path ?? '', /^\(altered\) /);

@@ -10,7 +10,7 @@ const header = {
   revision: '5918',
   raft_term: '4',
 };
-const answers: Record<string, object> = {
+const responses: Record<string, object> = {
   status: {
     header,
     version: '3.5.16',
@@ -43,7 +43,7 @@ function withMember(t: TestContext, change: Record<string, object | undefined> =
   node.write(`${certificates}/configmaps/etcd-all-bundles/server-ca-bundle.crt`, 'authorities');
   for (const half of ['crt', 'key'])
     node.write(`${certificates}/secrets/etcd-all-certs/etcd-peer-master-1.${half}`, half);
-  for (const [name, answer] of Object.entries({ ...answers, ...change }))
+  for (const [name, answer] of Object.entries({ ...responses, ...change }))
     if (answer) node.write(`fake/http-${port}/${name}`, JSON.stringify(answer));
   return node;
 }
@@ -107,14 +107,14 @@ describe('the etcd member on a master', { concurrency: 4 }, () => {
   it('fails the linearizable read on a timeout, and leaves it unknown on a refused connection', async (t) => {
     const node = withMember(t);
     node.write('fake/hangs-2379', '');
-    const silent = await memberOf(node);
-    assert.deepEqual(silent.read.known && silent.read.value, {
+    const unresponsive = await memberOf(node);
+    assert.deepEqual(unresponsive.read.known && unresponsive.read.value, {
       healthy: false,
       detail: 'no response within 4 s',
     });
-    assert.equal(silent.status.known, false);
-    const away = await memberOf(withMember(t, {}, 1));
-    assert.equal(!away.read.known && away.read.why, 'connection refused');
+    assert.equal(unresponsive.status.known, false);
+    const unreachable = await memberOf(withMember(t, {}, 1));
+    assert.equal(!unreachable.read.known && unreachable.read.why, 'connection refused');
   });
 
   it('is unknown without a client certificate', async (t) => {

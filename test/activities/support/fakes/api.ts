@@ -21,7 +21,7 @@ export interface FakeCall {
 }
 
 /** How the fake API server responds to a call. */
-export type FakeAnswer =
+export type FakeResponse =
   | { status?: number; body: unknown; gzip?: boolean }
   /** Never responds. */
   | 'hang'
@@ -41,7 +41,7 @@ export const apiToken = 'token-of-cpr-that-no-log-may-show';
 /** A fake HTTPS API server on a free port. It closes when the test ends. */
 export async function fakeApi(
   t: TestContext,
-  answer: (call: FakeCall) => FakeAnswer,
+  answer: (call: FakeCall) => FakeResponse,
   {
     trusted = true,
     serving = serverCertificate(),
@@ -97,7 +97,7 @@ async function serve(
   response: ServerResponse,
   calls: FakeCall[],
   tokens: string[],
-  answer: (call: FakeCall) => FakeAnswer,
+  answer: (call: FakeCall) => FakeResponse,
 ): Promise<void> {
   const chunks: Buffer[] = [];
   for await (const chunk of request as AsyncIterable<Buffer>) chunks.push(chunk);
@@ -107,15 +107,15 @@ async function serve(
   const asTable = request.headers.accept?.includes('as=Table') ?? false;
   const call = { method: request.method ?? '', path: url.pathname, query: url.searchParams, asTable, body };
   calls.push(call);
-  const said = tokens.some((token) => request.headers.authorization === `Bearer ${token}`)
+  const reply = tokens.some((token) => request.headers.authorization === `Bearer ${token}`)
     ? answer(call)
     : { status: 401, body: status(401, 'Unauthorized') };
-  if (said === 'hang') return;
-  if (said === 'cut') return void request.socket.destroy();
-  send(response, said);
+  if (reply === 'hang') return;
+  if (reply === 'cut') return void request.socket.destroy();
+  send(response, reply);
 }
 
-function send(response: ServerResponse, { status: code = 200, body, gzip }: FakeAnswer & object): void {
+function send(response: ServerResponse, { status: code = 200, body, gzip }: FakeResponse & object): void {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
   const encoding = gzip ? { 'content-encoding': 'gzip' } : {};
   response.writeHead(code, { 'content-type': 'application/json', ...encoding });
@@ -123,11 +123,11 @@ function send(response: ServerResponse, { status: code = 200, body, gzip }: Fake
 }
 
 /** Overrides a response. `after` applies the call but drops its response. */
-export type Interfere = (call: FakeCall) => FakeAnswer | 'after' | undefined;
+export type Interfere = (call: FakeCall) => FakeResponse | 'after' | undefined;
 
 /** Responds with `route`, unless the `interfere` hook overrides it. */
-export function interferable(fake: () => { interfere: Interfere }, route: (call: FakeCall) => FakeAnswer) {
-  return (call: FakeCall): FakeAnswer => {
+export function interferable(fake: () => { interfere: Interfere }, route: (call: FakeCall) => FakeResponse) {
+  return (call: FakeCall): FakeResponse => {
     const instead = fake().interfere(call);
     if (instead !== undefined && instead !== 'after') return instead;
     const answer = route(call);
@@ -140,6 +140,6 @@ function status(code: number, message: string): object {
   return { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, code };
 }
 
-export function refused(code: number, message: string): FakeAnswer {
+export function refused(code: number, message: string): FakeResponse {
   return { status: code, body: status(code, message) };
 }

@@ -4,10 +4,10 @@ import type { CsrObject } from '../../../../activities/connections/objects/objec
 import { bootstrapRequester } from '../../../../domain/cluster/kubelet/names.ts';
 import { certificateRequest, token } from '../certificates.ts';
 import {
-  type FakeAnswer,
   fakeApi,
   type FakeApi,
   type FakeCall,
+  type FakeResponse,
   interferable,
   type Interfere,
   refused,
@@ -52,7 +52,7 @@ export async function fakeCluster(t: TestContext, node = 'master-1'): Promise<Fa
   return cluster;
 }
 
-function route(cluster: FakeCluster, { method, path, body }: FakeCall): FakeAnswer {
+function route(cluster: FakeCluster, { method, path, body }: FakeCall): FakeResponse {
   if (path === `${bootstrapRoot}/serviceaccounts/node-bootstrapper/token` && method === 'POST')
     return mint(cluster);
   if (path === `${bootstrapRoot}/secrets/node-bootstrapper-token`) {
@@ -63,7 +63,7 @@ function route(cluster: FakeCluster, { method, path, body }: FakeCall): FakeAnsw
   return refused(404, `the fake does not serve ${path}`);
 }
 
-function mint(cluster: FakeCluster): FakeAnswer {
+function mint(cluster: FakeCluster): FakeResponse {
   const exp = Math.floor(Date.now() / 1000) + 3600;
   const made = token({ sub: bootstrapRequester, exp, jti: String(cluster.minted.length) });
   cluster.minted.push(made);
@@ -73,7 +73,7 @@ function mint(cluster: FakeCluster): FakeAnswer {
   };
 }
 
-function csrCall(cluster: FakeCluster, method: string, rest: string, body: unknown): FakeAnswer {
+function csrCall(cluster: FakeCluster, method: string, rest: string, body: unknown): FakeResponse {
   const [name = '', subresource] = rest.split('/');
   const index = cluster.csrs.findIndex(({ metadata }) => metadata?.name === name);
   const csr = cluster.csrs[index];
@@ -93,7 +93,7 @@ function csrCall(cluster: FakeCluster, method: string, rest: string, body: unkno
 }
 
 /** A CSR as the kubelet creates it. */
-export async function kubeletRequest(
+export async function kubeletCsr(
   name: string,
   change: { subject?: string; dnsName?: string; username?: string } = {},
 ): Promise<CsrObject> {

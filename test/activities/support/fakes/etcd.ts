@@ -7,9 +7,9 @@ import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import { certificate } from '../certificates.ts';
 import { database } from '../etcd-node.ts';
 import * as platform from '../etcd-platform.ts';
-import { members, memberWords, reach, status } from '../etcd-words.ts';
-import { stubLane } from '../stub-lane.ts';
-import { type FakeAnswer, fakeApi, type FakeApi, type FakeCall, refused } from './api.ts';
+import { memberOutput, members, reach, status } from '../etcdctl-output.ts';
+import { stubTransport } from '../stub-transport.ts';
+import { fakeApi, type FakeApi, type FakeCall, type FakeResponse, refused } from './api.ts';
 import { clusterWith } from './node.ts';
 
 /** The masters of the lab that the etcdctl fixtures came from: name, address, decimal member ID. */
@@ -31,7 +31,7 @@ export interface FakeEtcd {
 }
 
 interface Change {
-  api?: (call: FakeCall) => FakeAnswer | undefined;
+  api?: (call: FakeCall) => FakeResponse | undefined;
   node?: (call: NodeScriptCall) => Record<string, string> | Promise<Record<string, string>> | undefined;
 }
 
@@ -39,33 +39,33 @@ export async function fakeEtcd(t: TestContext, change: Change = {}): Promise<Fak
   const secrets = await secretsOf();
   const api = await fakeApi(t, (call) => change.api?.(call) ?? route(call, secrets));
   const ran: string[] = [];
-  const transport = stubLane(async (call) => {
+  const transport = stubTransport(async (call) => {
     ran.push(`${call.node} ${call.script}`);
-    return (await change.node?.(call)) ?? wordsOf(call);
+    return (await change.node?.(call)) ?? scriptOutput(call);
   });
   const cluster = clusterWith('master-0', api.kubeconfig);
   cluster.masters = Object.fromEntries(masters.map(([name, address]) => [name, { address }]));
   return { cluster, api, transport, ran };
 }
 
-function wordsOf({ node, script, args = [] }: NodeScriptCall): Record<string, string> {
+function scriptOutput({ node, script, args = [] }: NodeScriptCall): Record<string, string> {
   const id = masters.find(([name]) => name === node)?.[2] ?? '';
-  if (script === 'hash-etcd.sh') return { hash: hashWords(id, args[1] ?? '') };
-  return lookWords(node);
+  if (script === 'hash-etcd.sh') return { hash: hashOutput(id, args[1] ?? '') };
+  return observeEtcdOutput(node);
 }
 
-export function hashWords(id: string, revision: string, hash = '77'): string {
+export function hashOutput(id: string, revision: string, hash = '77'): string {
   const header = `"header":{"cluster_id":15669624906256097394,"member_id":${id},"revision":${revision}}`;
   return `[{"Endpoint":"https://localhost:2379","HashKV":{${header},"hash":${hash},"compact_revision":4}}]`;
 }
 
 /** The output of `observe-etcd.sh` on a healthy master. */
-export function lookWords(node: string, change: Record<string, string> = {}): Record<string, string> {
+export function observeEtcdOutput(node: string, change: Record<string, string> = {}): Record<string, string> {
   const id = masters.find(([name]) => name === node)?.[2] ?? '';
   const own = (text: string) => text.replace('"member_id":8452567673654210949', `"member_id":${id}`);
   return {
     containers: 'etcd\tCONTAINER_RUNNING\tabc\netcdctl\tCONTAINER_RUNNING\tdef',
-    member: memberWords({ status: own(status), members: own(members), reach }),
+    member: memberOutput({ status: own(status), members: own(members), reach }),
     memberError: '',
     'data.state': 'present',
     'data.free': '71625596928',
@@ -109,7 +109,7 @@ async function secretsOf(): Promise<Record<string, Record<string, string>>> {
   };
 }
 
-function route({ path }: FakeCall, secrets: Record<string, Record<string, string>>): FakeAnswer {
+function route({ path }: FakeCall, secrets: Record<string, Record<string, string>>): FakeResponse {
   const last = path.split('/').at(-1) ?? '';
   const address = masters.find(([name]) => name === last)?.[1];
   if (path === '/version') return { body: { gitVersion: 'v1.34.4' } };
@@ -142,6 +142,6 @@ function route({ path }: FakeCall, secrets: Record<string, Record<string, string
 }
 
 /** The 404 response for a missing object, as opposed to a missing kind. */
-export function gone(name: string): FakeAnswer {
+export function gone(name: string): FakeResponse {
   return { status: 404, body: { kind: 'Status', reason: 'NotFound', code: 404, details: { name } } };
 }

@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdSpaceParameters } from '../../../../domain/runbooks/etcd-space/parameters.ts';
-import { pins as etcdPins, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';
+import { etcdParameters as etcdPins, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';
 import { clusterWith } from './node.ts';
 
 export const mebibyte = 1024 ** 2;
@@ -25,11 +25,11 @@ export function fullEtcd(t: TestContext) {
 }
 
 /** Sets the bytes in use after compaction. */
-export function hasInUse(masters: FakeMasters, mebibytes: number): void {
+export function setInUse(masters: FakeMasters, mebibytes: number): void {
   for (const name of names) masters.of(name).write('fake/space/used', String(mebibytes * mebibyte));
 }
 
-export function spacePins(): EtcdSpaceParameters {
+export function spaceParameters(): EtcdSpaceParameters {
   const members = names.map((node) => ({ node, memberId: memberIds[node] ?? '' }));
   const [executor = { node: '', memberId: '' }] = members;
   return { runId, scripts: scriptHashes(), clusterId: etcdPins().clusterId, members, executor };

@@ -76,8 +76,8 @@ export function peerOf(name: string): string {
 }
 
 /** Plan parameters for replacing the member on master-2, now at 10.0.0.22, through master-0. */
-export function pins(change: Partial<EtcdParameters> = {}): EtcdParameters {
-  const pin = (node: string) => ({ node, memberId: memberIds[node] ?? '', peerUrls: [peerOf(node)] });
+export function etcdParameters(change: Partial<EtcdParameters> = {}): EtcdParameters {
+  const memberOn = (node: string) => ({ node, memberId: memberIds[node] ?? '', peerUrls: [peerOf(node)] });
   return {
     runId,
     scripts: scriptHashes(),
@@ -91,8 +91,8 @@ export function pins(change: Partial<EtcdParameters> = {}): EtcdParameters {
       addresses: ['10.0.0.22'],
       member: { id: memberIds['master-2'] ?? '', peerUrls: [peerOf('master-2')] },
     },
-    executor: pin('master-0'),
-    survivors: [pin('master-0'), pin('master-1')],
+    executor: memberOn('master-0'),
+    survivors: [memberOn('master-0'), memberOn('master-1')],
     certificates: { cure: 'none', secrets: [] },
     overrides: 'absent',
     remediators: [],

@@ -38,7 +38,7 @@ export function fakeNode(t: TestContext, name = 'master-1'): FakeNode {
   const path = (file: string) => join(root, file);
   const node: FakeNode = {
     root,
-    transport: laneBy(
+    transport: fakeSshTransport(
       t,
       name,
       `export CPR_ROOT='${root}' CPR_BIN='${root}/bin' BASH_ENV='${root}/fake/die'\nexec bash -s`,
@@ -116,7 +116,7 @@ export function kubeconfigText(server: string, user: object): string {
 }
 
 /** A transport whose ssh runs this shell code, with the script on stdin. */
-export function laneBy(t: TestContext, name: string, ssh: string): NodeTransport {
+export function fakeSshTransport(t: TestContext, name: string, ssh: string): NodeTransport {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-ssh-'));
   const command = join(directory, 'ssh');
   writeFileSync(command, `#!/bin/bash\n${ssh}\n`, { mode: 0o755 });

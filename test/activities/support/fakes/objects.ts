@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
 import type { JsonPatch } from '../../../../domain/overrides/rules.ts';
 import { patched } from '../../../../simulator/json-patch.ts';
-import { type FakeAnswer, fakeApi, type FakeCall, interferable, type Interfere } from './api.ts';
+import { fakeApi, type FakeCall, type FakeResponse, interferable, type Interfere } from './api.ts';
 import { clusterWith } from './node.ts';
 
 export interface FakeObject {
@@ -40,7 +40,7 @@ export async function fakeObjects(t: TestContext): Promise<FakeObjects> {
   };
   return it;
 
-  function route({ method, path, body }: FakeCall): FakeAnswer {
+  function route({ method, path, body }: FakeCall): FakeResponse {
     const object = it.objects.get(path);
     if (!object) return refusal(404, 'NotFound', { name: path.split('/').at(-1) });
     if (method === 'GET') return { body: object };
@@ -51,7 +51,7 @@ export async function fakeObjects(t: TestContext): Promise<FakeObjects> {
     return { body: it.objects.get(path) };
   }
 
-  function remove(path: string, { metadata }: FakeObject, body: unknown): FakeAnswer {
+  function remove(path: string, { metadata }: FakeObject, body: unknown): FakeResponse {
     const { preconditions = {} } = body as { preconditions?: Partial<FakeObject['metadata']> };
     const { uid = metadata.uid, resourceVersion = metadata.resourceVersion } = preconditions;
     if (uid !== metadata.uid || resourceVersion !== metadata.resourceVersion)
@@ -61,6 +61,6 @@ export async function fakeObjects(t: TestContext): Promise<FakeObjects> {
   }
 }
 
-function refusal(code: number, reason: string, details: object): FakeAnswer {
+function refusal(code: number, reason: string, details: object): FakeResponse {
   return { status: code, body: { kind: 'Status', status: 'Failure', reason, details, code } };
 }

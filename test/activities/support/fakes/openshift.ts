@@ -1,8 +1,8 @@
 import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { clientCertificatePath, nodeCommonName } from '../../../../domain/cluster/kubelet/names.ts';
 import { certificate } from '../certificates.ts';
-import { healthyWords, stubLane } from '../stub-lane.ts';
-import { type FakeAnswer, type FakeCall, refused } from './api.ts';
+import { healthyOutput, stubTransport } from '../stub-transport.ts';
+import { type FakeCall, type FakeResponse, refused } from './api.ts';
 import { nodeServer } from './node.ts';
 import { table } from './tables.ts';
 
@@ -17,7 +17,7 @@ export const operatorColumns = 'Name Version Available Progressing Degraded Sinc
 export const nodeColumns = 'Name Status Roles Age Version';
 export const requestColumns = 'Name Age SignerName Requestor RequestedDuration Condition';
 
-const tables: Record<string, () => FakeAnswer> = {
+const tables: Record<string, () => FakeResponse> = {
   '/api/v1/nodes': () =>
     table(
       nodeColumns,
@@ -80,8 +80,8 @@ function lease(holderIdentity: string) {
 }
 
 /** `change` overrides individual responses. */
-export function openshift(change: (call: FakeCall) => FakeAnswer | undefined = () => undefined) {
-  return (call: FakeCall): FakeAnswer => {
+export function openshift(change: (call: FakeCall) => FakeResponse | undefined = () => undefined) {
+  return (call: FakeCall): FakeResponse => {
     const { path, query, asTable } = call;
     const changed = change(call);
     if (changed !== undefined) return changed;
@@ -92,7 +92,7 @@ export function openshift(change: (call: FakeCall) => FakeAnswer | undefined = (
   };
 }
 
-function mirrorPods(fieldSelector: string): FakeAnswer {
+function mirrorPods(fieldSelector: string): FakeResponse {
   const node = /^spec.nodeName=(.+),spec.serviceAccountName=$/.exec(fieldSelector)?.[1] ?? '';
   const metadata = {
     name: `etcd-${node}`,
@@ -105,15 +105,15 @@ function mirrorPods(fieldSelector: string): FakeAnswer {
 }
 
 /** Masters with a healthy kubelet, API server and etcd member. Also records each observed node. */
-export function wellMasters(change: Record<string, string> = {}): {
+export function healthyMasters(change: Record<string, string> = {}): {
   transport: NodeTransport;
   observedNodes: string[];
 } {
   const observedNodes: string[] = [];
-  const transport = stubLane(async ({ node }) => {
+  const transport = stubTransport(async ({ node }) => {
     observedNodes.push(node);
     const own = await certificate(`O=system:nodes, CN=${nodeCommonName(node)}`);
-    return healthyWords({
+    return healthyOutput({
       nodeName: node,
       nodeTime: new Date().toISOString(),
       'identity.accepted': 'yes',

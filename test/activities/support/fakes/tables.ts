@@ -1,7 +1,7 @@
-import type { FakeAnswer } from './api.ts';
+import type { FakeResponse } from './api.ts';
 
 /** A list as the API server prints it: `table('Name Status', ['master-0', 'Ready'])`. */
-export function table(columns: string, ...rows: (string | null)[][]): FakeAnswer {
+export function table(columns: string, ...rows: (string | null)[][]): FakeResponse {
   const columnDefinitions = columns.split(' ').map((name) => ({ name, type: 'string', priority: 0 }));
   return {
     body: {

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandFailure, failure } from '../../../../client/failure.ts';
 import type { Gateway, RunSummary } from '../../../../client/gateway.ts';
-import { acting, blocked, brake, ended, observing, waiting } from '../../support/states.ts';
-import { ask, closed, operation, resourceId, run, runId, subscription } from './ask.ts';
+import { acting, activePause, blocked, ended, observing, waiting } from '../../support/states.ts';
+import { callApi, closed, operation, resourceId, run, runId, subscription } from './call-api.ts';
 
-const ends = {
+const statusByOutcome = {
   healed: 'Succeeded',
   resolved: 'Succeeded',
   owed: 'Failed',
@@ -17,7 +17,7 @@ const ends = {
   'dry-run': 'Failed',
 } as const;
 
-function over(state: ReturnType<typeof ended>): Partial<Gateway> {
+function finishedRun(state: ReturnType<typeof ended>): Partial<Gateway> {
   return {
     runWithId: async (cluster, id) => (cluster === 'lab' && id === runId ? closed : undefined),
     newestRun: async () => closed,
@@ -26,13 +26,13 @@ function over(state: ReturnType<typeof ended>): Partial<Gateway> {
 }
 
 test('an operation succeeds only if the fault is fixed, and otherwise reports why and what to do, without querying a worker', async () => {
-  for (const [how, expected] of Object.entries(ends)) {
-    const state = ended(how as keyof typeof ends, {
+  for (const [how, expected] of Object.entries(statusByOutcome)) {
+    const state = ended(how as keyof typeof statusByOutcome, {
       reason: 'QuorumLost',
       sentence: 'Two members are down.',
       handOver: 'Bring one of them back.',
     });
-    const { status, body } = await ask({ path: operation }, over(state));
+    const { status, body } = await callApi({ path: operation }, finishedRun(state));
     assert.equal(status, 200);
     const message = 'Two members are down. Bring one of them back.';
     const error = { code: 'QuorumLost', message, target: resourceId };
@@ -49,14 +49,14 @@ test('an operation succeeds only if the fault is fixed, and otherwise reports wh
       },
       how,
     );
-    const resource = await ask({}, over(state));
+    const resource = await callApi({}, finishedRun(state));
     assert.equal(resource.body.properties['provisioningState'], expected);
     assert.equal('lastAdminUpdateError' in resource.body.properties, expected === 'Failed');
   }
 });
 
 test('while the run is open, the operation reports what it is waiting for, even without a worker', async () => {
-  const paused = { ...acting(), paused: brake };
+  const paused = { ...acting(), paused: activePause };
   const cases = [
     [observing(), /^the plan, then its approval$/, 'cpr approve lab'],
     [waiting(), /^1 approval until /, 'cpr approve lab'],
@@ -72,7 +72,7 @@ test('while the run is open, the operation reports what it is waiting for, even 
     [undefined, /^unknown \(no worker is responding\)$/, 'cpr status lab'],
   ] as const;
   for (const [state, waitsFor, next] of cases) {
-    const { body } = await ask(
+    const { body } = await callApi(
       { path: operation },
       { runWithId: async () => run, state: async () => state ?? Promise.reject(new Error('no worker')) },
     );
@@ -84,8 +84,8 @@ test('while the run is open, the operation reports what it is waiting for, even 
 });
 
 test('an operation ID is found only in its own subscription and location, and only if it is an EtcdRecovery', async () => {
-  const gateway: Partial<Gateway> = { ...over(ended('healed')) };
-  assert.equal((await ask({ path: operation.toUpperCase() }, gateway)).status, 200);
+  const gateway: Partial<Gateway> = { ...finishedRun(ended('healed')) };
+  assert.equal((await callApi({ path: operation.toUpperCase() }, gateway)).status, 200);
   const paths = [
     operation.replace('westeurope', 'northeurope'),
     operation.replace(subscription, subscription.replace('0b', '0c')),
@@ -93,11 +93,11 @@ test('an operation ID is found only in its own subscription and location, and on
     operation.replace(runId, 'recovery'),
   ];
   for (const path of paths) {
-    const { status, body } = await ask({ path }, gateway);
+    const { status, body } = await callApi({ path }, gateway);
     assert.deepEqual([status, body.error.code], [404, 'ResourceNotFound'], path);
   }
   const other = { runWithId: async () => ({ ...closed, runbook: 'KubeletAuthRecovery' }) };
-  assert.equal((await ask({ path: operation }, other)).status, 404);
+  assert.equal((await callApi({ path: operation }, other)).status, 404);
 });
 
 async function fails(): Promise<never> {
@@ -107,11 +107,11 @@ async function fails(): Promise<never> {
 test('a terminated run is reported as failed, but an error reading a completed run is not', async () => {
   const terminated = { ...closed, status: 'TERMINATED' };
   const gateway = { runWithId: async () => terminated, newestRun: async () => terminated, result: fails };
-  const { body } = await ask({ path: operation }, gateway);
+  const { body } = await callApi({ path: operation }, gateway);
   assert.equal(body['status'], 'Failed');
   assert.match(body.error.message, /terminated externally\. .*`cpr diagnose lab`/);
   await assert.rejects(
-    ask({ path: operation }, { runWithId: async () => closed, result: fails }),
+    callApi({ path: operation }, { runWithId: async () => closed, result: fails }),
     CommandFailure,
   );
 });
@@ -125,20 +125,20 @@ test('a run that was reset is followed under its original ID, but a later recove
     state: async () => ({ ...waiting(), firstRun }),
     result: fails,
   });
-  const reset = await ask({ path: operation }, after(runId));
+  const reset = await callApi({ path: operation }, after(runId));
   assert.deepEqual([reset.body['status'], reset.body['name']], ['InProgress', runId]);
-  const later = await ask({ path: operation }, after(newest.runId));
+  const later = await callApi({ path: operation }, after(newest.runId));
   assert.equal(later.body['status'], 'Failed');
 });
 
 test('a caller that joined a dry run is asked to resend the request', async () => {
-  const { body } = await ask({ path: operation }, over(ended('dry-run')));
+  const { body } = await callApi({ path: operation }, finishedRun(ended('dry-run')));
   assert.match(body.error.message, /Send the request again\.$/);
 });
 
 async function propertiesAfter(newest: RunSummary | undefined) {
   const gateway = { newestRun: async () => newest, state: async () => waiting() };
-  return (await ask({}, gateway)).body.properties;
+  return (await callApi({}, gateway)).body.properties;
 }
 
 test('the resource shows whether a recovery is in progress, for any runbook', async () => {

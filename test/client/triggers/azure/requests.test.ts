@@ -5,7 +5,7 @@ import type { Problem } from '../../../../client/triggers/api.ts';
 import { azureApi } from '../../../../client/triggers/azure/api.ts';
 import type { RecoveryRequest } from '../../../../domain/run/run.ts';
 import { waiting } from '../../support/states.ts';
-import { ask, operation, resourceId, run } from './ask.ts';
+import { callApi, operation, resourceId, run } from './call-api.ts';
 
 const recovery = `/admin${resourceId}/etcdrecovery`;
 const task = { properties: { maintenanceTask: 'EtcdRecovery' } };
@@ -24,7 +24,7 @@ function opening(state = waiting()) {
 
 test('the EtcdRecovery task only requests approval, on behalf of the caller', async () => {
   const { gateway, requests } = opening();
-  const { status, headers, body } = await ask({ method: 'PATCH', body: task }, gateway);
+  const { status, headers, body } = await callApi({ method: 'PATCH', body: task }, gateway);
   assert.deepEqual(requests, [
     [{ cluster: 'lab', requester: 'portal (10.0.0.5)', origin: 'trigger' }, 'EtcdRecovery'],
   ]);
@@ -53,7 +53,7 @@ test('the EtcdRecovery task only requests approval, on behalf of the caller', as
 test('case and a trailing slash in the path are ignored, and the response has the ID from the inventory', async () => {
   for (const path of [resourceId.toLowerCase(), resourceId.toUpperCase(), `${resourceId}/`]) {
     assert.ok(azureApi.owns(path), path);
-    const { body } = await ask({ method: 'PATCH', path, body: task }, opening().gateway);
+    const { body } = await callApi({ method: 'PATCH', path, body: task }, opening().gateway);
     assert.equal(body['id'], resourceId);
   }
 });
@@ -61,7 +61,7 @@ test('case and a trailing slash in the path are ignored, and the response has th
 test('the etcdrecovery endpoint reports in plain text what the run is waiting for, with or without an API version', async () => {
   for (const method of ['POST', 'PATCH']) {
     const { gateway, requests } = opening();
-    const { status, body } = await ask({ method, path: recovery, version: '' }, gateway);
+    const { status, body } = await callApi({ method, path: recovery, version: '' }, gateway);
     assert.equal(status, 200);
     assert.equal(
       body,
@@ -75,7 +75,7 @@ Status and outcome:
   https://cpr.example.com:8443${operation}?api-version=admin
 `,
     );
-    const again = await ask({ method, path: recovery }, gateway);
+    const again = await callApi({ method, path: recovery }, gateway);
     assert.match(JSON.stringify(again.body), /was already open, and this request joined it/);
     assert.equal(requests.length, 2);
   }
@@ -124,15 +124,15 @@ test('any other request body is rejected and starts nothing', async () => {
     [undefined, 400, 'InvalidRequestContent', ''],
   ];
   for (const [body, ...expected] of cases) {
-    const answer = await ask({ method: 'PATCH', body });
-    const { code, message, target } = answer.body.error;
-    assert.deepEqual([answer.status, code, target], expected, JSON.stringify(body));
+    const response = await callApi({ method: 'PATCH', body });
+    const { code, message, target } = response.body.error;
+    assert.deepEqual([response.status, code, target], expected, JSON.stringify(body));
     assert.match(message, /EtcdRecovery/);
   }
 });
 
 test('invalid versions, methods and resources get specific errors before the body is checked', async () => {
-  const cases: [call: Parameters<typeof ask>[0], status: number, code: string][] = [
+  const cases: [call: Parameters<typeof callApi>[0], status: number, code: string][] = [
     [{ version: '' }, 400, 'InvalidResourceType'],
     [{ version: '2023-11-22' }, 400, 'InvalidResourceType'],
     [{ path: operation, version: '' }, 400, 'InvalidResourceType'],
@@ -148,7 +148,7 @@ test('invalid versions, methods and resources get specific errors before the bod
     [{ path: '/subscriptions', method: 'PUT' }, 404, 'ResourceNotFound'],
   ];
   for (const [call, ...expected] of cases) {
-    const { status, body } = await ask(call);
+    const { status, body } = await callApi(call);
     assert.deepEqual([status, body.error.code], expected, JSON.stringify(call));
     assert.deepEqual(Object.keys(body.error), ['code', 'message', 'target']);
   }

@@ -13,7 +13,7 @@ import { type ServerOptions, startServer } from '../../../../client/triggers/ser
 import type { Triggers } from '../../../../worker/config/site.ts';
 import { serverCertificate } from '../../../activities/support/certificates.ts';
 
-export interface Asked {
+export interface RequestOptions {
   /** Strings and buffers are sent unchanged, anything else as JSON. */
   body?: unknown;
   headers?: Record<string, string>;
@@ -24,7 +24,7 @@ export interface Asked {
   key?: string;
 }
 
-interface Answered {
+interface TestResponse {
   status: number;
   headers: IncomingHttpHeaders;
   /** Parsed, if it is JSON. */
@@ -32,13 +32,13 @@ interface Answered {
   body: any;
 }
 
-export interface Served {
+export interface TestServer {
   port: number;
   directory: string;
   triggers: Triggers;
   /** The parsed log lines. */
   log: Record<string, unknown>[];
-  ask: (method: string, path: string, asked?: Asked) => Promise<Answered>;
+  ask: (method: string, path: string, args?: RequestOptions) => Promise<TestResponse>;
   stop: () => Promise<void>;
 }
 
@@ -52,7 +52,7 @@ interface ServeOptions extends Partial<Pick<ServerOptions, 'limits' | 'rereadMs'
 export const portalToken = 'a-token-that-only-the-portal-has';
 
 /** Runs the real server on a free port of 127.0.0.1 until the test ends. */
-export async function serve(test: Pick<TestContext, 'after'>, options: ServeOptions): Promise<Served> {
+export async function serve(test: Pick<TestContext, 'after'>, options: ServeOptions): Promise<TestServer> {
   const { apis, gateway = {}, clusters = {}, limits, rereadMs } = options;
   const directory = await mkdtemp(join(tmpdir(), 'cpr-triggers-'));
   const { pem, key } = await serverCertificate();
@@ -84,17 +84,17 @@ export async function serve(test: Pick<TestContext, 'after'>, options: ServeOpti
   const stop = () => (stopped ??= server.stop());
   test.after(stop);
   const { port } = server;
-  return { port, directory, triggers, log, stop, ask: (...asked) => ask(port, pem, ...asked) };
+  return { port, directory, triggers, log, stop, ask: (...args) => sendRequest(port, pem, ...args) };
 }
 
 /** Sends one request to a local server. */
-export async function ask(
+export async function sendRequest(
   port: number,
   ca: string,
   method: string,
   path: string,
-  { body, headers, token = portalToken, cert, key }: Asked = {},
-): Promise<Answered> {
+  { body, headers, token = portalToken, cert, key }: RequestOptions = {},
+): Promise<TestResponse> {
   const sent = request({
     host: '127.0.0.1',
     port,
@@ -108,12 +108,12 @@ export async function ask(
   });
   const isWritten = typeof body === 'string' || Buffer.isBuffer(body) || body === undefined;
   sent.end(isWritten ? body : JSON.stringify(body));
-  const [answer] = (await once(sent, 'response')) as [IncomingMessage];
-  const said = await text(answer);
-  const isJson = answer.headers['content-type']?.startsWith('application/json');
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  const responseText = await text(response);
+  const isJson = response.headers['content-type']?.startsWith('application/json');
   return {
-    status: answer.statusCode ?? 0,
-    headers: answer.headers,
-    body: isJson && said !== '' ? JSON.parse(said) : said,
+    status: response.statusCode ?? 0,
+    headers: response.headers,
+    body: isJson && responseText !== '' ? JSON.parse(responseText) : responseText,
   };
 }

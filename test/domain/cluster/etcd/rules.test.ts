@@ -20,7 +20,7 @@ import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/rollout.
 import { nextSighting } from '../../../../domain/cluster/etcd/sighting.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { snapshotFault } from '../../../../domain/runbooks/etcd-recovery/snapshots/snapshot-fault.ts';
-import { answerOf, decideEtcd, planFor } from '../../../support/etcd/decisions.ts';
+import { decideEtcd, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged } from '../../../support/etcd/faults.ts';
 import {
   condition,
@@ -84,7 +84,7 @@ test('an IPv6-only cluster is assessed the same way', () => {
   const observation = healthyCluster();
   const text = JSON.stringify(observation).replaceAll(/10\.78\.0\.1([123])/g, 'fd00::$1');
   const six = JSON.parse(text.replaceAll(/https:\/\/(fd00::\d):/g, 'https://[$1]:')) as typeof observation;
-  assert.equal(answerOf(decideEtcd(six)), 'refuse EtcdHealthy');
+  assert.equal(outcomeOf(decideEtcd(six)), 'refuse EtcdHealthy');
   const changed = addressChanged('master-2', 'fd00::23', six);
   assert.match(planFor(changed).because, /from fd00::3 to fd00::23/);
 });
@@ -92,13 +92,13 @@ test('an IPv6-only cluster is assessed the same way', () => {
 test('no plan is made if another master has taken over the address', () => {
   const observation = addressChanged();
   knownValue(etcdMaster(observation, 'master-1').node).internalIps = ['10.78.0.13'];
-  assert.notEqual(answerOf(decideEtcd(observation)), 'proceed');
+  assert.notEqual(outcomeOf(decideEtcd(observation)), 'proceed');
 });
 
 test('a pod of another master that is one revision behind does not make that master a candidate', () => {
   const observation = addressChanged();
   podOf(observation, 'master-1').env['NODE_master_0_IP'] = '10.78.0.77';
-  assert.equal(answerOf(decideEtcd(observation)), 'proceed');
+  assert.equal(outcomeOf(decideEtcd(observation)), 'proceed');
 });
 
 test('quorum and fault tolerance match those of etcd', () => {
@@ -156,7 +156,7 @@ test('a known release maps to its operator kind, and a newer release to the newe
 });
 
 /** The conditions as these operator releases write them, including the start of the member list. */
-const shutGates: [releases: string[], type: string, message: string][] = [
+const activeGuards: [releases: string[], type: string, message: string][] = [
   [
     ['4.14.9', '4.15.30', '4.16.21', '4.17.4'],
     'EtcdEndpointsDegraded',
@@ -179,7 +179,7 @@ const shutGates: [releases: string[], type: string, message: string][] = [
   ],
 ];
 
-for (const [releases, type, message] of shutGates) {
+for (const [releases, type, message] of activeGuards) {
   test(`the quorum guard of ${releases.join(', ')} is detected as active from '${message.slice(0, 110)}'`, () => {
     const operator = knownValue(healthyCluster().operator);
     assert.equal(quorumGuardOf(operator).gate, 'open');
@@ -202,9 +202,9 @@ test('rollout progress comes from the node statuses, and a node without a status
   const names = ['master-0', 'master-1', 'master-2'];
   assert.equal(rolloutOf(operator, names).state, 'settled');
   operator.nodeStatuses.pop();
-  const rollOut = rolloutOf(operator, names);
-  assert.deepEqual(rollOut.state === 'moving' && rollOut.behind, ['master-2']);
-  assert.ok(isBlockedBy(rollOut, 'master-2') && !isBlockedBy(rollOut, 'master-1'));
+  const rollout = rolloutOf(operator, names);
+  assert.deepEqual(rollout.state === 'moving' && rollout.behind, ['master-2']);
+  assert.ok(isBlockedBy(rollout, 'master-2') && !isBlockedBy(rollout, 'master-1'));
 });
 
 test('a rollout on two nodes, or on another node, is not blocked by this node', () => {
@@ -262,14 +262,14 @@ test('a member that all others reach at its old address is healthy, and the mism
   }
   etcdMaster(observation, 'master-2').view.read = known({ healthy: true, detail: '' }, '');
   const verdict = decideEtcd(observation);
-  assert.equal(answerOf(verdict), 'refuse EtcdHealthy');
+  assert.equal(outcomeOf(verdict), 'refuse EtcdHealthy');
   assert.ok(verdict.evidence.some(({ fact }) => fact.includes('NODE_master_2_IP=10.78.0.13')));
 });
 
 test('a member that others reach but that fails its own read is neither healthy nor dead', () => {
   const observation = healthyCluster();
   etcdMaster(observation, 'master-2').view.read = known({ healthy: false, detail: 'timed out' }, '');
-  assert.equal(answerOf(decideEtcd(observation)), 'refuse SurvivorsDisagree');
+  assert.equal(outcomeOf(decideEtcd(observation)), 'refuse SurvivorsDisagree');
 });
 
 function at(seconds: number): string {

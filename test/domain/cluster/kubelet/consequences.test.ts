@@ -17,27 +17,27 @@ function pod(name: string, on: string, terminating: boolean) {
 }
 
 /** Adds an installer pod that never starts, a metal3 pod stuck on this master, and an unrelated one elsewhere. */
-function seen(observation: Observation): Observation {
+function withStuckPods(observation: Observation): Observation {
   masterOf(observation, node).operatorPods = known({ guards: [], unacknowledged: [installer] }, 'GET pods');
   const pods = [pod('metal3-old', node, true), pod('metal3-x', 'master-2', true)];
   observation.platform.metal3 = known({ desired: 1, available: 0, pods }, 'GET deployments/metal3');
   return observation;
 }
 
-function followsIn(observation: Observation): string[] {
+function consequencesIn(observation: Observation): string[] {
   const facts = classify(masterOf(observation, node), observation).evidence.map(({ fact }) => fact);
   return facts.filter((fact) => fact.startsWith('consequence: '));
 }
 
 describe('the consequences of a lost identity', () => {
   it('are reported after their cause: the pod that never starts, then the stuck metal3 pod', () => {
-    const follows = followsIn(seen(incidentOn(node)));
-    assert.equal(follows.length, 2);
-    assert.match(follows[0] ?? '', /installer-7-master-1 .*no startTime/);
-    assert.match(follows[1] ?? '', /metal3-old is stuck terminating on master-1.*0 of 1 available/);
+    const consequences = consequencesIn(withStuckPods(incidentOn(node)));
+    assert.equal(consequences.length, 2);
+    assert.match(consequences[0] ?? '', /installer-7-master-1 .*no startTime/);
+    assert.match(consequences[1] ?? '', /metal3-old is stuck terminating on master-1.*0 of 1 available/);
   });
 
   it('are not reported for a healthy kubelet, where the cause is different', () => {
-    assert.deepEqual(followsIn(seen(healthyObservation())), []);
+    assert.deepEqual(consequencesIn(withStuckPods(healthyObservation())), []);
   });
 });

@@ -5,14 +5,14 @@ import { csrPredicate } from '../../../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../../../domain/cluster/observation.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 
-const question = { ...csrPredicate('master-1'), before: ['uid-old'] };
+const predicate = { ...csrPredicate('master-1'), before: ['uid-old'] };
 
-function answer(csrs: ClientCsr[]): string {
-  const found = matchCsr(csrs, question);
+function matchOf(csrs: ClientCsr[]): string {
+  const found = matchCsr(csrs, predicate);
   return found.match === 'one' ? found.csr.uid : found.match;
 }
 
-const tables: [string, string, ClientCsr[]][] = [
+const cases: [string, string, ClientCsr[]][] = [
   ['no CSRs', 'none', []],
   ['the kubelet’s new CSR', 'new', [request('new')]],
   ['only the CSR from before the restart', 'none', [request('uid-old')]],
@@ -30,22 +30,22 @@ const tables: [string, string, ClientCsr[]][] = [
   ['a new CSR for another node', 'none', [request('new', { commonName: 'system:node:master-2' })]],
 ];
 
-for (const [name, expected, csrs] of tables) {
+for (const [name, expected, csrs] of cases) {
   test(`${name}: ${expected}`, () => {
-    assert.equal(answer(csrs), expected);
-    assert.equal(answer(csrs.toReversed()), expected, 'in any order');
+    assert.equal(matchOf(csrs), expected);
+    assert.equal(matchOf(csrs.toReversed()), expected, 'in any order');
   });
 }
 
 test('a denied CSR is returned so that the wait can be explained', () => {
-  const found = matchCsr([request('new', { state: 'Denied' })], question);
+  const found = matchCsr([request('new', { state: 'Denied' })], predicate);
   assert.deepEqual(found.match === 'none' && found.closed.map(({ uid }) => uid), ['new']);
 });
 
 const forgeries: [string, Partial<ClientCsr>][] = [
   ['for another signer', { signerName: 'kubernetes.io/kube-apiserver-client' }],
   ['by an admin', { requester: 'system:admin' }],
-  ['by a requester whose name only has the same prefix', { requester: `${question.requester}x` }],
+  ['by a requester whose name only has the same prefix', { requester: `${predicate.requester}x` }],
   ['for a name that only has the same prefix', { commonName: 'system:node:master-10' }],
   ['for the node’s name in uppercase', { commonName: 'system:node:MASTER-1' }],
   ['without an organization', { organizations: [] }],
@@ -60,15 +60,15 @@ const forgeries: [string, Partial<ClientCsr>][] = [
 
 for (const [name, forgery] of forgeries) {
   test(`a CSR ${name} is not the kubelet’s and does not make the match ambiguous`, () => {
-    assert.equal(answer([request('new', forgery)]), 'none');
-    assert.equal(answer([request('new'), request('forged', forgery)]), 'new');
-    assert.equal(mismatchesOf(request('new', forgery), question).length, 1);
+    assert.equal(matchOf([request('new', forgery)]), 'none');
+    assert.equal(matchOf([request('new'), request('forged', forgery)]), 'new');
+    assert.equal(mismatchesOf(request('new', forgery), predicate).length, 1);
   });
 }
 
 test('key encipherment is optional', () => {
   assert.equal(
-    answer([request('new', { usages: ['key encipherment', 'client auth', 'digital signature'] })]),
+    matchOf([request('new', { usages: ['key encipherment', 'client auth', 'digital signature'] })]),
     'new',
   );
 });

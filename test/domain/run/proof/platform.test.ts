@@ -43,9 +43,9 @@ function withPlatform(observation = healthyObservation()): Observation {
 }
 
 test('a settled platform passes verification, and absent components are ignored', () => {
-  const proof = verifyPlatformOperators(withPlatform(), 'master-1');
-  assert.deepEqual(proof.missing, []);
-  assert.equal(proof.proofs.length, 6);
+  const result = verifyPlatformOperators(withPlatform(), 'master-1');
+  assert.deepEqual(result.missing, []);
+  assert.equal(result.proofs.length, 6);
   assert.deepEqual(verifyPlatformOperators(healthyObservation(), 'master-1').missing, []);
 });
 
@@ -114,9 +114,9 @@ for (const [what, missing, change] of unsettled) {
   test(`${what} fails exactly one check`, () => {
     const seen = withPlatform();
     change(seen);
-    const proof = verifyPlatformOperators(seen, 'master-1');
-    assert.equal(proof.missing.length, 1);
-    assert.match(proof.missing[0] ?? '', missing);
+    const result = verifyPlatformOperators(seen, 'master-1');
+    assert.equal(result.missing.length, 1);
+    assert.match(result.missing[0] ?? '', missing);
   });
 }
 
@@ -129,10 +129,10 @@ function stepsOf(observation: Observation): string[] {
 test('operators are verified last, if there are any and no other master is lost', () => {
   assert.equal(stepsOf(withPlatform(incidentOn('master-1'))).at(-1), 'verify-platform');
   assert.ok(!stepsOf(incidentOn('master-1')).includes('verify-platform'));
-  const unread = incidentOn('master-1');
-  unread.platform.clusterOperators = unknown('HTTP 403: Forbidden', '');
+  const unreadable = incidentOn('master-1');
+  unreadable.platform.clusterOperators = unknown('HTTP 403: Forbidden', '');
   assert.equal(
-    stepsOf(unread).at(-1),
+    stepsOf(unreadable).at(-1),
     'verify-platform',
     'unreadable operators are not assumed to be absent',
   );
@@ -168,9 +168,9 @@ test('a ClusterOperator that was unhealthy before the node failed is named in th
   Object.assign(node.value, { ready: 'True' });
   const early = decide(observation);
   assert.ok(early.kind === 'proceed');
-  const { pins: pinsThen } = planOf<KubeletPlan>('KubeletAuthRecovery', early.plan);
+  const { pins: earlyParameters } = planOf<KubeletPlan>('KubeletAuthRecovery', early.plan);
   assert.equal(
-    pinsThen.unwellBefore,
+    earlyParameters.unwellBefore,
     undefined,
     'while the node is Ready, the cause of their state is unknown',
   );

@@ -10,9 +10,9 @@ function check(pauseRequests?: string[]): object {
 }
 
 /** Returns the patch without its resourceVersion test. */
-function patchOf(judged: ReturnType<typeof decidePause>): unknown[] {
-  assert.equal(judged.is, 'open');
-  const [version, ...rest] = judged.is === 'open' ? judged.patch : [];
+function patchOf(decision: ReturnType<typeof decidePause>): unknown[] {
+  assert.equal(decision.is, 'open');
+  const [version, ...rest] = decision.is === 'open' ? decision.patch : [];
   assert.deepEqual(version, { op: 'test', path: '/metadata/resourceVersion', value: '7' });
   return rest;
 }

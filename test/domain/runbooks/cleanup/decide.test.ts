@@ -7,14 +7,14 @@ import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
 import { cleanupRefusals } from '../../../../domain/runbooks/cleanup/refusals.ts';
-import { cleanupPlanIn, cleanupRunId, judgeCleanup } from '../../../support/cleanups.ts';
-import { leaseReads } from '../../../support/lent.ts';
+import { cleanupPlanIn, cleanupRunId, cleanupVerdict } from '../../../support/cleanups.ts';
+import { setOverrideReading } from '../../../support/leftovers.ts';
 import {
   apiUnreachable,
   healthyObservation,
   incidentOn,
   kubeletOf,
-  leftRun,
+  leftoverRun,
   masterOf,
   observedAt,
   secondsAfter,
@@ -22,29 +22,29 @@ import {
   unreachableBySsh,
 } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
-import { assertUndoAsTold } from '../../../support/undo.ts';
+import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
 
 const backup = '/var/lib/kubelet-recovery/0b1c2d3e4f50';
 
 /** Applies one more change to a healthy master-1 on which a run was terminated after the CSRs were approved. */
 type Change = (observation: Observation, kubelet: KubeletEvidence, decision: CleanupDecision) => unknown;
 
-function judged(change: Change = () => {}, observation = healthyObservation()): Verdict {
+function verdictFor(change: Change = () => {}, observation = healthyObservation()): Verdict {
   const kubelet = kubeletOf(observation, 'master-1');
-  kubelet.traces.runs = [leftRun({ holdsBootstrap: true, restarts: 1 })];
+  kubelet.traces.runs = [leftoverRun({ holdsBootstrap: true, restarts: 1 })];
   kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, 1_800);
-  return judgeCleanup(observation, (_, decision) => change(observation, kubelet, decision));
+  return cleanupVerdict(observation, (_, decision) => change(observation, kubelet, decision));
 }
 
 function planned(change?: Change): CleanupPlan {
-  return cleanupPlanIn(judged(change));
+  return cleanupPlanIn(verdictFor(change));
 }
 
 const expired: Change = (_, kubelet) => (kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, -60));
 
 const durable: Change = (_, kubelet) => {
   delete kubelet.bootstrap.tokenExpiresAt;
-  kubelet.traces.runs = [leftRun()];
+  kubelet.traces.runs = [leftoverRun()];
 };
 
 describe('the cleanup plan', () => {
@@ -52,7 +52,7 @@ describe('the cleanup plan', () => {
     const plan = planned();
     const { steps, target } = plan;
     assert.equal(target, 'master-1');
-    assertUndoAsTold(plan);
+    assertRollbackMatchesPlan(plan);
     assert.deepEqual(
       steps.map(({ id, risk, skipMeans }) => [id, risk, skipMeans !== undefined]),
       [
@@ -89,7 +89,7 @@ describe('the cleanup plan', () => {
 
   it('completes an interrupted rollback', () => {
     const [first] = planned((_, kubelet) => {
-      kubelet.traces.runs = [leftRun({ holdsBootstrap: true, aborted: true })];
+      kubelet.traces.runs = [leftoverRun({ holdsBootstrap: true, aborted: true })];
     }).steps;
     assert.equal(first?.script?.name, 'restore-kubelet.sh');
   });
@@ -98,7 +98,7 @@ describe('the cleanup plan', () => {
     const half = `/etc/kubernetes/kubeconfig.cpr-0b1c2d3e4f50`;
     const { steps } = planned((observation, kubelet, decision) => {
       durable(observation, kubelet, decision);
-      kubelet.traces.runs = [leftRun({ hasDirectory: false, halfWritten: [half] })];
+      kubelet.traces.runs = [leftoverRun({ hasDirectory: false, halfWritten: [half] })];
     });
     assert.deepEqual([steps[0]?.risk, steps[0]?.undo], ['irreversible', undefined]);
     assert.deepEqual(steps[0]?.changes, [{ what: half, from: 'partially written', to: 'removed' }]);
@@ -107,7 +107,7 @@ describe('the cleanup plan', () => {
   it('removes a temporary token from an otherwise clean backup', () => {
     const { steps } = planned((observation, kubelet, decision) => {
       durable(observation, kubelet, decision);
-      kubelet.traces.runs = [leftRun({ concluded: 'healed' })];
+      kubelet.traces.runs = [leftoverRun({ concluded: 'healed' })];
       kubelet.temporaryCredentials = [`${backup}/bootstrap-kubeconfig`];
     });
     assert.equal(steps[0]?.id, 'conclude-0b1c2d3e4f50');
@@ -120,7 +120,7 @@ describe('the cleanup plan', () => {
 
 const clean: Change = (observation, kubelet, decision) => {
   durable(observation, kubelet, decision);
-  kubelet.traces.runs = [leftRun({ concluded: 'healed' })];
+  kubelet.traces.runs = [leftoverRun({ concluded: 'healed' })];
 };
 
 const refused: [string, string, Change][] = [
@@ -139,7 +139,7 @@ const refused: [string, string, Change][] = [
   [
     'two nodes have leftovers and none is named',
     'SeveralNodesWithLeftovers',
-    (observation) => kubeletOf(observation, 'master-2').traces.runs.push(leftRun()),
+    (observation) => kubeletOf(observation, 'master-2').traces.runs.push(leftoverRun()),
   ],
   ['the kubelet is stopped', 'RecoveryNeededFirst', (_, kubelet) => (kubelet.unit.activeState = 'failed')],
   [
@@ -193,7 +193,7 @@ const refused: [string, string, Change][] = [
     'LeaseForeign',
     (observation, kubelet, decision) => {
       clean(observation, kubelet, decision);
-      leaseReads(observation, { state: 'foreign', evidence: ['it is false'], noted: true });
+      setOverrideReading(observation, { state: 'foreign', evidence: ['it is false'], noted: true });
     },
   ],
 ];
@@ -201,14 +201,14 @@ const refused: [string, string, Change][] = [
 describe('a cleanup is refused', () => {
   for (const [when, reason, change] of refused) {
     it(`as ${reason} when ${when}`, () => {
-      const verdict = judged(change);
+      const verdict = verdictFor(change);
       assert.ok(verdict.kind === 'refuse', verdict.kind);
       assert.equal(verdict.reason, reason, verdict.because);
     });
   }
 
   it('as RecoveryNeededFirst during the incident, naming the runbook to use', () => {
-    const verdict = judged(() => {}, incidentOn('master-1'));
+    const verdict = verdictFor(() => {}, incidentOn('master-1'));
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'RecoveryNeededFirst');
     assert.match(verdict.because, /needs KubeletAuthRecovery/);
@@ -224,7 +224,7 @@ it('every refusal specific to Cleanup is covered by a case above', () => {
 });
 
 it('a cleanup waits while a node script holds the node’s lock', () => {
-  const verdict = judged((_, kubelet, decision) => {
+  const verdict = verdictFor((_, kubelet, decision) => {
     kubelet.traces.lockHeld = true;
     decision.open = [];
   });

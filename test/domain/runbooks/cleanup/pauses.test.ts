@@ -7,13 +7,13 @@ import { riskOf } from '../../../../domain/run/plan.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
-import { cleanupPlanIn, judgeCleanup } from '../../../support/cleanups.ts';
-import { keptOfEtcd, leavePaused, lend } from '../../../support/lent.ts';
+import { cleanupPlanIn, cleanupVerdict } from '../../../support/cleanups.ts';
+import { addOverride, leavePaused, retainedEtcdData } from '../../../support/leftovers.ts';
 import {
   healthyObservation,
   incidentOn,
   kubeletOf,
-  leftRun,
+  leftoverRun,
   unreachableBySsh,
 } from '../../../support/observations.ts';
 
@@ -22,31 +22,32 @@ const left = '0123456789ab';
 type Change = (observation: Observation, decision: CleanupDecision) => unknown;
 
 /** A healthy cluster with a health check that a run left paused, plus one more change. */
-function judged(change?: Change): Verdict {
+function verdictFor(change?: Change): Verdict {
   const observation = healthyObservation();
   leavePaused(observation, left);
-  return judgeCleanup(observation, change);
+  return cleanupVerdict(observation, change);
 }
 
 function planned(change?: Change): CleanupPlan {
-  return cleanupPlanIn(judged(change));
+  return cleanupPlanIn(verdictFor(change));
 }
 
 function idsOf({ steps }: CleanupPlan): string[] {
   return steps.map(({ id }) => id);
 }
 
-const unread: Change = ({ platform }) =>
+const unreadable: Change = ({ platform }) =>
   (platform.remediators = unknown('timed out', 'GET machinehealthchecks', 'ApiUnreachable'));
-const litter: Change = (observation) => kubeletOf(observation, 'master-1').traces.runs.push(leftRun());
+const withLeftovers: Change = (observation) =>
+  kubeletOf(observation, 'master-1').traces.runs.push(leftoverRun());
 
-const ill: Change = (observation) => incidentOn('master-1', observation);
+const unhealthy: Change = (observation) => incidentOn('master-1', observation);
 const nothingPaused: Change = (observation) => leavePaused(observation);
 
 /** Adds a leftover override and an unhealthy master. */
 const about = (kind: 'node' | 'pauses') =>
-  judged((observation, decision) => {
-    lend(observation);
+  verdictFor((observation, decision) => {
+    addOverride(observation);
     incidentOn('master-2', observation);
     decision.about = kind;
     if (kind === 'node') decision.request.node = 'master-1';
@@ -72,9 +73,9 @@ describe('a health check left paused by a finished run', () => {
 
   it('is resumed after overrides are reverted and before a node is cleaned up, and the plan lists what is kept', () => {
     const plan = planned((observation, decision) => {
-      lend(observation);
-      litter(observation, decision);
-      kubeletOf(observation, 'master-1').traces.etcd = [keptOfEtcd()];
+      addOverride(observation);
+      withLeftovers(observation, decision);
+      kubeletOf(observation, 'master-1').traces.etcd = [retainedEtcdData()];
     });
     assert.deepEqual(idsOf(plan), [
       'lease-etcd-unsafe-override',
@@ -89,17 +90,17 @@ describe('a health check left paused by a finished run', () => {
   });
 
   it('is not a leftover while that run is open', () => {
-    const verdict = judged((_, decision) => decision.open.push(left));
+    const verdict = verdictFor((_, decision) => decision.open.push(left));
     assert.deepEqual([verdict.kind, 'reason' in verdict && verdict.reason], ['refuse', 'NothingLeft']);
   });
 
   it('stays paused while a master is unhealthy, because it would remediate it; overrides are still reverted', () => {
-    const verdict = judged(ill);
+    const verdict = verdictFor(unhealthy);
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'RecoveryNeededFirst', verdict.because);
     const plan = planned((observation, decision) => {
-      lend(observation);
-      ill(observation, decision);
+      addOverride(observation);
+      unhealthy(observation, decision);
     });
     assert.deepEqual(idsOf(plan), ['lease-etcd-unsafe-override', 'verify']);
     assert.match(plan.residualRisk.join(), /paused by earlier runs stay paused for now/);
@@ -112,19 +113,19 @@ describe('a health check left paused by a finished run', () => {
   });
 
   it('stays paused while a master cannot be inspected', () => {
-    const verdict = judged((observation) => unreachableBySsh(observation, 'master-2'));
+    const verdict = verdictFor((observation) => unreachableBySsh(observation, 'master-2'));
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'EvidenceIncomplete', verdict.because);
   });
 
   it('is not assumed to be absent when it cannot be read, and then does not affect other plans', () => {
-    const verdict = judged(unread);
+    const verdict = verdictFor(unreadable);
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'EvidenceIncomplete', verdict.because);
-    const digests = [unread, nothingPaused].map((change) =>
+    const digests = [unreadable, nothingPaused].map((change) =>
       digestOf(
         planned((observation, decision) => {
-          litter(observation, decision);
+          withLeftovers(observation, decision);
           change(observation, decision);
         }),
       ),

@@ -11,16 +11,16 @@ import {
 import { quorumRefusals } from '../../../../domain/runbooks/etcd-quorum-restore/refusals.ts';
 import {
   decideQuorum,
-  type Fate,
+  inspected,
+  type MasterState,
   now,
   on,
   quorumPlan,
   snapshotFile,
-  surveyed,
 } from '../../../support/etcd/quorum.ts';
 
 const off = { off: ['master-1', 'master-2'] };
-const lately = '2026-11-22T08:55:00.000Z';
+const recently = '2026-11-22T08:55:00.000Z';
 
 interface Case {
   /** By default one member is running and the others have lost their data. */
@@ -151,10 +151,10 @@ const cases: Record<string, Record<string, Case>> = {
   },
   QuorumMayReturn: {
     'the fault was observed only once': { more: { firstSeen: now } },
-    'the last write is five minutes old': { change: (seen) => (on(seen, 1).lastWriteAt = lately) },
+    'the last write is five minutes old': { change: (seen) => (on(seen, 1).lastWriteAt = recently) },
     'power is back and one master is still booting': {
       fates: 'stopped lost off',
-      change: (seen) => (on(seen, 0).bootedAt = lately),
+      change: (seen) => (on(seen, 0).bootedAt = recently),
     },
   },
 };
@@ -162,9 +162,9 @@ const cases: Record<string, Record<string, Case>> = {
 for (const [reason, some] of Object.entries(cases))
   for (const [what, { fates = 'runs lost lost', change, choices, more }] of Object.entries(some))
     test(`${what}: ${reason}`, () => {
-      const survey = surveyed(...(fates.split(' ') as Fate[]));
-      change?.(survey);
-      const verdict = decideQuorum(survey, choices, more);
+      const inspection = inspected(...(fates.split(' ') as MasterState[]));
+      change?.(inspection);
+      const verdict = decideQuorum(inspection, choices, more);
       assert.equal(verdict.kind !== 'proceed' && verdict.reason, reason, verdict.because);
       assert.ok(verdict.evidence.length > 0);
     });
@@ -177,16 +177,16 @@ test('every refusal has a case', () => {
 });
 
 test('the cluster must still match the approved plan just before each change', () => {
-  const { pins } = quorumPlan(surveyed('runs', 'lost', 'off'));
-  const written = surveyed('runs', 'lost', 'off');
+  const { pins } = quorumPlan(inspected('runs', 'lost', 'off'));
+  const written = inspected('runs', 'lost', 'off');
   assert.equal(checkBeforeFence(written, pins), undefined);
   on(written, 0).answer!.revision += 1;
   assert.match(checkBeforeFence(written, pins)!, /revision 80045, but the plan recorded 80044/);
-  assert.match(checkBeforeFence(surveyed('runs', 'runs', 'off'), pins)!, /has a leader/);
-  assert.equal(checkBeforeStart(surveyed('lost', 'lost', 'off'), pins), undefined);
-  assert.match(checkBeforeStart(surveyed('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable again/);
-  assert.match(checkBeforeStart(surveyed('lost', 'off', 'off'), pins)!, /master-1 is unreachable/);
-  assert.match(checkBeforeStart(surveyed('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
+  assert.match(checkBeforeFence(inspected('runs', 'runs', 'off'), pins)!, /has a leader/);
+  assert.equal(checkBeforeStart(inspected('lost', 'lost', 'off'), pins), undefined);
+  assert.match(checkBeforeStart(inspected('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable again/);
+  assert.match(checkBeforeStart(inspected('lost', 'off', 'off'), pins)!, /master-1 is unreachable/);
+  assert.match(checkBeforeStart(inspected('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
 });
 
 test('misspelled, empty or conflicting choices are rejected', () => {

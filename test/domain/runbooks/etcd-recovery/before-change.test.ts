@@ -6,9 +6,9 @@ import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { checkBeforeChange, membershipOf } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberDown, memberRemoved } from '../../../support/etcd/faults.ts';
-import { replaced } from '../../../support/etcd/healed.ts';
 import { etcdMaster, healthyCluster, knownValue } from '../../../support/etcd/observations.ts';
-import { lease } from '../../../support/etcd/refusals.ts';
+import { replaced } from '../../../support/etcd/recovered.ts';
+import { holdOverride } from '../../../support/etcd/refusals.ts';
 
 const policy = defaultEtcdPolicy;
 const plan = planFor(addressChanged());
@@ -42,9 +42,9 @@ test('"not found" from another cluster, or from an unknown member, does not coun
   const elsewhere = memberRemoved(addressChanged());
   knownValue(etcdMaster(elsewhere, 'master-0').view.self).clusterId = 'deadbeef';
   assert.equal(membershipOf(elsewhere.masters, plan.pins), 'unclear');
-  const stranger = memberRemoved(addressChanged());
-  knownValue(etcdMaster(stranger, 'master-0').view.self).memberId = 'abcdef';
-  assert.equal(membershipOf(stranger.masters, plan.pins), 'unclear');
+  const unknownMember = memberRemoved(addressChanged());
+  knownValue(etcdMaster(unknownMember, 'master-0').view.self).memberId = 'abcdef';
+  assert.equal(membershipOf(unknownMember.masters, plan.pins), 'unclear');
 });
 
 test('empty member lists, as returned by a helper without a network, do not confirm a removal', () => {
@@ -72,7 +72,7 @@ test('for an in-place update, the new peer URL means success and any other URL s
   );
 });
 
-const objections: [string, RegExp, (observation: EtcdObservation) => unknown][] = [
+const preflightFailures: [string, RegExp, (observation: EtcdObservation) => unknown][] = [
   ['a survivor has failed', /quorum/, (seen) => memberDown(seen, 'master-0')],
   [
     'a survivor has stopped serving linearizable reads',
@@ -120,7 +120,7 @@ const objections: [string, RegExp, (observation: EtcdObservation) => unknown][] 
   ['the API has become unreachable', /API/, (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
 ];
 
-for (const [name, expected, change] of objections) {
+for (const [name, expected, change] of preflightFailures) {
   test(`nothing is removed when ${name} since the approval`, () => {
     const observation = addressChanged();
     change(observation);
@@ -168,7 +168,7 @@ test('a plan without a member is also rechecked, so a healthy cluster gets no ov
 
 test('the run’s own override passes the check', () => {
   const observation = addressChanged();
-  lease(observation, 'r');
+  holdOverride(observation, 'r');
   const owner = { workflow: 'recovery/lab', run: 'r' };
   assert.equal(checkBeforeChange(observation, plan, { policy, owner }), undefined);
   assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /another run/);

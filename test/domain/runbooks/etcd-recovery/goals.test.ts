@@ -11,7 +11,6 @@ import {
 } from '../../../../domain/runbooks/etcd-recovery/goals.ts';
 import { planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged } from '../../../support/etcd/faults.ts';
-import { replaced } from '../../../support/etcd/healed.ts';
 import {
   etcdObservedAt as at,
   certificatesFor,
@@ -21,6 +20,7 @@ import {
   podOf,
   replaceCondition,
 } from '../../../support/etcd/observations.ts';
+import { replaced } from '../../../support/etcd/recovered.ts';
 
 const { pins } = planFor(addressChanged());
 const node = 'master-2';
@@ -35,22 +35,25 @@ test('a revision is complete when it is newer and, if the plan requires it, the 
     secrets: certificatesFor(node, ['10.78.0.13']),
     inAllCerts: certificatesFor(node, pins.target.addresses),
   };
-  const asking = { ...pins, certificates: { cure: 'operator' as const, secrets: ['etcd-peer-master-2'] } };
-  const wanting = (after: number, of = pins) =>
+  const withCertificates = {
+    ...pins,
+    certificates: { cure: 'operator' as const, secrets: ['etcd-peer-master-2'] },
+  };
+  const missingAfter = (after: number, of = pins) =>
     missingForRevision({ operator: seen.operator, target: target(seen) }, { after, pins: of, at });
-  assert.deepEqual(wanting(4), []);
-  assert.match(wanting(5).join(), /etcd operator's latest revision is 5, not yet newer than 5/);
-  assert.deepEqual(wanting(4, asking), []);
+  assert.deepEqual(missingAfter(4), []);
+  assert.match(missingAfter(5).join(), /etcd operator's latest revision is 5, not yet newer than 5/);
+  assert.deepEqual(missingAfter(4, withCertificates), []);
   target(seen).certificates = known(stale, '');
-  assert.deepEqual(wanting(4), []);
-  assert.match(wanting(4, asking).join(), /secret etcd-peer-master-2 covers 10.78.0.13/);
+  assert.deepEqual(missingAfter(4), []);
+  assert.match(missingAfter(4, withCertificates).join(), /secret etcd-peer-master-2 covers 10.78.0.13/);
   target(seen).certificates = unknown('Forbidden', '');
-  assert.match(wanting(4, asking).join(), /could not be read \(Forbidden\)/);
+  assert.match(missingAfter(4, withCertificates).join(), /could not be read \(Forbidden\)/);
   seen.operator = unknown('timed out', '');
-  assert.match(wanting(4).join(), /etcds\/cluster could not be read/);
+  assert.match(missingAfter(4).join(), /etcds\/cluster could not be read/);
 });
 
-function rollOutAfter(change: (seen: EtcdObservation) => unknown): string {
+function rolloutAfter(change: (seen: EtcdObservation) => unknown): string {
   const seen = replaced({ pins });
   change(seen);
   return missingForRollout(seen.operator, target(seen).pod, pins).join('; ');
@@ -58,31 +61,31 @@ function rollOutAfter(change: (seen: EtcdObservation) => unknown): string {
 
 test('a rollout is complete when the pod is at the latest revision and has the node’s addresses', () => {
   assert.equal(
-    rollOutAfter(() => {}),
+    rolloutAfter(() => {}),
     '',
   );
   assert.match(
-    rollOutAfter((seen) => (podOf(seen, node).revision = 4)),
+    rolloutAfter((seen) => (podOf(seen, node).revision = 4)),
     /at revision 4, not yet at 5/,
   );
   assert.match(
-    rollOutAfter((seen) => (podOf(seen, node).terminating = true)),
+    rolloutAfter((seen) => (podOf(seen, node).terminating = true)),
     /being deleted/,
   );
   assert.match(
-    rollOutAfter((seen) => (podOf(seen, node).env['NODE_master_2_IP'] = '10.78.0.13')),
+    rolloutAfter((seen) => (podOf(seen, node).env['NODE_master_2_IP'] = '10.78.0.13')),
     /NODE_master_2_IP=10.78.0.13/,
   );
   assert.match(
-    rollOutAfter((seen) => delete podOf(seen, node).env['NODE_master_2_ETCD_URL_HOST']),
+    rolloutAfter((seen) => delete podOf(seen, node).env['NODE_master_2_ETCD_URL_HOST']),
     /ETCD_URL_HOST=\(unset\)/,
   );
   assert.match(
-    rollOutAfter((seen) => (target(seen).pod = known({ state: 'absent' }, ''))),
+    rolloutAfter((seen) => (target(seen).pod = known({ state: 'absent' }, ''))),
     /pod etcd-master-2 does not exist/,
   );
   assert.match(
-    rollOutAfter((seen) => (target(seen).pod = unknown('timed out', ''))),
+    rolloutAfter((seen) => (target(seen).pod = unknown('timed out', ''))),
     /timed out/,
   );
 });

@@ -6,9 +6,8 @@ import { decideRevert, decideSet } from '../../../../domain/overrides/rules.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { checkBeforeChange, membershipOf } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { verifyEtcdRecovered } from '../../../../domain/runbooks/etcd-recovery/postconditions.ts';
-import { answerOf, decideEtcd, idsOf, planFor } from '../../../support/etcd/decisions.ts';
+import { decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataLost, memberDown, memberRemoved } from '../../../support/etcd/faults.ts';
-import { replaced, sameHashes } from '../../../support/etcd/healed.ts';
 import {
   etcdMaster,
   etcdObservedAt,
@@ -16,6 +15,7 @@ import {
   knownValue,
   podOf,
 } from '../../../support/etcd/observations.ts';
+import { replaced, sameHashes } from '../../../support/etcd/recovered.ts';
 import { secondsAfter } from '../../../support/observations.ts';
 
 /** Mistakes that other tools have made in this recovery, where they can be ruled out without a cluster. */
@@ -33,7 +33,7 @@ test('a run that restarts after the removal continues from there and repeats not
 
 test('quorum is verified on every survivor before planning, and again before the change', () => {
   const observation = addressChanged();
-  assert.equal(answerOf(decideEtcd(memberDown(addressChanged(), 'master-1'))), 'refuse QuorumLost');
+  assert.equal(outcomeOf(decideEtcd(memberDown(addressChanged(), 'master-1'))), 'refuse QuorumLost');
   const plan = planFor(observation);
   const policy = defaultEtcdPolicy;
   assert.equal(checkBeforeChange(observation, plan, { policy }), undefined);
@@ -74,7 +74,7 @@ test('members are found with any naming pattern, even if one name is a prefix of
 test('an unreadable member list is not treated as empty', () => {
   const observation = addressChanged();
   etcdMaster(observation, 'master-1').view.members = known([], 'etcdctl in a pod without network');
-  assert.notEqual(answerOf(decideEtcd(observation)), 'proceed');
+  assert.notEqual(outcomeOf(decideEtcd(observation)), 'proceed');
   const plan = planFor(addressChanged());
   assert.equal(membershipOf(observation.masters, plan.pins), 'unclear');
   etcdMaster(observation, 'master-1').view.members = unknown('no route to host', '');
@@ -82,10 +82,10 @@ test('an unreadable member list is not treated as empty', () => {
 });
 
 test('a healthy new member with the old member’s name is not touched', () => {
-  const healed = replaced(planFor(addressChanged()));
-  assert.equal(knownValue(healed.masters[0]!.view.members)[2]?.name, 'master-2');
-  assert.equal(answerOf(decideEtcd(healed)), 'refuse EtcdHealthy');
-  assert.equal(membershipOf(healed.masters, planFor(addressChanged()).pins), 'removed');
+  const recovered = replaced(planFor(addressChanged()));
+  assert.equal(knownValue(recovered.masters[0]!.view.members)[2]?.name, 'master-2');
+  assert.equal(outcomeOf(decideEtcd(recovered)), 'refuse EtcdHealthy');
+  assert.equal(membershipOf(recovered.masters, planFor(addressChanged()).pins), 'removed');
 });
 
 test('members with swapped names are still identified by their addresses', () => {
@@ -112,7 +112,7 @@ test('on a dual-stack cluster the second address family is not a mismatch, and e
   const healthy = healthyCluster();
   for (const [index, { node }] of healthy.masters.entries())
     knownValue(node).internalIps.unshift(`fd00::${index + 1}`);
-  assert.equal(answerOf(decideEtcd(healthy)), 'refuse EtcdHealthy');
+  assert.equal(outcomeOf(decideEtcd(healthy)), 'refuse EtcdHealthy');
 });
 
 test('reverting an override removes only its own key', () => {
@@ -160,13 +160,13 @@ test('a concurrent change stops the removal, and a concurrent removal counts as 
 
 test('success requires every postcondition', () => {
   const plan = planFor(addressChanged());
-  const healed = replaced(plan);
+  const recovered = replaced(plan);
   const expected = { pins: plan.pins, raftGapAtMost: 1_000 };
-  assert.deepEqual(verifyEtcdRecovered(healed, sameHashes(healed), expected).missing, []);
-  assert.ok(verifyEtcdRecovered(healed, [], expected).missing.length > 0);
-  podOf(healed, 'master-2').containers = [];
+  assert.deepEqual(verifyEtcdRecovered(recovered, sameHashes(recovered), expected).missing, []);
+  assert.ok(verifyEtcdRecovered(recovered, [], expected).missing.length > 0);
+  podOf(recovered, 'master-2').containers = [];
   assert.deepEqual(
-    verifyEtcdRecovered(healed, sameHashes(healed), expected).missing,
+    verifyEtcdRecovered(recovered, sameHashes(recovered), expected).missing,
     [],
     'pod status is not a postcondition',
   );

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import type { EtcdPlan } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { answerOf, decideEtcd, planFor } from '../../../support/etcd/decisions.ts';
+import { decideEtcd, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,
   certificateBroken,
@@ -25,7 +25,7 @@ const stable: [string, () => EtcdObservation][] = [
 /** Fails unless the observation leads to a plan: other verdicts have no digest to compare. */
 function digestFor(observation: EtcdObservation): string {
   const verdict = decideEtcd(observation);
-  assert.ok(verdict.kind === 'proceed', `${answerOf(verdict)}: ${verdict.because}`);
+  assert.ok(verdict.kind === 'proceed', `${outcomeOf(verdict)}: ${verdict.because}`);
   return verdict.digest;
 }
 

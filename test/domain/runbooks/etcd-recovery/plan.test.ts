@@ -23,7 +23,7 @@ import {
   podOf,
   replaceCondition,
 } from '../../../support/etcd/observations.ts';
-import { assertUndoAsTold } from '../../../support/undo.ts';
+import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
 
 const around = (...steps: string[]) => [
   'snapshot',
@@ -42,7 +42,7 @@ test('a member with a changed address is replaced: removal, override, rollout, v
 
 test('a plan states for each step whether an abort rolls it back', () => {
   const faults = [addressChanged(), dataLost(), dataCorrupt(), certificateBroken()];
-  for (const observation of faults) assertUndoAsTold(planFor(observation));
+  for (const observation of faults) assertRollbackMatchesPlan(planFor(observation));
 });
 
 test('a member that was already removed is not removed again, and there is no point of no return', () => {
@@ -104,8 +104,12 @@ test('on 4.17 the signer renews certificates, but updates their copies only if o
   knownValue(observation.version).version = '4.17.9';
   const operator = knownValue(observation.operator);
   replaceCondition(operator, condition('RevisionControllerDegraded', 'False', 'AsExpected', ''));
-  const shut = "EtcdEndpointsController can't evaluate whether quorum is safe: etcd cluster has quorum of 2";
-  replaceCondition(operator, condition('EtcdEndpointsDegraded', 'True', 'ErrorUpdatingEtcdEndpoints', shut));
+  const guardMessage =
+    "EtcdEndpointsController can't evaluate whether quorum is safe: etcd cluster has quorum of 2";
+  replaceCondition(
+    operator,
+    condition('EtcdEndpointsDegraded', 'True', 'ErrorUpdatingEtcdEndpoints', guardMessage),
+  );
   certificatesOf(observation, ['10.78.0.23'], ['10.78.0.13']);
   const plan = planFor(observation);
   assert.equal(plan.pins.certificates.cure, 'drop-from-all-certs');
@@ -187,7 +191,7 @@ test('the removal runs through a survivor with disk space, never through the mem
   for (const [observation, executor] of [
     [addressChanged('master-0'), 'master-1'],
     [addressChanged('master-1'), 'master-0'],
-    [withoutRoom('master-0'), 'master-1'],
+    [withoutDiskSpace('master-0'), 'master-1'],
   ] as const) {
     if (observation.masters[0]?.view.self.known === false) leaderIs(observation, 'master-1');
     assert.equal(planFor(observation).pins.executor.node, executor);
@@ -283,7 +287,7 @@ function on416(): EtcdObservation {
   return observation;
 }
 
-function withoutRoom(name: string): EtcdObservation {
+function withoutDiskSpace(name: string): EtcdObservation {
   const observation = addressChanged();
   knownValue(etcdMaster(observation, name).room).freeBytes = 0;
   return observation;

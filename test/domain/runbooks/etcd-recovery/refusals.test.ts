@@ -4,7 +4,7 @@ import type { EtcdObservation } from '../../../../domain/cluster/etcd/observatio
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import type { EtcdDecision } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
 import { etcdRefusals } from '../../../../domain/runbooks/etcd-recovery/refusals.ts';
-import { answerOf, decideAfter, decideEtcd, etcdScripts } from '../../../support/etcd/decisions.ts';
+import { decideAfter, decideEtcd, etcdScripts, outcomeOf } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,
   certificateBroken,
@@ -15,7 +15,7 @@ import {
   memberRemoved,
 } from '../../../support/etcd/faults.ts';
 import { etcdMaster, healthyCluster, knownValue, memberOf } from '../../../support/etcd/observations.ts';
-import { lease, listed, refusedChanges } from '../../../support/etcd/refusals.ts';
+import { holdOverride, listed, refusedChanges } from '../../../support/etcd/refusals.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
 /** Longer than every wait, so that each wait ends in a refusal. */
@@ -35,27 +35,27 @@ const elsewhere: [string, string, EtcdObservation, Partial<EtcdDecision>?][] = [
   ],
   ['all members are healthy but the NOSPACE alarm is active', 'EtcdOutOfSpace', alarmed('NOSPACE')],
   ['all members are healthy but the CORRUPT alarm is active', 'EtcdDataCorrupt', alarmed('CORRUPT')],
-  ['a member belongs to no master', 'UnexpectedMemberCount', strayed()],
+  ['a member belongs to no master', 'UnexpectedMemberCount', withStrayMember()],
   ['the member was stopped a moment ago', 'MemberTransientlyBad', memberDown(healthyCluster(), 'master-2')],
   ['etcd fails for no known reason', 'FaultNotExplained', unexplained()],
-  ['etcd fails for two reasons', 'FaultNotExplained', twice()],
+  ['etcd fails for two reasons', 'FaultNotExplained', twoCauses()],
   ['the data directory is empty but etcd is not crash-looping', 'MemberTransientlyBad', quietlyLost()],
   ['its disk is full', 'NotAnEtcdFault', diskFull()],
   ['its disk has no space for a new database', 'NotAnEtcdFault', diskTight()],
-  ['the node could not be inspected', 'EvidenceIncomplete', unseen()],
+  ['the node could not be inspected', 'EvidenceIncomplete', uninspected()],
   ['a learner is at no master’s address', 'LearnerInTheWay', with99({ learner: true })],
   [
     'a member that never started is at no master’s address',
     'LearnerInTheWay',
     with99({ name: '', clientUrls: [] }),
   ],
-  ['two members match no master', 'NoMemberMatches', twoStrangers()],
+  ['two members match no master', 'NoMemberMatches', twoUnmatchedMembers()],
   [
     'a removed member’s pod is still ready',
     'FaultNotExplained',
     memberRemoved(memberDown(healthyCluster(), 'master-2')),
   ],
-  ['one survivor did not report whether it can reach the member', 'EvidenceIncomplete', silentSurvivor()],
+  ['one survivor did not report whether it can reach the member', 'EvidenceIncomplete', incompleteSurvivor()],
   ['the learner never becomes a voter', 'LearnerInTheWay', joining()],
   ['a master may be rebooted by a health check', 'RemediationInProgress', remediated('master-0')],
   ['a machine config rollout on the arbiter never finishes', 'MachineConfigRollOut', poolUpdating('arbiter')],
@@ -66,7 +66,7 @@ function five(): string[] {
   return ['m-0', 'm-1', 'm-2', 'm-3', 'm-4'];
 }
 
-function strayed(): EtcdObservation {
+function withStrayMember(): EtcdObservation {
   const observation = healthyCluster();
   listed(observation, memberOf('ghost', 'abcdef', '10.78.0.99'));
   return observation;
@@ -85,13 +85,13 @@ function with99(change: object): EtcdObservation {
   return observation;
 }
 
-function twoStrangers(): EtcdObservation {
+function twoUnmatchedMembers(): EtcdObservation {
   const observation = addressChanged();
   listed(observation, memberOf('ghost', 'abcdef', '10.78.0.99'));
   return observation;
 }
 
-function silentSurvivor(): EtcdObservation {
+function incompleteSurvivor(): EtcdObservation {
   const observation = dataLost('m-3', healthyCluster(five()));
   knownValue(etcdMaster(observation, 'm-1').view.reach).splice(3, 1);
   return observation;
@@ -103,7 +103,7 @@ function unexplained(): EtcdObservation {
   return observation;
 }
 
-function twice(): EtcdObservation {
+function twoCauses(): EtcdObservation {
   const observation = certificateBroken();
   knownValue(etcdMaster(observation, 'master-2').host).data.state = 'empty';
   return observation;
@@ -128,7 +128,7 @@ function diskTight(): EtcdObservation {
   return observation;
 }
 
-function unseen(): EtcdObservation {
+function uninspected(): EtcdObservation {
   const observation = dataLost();
   etcdMaster(observation, 'master-2').host = unknown('ssh: connection refused', 'ssh master-2');
   return observation;
@@ -152,7 +152,7 @@ const cases = [
 for (const { name, reason, observation, decision } of cases) {
   test(`the recovery is refused as ${reason} when ${name}`, () => {
     const verdict = decideAfter(observation, tooLong, decision);
-    assert.equal(answerOf(verdict), `refuse ${reason}`, verdict.because);
+    assert.equal(outcomeOf(verdict), `refuse ${reason}`, verdict.because);
     assert.ok(verdict.evidence.length > 0, 'a refusal has evidence');
     assert.ok(verdict.kind === 'refuse' && verdict.handOver.includes(`cpr explain ${reason}`));
     assert.match(verdict.because, /^\S.*\S\.$/, 'one sentence');
@@ -226,7 +226,7 @@ function poolUpdating(name: string): EtcdObservation {
 
 function ourOverride(): EtcdObservation {
   const observation = addressChanged();
-  lease(observation, 'this-run');
+  holdOverride(observation, 'this-run');
   return observation;
 }
 
@@ -246,7 +246,7 @@ test('a survivor that did not report its member ID is named in the evidence', ()
   const observation = dataLost();
   etcdMaster(observation, 'master-0').view.self = unknown('context deadline exceeded', 'etcdctl on master-0');
   const verdict = decideEtcd(observation);
-  assert.equal(answerOf(verdict), 'refuse EvidenceIncomplete');
+  assert.equal(outcomeOf(verdict), 'refuse EvidenceIncomplete');
   const { evidence } = verdict as { evidence: { fact: string }[] };
   assert.match(
     evidence.map(({ fact }) => fact).join('\n'),
@@ -257,6 +257,6 @@ test('a survivor that did not report its member ID is named in the evidence', ()
 for (const [name, observation, decision] of allowed) {
   test(`the recovery proceeds when ${name}`, () => {
     const verdict = decideEtcd(observation, { scripts: etcdScripts, ...decision });
-    assert.equal(answerOf(verdict), 'proceed', verdict.because);
+    assert.equal(outcomeOf(verdict), 'proceed', verdict.because);
   });
 }

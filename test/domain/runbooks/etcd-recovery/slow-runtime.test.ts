@@ -2,27 +2,27 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberView } from '../../../../domain/cluster/etcd/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
-import { answerOf, decideEtcd } from '../../../support/etcd/decisions.ts';
+import { decideEtcd, outcomeOf } from '../../../support/etcd/decisions.ts';
 import { addressChanged, certificateBroken, dataCorrupt, dataLost } from '../../../support/etcd/faults.ts';
 import { etcdMaster, healthyCluster } from '../../../support/etcd/observations.ts';
 
-const questions = ['self', 'members', 'status', 'read', 'reach', 'alarms'] as const;
-const unanswered: (readonly (keyof MemberView)[])[] = [...questions.map((one) => [one]), questions];
+const queries = ['self', 'members', 'status', 'read', 'reach', 'alarms'] as const;
+const timedOut: (readonly (keyof MemberView)[])[] = [...queries.map((one) => [one]), queries];
 const slowMasters = [['master-0'], ['master-0', 'master-1'], ['master-0', 'master-1', 'master-2']];
 
 for (const observe of [addressChanged, certificateBroken, dataCorrupt, dataLost, healthyCluster]) {
   test(`${observe.name}: a query that times out never causes a different diagnosis, and its error is quoted`, () => {
-    const usual = answerOf(decideEtcd(observe()));
-    for (const asked of unanswered) {
+    const usual = outcomeOf(decideEtcd(observe()));
+    for (const failing of timedOut) {
       for (const masters of slowMasters) {
         const observation = observe();
         for (const name of masters)
-          for (const question of asked)
-            etcdMaster(observation, name).view[question] = unknown('timed out after 13 s', `ssh ${name}`);
+          for (const query of failing)
+            etcdMaster(observation, name).view[query] = unknown('timed out after 13 s', `ssh ${name}`);
         const verdict = decideEtcd(observation);
-        if (answerOf(verdict) === usual) continue;
-        const context = `${asked.join()} on ${masters.join()}`;
-        assert.equal(answerOf(verdict), 'refuse EvidenceIncomplete', context);
+        if (outcomeOf(verdict) === usual) continue;
+        const context = `${failing.join()} on ${masters.join()}`;
+        assert.equal(outcomeOf(verdict), 'refuse EvidenceIncomplete', context);
         assert.match(JSON.stringify(verdict.evidence), /timed out after 13 s/, context);
       }
     }

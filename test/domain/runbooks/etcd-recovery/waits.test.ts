@@ -6,7 +6,7 @@ import type { EtcdObservation } from '../../../../domain/cluster/etcd/observatio
 import { known } from '../../../../domain/cluster/reading.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { decideEtcdRecovery } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
-import { answerOf, decideAfter, decideEtcd, etcdDecisionOn } from '../../../support/etcd/decisions.ts';
+import { decideAfter, decideEtcd, etcdDecisionOn, outcomeOf } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberRemoved } from '../../../support/etcd/faults.ts';
 import {
   certificatesFor,
@@ -19,16 +19,16 @@ import {
 import { secondsAfter } from '../../../support/observations.ts';
 
 test('the run waits on the first sighting of a fault, however clear it is', () => {
-  assert.equal(answerOf(decideAfter(addressChanged(), 0)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideAfter(addressChanged(), 0)), 'wait SeenOnlyOnce');
 });
 
 test('two observations within the operator’s 88-second detection time count as one', () => {
-  assert.equal(answerOf(decideAfter(addressChanged(), 88)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideAfter(addressChanged(), 88)), 'wait SeenOnlyOnce');
 });
 
 test('the second observation counts after two minutes, followed by a grace period for the operator', () => {
-  assert.equal(answerOf(decideAfter(addressChanged(), 120)), 'wait OperatorGrace');
-  assert.equal(answerOf(decideAfter(addressChanged(), 180)), 'proceed');
+  assert.equal(outcomeOf(decideAfter(addressChanged(), 120)), 'wait OperatorGrace');
+  assert.equal(outcomeOf(decideAfter(addressChanged(), 180)), 'proceed');
 });
 
 test('a different fault on the same master is a new sighting', () => {
@@ -38,7 +38,7 @@ test('a different fault on the same master is a new sighting', () => {
   });
   assert.ok(before);
   const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(etcdObservedAt, -1) } };
-  assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
 test('an address change stays the same fault if the operator removes the stale member in the meantime', () => {
@@ -56,25 +56,25 @@ test('an observation from an hour ago does not count as an earlier sighting', ()
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, -3_600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
-  assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
 test('a clock that moved backward does not extend a sighting', () => {
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, 600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
-  assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
 test('the run waits for a Machine that still has the old address, and says so', () => {
   const verdict = decideEtcd(machineBehind());
-  assert.equal(answerOf(verdict), 'wait MachineLags');
+  assert.equal(outcomeOf(verdict), 'wait MachineLags');
   assert.ok(verdict.evidence.some(({ fact }) => fact.includes('10.78.0.13')));
 });
 
 test('an in-place update does not wait for the Machine', () => {
   const policy = { ...defaultEtcdPolicy, inPlace: true };
-  assert.equal(answerOf(decideEtcd(machineBehind(), { policy })), 'proceed');
+  assert.equal(outcomeOf(decideEtcd(machineBehind(), { policy })), 'proceed');
 });
 
 test('the run waits while a learner is joining at the node’s new address', () => {
@@ -84,31 +84,31 @@ test('the run waits while a learner is joining at the node’s new address', () 
       view.members.value.push({ ...memberOf('', 'abcdef', '10.78.0.23'), learner: true });
     if (view.reach.known) view.reach.value.push({ memberId: 'abcdef', healthy: true, detail: '' });
   }
-  assert.equal(answerOf(decideEtcd(observation)), 'wait OperatorHealing');
+  assert.equal(outcomeOf(decideEtcd(observation)), 'wait OperatorHealing');
 });
 
 test('the run waits for an upgrade or a machine config rollout before it refuses', () => {
   const upgrading = addressChanged();
   knownValue(upgrading.version).progressing = true;
-  assert.equal(answerOf(decideEtcd(upgrading)), 'wait UpgradeInProgress');
+  assert.equal(outcomeOf(decideEtcd(upgrading)), 'wait UpgradeInProgress');
   const rebooting = addressChanged();
   knownValue(rebooting.pools)[0]!.updating = true;
-  assert.equal(answerOf(decideEtcd(rebooting)), 'wait MachineConfigRollOut');
+  assert.equal(outcomeOf(decideEtcd(rebooting)), 'wait MachineConfigRollOut');
 });
 
 test('the run waits for a progressing rollout on any master', () => {
   for (const index of [0, 2]) {
     const observation = addressChanged();
     rollingOutAt(observation, index);
-    assert.equal(answerOf(decideAfter(observation, 120)), 'wait RollOutInProgress', `master-${index}`);
+    assert.equal(outcomeOf(decideAfter(observation, 120)), 'wait RollOutInProgress', `master-${index}`);
   }
 });
 
 test('the run does not wait for a rollout that is blocked only by the broken member', () => {
   const observation = addressChanged();
   rollingOutAt(observation, 2);
-  assert.equal(answerOf(decideAfter(observation, 299)), 'wait RollOutInProgress');
-  assert.equal(answerOf(decideAfter(observation, 300)), 'proceed');
+  assert.equal(outcomeOf(decideAfter(observation, 299)), 'wait RollOutInProgress');
+  assert.equal(outcomeOf(decideAfter(observation, 300)), 'proceed');
 });
 
 test('a rollout that has progressed since the previous observation is not stalled', () => {
@@ -119,7 +119,7 @@ test('a rollout that has progressed since the previous observation is not stalle
   const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(etcdObservedAt, -1) } };
   rollingOutAt(observation, 2);
   const verdict = decideEtcdRecovery(etcdDecisionOn(observation), digestOf);
-  assert.equal(answerOf(verdict), 'wait RollOutInProgress');
+  assert.equal(outcomeOf(verdict), 'wait RollOutInProgress');
 });
 
 function machineBehind(): EtcdObservation {
@@ -150,9 +150,9 @@ function justFailed(): EtcdObservation {
 }
 
 test('a member that has just failed, with a cause on its disk, is rechecked for two minutes', () => {
-  assert.equal(answerOf(decideAfter(justFailed(), 0)), 'wait SeenOnlyOnce');
-  assert.equal(answerOf(decideAfter(justFailed(), 119)), 'wait SeenOnlyOnce');
-  assert.equal(answerOf(decideAfter(justFailed(), 121)), 'refuse MemberTransientlyBad');
+  assert.equal(outcomeOf(decideAfter(justFailed(), 0)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideAfter(justFailed(), 119)), 'wait SeenOnlyOnce');
+  assert.equal(outcomeOf(decideAfter(justFailed(), 121)), 'refuse MemberTransientlyBad');
 });
 
 test('a member that failed for no known reason is refused immediately', () => {
@@ -160,5 +160,5 @@ test('a member that failed for no known reason is refused immediately', () => {
   const host = knownValue(etcdMaster(observation, 'master-2').host);
   host.data.faults = [];
   host.log.dataCorrupt = 0;
-  assert.equal(answerOf(decideAfter(observation, 0)), 'refuse MemberTransientlyBad');
+  assert.equal(outcomeOf(decideAfter(observation, 0)), 'refuse MemberTransientlyBad');
 });

@@ -10,7 +10,12 @@ import {
 import { spaceRefusals } from '../../../../domain/runbooks/etcd-space/refusals.ts';
 import { decideSpace, type FullCluster, fullCluster, spaceOf, viewOf } from '../../../support/etcd-space.ts';
 import { knownValue, memberOf } from '../../../support/etcd/observations.ts';
-import { apiUnreachable, laterLook, secondsAfter, unreachableBySsh } from '../../../support/observations.ts';
+import {
+  apiUnreachable,
+  laterObservation,
+  secondsAfter,
+  unreachableBySsh,
+} from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
 const objects = { inUseBytes: 9 * 1024 ** 2 };
@@ -30,9 +35,9 @@ test('under the NOSPACE alarm, the plan has every step needed to clear it, in or
   );
   assert.equal(plan.target, 'lab');
   assert.equal(riskOf(plan), 'irreversible', 'compacted history cannot be restored');
-  const said = evidence.map(({ fact }) => fact).join('\n');
-  assert.match(said, /objects 9 MiB, their history about 54 MiB/);
-  assert.match(said, /configmaps \(300 objects, 9 MiB\)/);
+  const facts = evidence.map(({ fact }) => fact).join('\n');
+  assert.match(facts, /objects 9 MiB, their history about 54 MiB/);
+  assert.match(facts, /configmaps \(300 objects, 9 MiB\)/);
 });
 
 const irrelevant: [string, (full: FullCluster) => unknown][] = [
@@ -46,7 +51,7 @@ const irrelevant: [string, (full: FullCluster) => unknown][] = [
 ];
 
 function later(full: FullCluster): void {
-  full.observation = laterLook(full.observation, 30);
+  full.observation = laterObservation(full.observation, 30);
   for (const name of each) spaceOf(full, name).freeBytes -= 5_000_000;
 }
 
@@ -61,8 +66,8 @@ for (const [what, change] of irrelevant) {
 test('the history size is not estimated if some objects were not measured', () => {
   const full = fullCluster();
   full.closer.unweighed = 70_000;
-  const said = planOf(full).evidence.map(({ fact }) => fact);
-  assert.ok(said.includes('space usage: objects more than 9 MiB; 70000 more were not measured in time'));
+  const facts = planOf(full).evidence.map(({ fact }) => fact);
+  assert.ok(facts.includes('space usage: objects more than 9 MiB; 70000 more were not measured in time'));
 });
 
 test('a different member on a master changes the plan', () => {

@@ -36,10 +36,10 @@ const outlooks: [string, number, boolean, RegExp][] = [
   ['that is almost full, on other platforms', 7, false, /soon be full.*--quota-backend-bytes/],
 ];
 
-for (const [name, file, isOpenShift, said] of outlooks) {
+for (const [name, file, isOpenShift, expected] of outlooks) {
   test(`the outlook gives advice for a database ${name}`, () => {
     const space = { fileBytes: file * gibibyte, quotaBytes: 8 * gibibyte };
-    assert.match(outlookOf({ space, kinds: [], isOpenShift }), said);
+    assert.match(outlookOf({ space, kinds: [], isOpenShift }), expected);
   });
 }
 

@@ -81,7 +81,7 @@ describe('the kubelet restart', () => {
   }
 });
 
-function unsigned(): Observation {
+function withoutSigner(): Observation {
   const seen = incidentOn('master-1');
   if (seen.signer.known) seen.signer.value.alive = false;
   return seen;
@@ -89,15 +89,15 @@ function unsigned(): Observation {
 
 describe('temporary cluster-admin', () => {
   it('is granted to a kubelet that is still lost, without a signer (R4b) or with one (R4a)', () => {
-    assert.equal(checkBeforeBreakGlass(unsigned(), 'master-1', 'R4b'), undefined);
+    assert.equal(checkBeforeBreakGlass(withoutSigner(), 'master-1', 'R4b'), undefined);
     assert.equal(checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4a'), undefined);
   });
 
   it('is refused for a kubelet that has recovered or cannot be inspected', () => {
     assert.match(checkBeforeBreakGlass(healthyObservation(), 'master-1', 'R4a') ?? '', /no longer needed/);
-    const unseen = unsigned();
-    masterOf(unseen, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
-    assert.match(checkBeforeBreakGlass(unseen, 'master-1', 'R4b') ?? '', /could not be inspected/);
+    const uninspected = withoutSigner();
+    masterOf(uninspected, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
+    assert.match(checkBeforeBreakGlass(uninspected, 'master-1', 'R4b') ?? '', /could not be inspected/);
   });
 
   it('is refused as the kubelet’s kubeconfig if the signer is running or its status is unknown', () => {
@@ -113,7 +113,7 @@ describe('temporary cluster-admin', () => {
   });
 
   it('is refused while etcd on another master is unhealthy', () => {
-    const seen = unsigned();
+    const seen = withoutSigner();
     const { etcd } = masterOf(seen, 'master-2');
     if (etcd.known) etcd.value.healthy = false;
     assert.match(checkBeforeBreakGlass(seen, 'master-1', 'R4b') ?? '', /etcd member on master-2/);

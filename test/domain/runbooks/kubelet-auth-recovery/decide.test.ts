@@ -78,14 +78,14 @@ test('the run waits for an API server that has just started on another master', 
   const observation = incidentOn('master-1');
   const other = masterOf(observation, 'master-0');
   other.apiServer = known({ healthy: false, detail: 'connection refused' }, '');
-  const answerAfter = (seconds: number) => {
+  const outcomeAfter = (seconds: number) => {
     if (other.mirrorPods.known)
       for (const pod of other.mirrorPods.value) pod.statusTime = secondsAfter(observedAt, -seconds);
     const verdict = decide(observation);
     return verdict.kind === 'proceed' ? verdict.kind : verdict.reason;
   };
-  assert.equal(answerAfter(20), 'ApiServerStarting');
-  assert.equal(answerAfter(600), 'OtherMasterUnhealthy');
+  assert.equal(outcomeAfter(20), 'ApiServerStarting');
+  assert.equal(outcomeAfter(600), 'OtherMasterUnhealthy');
 });
 
 test('a healthy cluster has nothing to recover, named or not', () => {

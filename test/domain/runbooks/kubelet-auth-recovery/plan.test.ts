@@ -8,7 +8,7 @@ import {
   healthyObservation,
   incidentOn,
   kubeletOf,
-  laterLook,
+  laterObservation,
   scripts,
 } from '../../../support/observations.ts';
 
@@ -27,7 +27,7 @@ function digest(observation: Observation): string {
 test('two observations of the same fault, minutes apart, give the same digest', () => {
   const observation = incidentOn('master-1');
   for (const seconds of [7, 60, 301, 3_600]) {
-    const later = laterLook(observation, seconds);
+    const later = laterObservation(observation, seconds);
     assert.notDeepEqual(later, observation);
     assert.equal(digest(later), digest(observation));
   }

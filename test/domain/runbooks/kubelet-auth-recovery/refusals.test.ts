@@ -4,7 +4,7 @@ import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRefusals } from '../../../../domain/runbooks/kubelet-auth-recovery/refusals.ts';
 import { type Change, decideChanged, named } from '../../../support/decisions.ts';
-import { leavePaused } from '../../../support/lent.ts';
+import { leavePaused } from '../../../support/leftovers.ts';
 import {
   apiUnreachable,
   kubeletCsr,
@@ -164,7 +164,7 @@ const refused: [string, string, Change][] = [
     'its CSR was denied (C2)',
     'ClassNotSupported',
     (observation, kubelet) => {
-      mayNotFile(observation);
+      forbidCsrCreation(observation);
       kubelet.bootstrap.accepted = 'yes';
       observation.csrs = known([kubeletCsr('master-1', { state: 'Denied' })], '');
     },
@@ -178,7 +178,7 @@ const refused: [string, string, Change][] = [
     'node-bootstrapper is forbidden and cpr cannot create a CSR',
     'ClassNotSupported',
     (observation, kubelet) => {
-      mayNotFile(observation);
+      forbidCsrCreation(observation);
       kubelet.bootstrap.accepted = 'forbidden';
     },
   ],
@@ -232,7 +232,7 @@ const refused: [string, string, Change][] = [
     'cpr cannot read the bootstrap secret',
     'BootstrapSecretMissing',
     (observation) => {
-      mayNotFile(observation);
+      forbidCsrCreation(observation);
       observation.bootstrapSecret = unknown('secrets is forbidden', '', 'ApiForbidden');
     },
   ],
@@ -246,7 +246,7 @@ const refused: [string, string, Change][] = [
     'the bootstrap secret has no token',
     'BootstrapSecretMissing',
     (observation) => {
-      mayNotFile(observation);
+      forbidCsrCreation(observation);
       if (observation.bootstrapSecret.known) observation.bootstrapSecret.value.hasToken = false;
     },
   ],
@@ -254,7 +254,7 @@ const refused: [string, string, Change][] = [
     'the bootstrap secret is marked invalid',
     'BootstrapSecretMissing',
     (observation) => {
-      mayNotFile(observation);
+      forbidCsrCreation(observation);
       if (observation.bootstrapSecret.known) observation.bootstrapSecret.value.invalidSince = '2026-01-01';
     },
   ],
@@ -272,7 +272,7 @@ const refused: [string, string, Change][] = [
 ];
 
 /** Rules out the "manual CSR" strategy. */
-function mayNotFile({ powers }: Observation): void {
+function forbidCsrCreation({ powers }: Observation): void {
   if (powers.known) powers.value.fileRequests = false;
 }
 

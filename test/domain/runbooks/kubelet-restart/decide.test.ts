@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { masterOf, observedAt, secondsAfter } from '../../../support/observations.ts';
-import { type Asked, judgeStalled, restartPlanIn } from '../../../support/stalls.ts';
-import { assertUndoAsTold } from '../../../support/undo.ts';
+import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
+import { type RestartFixture, restartPlanIn, restartVerdict } from '../../../support/stalls.ts';
 
 const hangs = { hangs: 'kubelet' } as const;
 
-const planFor = async (...asked: Parameters<typeof judgeStalled>) =>
-  restartPlanIn(await judgeStalled(...asked));
+const planFor = async (...args: Parameters<typeof restartVerdict>) =>
+  restartPlanIn(await restartVerdict(...args));
 
-async function stepsOf(...asked: Parameters<typeof judgeStalled>): Promise<string[]> {
-  const plan = await planFor(...asked);
-  assertUndoAsTold(plan);
+async function stepsOf(...args: Parameters<typeof restartVerdict>): Promise<string[]> {
+  const plan = await planFor(...args);
+  assertRollbackMatchesPlan(plan);
   assert.ok(
     plan.steps.every(({ script }) => script !== undefined),
     'each step is bound to its script',
@@ -20,19 +20,19 @@ async function stepsOf(...asked: Parameters<typeof judgeStalled>): Promise<strin
   return plan.steps.map(({ id }) => id);
 }
 
-const targetOf = async (...asked: Parameters<typeof judgeStalled>) => (await planFor(...asked)).target;
+const targetOf = async (...args: Parameters<typeof restartVerdict>) => (await planFor(...args)).target;
 
-async function answerTo(...asked: Parameters<typeof judgeStalled>): Promise<string> {
-  const verdict = await judgeStalled(...asked);
+async function outcomeOf(...args: Parameters<typeof restartVerdict>): Promise<string> {
+  const verdict = await restartVerdict(...args);
   return verdict.kind === 'refuse' ? verdict.reason : verdict.kind;
 }
 
-const runtimeHangsToo = ({ on }: Asked) => (on('worker-1').runtime.state = 'silent');
-const isMasked = ({ on }: Asked) => (on('master-0').unit.loadState = 'masked');
-const isCordoned = ({ node }: Asked) => (node('worker-1').cordoned = true);
-const isFrozen = ({ node }: Asked) => (node('master-1').ready = 'Unknown');
+const runtimeHangsToo = ({ on }: RestartFixture) => (on('worker-1').runtime.state = 'silent');
+const isMasked = ({ on }: RestartFixture) => (on('master-0').unit.loadState = 'masked');
+const isCordoned = ({ node }: RestartFixture) => (node('worker-1').cordoned = true);
+const isFrozen = ({ node }: RestartFixture) => (node('master-1').ready = 'Unknown');
 
-function aMinuteLater({ on }: Asked): void {
+function aMinuteLater({ on }: RestartFixture): void {
   const seen = on('master-1');
   seen.nodeTime = secondsAfter(seen.nodeTime, 60);
   seen.process!.threads += 5;
@@ -63,7 +63,7 @@ describe('the KubeletRestart plan', () => {
   });
 
   it('starts a stopped kubelet without calling it hung', async () => {
-    const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } });
+    const verdict = await restartVerdict({ 'worker-1': { kubeletActive: false } });
     const plan = restartPlanIn(verdict);
     assert.equal(plan.because, 'The kubelet on worker-1 is not running.');
     assert.match(plan.steps.find(({ id }) => id === 'restart')?.sentence ?? '', /^Start the kubelet/);
@@ -71,8 +71,8 @@ describe('the KubeletRestart plan', () => {
 
   it('keeps its digest across observations, with the differences in the evidence', async () => {
     const [first, second] = [
-      await judgeStalled({ 'master-1': hangs }),
-      await judgeStalled({ 'master-1': hangs }, aMinuteLater),
+      await restartVerdict({ 'master-1': hangs }),
+      await restartVerdict({ 'master-1': hangs }, aMinuteLater),
     ];
     assert.ok(first.kind === 'proceed' && second.kind === 'proceed');
     assert.equal(first.digest, second.digest);
@@ -98,7 +98,7 @@ describe('of several nodes, KubeletRestart chooses', () => {
 });
 
 it('KubeletRestart waits for an API server that has just started on another master', async () => {
-  const verdict = await judgeStalled({ 'master-1': hangs }, ({ observation }) => {
+  const verdict = await restartVerdict({ 'master-1': hangs }, ({ observation }) => {
     const other = masterOf(observation, 'master-2');
     other.apiServer = known({ healthy: false, detail: '500' }, 'ssh');
     assert.ok(other.mirrorPods.known);
@@ -109,11 +109,11 @@ it('KubeletRestart waits for an API server that has just started on another mast
 
 describe('KubeletRestart refuses faults that only resemble a hung kubelet', () => {
   it('a frozen connection: the Node is Unknown but the kubelet responds', async () => {
-    assert.equal(await answerTo({}, isFrozen), 'NodeHealthy');
-    assert.equal(await answerTo({}, isFrozen, 'master-1'), 'NodeHealthy');
+    assert.equal(await outcomeOf({}, isFrozen), 'NodeHealthy');
+    assert.equal(await outcomeOf({}, isFrozen, 'master-1'), 'NodeHealthy');
   });
 
   it('a kubelet whose health port is intentionally closed', async () => {
-    assert.equal(await answerTo({}, ({ on }) => (on('master-1').healthz = 'refused')), 'NodeHealthy');
+    assert.equal(await outcomeOf({}, ({ on }) => (on('master-1').healthz = 'refused')), 'NodeHealthy');
   });
 });

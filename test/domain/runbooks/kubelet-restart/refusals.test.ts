@@ -4,10 +4,10 @@ import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRestartRefusals } from '../../../../domain/runbooks/kubelet-restart/refusals.ts';
 import { apiUnreachable, kubeletOf, masterOf, secondsAfter } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
-import { type Asked, judgeStalled } from '../../../support/stalls.ts';
+import { type RestartFixture, restartVerdict } from '../../../support/stalls.ts';
 
 /** Each case is a hung kubelet on master-1 plus one change. */
-const onMaster: [string, string, (asked: Asked) => unknown][] = [
+const onMaster: [string, string, (asked: RestartFixture) => unknown][] = [
   [
     'the observation is eleven minutes old',
     'EvidenceIncomplete',
@@ -96,14 +96,14 @@ const onMaster: [string, string, (asked: Asked) => unknown][] = [
   ['the worker reports no script hashes', 'EvidenceIncomplete', ({ decision }) => (decision.scripts = {})],
 ];
 
-const sentNothing = ({ node }: Asked) =>
+const sentNothing = ({ node }: RestartFixture) =>
   (node('worker-1').kubelet = unknown('no marker', 'ssh', 'OutcomeUnknown'));
 
 const reached = new Set<string>();
 
 for (const [what, reason, change] of onMaster) {
   test(`a hung kubelet is not restarted if ${what}: ${reason}`, async () => {
-    const verdict = await judgeStalled({ 'master-1': { hangs: 'kubelet' } }, change);
+    const verdict = await restartVerdict({ 'master-1': { hangs: 'kubelet' } }, change);
     assert.ok(verdict.kind === 'refuse', verdict.kind);
     assert.equal(verdict.reason, reason, verdict.because);
     assert.match(verdict.handOver, new RegExp(`cpr explain ${reason}`));
@@ -111,7 +111,7 @@ for (const [what, reason, change] of onMaster) {
   });
 }
 
-for (const [fault, said] of Object.entries({
+for (const [fault, expected] of Object.entries({
   dns: /DNS server/,
   refused: /load balancer/,
   timedOut: /firewall/,
@@ -119,16 +119,16 @@ for (const [fault, said] of Object.entries({
   certificate: /does not trust/,
 })) {
   test(`the network fault between the node and the API is named: ${fault}`, async () => {
-    const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } }, ({ on }) => {
+    const verdict = await restartVerdict({ 'worker-1': { kubeletActive: false } }, ({ on }) => {
       on('worker-1').api = { accepted: 'unknown', fault: fault as 'dns', detail: 'curl: no answer' };
     });
     assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NodeCutOff');
-    assert.match(verdict.because, said);
+    assert.match(verdict.because, expected);
   });
 }
 
 test('a stopped runtime and a stopped kubelet on a master are both started', async () => {
-  const verdict = await judgeStalled({ 'master-1': { kubeletActive: false } }, ({ observation, on }) => {
+  const verdict = await restartVerdict({ 'master-1': { kubeletActive: false } }, ({ observation, on }) => {
     kubeletOf(observation, 'master-1').runtime = 'silent';
     on('master-1').runtime.state = 'stopped';
   });
@@ -137,12 +137,12 @@ test('a stopped runtime and a stopped kubelet on a master are both started', asy
 });
 
 test('an unknown node name is refused', async () => {
-  const verdict = await judgeStalled({ 'master-1': { hangs: 'kubelet' } }, undefined, 'worker-7');
+  const verdict = await restartVerdict({ 'master-1': { hangs: 'kubelet' } }, undefined, 'worker-7');
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'UnknownNode');
 });
 
 test('a node that is missing from the API or the inventory is refused', async () => {
-  const verdict = await judgeStalled(
+  const verdict = await restartVerdict(
     {},
     ({ node }) => (node('master-1').kubelet = unknown('add it to the inventory', 'ssh', 'UnknownNode')),
     'master-1',
@@ -153,31 +153,31 @@ test('a node that is missing from the API or the inventory is refused', async ()
 test('an unresponsive node that is unreachable over SSH is not reported as healthy, named or not', async () => {
   const closed = { 'worker-1': { kubeletActive: false, sshReachable: false } };
   for (const named of [undefined, 'worker-1']) {
-    const verdict = await judgeStalled(closed, undefined, named);
+    const verdict = await restartVerdict(closed, undefined, named);
     assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NodeUnreachable', verdict.because);
   }
 });
 
 test('a script that returned no result is not mistaken for an SSH failure', async () => {
-  const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } }, sentNothing, 'worker-1');
+  const verdict = await restartVerdict({ 'worker-1': { kubeletActive: false } }, sentNothing, 'worker-1');
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete');
 });
 
 test('the cluster is not reported as healthy while unresponsive worker nodes were not inspected', async () => {
-  const verdict = await judgeStalled({}, ({ closer }) => (closer.notExamined = 40));
+  const verdict = await restartVerdict({}, ({ closer }) => (closer.notExamined = 40));
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete');
   assert.match(verdict.because, /^40 worker nodes .*--node/);
 });
 
 test('a manifest removed while only the runtime is hung is detected from its mirror pod', async () => {
-  const verdict = await judgeStalled({ 'master-1': { hangs: 'runtime' } }, ({ observation }) =>
+  const verdict = await restartVerdict({ 'master-1': { hangs: 'runtime' } }, ({ observation }) =>
     kubeletOf(observation, 'master-1').manifests.shift(),
   );
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'ManifestChanged', verdict.because);
 });
 
 test('a hung runtime is not restarted if the mirror pods are unknown, because the impact is unknown', async () => {
-  const verdict = await judgeStalled(
+  const verdict = await restartVerdict(
     { 'master-1': { hangs: 'runtime' } },
     ({ observation }) => (masterOf(observation, 'master-1').mirrorPods = unknown('HTTP 500', 'GET pods')),
   );

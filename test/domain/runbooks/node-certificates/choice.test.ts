@@ -16,8 +16,8 @@ function request(uid: string, second: number, change: Partial<ClientCsr> = {}): 
 }
 
 const own = { requester: 'system:node:master-1', requesterGroups: ['system:nodes'] };
-const isYounger = ({ createdAt }: ClientCsr) => Date.parse(createdAt) >= started * 1000;
-const said = (found: CsrChoice) => (found.choice === 'one' ? found.request.uid : found.choice);
+const isSinceStart = ({ createdAt }: ClientCsr) => Date.parse(createdAt) >= started * 1000;
+const choiceOf = (found: CsrChoice) => (found.choice === 'one' ? found.request.uid : found.choice);
 
 const cases: [string, string, ClientCsr[]][] = [
   ['no CSRs', 'none', []],
@@ -41,8 +41,8 @@ const cases: [string, string, ClientCsr[]][] = [
 
 for (const [name, expected, requests] of cases) {
   test(`for a client certificate, ${name}: ${expected}`, () => {
-    assert.equal(said(chooseClientCsr(requests, isYounger)), expected);
-    assert.equal(said(chooseClientCsr(requests.toReversed(), isYounger)), expected, 'in any order');
+    assert.equal(choiceOf(chooseClientCsr(requests, isSinceStart)), expected);
+    assert.equal(choiceOf(chooseClientCsr(requests.toReversed(), isSinceStart)), expected, 'in any order');
   });
 }
 
@@ -56,7 +56,7 @@ test('a competing CSR from the bootstrap credential is never chosen while the ku
       const requests = rivals
         .map(({ second, state }, index) => request(`rival-${index}`, second, { state }))
         .toSpliced(position, 0, request('kubelet', started + delay));
-      assert.match(said(chooseClientCsr(requests, isYounger)), /^(kubelet|several)$/);
+      assert.match(choiceOf(chooseClientCsr(requests, isSinceStart)), /^(kubelet|several)$/);
     }),
     { seed: 7, numRuns: 5_000 },
   );
@@ -64,9 +64,9 @@ test('a competing CSR from the bootstrap credential is never chosen while the ku
 
 test('for a serving certificate the newest CSR is chosen, even if it is already approved', () => {
   const [first, second, third] = [request('a', 1, own), request('b', 2, own), request('c', 3, own)];
-  assert.equal(said(chooseServingCsr([first, third, second])), 'c');
-  assert.equal(said(chooseServingCsr([first, { ...third, state: 'Failed' }, second])), 'b');
+  assert.equal(choiceOf(chooseServingCsr([first, third, second])), 'c');
+  assert.equal(choiceOf(chooseServingCsr([first, { ...third, state: 'Failed' }, second])), 'b');
   const found = chooseServingCsr([first, { ...third, state: 'Approved' }]);
   assert.equal(found.choice === 'one' && found.request.state, 'Approved');
-  assert.equal(said(chooseServingCsr([])), 'none');
+  assert.equal(choiceOf(chooseServingCsr([])), 'none');
 });

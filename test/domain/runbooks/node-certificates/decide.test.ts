@@ -10,17 +10,19 @@ import {
 import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificates/observation.ts';
 import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
-import { startedAgain } from '../../../support/certificates.ts';
+import { afterLongShutdown } from '../../../support/certificates.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
 /** Decides for a cluster that was off for weeks, in which every kubelet is waiting, after one change. */
-async function ask(change: (question: CertificateQuestion, nodes: NodeCsrStatus[]) => unknown = () => {}) {
-  const cluster = startedAgain('lab');
-  const looks = activitiesOn(cluster);
-  const observation = await looks.observeControlPlane({ cluster: 'lab' });
-  const closer = await looks.readAwaitedCertificates({ cluster: 'lab' });
-  const question: CertificateQuestion = {
+async function decideWith(
+  change: (input: CertificateQuestion, nodes: NodeCsrStatus[]) => unknown = () => {},
+) {
+  const cluster = afterLongShutdown('lab');
+  const activities = activitiesOn(cluster);
+  const observation = await activities.observeControlPlane({ cluster: 'lab' });
+  const closer = await activities.readAwaitedCertificates({ cluster: 'lab' });
+  const input: CertificateQuestion = {
     observation,
     closer,
     request: { cluster: 'lab', requester: 'anna', origin: 'cli' },
@@ -29,32 +31,32 @@ async function ask(change: (question: CertificateQuestion, nodes: NodeCsrStatus[
     scripts: cluster.scripts,
     now: observation.at,
   };
-  change(question, closer.nodes.known ? closer.nodes.value : []);
-  return decideNodeCertificates(question, digestOf);
+  change(input, closer.nodes.known ? closer.nodes.value : []);
+  return decideNodeCertificates(input, digestOf);
 }
 
-async function plan(change?: Parameters<typeof ask>[0]) {
-  const verdict = await ask(change);
+async function plan(change?: Parameters<typeof decideWith>[0]) {
+  const verdict = await decideWith(change);
   assert.ok(verdict.kind === 'proceed', verdict.because);
   return verdict;
 }
 
-const nobody = (nodes: NodeCsrStatus[]) => {
+const clearPending = (nodes: NodeCsrStatus[]) => {
   for (const node of nodes) node.pending = { client: 0, serving: 0 };
 };
 
-const refusals: [string, string, Parameters<typeof ask>[0]][] = [
-  ['EvidenceIncomplete', 'the observation is stale', (asked) => (asked.now = '2030-01-01T00:00:00Z')],
+const refusals: [string, string, Parameters<typeof decideWith>[0]][] = [
+  ['EvidenceIncomplete', 'the observation is stale', (input) => (input.now = '2030-01-01T00:00:00Z')],
   ['ApiUnreachable', 'the API is unreachable', ({ observation }) => (observation.api = unknown('no', 'GET'))],
   ['EvidenceIncomplete', 'the CSRs could not be read', ({ closer }) => (closer.nodes = unknown('no', 'GET'))],
   ['UnknownNode', 'no Node has that name', ({ request }) => (request.node = 'worker-9')],
-  ['NothingAwaited', 'no node is waiting', (_, nodes) => nobody(nodes)],
+  ['NothingAwaited', 'no node is waiting', (_, nodes) => clearPending(nodes)],
   [
     'NothingAwaited',
     'other nodes are waiting, but not the named node',
     ({ request }, nodes) => {
       request.node = 'worker-0';
-      nobody(nodes.filter(({ name }) => name === 'worker-0'));
+      clearPending(nodes.filter(({ name }) => name === 'worker-0'));
     },
   ],
   [
@@ -91,12 +93,12 @@ const refusals: [string, string, Parameters<typeof ask>[0]][] = [
     'the inventory lists one of three masters',
     ({ observation }) => (observation.masters = observation.masters.slice(1, 2)),
   ],
-  ['EvidenceIncomplete', 'the worker reports no script hashes', (asked) => (asked.scripts = {})],
+  ['EvidenceIncomplete', 'the worker reports no script hashes', (input) => (input.scripts = {})],
 ];
 
 for (const [reason, when, change] of refusals) {
   test(`${reason} when ${when}`, async () => {
-    const verdict = await ask(change);
+    const verdict = await decideWith(change);
     assert.equal(verdict.kind === 'refuse' ? verdict.reason : verdict.kind, reason);
   });
 }
@@ -140,7 +142,7 @@ test('the plan for a named node covers only that node', async () => {
 test('the plan stays the same while nodes come up, resubmit CSRs or are approved externally', async () => {
   const { digest } = await plan();
   const later = await plan(({ closer }, nodes) => {
-    nobody(nodes.slice(0, 2));
+    clearPending(nodes.slice(0, 2));
     Object.assign(nodes[0]!, { ready: 'True' });
     nodes[3]!.pending = { client: 3, serving: 1 };
     closer.strangers = [{ because: 'for a Node that is not in this cluster', count: 7, examples: ['csr-1'] }];
@@ -153,11 +155,11 @@ test('one unhealthy etcd member does not block the plan', async () => {
 });
 
 test('CSRs that no kubelet submitted are reported but do not lead to a plan', async () => {
-  const cluster = startedAgain('lab');
+  const cluster = afterLongShutdown('lab');
   for (const node of Object.values({ ...cluster.nodes, ...cluster.workers })) node.certificate = 'present';
   cluster.csrs.push(kubeletCsr('worker-9', { name: 'csr-strange', createdAt: new Date().toISOString() }));
   const closer = await activitiesOn(cluster).readAwaitedCertificates({ cluster: 'lab' });
-  const verdict = await ask((question) => (question.closer = closer));
+  const verdict = await decideWith((input) => (input.closer = closer));
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NothingAwaited');
   assert.match(
     JSON.stringify(verdict.evidence),
@@ -166,8 +168,8 @@ test('CSRs that no kubelet submitted are reported but do not lead to a plan', as
 });
 
 test('the run waits while the Nodes of kubelets without a certificate are still Ready', async () => {
-  const verdict = await ask(({ observation }, nodes) => {
-    nobody(nodes);
+  const verdict = await decideWith(({ observation }, nodes) => {
+    clearPending(nodes);
     for (const { node } of observation.masters) if (node.known) node.value.ready = 'True';
   });
   assert.equal(verdict.kind === 'wait' && verdict.reason, 'NodeStatusStale', verdict.because);

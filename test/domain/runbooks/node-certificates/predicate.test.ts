@@ -33,7 +33,7 @@ const serving: KubeletCsr = {
 };
 const named = (names: Partial<KubeletCsr['names']>) => ({ names: { ...serving.names, ...names } });
 
-const fitting: [string, KubeletCsr][] = [
+const matching: [string, KubeletCsr][] = [
   ['from an unresponsive kubelet, with the bootstrap credential', client],
   ['with key encipherment', { ...client, usages: [...client.usages, 'key encipherment'] }],
   ['a node’s own renewal', renewalOf('master-0')],
@@ -58,19 +58,19 @@ function renewalOf(name: string): KubeletCsr {
   return { ...client, ...kubeletCsr(name, { requester, requesterGroups: ['system:nodes'] }) };
 }
 
-for (const [name, request] of fitting) {
+for (const [name, request] of matching) {
   test(`a CSR matches: ${name}`, () => {
-    const judgement = createCsrMatcher(nodes)(request);
-    assert.ok(judgement.fits, judgement.fits ? '' : judgement.because);
-    assert.equal(`system:node:${judgement.node}`, request.commonName);
-    assert.equal(judgement.kind, request.usages.includes('server auth') ? 'serving' : 'client');
+    const result = createCsrMatcher(nodes)(request);
+    assert.ok(result.fits, result.fits ? '' : result.because);
+    assert.equal(`system:node:${result.node}`, request.commonName);
+    assert.equal(result.kind, request.usages.includes('server auth') ? 'serving' : 'client');
   });
 }
 
-const another = 'with attributes that no kubelet requests';
+const unexpectedAttributes = 'with attributes that no kubelet requests';
 const notOwn = 'with names or addresses that do not belong to the node';
 
-const strange: [string, RegExp | string, KubeletCsr][] = [
+const mismatching: [string, RegExp | string, KubeletCsr][] = [
   [
     'for an unknown Node',
     /a Node that is not in this cluster/,
@@ -118,21 +118,25 @@ const strange: [string, RegExp | string, KubeletCsr][] = [
     /does not need/,
     { ...client, ...kubeletCsr('master-0') },
   ],
-  ['for cluster-admin', another, { ...client, organizations: ['system:masters'] }],
+  ['for cluster-admin', unexpectedAttributes, { ...client, organizations: ['system:masters'] }],
   [
     'for a client certificate with alternative names',
-    another,
+    unexpectedAttributes,
     { ...client, names: { ...noNames, dnsNames: ['master-1'] } },
   ],
-  ['for both server and client auth', another, { ...serving, usages: [...serving.usages, 'client auth'] }],
-  ['for serving, without server auth', another, { ...serving, usages: ['digital signature'] }],
+  [
+    'for both server and client auth',
+    unexpectedAttributes,
+    { ...serving, usages: [...serving.usages, 'client auth'] },
+  ],
+  ['for serving, without server auth', unexpectedAttributes, { ...serving, usages: ['digital signature'] }],
   [
     'for serving, with system:masters',
-    another,
+    unexpectedAttributes,
     { ...serving, organizations: ['system:nodes', 'system:masters'] },
   ],
-  ['for serving, without a name', another, { ...serving, names: noNames }],
-  ['for serving, with an email address', another, { ...serving, ...named({ others: 1 }) }],
+  ['for serving, without a name', unexpectedAttributes, { ...serving, names: noNames }],
+  ['for serving, with an email address', unexpectedAttributes, { ...serving, ...named({ others: 1 }) }],
   ['for serving another node’s name', notOwn, { ...serving, ...named({ dnsNames: ['master-0'] }) }],
   ['for serving another node’s address', notOwn, { ...serving, ...named({ addresses: ['10.0.0.10'] }) }],
   ['for serving a wildcard name', notOwn, { ...serving, ...named({ dnsNames: ['*'] }) }],
@@ -144,54 +148,53 @@ const strange: [string, RegExp | string, KubeletCsr][] = [
   ],
 ];
 
-for (const [name, because, request] of strange) {
+for (const [name, because, request] of mismatching) {
   test(`a CSR does not match: ${name}`, () => {
-    const judgement = createCsrMatcher(nodes)(request);
-    assert.ok(!judgement.fits);
-    assert.match(judgement.because, typeof because === 'string' ? new RegExp(`^${because}$`) : because);
+    const result = createCsrMatcher(nodes)(request);
+    assert.ok(!result.fits);
+    assert.match(result.because, typeof because === 'string' ? new RegExp(`^${because}$`) : because);
   });
 }
 
 test('two Nodes that claim one address get no certificate for it, but each still gets one for its name', () => {
   const thief = node('worker-9', '10.0.0.20', { isMaster: false });
-  const judge = createCsrMatcher([...nodes, thief]);
+  const match = createCsrMatcher([...nodes, thief]);
   const stolen = { ...servingCsr('worker-9', new Date(0)), names: { ...serving.names, dnsNames: [] } };
   for (const request of [serving, stolen]) {
-    const judgement = judge(request);
-    assert.equal(judgement.fits ? '' : judgement.because, 'with a name or address that several Nodes claim');
+    const result = match(request);
+    assert.equal(result.fits ? '' : result.because, 'with a name or address that several Nodes claim');
     const name = request.commonName.replace('system:node:', '');
-    assert.ok(judge({ ...request, names: { ...noNames, dnsNames: [name] } }).fits);
+    assert.ok(match({ ...request, names: { ...noNames, dnsNames: [name] } }).fits);
   }
 });
 
-const examples = [...fitting.map(([, request]) => request), ...strange.map(([, , request]) => request)];
+const examples = [...matching.map(([, request]) => request), ...mismatching.map(([, , request]) => request)];
 const anyExample = fc.constantFrom(...examples);
 const anyField = fc.constantFrom(...(Object.keys({ ...client, ...serving }) as (keyof KubeletCsr)[]));
 
 /** An example from above in which up to two fields come from other examples. */
 const mixedCsr = fc
   .tuple(anyExample, fc.array(fc.tuple(anyField, anyExample), { minLength: 1, maxLength: 2 }))
-  .map(([base, swaps]): KubeletCsr => ({
-    ...base,
-    ...Object.fromEntries(swaps.map(([field, donor]) => [field, donor[field]])),
-  }));
+  .map(([base, swaps]): KubeletCsr =>
+    Object.assign({}, base, Object.fromEntries(swaps.map(([field, donor]) => [field, donor[field]]))),
+  );
 
 test('a CSR with mixed fields matches only if its subject, requester and names belong to the same Node', async () => {
-  const judge = createCsrMatcher(nodes);
+  const match = createCsrMatcher(nodes);
   let matches = 0;
   await fc.assert(
     fc.property(mixedCsr, (request) => {
-      const judgement = judge(request);
-      if (!judgement.fits) return;
+      const result = match(request);
+      if (!result.fits) return;
       matches += 1;
-      const own = nodes.find(({ name }) => name === judgement.node)!;
+      const own = nodes.find(({ name }) => name === result.node)!;
       assert.equal(request.commonName, `system:node:${own.name}`);
       assert.deepEqual(request.organizations, ['system:nodes']);
       assert.ok([request.commonName, client.requester].includes(request.requester));
       const claims = [...request.names.dnsNames, ...request.names.addresses.map((one) => one.toLowerCase())];
       const addresses = [...own.addresses.map(({ address }) => address), 'fd00:0:0:0:0:0:0:6'];
       assert.ok(claims.every((claim) => addresses.includes(claim)));
-      assert.equal(claims.length > 0, judgement.kind === 'serving');
+      assert.equal(claims.length > 0, result.kind === 'serving');
     }),
     { seed: 14, numRuns: 20_000 },
   );

@@ -10,12 +10,12 @@ import { certificateSteps } from '../../../../domain/runbooks/node-certificates/
 /** One master that waits until an activity approves its CSR. The activity then fails. */
 function waitingMaster() {
   const on = { waits: true, proved: [] as string[] };
-  const stage = {
+  const context = {
     memory: newMemory(),
     soakMs: 0,
     plan: { cluster: 'prod', target: 'prod', pins: { masters: ['master-0'], workers: [] } },
-    recheckAfterPause: (look: () => unknown) => look(),
-    pastPointOfNoReturn: (act: () => unknown) => act(),
+    recheckAfterPause: (read: () => unknown) => read(),
+    pastPointOfNoReturn: (run: () => unknown) => run(),
     keep: () => {},
     fail: (message: string) => new Error(message),
     activities: {
@@ -33,26 +33,26 @@ function waitingMaster() {
     },
     // The verify and approve steps use no other part of the step context.
   } as unknown as NodeCertificateContext;
-  const act = (id: string) => {
+  const run = (id: string) => {
     const step = certificateSteps.find((one) => one.id === id) ?? assert.fail(`no step ${id}`);
-    return step.run(stage, '');
+    return step.run(context, '');
   };
-  return { on, act };
+  return { on, act: run };
 }
 
 describe('the NodeCertificates verification', () => {
   it('fails while nodes whose steps were skipped are still waiting', async () => {
-    const { on, act } = waitingMaster();
-    await assert.rejects(act('verify'), /still waiting for certificates: master-0/);
+    const { on, act: run } = waitingMaster();
+    await assert.rejects(run('verify'), /still waiting for certificates: master-0/);
     on.waits = false;
-    assert.match((await act('verify')).sentence, /approved outside this run/);
+    assert.match((await run('verify')).sentence, /approved outside this run/);
   });
 
   it('covers nodes that were approved by an activity that then failed', async () => {
-    const { on, act } = waitingMaster();
-    await assert.rejects(act('masters'), /rejected the request/);
-    await act('masters');
-    await act('verify');
+    const { on, act: run } = waitingMaster();
+    await assert.rejects(run('masters'), /rejected the request/);
+    await run('masters');
+    await run('verify');
     assert.deepEqual(on.proved, ['master-0']);
   });
 });

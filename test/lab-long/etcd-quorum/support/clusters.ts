@@ -4,21 +4,21 @@ import type { Lab } from '../../../../lab/lab.ts';
 /** Continuously writes to etcd on every master. `finish` returns the IDs of the clusters that accepted a write. */
 export function watchClusters(lab: Lab) {
   const ids = new Set<string>();
-  const over = new AbortController();
+  const stop = new AbortController();
   const watching = lab.masters.map(async (node) => {
-    while (!over.signal.aborted) {
-      const said = await lab
+    while (!stop.signal.aborted) {
+      const output = await lab
         .etcdctl(node, ['put', '/control-plane-recovery-test/witness', node, '-w', 'fields'])
         .catch(() => '');
-      const [, id] = /"ClusterID" : (\d+)/.exec(said) ?? [];
+      const [, id] = /"ClusterID" : (\d+)/.exec(output) ?? [];
       if (id) ids.add(id);
       await sleep(3000);
     }
   });
   return {
-    [Symbol.dispose]: () => over.abort(),
+    [Symbol.dispose]: () => stop.abort(),
     async finish() {
-      over.abort();
+      stop.abort();
       await Promise.all(watching);
       return [...ids];
     },

@@ -13,10 +13,10 @@ export interface ApiProxy extends AsyncDisposable {
   /** The text of a kubeconfig that points to the proxy, with the identity from the original kubeconfig. */
   kubeconfig: string;
   /** Withholds the response to the next matching request, after the API server has applied it. */
-  holdNext(method: string, path: RegExp): HeldAnswer;
+  holdNext(method: string, path: RegExp): HeldResponse;
 }
 
-export interface HeldAnswer {
+export interface HeldResponse {
   /** The status of the withheld response, or undefined if there is none yet. */
   status(): number | undefined;
   /** Closes the connection, which loses the response. */
@@ -38,11 +38,11 @@ export async function startApiProxy(lab: Lab, kubeconfigFile: string): Promise<A
 
   const server = createServer(identity, (request, response) => {
     const { method = '', url = '', headers } = request;
-    const out = forward({ ...target, agent: false, method, path: url, headers }, (answer) => {
+    const out = forward({ ...target, agent: false, method, path: url, headers }, (upstreamResponse) => {
       const trap = traps.findIndex((candidate) => candidate.method === method && candidate.path.test(url));
-      if (trap < 0) return passOn(answer, response);
-      answer.resume();
-      traps.splice(trap, 1)[0]?.spring(response, answer.statusCode ?? 0);
+      if (trap < 0) return relay(upstreamResponse, response);
+      upstreamResponse.resume();
+      traps.splice(trap, 1)[0]?.spring(response, upstreamResponse.statusCode ?? 0);
     });
     out.on('error', () => response.destroy());
     request.pipe(out);
@@ -66,9 +66,9 @@ export async function startApiProxy(lab: Lab, kubeconfigFile: string): Promise<A
   };
 }
 
-function passOn(answer: IncomingMessage, response: ServerResponse): void {
-  response.writeHead(answer.statusCode ?? 502, answer.headers);
-  answer.pipe(response);
+function relay(upstreamResponse: IncomingMessage, response: ServerResponse): void {
+  response.writeHead(upstreamResponse.statusCode ?? 502, upstreamResponse.headers);
+  upstreamResponse.pipe(response);
 }
 
 function pointedAt(kubeconfig: string, port: number, cert: string): string {

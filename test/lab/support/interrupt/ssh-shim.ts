@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** The point in a node script at which to interrupt the worker that runs it. */
-export interface Instruction {
+export interface Breakpoint {
   /** For example, `restart-kubelet`. */
   script: string;
   /**
@@ -21,11 +21,11 @@ export interface Instruction {
 export interface SshShim {
   directory: string;
   /** Kills the worker with SIGKILL at this breakpoint, once. */
-  killAt(instruction: Instruction): void;
+  killAt(breakpoint: Breakpoint): void;
   /** Drops the connection at this breakpoint, once. The worker keeps running. */
-  cutAt(instruction: Instruction): void;
+  cutAt(breakpoint: Breakpoint): void;
   /** Pauses at this breakpoint, once, until `release` is called. */
-  holdAt(instruction: Instruction): void;
+  holdAt(breakpoint: Breakpoint): void;
   release(): void;
   /** Whether the breakpoint was reached. */
   sprung(): boolean;
@@ -39,16 +39,16 @@ export function makeSshShim(): SshShim {
   chmodSync(file('ssh'), 0o755);
   const set = (
     what: 'kill' | 'cut' | 'hold',
-    { script: name, when, after = '-', address = '-' }: Instruction,
+    { script: name, when, after = '-', address = '-' }: Breakpoint,
   ) => {
     for (const old of ['sprung', 'released']) rmSync(file(old), { force: true });
     writeFileSync(file('trap'), `${what} ${name} ${when} ${after} ${address}\n`);
   };
   return {
     directory,
-    killAt: (instruction) => set('kill', instruction),
-    cutAt: (instruction) => set('cut', instruction),
-    holdAt: (instruction) => set('hold', instruction),
+    killAt: (breakpoint) => set('kill', breakpoint),
+    cutAt: (breakpoint) => set('cut', breakpoint),
+    holdAt: (breakpoint) => set('hold', breakpoint),
     release: () => writeFileSync(file('released'), ''),
     sprung: () => existsSync(file('sprung')),
     remove: () => rmSync(directory, { recursive: true, force: true }),

@@ -16,20 +16,24 @@ export type ProbeWork = 'until-told' | 'fail' | 'for-ever';
 export const workDone = defineSignal('workDone');
 export const stop = defineSignal('stop');
 
-export interface LeaseProbeInput {
+export interface OverrideProbeInput {
   cluster: string;
   terms: OverrideOptions;
   work: ProbeWork;
 }
 
 /** A run that only sets one override, the way a runbook does. */
-export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Promise<OverrideResult<string>> {
-  let told = false;
+export async function LeaseProbe({
+  cluster,
+  terms,
+  work,
+}: OverrideProbeInput): Promise<OverrideResult<string>> {
+  let isSignaled = false;
   const run: { request: { cluster: string; requester: string; origin: 'cli' }; stop?: Stop } = {
     request: { cluster, requester: 'ada', origin: 'cli' },
   };
   setHandler(workDone, () => {
-    told = true;
+    isSignaled = true;
   });
   setHandler(stop, () => {
     run.stop = { how: 'abort', by: 'ada', reason: 'enough' };
@@ -37,7 +41,7 @@ export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Pro
   return await withOverride(run, terms, async () => {
     if (work === 'fail') throw ApplicationFailure.nonRetryable('the work failed', 'NotYetHealthy');
     if (work === 'for-ever') await sleep('1 day');
-    await condition(() => told);
+    await condition(() => isSignaled);
     return 'worked';
   });
 }

@@ -4,7 +4,7 @@ import { stateQuery } from '../../../../workflows/messages.ts';
 import type { Simulator } from '../../../simulator/simulator.ts';
 import { healthyCluster, nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
 import { abort, approve } from '../../support/approvals/commands.ts';
-import { ended, type Recovery, untilBlocked } from '../../support/recoveries.ts';
+import { type Recovery, untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const because = { by: 'grace', reason: 'wrong window' };
@@ -29,7 +29,7 @@ describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
     await approve(run);
     await untilBlocked(run);
     await abort(run, because);
-    const { outcome } = await ended(run);
+    const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'aborted');
     assert.equal(node.bootstrap.kind, 'durable', 'the first step was carried out');
     assert.match(outcome.sentence, /Completed and not rolled back: bootstrap\./);
@@ -44,7 +44,7 @@ describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
       return await perform();
     });
     await approve(run);
-    const { outcome } = await ended(run);
+    const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'healed');
     assert.match(outcome.sentence, /abort by grace \(wrong window\) came too late/);
   });

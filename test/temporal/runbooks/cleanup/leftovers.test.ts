@@ -8,7 +8,7 @@ import type { Simulator } from '../../../simulator/simulator.ts';
 import { brokenCluster, healthyCluster } from '../../../simulator/state.ts';
 import { approve, retry, skip } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
-import { ended, untilBlocked, untilGate, untilState } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilBlocked, untilFinished, untilState } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const names = ['proposed', 'skipping', 'sick', 'clean', 'stuck', 'half', 'gone', 'paused'];
@@ -42,13 +42,13 @@ describe(
         ['TemporaryCredentialLeft', 'UnfinishedRecoveryOnNode'],
       );
       assert.equal(found.recovery?.started, true, found.notProposed);
-      const { plan, runbook } = await untilGate(runOf('proposed'));
+      const { plan, runbook } = await untilApprovalRequest(runOf('proposed'));
       assert.equal(runbook, 'Cleanup');
       assert.equal(plan && planOf<CleanupPlan>('Cleanup', plan).pins.bootstrap?.runId, leftRunId);
       assert.equal(node.bootstrap.kind, 'temporary', 'nothing is changed before approval');
 
       await approve(runOf('proposed'));
-      const { outcome, report } = await ended(runOf('proposed'));
+      const { outcome, report } = await untilFinished(runOf('proposed'));
       assert.equal(outcome.status, 'healed', outcome.sentence);
       assert.match(report, new RegExp(`/var/lib/kubelet-recovery/${leftRunId}`));
       assert.equal(node.bootstrap.kind, 'durable');
@@ -67,7 +67,7 @@ describe(
         assert.deepEqual(blocked?.choices, ['retry', 'skip', 'abort']);
         await skip(run, stepId);
       }
-      const { outcome } = await ended(run);
+      const { outcome } = await untilFinished(run);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       assert.match(outcome.evidence.map(({ fact }) => fact).join(), /except for skipped steps/);
       assert.equal(node.bootstrap.kind, 'temporary');
@@ -79,7 +79,7 @@ describe(
         sha256: 'de'.repeat(32),
         kind: 'rejected',
       };
-      const { outcome } = await ended(await clean('sick'));
+      const { outcome } = await untilFinished(await clean('sick'));
       assert.equal(outcome.reason, 'RecoveryNeededFirst', outcome.sentence);
       const { recovery, findings } = await check('sick');
       assert.deepEqual(
@@ -100,10 +100,10 @@ describe(
         ['RemediatorLeftPaused'],
       );
       assert.match(found.recovery?.sentence ?? '', /Cleanup/);
-      await untilGate(runOf('paused'));
+      await untilApprovalRequest(runOf('paused'));
       assert.deepEqual(cluster.effects, []);
       await approve(runOf('paused'));
-      const { outcome } = await ended(runOf('paused'));
+      const { outcome } = await untilFinished(runOf('paused'));
       assert.equal(outcome.status, 'healed', outcome.sentence);
       assert.match(
         outcome.evidence.map(({ fact }) => fact).join(),
@@ -118,18 +118,18 @@ describe(
 
     it('is refused when nothing is left', async () => {
       recoveries.host(healthyCluster('clean'));
-      const { outcome } = await ended(await clean('clean'));
+      const { outcome } = await untilFinished(await clean('clean'));
       assert.deepEqual([outcome.status, outcome.reason], ['refused', 'NothingLeft']);
     });
 
     it('ends as resolved if the leftovers were removed before approval', async () => {
       const { node } = leftBehind('gone');
       const run = await clean('gone');
-      await untilGate(run);
+      await untilApprovalRequest(run);
       node.concluded[leftRunId] = 'cleaned up';
       node.bootstrap = { sha256: 'd0'.repeat(32), kind: 'durable' };
       await approve(run);
-      const { outcome } = await ended(run);
+      const { outcome } = await untilFinished(run);
       assert.equal(outcome.status, 'resolved', outcome.sentence);
     });
 
@@ -147,7 +147,7 @@ describe(
       assert.match(blocked.error, /another/);
       delete node.halfWritten['another'];
       await retry(run, 'verify');
-      assert.equal((await ended(run)).outcome.status, 'healed');
+      assert.equal((await untilFinished(run)).outcome.status, 'healed');
     });
 
     it('counts as irreversible when it deletes partially written files', async () => {
@@ -155,9 +155,9 @@ describe(
       const node = nodeIn(simulator.cluster, 'master-1');
       node.halfWritten[leftRunId] = [`/etc/kubernetes/kubeconfig.cpr-${leftRunId}`];
       const run = await clean('half');
-      assert.equal((await untilGate(run)).gate?.risk, 'irreversible');
+      assert.equal((await untilApprovalRequest(run)).gate?.risk, 'irreversible');
       await approve(run);
-      assert.equal((await ended(run)).outcome.status, 'healed');
+      assert.equal((await untilFinished(run)).outcome.status, 'healed');
       assert.deepEqual(node.halfWritten, {});
     });
   },
@@ -170,7 +170,7 @@ describe('The node state of a recovery', { concurrency: 4, timeout: 540_000 }, (
     const { cluster } = recoveries.host(brokenCluster('ended'));
     const run = await recoveries.start(cluster);
     await approve(run);
-    assert.equal((await ended(run)).outcome.status, 'healed');
+    assert.equal((await untilFinished(run)).outcome.status, 'healed');
     assert.deepEqual(Object.values(nodeIn(cluster, 'master-1').concluded), ['healed']);
   });
 
@@ -192,7 +192,7 @@ describe('The node state of a recovery', { concurrency: 4, timeout: 540_000 }, (
 
     const next = await recoveries.start(cluster);
     await approve(next);
-    assert.equal((await ended(next)).outcome.status, 'healed');
+    assert.equal((await untilFinished(next)).outcome.status, 'healed');
     assert.deepEqual(
       codesOf(await check()),
       ['UnfinishedRecoveryOnNode'],

@@ -9,7 +9,7 @@ import { afterOutage } from '../../../support/etcd/quorum.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { checkHealth, latestRun } from '../../support/approvals/health-checks.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilBlocked, untilGate } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const fenced = ['prepare master-0', 'fence master-1', 'fence master-2', 'fence master-0'];
@@ -48,9 +48,12 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     assert.equal(found.recovery?.started, true, found.notProposed);
     const recovery = latestRun(recoveries, 'lost');
     await approve(recovery);
-    assert.deepEqual([(await untilGate(recovery)).runbook, cluster.effects], ['EtcdQuorumRestore', []]);
+    assert.deepEqual(
+      [(await untilApprovalRequest(recovery)).runbook, cluster.effects],
+      ['EtcdQuorumRestore', []],
+    );
     await approve(recovery, 'plan-1', 'ada');
-    const { outcome, report } = await ended(recovery);
+    const { outcome, report } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['healed', restored]);
     assert.match(report, /## Data loss\s+- Kept: everything up to revision 80044/);
   });
@@ -63,7 +66,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
       /unless it was reverted to older data on master-1/,
     );
     const recovery = await approvedRun(cluster, undefined, { restore: { intact: ['master-1'] } });
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['owed', ['start master-0, master-1']]);
     await recordHistory(recovery, 'quorum-owed');
   });
@@ -72,14 +75,14 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     const cluster = afterOutage('back', 'runs', 'lost', 'off');
     recoveries.host(cluster);
     const recovery = await recoveries.start(cluster, {}, 'EtcdQuorumRestore');
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     switchOn(cluster);
-    assert.deepEqual([(await ended(recovery)).outcome.status, cluster.effects], ['resolved', []]);
+    assert.deepEqual([(await untilFinished(recovery)).outcome.status, cluster.effects], ['resolved', []]);
   });
 
   it('leaves a guard that fences the unreachable master when it returns, and lets it join', async () => {
     const cluster = afterOutage('silent', 'runs', 'lost', 'off');
-    const { outcome, state } = await ended(await approvedRun(cluster));
+    const { outcome, state } = await untilFinished(await approvedRun(cluster));
     assert.match(outcome.owed?.keptBy ?? '', /^workflow guard\/silent\//);
     cluster.effects = [];
     switchOn(cluster);
@@ -112,7 +115,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
       simulator.before('admitNext', 1, () => (etcdMasterIn(cluster, 'master-2').manifest = 'differs'));
       simulator.before('readEtcdGate', 2, () => [1, 2, 3].map(() => tick(cluster)));
     });
-    const { outcome, report } = await ended(recovery);
+    const { outcome, report } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, overridesOf(cluster)], ['healed', undefined]);
     assert.match(report, /was created while the quorum guard was disabled/);
     await recordHistory(recovery, 'quorum-restored');
@@ -139,7 +142,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     );
     assert.deepEqual((await untilBlocked(recovery)).blocked.choices, ['retry', 'abort']);
     await retry(recovery, 'verify-serving');
-    assert.deepEqual([(await ended(recovery)).outcome.status, ours(cluster)], ['healed', restored]);
+    assert.deepEqual([(await untilFinished(recovery)).outcome.status, ours(cluster)], ['healed', restored]);
   });
 });
 

@@ -2,11 +2,16 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
 import { overridesOf } from '../../../../simulator/etcd/operator.ts';
-import { addressChanges, dataGoes, etcdMasterIn, healthyEtcd } from '../../../simulator/etcd/state.ts';
+import {
+  changeMemberAddress,
+  damageMemberData,
+  etcdMasterIn,
+  healthyEtcd,
+} from '../../../simulator/etcd/state.ts';
 import { abort, resolveStep } from '../../support/approvals/commands.ts';
 import { until } from '../../support/processes.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 import { approvedRun } from './approved-run.ts';
 
@@ -21,7 +26,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   ]);
 
   it('before the removal, everything is rolled back, even a partially failed step; only the snapshot and the abort marker remain', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-aborted-before'), 'corrupt');
+    const cluster = damageMemberData(healthyEtcd('etcd-aborted-before'), 'corrupt');
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.intercept('quarantineEtcd', async (perform) => {
         await perform();
@@ -31,7 +36,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     await untilBlocked(recovery);
     assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
     await resolveStep(recovery, { ...stop, stepId: 'quarantine', action: 'abort' });
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.equal(etcdMasterIn(cluster, 'master-2').data, 'corrupt');
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
@@ -48,13 +53,13 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   it('when the removal may have happened, the data is not restored', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-aborted-unsure'), 'corrupt');
+    const cluster = damageMemberData(healthyEtcd('etcd-aborted-unsure'), 'corrupt');
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.fail('removeMember', 'ApiForbidden'),
     );
     await untilBlocked(recovery);
     await resolveStep(recovery, { ...stop, stepId: 'remove-member', action: 'abort' });
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
@@ -62,7 +67,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   it('after the removal, override and remediators are restored, the quarantined data stays, and the run reports the remaining work', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-aborted-after'), 'corrupt');
+    const cluster = damageMemberData(healthyEtcd('etcd-aborted-after'), 'corrupt');
     cluster.model.lag.join = 1_000;
     const { recovery } = await approvedRun(recoveries, cluster);
     const { blocked } = await untilBlocked(recovery);
@@ -81,7 +86,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   it('during the wait for the new revision, the run ends immediately and the override is reverted', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-aborted-waiting'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-aborted-waiting'));
     const { promise: never, resolve: release } = Promise.withResolvers<void>();
     const { simulator, recovery } = await approvedRun(recoveries, cluster, (one) =>
       one.intercept('awaitEtcd', async (perform, call) => {
@@ -91,7 +96,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     );
     await until(() => simulator.calls.includes('awaitEtcd'));
     await abort(recovery);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     release();
     assert.equal(outcome.status, 'aborted', outcome.sentence);
     assert.equal(overridesOf(cluster), undefined);

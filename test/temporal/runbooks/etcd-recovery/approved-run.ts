@@ -1,7 +1,7 @@
 import type { TestEtcd } from '../../../simulator/etcd/state.ts';
 import type { Simulator } from '../../../simulator/simulator.ts';
 import { approve } from '../../support/approvals/commands.ts';
-import { ended } from '../../support/recoveries.ts';
+import { untilFinished } from '../../support/recoveries.ts';
 import type { Recoveries } from '../../support/served-clusters.ts';
 
 /** Starts EtcdRecovery on this cluster and approves its plan. `arrange` can inject failures first. */
@@ -20,5 +20,5 @@ export async function approvedRun(
 /** Like `approvedRun`, but waits for the result. Fails if a step blocks. */
 export async function finishedRun(...args: Parameters<typeof approvedRun>) {
   const { recovery } = await approvedRun(...args);
-  return { recovery, ...(await ended(recovery)) };
+  return { recovery, ...(await untilFinished(recovery)) };
 }

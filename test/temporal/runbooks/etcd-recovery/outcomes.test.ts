@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { overridesOf } from '../../../../simulator/etcd/operator.ts';
 import {
-  addressChanges,
-  certificateBreaks,
-  dataGoes,
+  breakMemberCertificate,
+  changeMemberAddress,
+  damageMemberData,
   etcdMasterIn,
   healthyEtcd,
 } from '../../../simulator/etcd/state.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilGate } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 import { finishedRun } from './approved-run.ts';
 
@@ -32,7 +32,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   const recoveries = serveClusters(names);
 
   it('healed after an address change: the member is replaced, every step runs once, and no override or pause remains', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-replaced'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-replaced'));
     const { spec } = structuredClone(cluster.etcdObject) as { spec: unknown };
     const { recovery, outcome, state, report } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -62,7 +62,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed on a release whose quorum guard also blocks certificates: the override unblocks them', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-all-gated', { kind: 'all-gated' }));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-all-gated', { kind: 'all-gated' }));
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(etcdMasterIn(cluster, 'master-2').inAllCerts, '10.78.0.23');
@@ -70,14 +70,14 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed on 4.17, where new copies of the certificates must be requested from the signer', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-copies-gated', { kind: 'copies-gated' }));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-copies-gated', { kind: 'copies-gated' }));
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.ok(cluster.effects.includes('renew certificates of master-2'), String(cluster.effects));
   });
 
   it('healed in place if the policy requests it: the same member and data, and three voters throughout', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-in-place', { etcd: { inPlace: true } }));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-in-place', { etcd: { inPlace: true } }));
     cluster.model.lag.machine = 'never';
     const { recovery, outcome, state } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -92,7 +92,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed after data was lost: the member is removed and added again, and the quorum guard stays on', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-data-lost'));
+    const cluster = damageMemberData(healthyEtcd('etcd-data-lost'));
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.ok(!cluster.effects.some((effect) => effect.includes('override')), String(cluster.effects));
@@ -100,7 +100,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed after data was corrupted: the data is quarantined, and the report shows where it is and how to delete it', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-data-corrupt'), 'corrupt');
+    const cluster = damageMemberData(healthyEtcd('etcd-data-corrupt'), 'corrupt');
     const { outcome, report } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const order = cluster.effects.map((effect) => effect.split(' ')[0]);
@@ -109,7 +109,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed after its certificate broke: the member stays, and a redeployment is forced under the override', async () => {
-    const cluster = certificateBreaks(healthyEtcd('etcd-certificate'));
+    const cluster = breakMemberCertificate(healthyEtcd('etcd-certificate'));
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')), String(cluster.effects));
@@ -119,7 +119,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed when the operator has already removed the member: nothing is removed, and the rest is done', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-removed-before'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-removed-before'));
     cluster.model.members.pop();
     const { outcome, state } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -128,13 +128,15 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('resolved when the operator repairs the cluster within its grace period: no approval is requested, and nothing is changed', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-healed-alone', { etcd: { operatorGraceMs: 600_000 } }));
+    const cluster = damageMemberData(
+      healthyEtcd('etcd-healed-alone', { etcd: { operatorGraceMs: 600_000 } }),
+    );
     const simulator = recoveries.host(cluster);
     simulator.before('observeEtcd', 3, () => {
       etcdMasterIn(cluster, 'master-2').data = 'sound';
     });
     const recovery = await recoveries.startEtcd(cluster);
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'resolved', outcome.sentence);
     assert.equal(state.gate, undefined);
     assert.ok(
@@ -145,19 +147,19 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('resolved when the fault goes away while the run waits for approval', async () => {
-    const cluster = dataGoes(healthyEtcd('etcd-healed-at-gate'));
+    const cluster = damageMemberData(healthyEtcd('etcd-healed-at-gate'));
     recoveries.host(cluster);
     const recovery = await recoveries.startEtcd(cluster);
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     etcdMasterIn(cluster, 'master-2').data = 'sound';
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'resolved', outcome.sentence);
     assert.deepEqual(cluster.effects, []);
   });
 
   it('healed with five voters: the quorum guard lets the operator act, so it stays on', async () => {
     const masters = ['master-0', 'master-1', 'master-2', 'master-3', 'master-4'];
-    const cluster = addressChanges(healthyEtcd('etcd-five', { masters }), 'master-4');
+    const cluster = changeMemberAddress(healthyEtcd('etcd-five', { masters }), 'master-4');
     cluster.model.lag.revision = 10;
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -167,7 +169,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   });
 
   it('healed when the address changed during a rollout and the certificates stayed stale', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-mid-roll-out'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-mid-roll-out'));
     const { model } = cluster;
     model.latest = 3;
     model.revisions[3] = { ...model.revisions[2], 'master-2': '10.78.0.23' };

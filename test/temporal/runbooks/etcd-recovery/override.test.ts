@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
 import { overridesOf } from '../../../../simulator/etcd/operator.ts';
-import { addressChanges, healthyEtcd } from '../../../simulator/etcd/state.ts';
+import { changeMemberAddress, healthyEtcd } from '../../../simulator/etcd/state.ts';
 import { retry } from '../../support/approvals/commands.ts';
-import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 import { approvedRun, finishedRun } from './approved-run.ts';
 
@@ -17,7 +17,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
   ]);
 
   it('leaves other unsupportedConfigOverrides unchanged', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-foreign-override'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-foreign-override'));
     const theirs = { controlPlane: { foo: 1 } };
     (cluster.etcdObject as { spec: object }).spec = { unsupportedConfigOverrides: theirs };
     const { outcome } = await finishedRun(recoveries, cluster);
@@ -26,7 +26,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
   });
 
   it('stays set until the new revision exists, not until the rollout ends', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-override-window'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-override-window'));
     cluster.model.lag = { ...cluster.model.lag, revision: 8, installer: 12 };
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -37,7 +37,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
   });
 
   it('is reverted and set again when a pause delays its second action, and its step then completes', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-second-act'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-second-act'));
     cluster.model.lag.revision = 10;
     let attempts = 0;
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
@@ -46,7 +46,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
         throw ApplicationFailure.nonRetryable('recoveries are paused', 'BrakeOn', { unbegun: true });
       }),
     );
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(attempts, 2);
     assert.equal(state.steps.find(({ id }) => id === 'override-lease')?.state, 'done');
@@ -54,7 +54,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
   });
 
   it('is reverted if no revision is created, and the step blocks', async () => {
-    const cluster = addressChanges(healthyEtcd('etcd-override-fails'));
+    const cluster = changeMemberAddress(healthyEtcd('etcd-override-fails'));
     cluster.model.lag.revision = 100_000;
     const other = { ...(overridesOf(cluster) as object), theirs: { kept: 'byte for byte' } };
     (cluster.etcdObject as { spec: object }).spec = { unsupportedConfigOverrides: other };
@@ -64,7 +64,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
     assert.deepEqual(overridesOf(cluster), other);
     cluster.model.lag.revision = 1;
     await retry(recovery, 'override-lease');
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(overridesOf(cluster), other);
     assert.equal(cluster.effects.filter((effect) => effect.startsWith('remove')).length, 1);

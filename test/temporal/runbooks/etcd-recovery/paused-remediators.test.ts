@@ -3,10 +3,10 @@ import { describe, it } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { isRecoveryOver } from '../../../../activities/temporal/run-over.ts';
 import { nodeRunId } from '../../../../domain/run/run.ts';
-import { dataGoes, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import { damageMemberData, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
 import { approve } from '../../support/approvals/commands.ts';
 import { firstTask, reset } from '../../support/approvals/resets.ts';
-import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const names = ['pauses-terminated', 'pauses-reset'];
@@ -33,7 +33,7 @@ describe('Remediators that EtcdRecovery has paused', { concurrency: 2, timeout: 
   }
 
   it('are resumed by the next run if the run that paused them was terminated, and not while it is open', async () => {
-    const cluster = dataGoes(healthyEtcd('pauses-terminated'), 'lost');
+    const cluster = damageMemberData(healthyEtcd('pauses-terminated'), 'lost');
     assert.equal(await isOver(cluster.name, '0123456789ab'), false, 'no run is known');
     const { recovery, id } = await paused(cluster);
     assert.equal(await isOver(cluster.name, id), false);
@@ -47,18 +47,18 @@ describe('Remediators that EtcdRecovery has paused', { concurrency: 2, timeout: 
 
     const next = await recoveries.startEtcd(cluster);
     await approve(next);
-    const { outcome, report } = await ended(next);
+    const { outcome, report } = await untilFinished(next);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.match(report, new RegExp(`paused by run ${id}; taken over if that run has finished`));
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
   });
 
   it('are resumed after a reset to before the pause', async () => {
-    const cluster = dataGoes(healthyEtcd('pauses-reset'), 'lost');
+    const cluster = damageMemberData(healthyEtcd('pauses-reset'), 'lost');
     const { recovery } = await paused(cluster);
     const again = await reset(recoveries, recovery, firstTask);
     await approve(again);
-    const { outcome } = await ended(again);
+    const { outcome } = await untilFinished(again);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
   });

@@ -1,20 +1,24 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { etcdMasterIn } from '../../../../simulator/etcd/state.ts';
-import { dataGoes, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import { damageMemberData, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended } from '../../support/recoveries.ts';
+import { untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 /** Data was lost on master-2, and each case adds one more fault. */
 const cases: [string, string, (cluster: TestEtcd) => void][] = [
   ['etcd is healthy', 'EtcdHealthy', (cluster) => (etcdMasterIn(cluster, 'master-2').data = 'sound')],
-  ['two of three members have failed', 'QuorumLost', (cluster) => void dataGoes(cluster, 'lost', 'master-1')],
+  [
+    'two of three members have failed',
+    'QuorumLost',
+    (cluster) => void damageMemberData(cluster, 'lost', 'master-1'),
+  ],
   ['the member may recover on its own', 'MemberTransientlyBad', transient],
   [
     'an unknown learner is a member',
     'LearnerInTheWay',
-    (cluster) => void cluster.model.members.push(stranger()),
+    (cluster) => void cluster.model.members.push(unknownLearner()),
   ],
   ['etcd is out of space', 'EtcdOutOfSpace', (cluster) => (cluster.model.alarms = 'NOSPACE')],
   ['etcd reports corrupt data', 'EtcdDataCorrupt', (cluster) => (cluster.model.alarms = 'CORRUPT')],
@@ -37,19 +41,19 @@ describe('EtcdRecovery refuses and changes nothing when', { concurrency: 4, time
 
   for (const [name, reason, change] of cases) {
     it(`${name}: ${reason}`, async () => {
-      const cluster = dataGoes(healthyEtcd(nameOf(reason)));
+      const cluster = damageMemberData(healthyEtcd(nameOf(reason)));
       change(cluster);
       const simulator = recoveries.host(cluster);
       const recovery = await recoveries.startEtcd(cluster);
-      const { outcome, state } = await ended(recovery);
+      const { outcome, state } = await untilFinished(recovery);
       assert.equal(outcome.reason, reason, outcome.sentence);
       assert.equal(outcome.status, 'refused');
       assert.ok(outcome.evidence.length > 0);
       assert.match(outcome.handOver ?? '', new RegExp(`cpr explain ${reason}`));
       assert.equal(state.gate, undefined);
-      const looks = ['readPolicy', 'observeEtcd', 'decideEtcdRecovery'];
+      const readOnlyCalls = ['readPolicy', 'observeEtcd', 'decideEtcdRecovery'];
       assert.deepEqual(
-        simulator.calls.filter((call) => !looks.includes(call)),
+        simulator.calls.filter((call) => !readOnlyCalls.includes(call)),
         [],
       );
       assert.deepEqual(cluster.effects, []);
@@ -66,7 +70,7 @@ function transient(cluster: TestEtcd): void {
   Object.assign(etcdMasterIn(cluster, 'master-2'), { data: 'sound', stopped: true, restarting: true });
 }
 
-function stranger() {
+function unknownLearner() {
   return { id: 'b1', name: '', address: '10.78.0.99', learner: true, started: false };
 }
 

@@ -5,7 +5,7 @@ import { abortSignal } from '../../../../workflows/messages.ts';
 import { brokenCluster, nodeIn } from '../../../simulator/state.ts';
 import { abort, approve, resolveStep, retry } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, refusalOf, untilBlocked, untilState } from '../../support/recoveries.ts';
+import { refusalOf, untilBlocked, untilFinished, untilState } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const stop = { by: 'grace', reason: 'not tonight' };
@@ -32,7 +32,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     const { blocked } = await untilBlocked(recovery);
     assert.deepEqual(blocked.choices, ['retry', 'abort']);
     await resolveStep(recovery, { ...stop, stepId: 'bootstrap', action: 'abort' });
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.match(outcome.handOver ?? '', /restarted on its own/);
     assert.deepEqual(cluster.effects, ['back up master-1', 'install bootstrap master-1', 'restore master-1']);
@@ -60,7 +60,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     assert.match(refused[0]?.why ?? '', /PastPointOfNoReturn/);
 
     await retry(recovery, 'approve-csr');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('before the restart, a cancel request aborts the run', async () => {
@@ -71,7 +71,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
       return await perform();
     });
     await approve(recovery);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.deepEqual(simulator.cluster.effects, [
       'back up master-1',
@@ -88,7 +88,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
       return await perform();
     });
     await approve(recovery);
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.ok(state.timeline.some(({ text }) => text.startsWith('The cancel request was refused')));
   });
@@ -106,7 +106,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     assert.equal(blocked.stepId, 'bootstrap');
     assert.deepEqual(blocked.choices, ['retry', 'skip']);
     await retry(recovery, 'bootstrap');
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
     assert.equal(nodeIn(simulator.cluster, 'master-1').bootstrap.sha256, 'de'.repeat(32));
   });
 
@@ -118,7 +118,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
       return await perform();
     });
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
     assert.deepEqual(simulator.cluster.effects.slice(2), ['restore master-1']);
   });
 });

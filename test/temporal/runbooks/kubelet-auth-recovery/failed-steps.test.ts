@@ -5,7 +5,7 @@ import { newCsr } from '../../../../simulator/actions.ts';
 import { brokenCluster } from '../../../simulator/state.ts';
 import { approve, retry } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const names = ['blocked', 'two-csrs', 'no-csr', 'lost-reply'];
@@ -26,7 +26,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
 
     const soFar = simulator.calls.length;
     await retry(recovery, 'graduate');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(simulator.calls.slice(soFar), [
       'installDurableBootstrap',
       'verifyKubeletRecovery',
@@ -51,7 +51,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('approve')));
 
     await retry(recovery, 'approve-csr');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(cluster.effects.slice(2), [
       'restart master-1',
       'restart master-1',
@@ -72,7 +72,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     await untilBlocked(recovery);
     const soFar = simulator.calls.length;
     await retry(recovery, 'approve-csr');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(simulator.calls.slice(soFar, soFar + 6), [
       'installBootstrapCredential',
       'observeControlPlane',
@@ -94,7 +94,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     }
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
-    const { outcome, state } = await ended(recovery);
+    const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.deepEqual(simulator.cluster.effects.slice(2, 4), ['restart master-1', 'approve uid-csr-1']);
     assert.equal(state.steps.find((step) => step.id === 'restart')?.state, 'already-so');

@@ -12,13 +12,13 @@ import type { KubeletAuthRecovery } from '../../../../workflows/runbooks/kubelet
 import { brokenCluster, type TestCluster } from '../../../simulator/state.ts';
 import { approve } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilGate } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const node = 'master-1';
 
 /** The state after "admin kubeconfig", once the signer is back and has signed the CSR submitted as cluster-admin. */
-function lentCluster(name: string): TestCluster {
+function temporaryAdminCluster(name: string): TestCluster {
   const cluster = brokenCluster(name);
   const master = nodeIn(cluster, node);
   master.certificate = 'present';
@@ -33,15 +33,15 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
   const handleOf = (cluster: string) =>
     recoveries.temporal.client.workflow.getHandle<typeof KubeletFollowUp>(followUpWorkflowId(cluster, node));
 
-  async function untilDebt(
+  async function untilFollowUp(
     cluster: string,
     holds: (state: FollowUpState) => boolean,
   ): Promise<FollowUpState> {
-    const patience = AbortSignal.timeout(120_000);
+    const timeout = AbortSignal.timeout(120_000);
     for (;;) {
       const state = await handleOf(cluster).query(followUpStateQuery);
       if (holds(state)) return state;
-      await sleep(200, undefined, { signal: patience });
+      await sleep(200, undefined, { signal: timeout });
     }
   }
 
@@ -57,29 +57,31 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     const simulator = recoveries.host(brokenCluster('watched'));
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
-    const { outcome, report } = await ended(recovery);
+    const { outcome, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     await recordHistory(recovery, 'kubelet-watched');
     assert.match(report, /Kept intentionally:\n\n- Workflow follow-up\/watched\/master-1/);
-    const seen = await untilDebt('watched', ({ debt }) => debt.state === 'watching');
+    const seen = await untilFollowUp('watched', ({ debt }) => debt.state === 'watching');
     assert.deepEqual([seen.lent, seen.first?.serial], [false, '4F2A']);
 
     const master = nodeIn(simulator.cluster, node);
     Object.assign(master, brokenCluster('watched').nodes[node]);
     const second = await recoveries.start(simulator.cluster);
     await approve(second);
-    const { state } = await ended(second);
+    const { state } = await untilFinished(second);
     const step = state.steps.find(({ id }) => id === 'follow-up');
     assert.match(step?.note ?? '', /was already running and has restarted monitoring/);
-    await untilDebt('watched', ({ first }) => first === undefined);
+    await untilFollowUp('watched', ({ first }) => first === undefined);
   });
 
   it('starts a run that removes temporary cluster-admin as soon as possible and needs its own approval', async () => {
-    recoveries.host(lentCluster('lent'));
+    recoveries.host(temporaryAdminCluster('lent'));
     await follow('lent');
-    await untilDebt('lent', ({ proposals }) => proposals === 1);
+    await untilFollowUp('lent', ({ proposals }) => proposals === 1);
     const { workflow } = recoveries.temporal.client;
-    const state = await untilGate(workflow.getHandle<typeof KubeletAuthRecovery>(recoveryWorkflowId('lent')));
+    const state = await untilApprovalRequest(
+      workflow.getHandle<typeof KubeletAuthRecovery>(recoveryWorkflowId('lent')),
+    );
     assert.ok(state.plan?.runbook === 'KubeletAuthRecovery');
     assert.deepEqual(
       [state.plan.target, planOf<KubeletPlan>('KubeletAuthRecovery', state.plan).pins.rung],
@@ -89,11 +91,11 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
   });
 
   it('starts no such run while another master cannot authenticate', async () => {
-    const cluster = lentCluster('lent-beside-lost');
+    const cluster = temporaryAdminCluster('lent-beside-lost');
     cluster.nodes['master-2'] = brokenCluster('lent-beside-lost', {}, 'master-2').nodes['master-2']!;
     recoveries.host(cluster);
     await follow(cluster.name);
-    const { debt, proposals } = await untilDebt(cluster.name, (state) =>
+    const { debt, proposals } = await untilFollowUp(cluster.name, (state) =>
       /must be recovered first/.test(state.debt.because),
     );
     assert.deepEqual([debt.state, proposals], ['waiting', 0]);

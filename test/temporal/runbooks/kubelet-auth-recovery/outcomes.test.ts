@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { brokenCluster, healthyCluster } from '../../../simulator/state.ts';
-import { abort, approve, castVote, voteAt } from '../../support/approvals/commands.ts';
+import { abort, approve, sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';
 import { kubeletRecoveryEffects } from '../../support/effects.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilGate, untilState } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilFinished, untilState } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const names = [
@@ -35,10 +35,10 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     simulator.before('restartKubelet', 1, () => delete cluster.detour);
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
-    const { outcome, state, report } = await ended(recovery);
+    const { outcome, state, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    const told = state.timeline.filter(({ text }) => text.includes('is not responding'));
-    assert.equal(told.length, 1, 'logged once, not for every observation');
+    const logged = state.timeline.filter(({ text }) => text.includes('is not responding'));
+    assert.equal(logged.length, 1, 'logged once, not for every observation');
     assert.match(report, /is not responding .*reading the cluster through the API server on master-0/);
   });
 
@@ -46,7 +46,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     const { cluster } = recoveries.host(brokenCluster('healed'));
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
-    const { outcome, state, report } = await ended(recovery);
+    const { outcome, state, report } = await untilFinished(recovery);
 
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.effects, kubeletRecoveryEffects);
@@ -71,7 +71,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
 
   it('refused, with its plan shown, when the inventory configures no approval mode', async () => {
     const { cluster } = recoveries.host(brokenCluster('observed-only', { approvals: 'none' }));
-    const { outcome, state } = await ended(await recoveries.start(cluster));
+    const { outcome, state } = await untilFinished(await recoveries.start(cluster));
     assert.equal(outcome.reason, 'ApprovalsNotConfigured');
     assert.equal(state.plan?.target, 'master-1');
     assert.equal(state.gate, undefined);
@@ -80,7 +80,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
 
   it('dry-run, with the plan and its digest, before approval is requested', async () => {
     const { cluster } = recoveries.host(brokenCluster('dry'));
-    const { outcome, state } = await ended(await recoveries.start(cluster, { dryRun: true }));
+    const { outcome, state } = await untilFinished(await recoveries.start(cluster, { dryRun: true }));
     assert.equal(outcome.status, 'dry-run');
     assert.match(state.digest ?? '', /^[0-9a-f]{64}$/);
     assert.equal(state.gate, undefined);
@@ -90,9 +90,9 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
   it('rejected when a person rejects the plan', async () => {
     const { cluster } = recoveries.host(brokenCluster('rejected'));
     const recovery = await recoveries.start(cluster);
-    const { gate } = await untilGate(recovery);
-    await castVote(recovery, voteAt(gate!, 'grace', 'reject', 'not tonight'));
-    const { outcome } = await ended(recovery);
+    const { gate } = await untilApprovalRequest(recovery);
+    await sendResponse(recovery, unsignedResponse(gate!, 'grace', 'reject', 'not tonight'));
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'rejected');
     assert.match(outcome.sentence, /grace.*not tonight/);
     assert.deepEqual(cluster.effects, []);
@@ -102,7 +102,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
   it('expired when nobody responds to its reminders: time alone approves nothing', async () => {
     const policy = { gateDeadlineMs: 5_000, remindEveryMs: 500 };
     const { cluster } = recoveries.host(brokenCluster('expired', policy));
-    const { outcome, state } = await ended(await recoveries.start(cluster));
+    const { outcome, state } = await untilFinished(await recoveries.start(cluster));
     assert.equal(outcome.status, 'expired');
     assert.ok(state.timeline.some(({ text }) => text.startsWith('Still waiting for approval of plan-1')));
     assert.deepEqual(cluster.effects, []);
@@ -111,9 +111,9 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
   it('resolved when the fault goes away while the run waits for approval', async () => {
     const { cluster } = recoveries.host(brokenCluster('resolved', { reobserveEveryMs: 200 }));
     const recovery = await recoveries.start(cluster);
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     Object.assign(cluster, { nodes: healthyCluster('resolved').nodes });
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'resolved');
     assert.equal(outcome.reason, 'FaultGone');
     assert.deepEqual(cluster.effects, []);
@@ -132,7 +132,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
       () => simulator.calls.filter((name) => name === 'observeControlPlane').length === 2,
     );
     await approve(recovery);
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     release();
     assert.equal(outcome.status, 'healed');
   });
@@ -140,9 +140,9 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
   it('aborted when a person aborts it while it waits for approval', async () => {
     const { cluster } = recoveries.host(brokenCluster('aborted-at-gate'));
     const recovery = await recoveries.start(cluster);
-    await untilGate(recovery);
+    await untilApprovalRequest(recovery);
     await abort(recovery, { by: 'ada', reason: 'wrong cluster' });
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.deepEqual(cluster.effects, []);
   });
@@ -157,7 +157,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     const recovery = await recoveries.start(simulator.cluster);
     await untilState(recovery, () => simulator.calls.includes('observeControlPlane'));
     await abort(recovery, { by: 'ada', reason: 'wrong cluster' });
-    const { outcome } = await ended(recovery);
+    const { outcome } = await untilFinished(recovery);
     release();
     assert.equal(outcome.status, 'aborted');
   });
@@ -175,7 +175,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     });
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('refused when the inventory stops allowing the recovery while a person approves it', async () => {
@@ -185,7 +185,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     });
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.reason, 'ApprovalsNotConfigured');
+    assert.equal((await untilFinished(recovery)).outcome.reason, 'ApprovalsNotConfigured');
     assert.deepEqual(simulator.cluster.effects, []);
   });
 });

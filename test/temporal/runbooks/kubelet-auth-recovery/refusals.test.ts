@@ -4,7 +4,7 @@ import { newCsr } from '../../../../simulator/actions.ts';
 import { nodeIn } from '../../../../simulator/state.ts';
 import { brokenCluster, healthyCluster, type TestCluster } from '../../../simulator/state.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, type Recovery } from '../../support/recoveries.ts';
+import { type Recovery, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 type Change = (cluster: TestCluster) => void;
@@ -60,7 +60,7 @@ describe('KubeletAuthRecovery refuses and changes nothing when', { timeout: 540_
       change(simulator.cluster);
       const recovery = await recoveries.start(simulator.cluster, { node });
       await assertRefused(reason, simulator.cluster, recovery);
-      assert.deepEqual(new Set(simulator.calls), looks);
+      assert.deepEqual(new Set(simulator.calls), readOnlyCalls);
       if (reason === 'NodeHealthy') await recordHistory(recovery, 'refused');
     });
   }
@@ -71,10 +71,10 @@ describe('KubeletAuthRecovery refuses and changes nothing when', { timeout: 540_
   });
 });
 
-const looks = new Set(['readPolicy', 'observeControlPlane', 'decideKubeletAuthRecovery']);
+const readOnlyCalls = new Set(['readPolicy', 'observeControlPlane', 'decideKubeletAuthRecovery']);
 
 async function assertRefused(reason: string, cluster: TestCluster, recovery: Recovery): Promise<void> {
-  const { outcome, state } = await ended(recovery);
+  const { outcome, state } = await untilFinished(recovery);
   assert.equal(outcome.status, 'refused');
   assert.equal(outcome.reason, reason, outcome.sentence);
   assert.ok(outcome.handOver, 'the outcome suggests a next step');

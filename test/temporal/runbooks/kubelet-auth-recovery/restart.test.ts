@@ -5,7 +5,7 @@ import { failure } from '../../../../activities/failure.ts';
 import { newCsr } from '../../../../simulator/actions.ts';
 import { brokenCluster, nodeIn } from '../../../simulator/state.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
-import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const names = [
@@ -36,7 +36,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     const { blocked } = await untilBlocked(recovery);
     assert.equal(blocked.stepId, 'restart');
     await retry(recovery, 'restart');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(cluster.effects.slice(2, 5), [
       'restart master-1',
       'restart master-1',
@@ -64,7 +64,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     const firstStart = nodeIn(cluster, 'master-1').startedAt;
     const soFar = simulator.calls.length;
     await retry(recovery, 'verify');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(simulator.calls.slice(soFar, soFar + 5), [
       'installBootstrapCredential',
       'observeControlPlane',
@@ -83,7 +83,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     );
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.equal(simulator.calls.filter((name) => name === 'objectToRestart').length, 4);
   });
 
@@ -96,7 +96,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     assert.equal(blocked.stepId, 'restart');
     assert.deepEqual(blocked.choices, ['retry', 'abort']);
     await abort(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
     assert.ok(!simulator.cluster.effects.includes('restart master-1'));
   });
 
@@ -112,7 +112,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     assert.equal(steps.find(({ id }) => id === 'restart')?.state, 'blocked');
     assert.deepEqual(blocked.choices, ['retry', 'abort']);
     await abort(recovery);
-    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
     assert.ok(simulator.cluster.effects.includes('restore master-1'), simulator.cluster.effects.join(', '));
   });
 
@@ -131,7 +131,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
 
     cluster.scripts = scripts;
     await retry(recovery, 'restart');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 
   it('waits for a decision while another master is unhealthy', async () => {
@@ -154,6 +154,6 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
 
     nodeIn(cluster, 'master-2').etcdHealthy = true;
     await retry(recovery, 'restart');
-    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 });

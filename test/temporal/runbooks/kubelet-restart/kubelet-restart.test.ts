@@ -5,7 +5,7 @@ import { clusterWithWorkers } from '../../../support/stalls.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { ended, untilBlocked, untilGate } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const names = ['hung', 'worker', 'runtime', 'gone', 'refused', 'again', 'aborted', 'alike', 'by-hand'];
@@ -23,11 +23,11 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
   it('recovers a hung kubelet, and the next health check finds nothing', async () => {
     const { cluster } = broken('hung', 'master-1', { hangs: 'kubelet' });
     const run = await restart('hung');
-    const { verdict } = await untilGate(run);
+    const { verdict } = await untilApprovalRequest(run);
     assert.match(verdict?.evidence.map(({ fact }) => fact).join() ?? '', /kubelet journal/);
     assert.deepEqual(cluster.effects, [], 'nothing is changed before approval');
     await approve(run);
-    const { outcome, report } = await ended(run);
+    const { outcome, report } = await untilFinished(run);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.match(report, /Node master-1 is Ready/, 'the report lists the verified postconditions');
     assert.deepEqual(cluster.effects, ['keep traces master-1', 'restart master-1']);
@@ -41,9 +41,9 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual(codesOf(found), ['WorkersNotReady']);
     assert.equal(found.recovery?.started, true, found.notProposed);
     const run = latestRun(recoveries, 'worker');
-    assert.equal((await untilGate(run)).plan?.target, 'worker-1');
+    assert.equal((await untilApprovalRequest(run)).plan?.target, 'worker-1');
     await approve(run);
-    const { outcome } = await ended(run);
+    const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.effects, ['keep traces worker-1', 'restart worker-1']);
   });
@@ -53,7 +53,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     const { recovery } = await checkHealth(recoveries, 'runtime');
     assert.match(recovery?.sentence ?? '', /^Started KubeletRestart for master-2/);
     await approve(latestRun(recoveries, 'runtime'));
-    const { outcome } = await ended(latestRun(recoveries, 'runtime'));
+    const { outcome } = await untilFinished(latestRun(recoveries, 'runtime'));
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.effects, ['keep traces master-2', 'restart runtime master-2']);
   });
@@ -61,10 +61,10 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
   it('ends as resolved if the kubelet responds again before approval', async () => {
     const { cluster } = broken('gone', 'master-1', { hangs: 'kubelet' });
     const run = await restart('gone');
-    await untilGate(run);
+    await untilApprovalRequest(run);
     delete nodeIn(cluster, 'master-1').hangs;
     await approve(run);
-    const { outcome } = await ended(run);
+    const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'resolved', outcome.sentence);
     assert.deepEqual(cluster.effects, []);
   });
@@ -75,7 +75,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     simulator.before('restartStalledKubelet', 1, () => delete nodeIn(cluster, 'master-1').hangs);
     const run = await restart('by-hand');
     await approve(run);
-    const { outcome, state } = await ended(run);
+    const { outcome, state } = await untilFinished(run);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(state.steps.find(({ id }) => id === 'restart')?.state, 'already-so');
     assert.deepEqual(cluster.effects, ['keep traces master-1']);
@@ -84,7 +84,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
   it('is refused if the kubelet’s certificate is missing, and suggests the next step', async () => {
     broken('refused', 'master-1', { kubeletActive: false, certificate: 'missing' });
     const run = await restart('refused');
-    const { outcome } = await ended(run);
+    const { outcome } = await untilFinished(run);
     assert.deepEqual([outcome.status, outcome.reason], ['refused', 'CertificateUnusable']);
     assert.match(outcome.handOver ?? '', /`systemctl start kubelet`.*`cpr recover`/);
     await recordHistory(run, 'restart-refused');
@@ -105,7 +105,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     const { blocked } = await untilBlocked(run);
     assert.deepEqual([blocked.stepId, blocked.errorType], ['verify', 'NotYetHealthy']);
     await retry(run, 'verify');
-    const { outcome } = await ended(run);
+    const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.effects, ['keep traces master-1', 'restart master-1', 'restart master-1']);
     assert.equal(new Set(attempts).size, 2, attempts.join());
@@ -118,7 +118,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     await approve(run);
     assert.equal((await untilBlocked(run)).blocked.stepId, 'restart');
     await abort(run);
-    assert.equal((await ended(run)).outcome.status, 'aborted');
+    assert.equal((await untilFinished(run)).outcome.status, 'aborted');
     const left = Object.values(nodeIn(simulator.cluster, 'worker-1').concluded);
     assert.deepEqual(left, ['put back']);
   });

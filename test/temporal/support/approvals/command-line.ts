@@ -1,8 +1,8 @@
 import { runCommandLine } from '../../../../client/command-line.ts';
-import { fakeConsole, type Ran } from '../../../client/support/console.ts';
+import { type CommandResult, fakeConsole } from '../../../client/support/console.ts';
 
 /** Runs a command line as a person types it, with the product's own connection to Temporal and no inventory. */
-export async function typeCommand(line: string, env: NodeJS.ProcessEnv): Promise<Ran> {
+export async function typeCommand(line: string, env: NodeJS.ProcessEnv): Promise<CommandResult> {
   const terminal = fakeConsole({ env: { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml', ...env } });
   const words = [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, word]) => quoted ?? word ?? '');
   // The server uses the real clock, and an approval has an expiry time.

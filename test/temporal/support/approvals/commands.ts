@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { WorkflowHandle } from '@temporalio/client';
+import { withResend } from '../../../../client/temporal/messaging.ts';
 import type { ApprovalRequest, ApprovalResponse } from '../../../../domain/approvals/approval.ts';
 import type { AbortRequest, ResolveStep } from '../../../../domain/run/run.ts';
 import {
@@ -8,17 +9,17 @@ import {
   supersedeUpdate,
   voteUpdate,
 } from '../../../../workflows/messages.ts';
-import { type Recovery, untilGate } from '../recoveries.ts';
+import { type Recovery, untilApprovalRequest } from '../recoveries.ts';
 
 /** The helpers below send updates: each resolves when the run accepts the update and rejects when it refuses. */
 type Run = Pick<WorkflowHandle, 'executeUpdate'>;
 
-export function castVote(run: Run, vote: ApprovalResponse) {
-  return run.executeUpdate(voteUpdate, { args: [vote] });
+export function sendResponse(run: Run, vote: ApprovalResponse) {
+  return withResend(() => run.executeUpdate(voteUpdate, { args: [vote] }));
 }
 
 /** An unsigned response to this approval request. */
-export function voteAt(
+export function unsignedResponse(
   { id, nonce, subject }: Pick<ApprovalRequest, 'id' | 'nonce' | 'subject'>,
   by: string,
   decision: ApprovalResponse['decision'] = 'approve',
@@ -28,19 +29,19 @@ export function voteAt(
 }
 
 /** Waits for the approval request and approves its plan. */
-export async function approve(recovery: Recovery, gateId = 'plan-1', by = 'grace'): Promise<void> {
-  const { gate } = await untilGate(recovery, gateId);
+export async function approve(recovery: Recovery, requestId = 'plan-1', by = 'grace'): Promise<void> {
+  const { gate } = await untilApprovalRequest(recovery, requestId);
   assert.ok(gate);
-  await castVote(recovery, voteAt(gate, by));
+  await sendResponse(recovery, unsignedResponse(gate, by));
 }
 
 /** A policy's `votes` that require this many approvals at every risk level. */
-export function votesNeeded(count: number) {
+export function approvalsRequired(count: number) {
   return { reversible: count, irreversible: count, breakGlass: count };
 }
 
 export function resolveStep(run: Run, decision: ResolveStep) {
-  return run.executeUpdate(resolveStepUpdate, { args: [decision] });
+  return withResend(() => run.executeUpdate(resolveStepUpdate, { args: [decision] }));
 }
 
 export function retry(run: Run, stepId: string) {

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { after, type TestContext } from 'node:test';
+import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
+import type { QuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { faultNamed } from '../../../../lab/faults/index.ts';
+import { silentProgress } from '../../../../lab/host/progress.ts';
+import type { Platform } from '../../../../lab/platforms.ts';
+import type { RecoveryResult } from '../../../../workflows/messages.ts';
+import { cpr, runCpr } from '../../../lab/support/cpr.ts';
+import { waitForResult } from '../../../lab/support/lab-fixture.ts';
+import type { Writer } from '../../../lab/support/writer.ts';
+import { keyRing } from '../../../support/signing-keys.ts';
+import type { Recovery } from '../../../temporal/support/recoveries.ts';
+import { openEtcdFixture, stepTimes, untilEtcdApprovalRequest } from '../../support/etcd-recoveries.ts';
+import { ownLab, shortDelays } from '../../support/own-lab.ts';
+
+export type RestoreFixture = Awaited<ReturnType<typeof openRestoreFixture>>;
+
+/** A lab with a fast operator, and two approvers with signing keys who use `cpr`. */
+export async function openRestoreFixture(name: string, subnet: string, platform: Platform) {
+  const { lab, close } = await ownLab(name, subnet, platform, { delays: shortDelays });
+  const keys = keyRing();
+  const people = ['ada', 'grace'];
+  for (const person of people) keys.make(person);
+  const allowedSigners = keys.write(
+    'allowed',
+    people.map((person) => `${person} ${keys.publicKey(person)}\n`).join(''),
+  );
+  const fixture = await openEtcdFixture(
+    { quorumAwayFor: '30s', seenFor: '0s' },
+    { approvals: 'signed', approvers: { allowedSigners } },
+  );
+  after(async () => {
+    await fixture[Symbol.asyncDispose]();
+    keys.remove();
+    await close();
+  });
+  const current = () => fixture.temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
+  const runAs = (by: string, ...args: string[]) =>
+    cpr(fixture, [...args, `--by=${by}`, `--key=${keys.path(by)}`, '--reason=as planned']);
+  return {
+    lab,
+    fixture,
+    current,
+    runAs,
+    break: (fault: string, node: string) =>
+      faultNamed(fault).break(lab, node, { progress: silentProgress() }),
+    heal: (fault: string, node: string) =>
+      faultNamed(fault).healByForce(lab, node, { progress: silentProgress() }),
+    async recover(...flags: string[]) {
+      await runCpr(fixture, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
+      return current();
+    },
+    /** Approves as both approvers and returns the approved plan parameters. */
+    async approve(t: TestContext) {
+      const { digest, plan, gate } = await untilEtcdApprovalRequest(current());
+      assert.equal(gate?.votesNeeded, 2);
+      t.diagnostic(await cpr(fixture, ['recover', lab.name], 6));
+      for (const by of people) await runAs(by, 'approve', lab.name, `--digest=${digest}`);
+      return (plan as QuorumPlan).pins;
+    },
+    async expectOutcome(t: TestContext, status: string): Promise<RecoveryResult> {
+      const result = await waitForResult(current(), 45 * 60_000);
+      t.diagnostic(stepTimes(result.state) || result.outcome.sentence);
+      const { outcome } = result;
+      assert.ok([outcome.status, outcome.reason].includes(status), `${outcome.reason}: ${outcome.sentence}`);
+      return result;
+    },
+  };
+}
+
+/**
+ * Asserts that every write the plan guarantees, by revision or by time, survived. Later writes survive only if a WAL
+ * contained them.
+ */
+export async function assertDataLossMatchesPlan(
+  t: TestContext,
+  writer: Writer,
+  { restore }: QuorumPlan['pins'],
+) {
+  const { writes, lost } = await writer.finish();
+  t.diagnostic(`${writes.length} writes were acknowledged, ${lost.length} are lost`);
+  assert.ok(writes.length > 0);
+  if (!restore) return assert.deepEqual(lost, []);
+  const { way, revision, until } = restore.source;
+  assert.ok(until);
+  for (const write of writes) {
+    const isGuaranteed: boolean =
+      write.revision <= revision || write.at < Date.parse(until) || write.revision > restore.raisedTo;
+    if (isGuaranteed || way !== 'copy')
+      assert.equal(!lost.includes(write.key), isGuaranteed, JSON.stringify(write));
+  }
+}

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { createPodTransport } from '../../activities/connections/pod/pod-transport.ts';
+import { isFailure } from '../../activities/failure.ts';
+import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
+import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
+import { requireHealthy, withFault } from '../lab/support/broken.ts';
+import { healthCheckWorkflow, isFault } from '../lab/support/health-check.ts';
+import { type LabFixture, openLabFixture } from '../lab/support/lab-fixture.ts';
+import { until } from '../temporal/support/processes.ts';
+
+const rbac = join(import.meta.dirname, '../../deploy/rbac/pod-lane/pod-lane.yaml');
+const namespace = 'control-plane-recovery-nodes';
+let fixture: LabFixture;
+before(async () => {
+  fixture = await openLabFixture((cluster) => Object.assign(cluster, { nodeAccess: 'pod' }));
+  await fixture.lab.kubectl(['apply', '-f', rbac]);
+});
+after(async () => {
+  await fixture.lab.kubectl(['delete', '--wait=false', '-f', rbac]);
+  await fixture[Symbol.asyncDispose]();
+});
+
+async function pods(): Promise<string[]> {
+  const names = await fixture.lab.kubectl(['-n', namespace, 'get', 'pods', '-o', 'name']);
+  return names.split('\n').filter(Boolean);
+}
+
+test('with SSH closed on every master, all three are inspected from pods, and the pods are removed', async (t) => {
+  const { lab } = fixture;
+  await fixture.startWorker();
+  await requireHealthy(lab);
+  await withSshClosed(lab.masters, async () => {
+    const { findings, cost } = await healthCheckWorkflow(fixture);
+    t.diagnostic(`${cost.apiCalls} API calls, ${cost.milliseconds} ms`);
+    assert.deepEqual(findings.filter(isFault), []);
+    await until(async () => (await pods()).length === 0);
+  });
+});
+
+test('a master with a stopped kubelet is reported as unreachable through pods, not as healthy or faulty', async () => {
+  const { lab } = fixture;
+  await requireHealthy(lab);
+  await withFault(lab, 'kubelet-stopped', 'master-1', async () => {
+    const clusters = realClusters(await loadInventory(fixture.inventory));
+    const transport = createPodTransport(
+      clusters[lab.name] ?? assert.fail('the lab is not in its inventory'),
+    );
+    await assert.rejects(observeNode(transport, 'master-1', {}), (error) =>
+      isFailure(error, 'NodeUnreachable'),
+    );
+    const { kubelet } = await observeNode(transport, 'master-0', {});
+    assert.equal(kubelet.nodeName, 'master-0');
+  });
+});
+
+/** Closes SSH on all of these masters while `work` runs. */
+async function withSshClosed(masters: readonly string[], work: () => Promise<void>): Promise<void> {
+  const [first, ...rest] = masters;
+  if (first === undefined) return await work();
+  await withFault(fixture.lab, 'ssh-closed', first, () => withSshClosed(rest, work));
+}

@@ -1,0 +1,23 @@
+import { CPR_USER } from '../../../../lab/cluster/cpr-identity.ts';
+import type { AuditEvent, Lab } from '../../../../lab/lab.ts';
+
+const reads = ['get', 'list', 'watch'];
+/** Self-reviews use the "create" verb but change nothing. */
+const selfReviews = ['selfsubjectaccessreviews', 'selfsubjectrulesreviews', 'selfsubjectreviews'];
+
+/** The writes by cpr's identity since that time, according to the API server audit logs. */
+export async function writesByCpr(lab: Lab, since: string): Promise<string[]> {
+  const events = await lab.auditEvents({ user: CPR_USER, since });
+  return events
+    .filter(({ verb, resource }) => !reads.includes(verb) && !selfReviews.includes(resource))
+    .map(describeEvent);
+}
+
+/** Counts all requests by cpr. Without any, the absence of writes would be meaningless. */
+export async function requestsByCpr(lab: Lab, since: string): Promise<number> {
+  return (await lab.auditEvents({ user: CPR_USER, since })).length;
+}
+
+function describeEvent({ verb, resource, subresource, code }: AuditEvent): string {
+  return `${verb} ${subresource ? `${resource}/${subresource}` : resource}: ${code}`;
+}

@@ -1,0 +1,246 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import type { ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import type { Notifier } from '../../../activities/notify/notifier.ts';
+import { createNotifyActivities } from '../../../activities/notify/notify.ts';
+import { gatewayOf } from '../../../client/temporal/gateway.ts';
+import { runbookQueue } from '../../../workflows/messages.ts';
+import { brokenCluster } from '../../simulator/state.ts';
+import {
+  type Receiver,
+  type Responder,
+  respondWith,
+  secretPart,
+  startReceiver,
+} from '../../support/receiver.ts';
+import { abort, approve, retry } from '../support/approvals/commands.ts';
+import { pause, resume } from '../support/approvals/pauses.ts';
+import { lastTask, reset } from '../support/approvals/resets.ts';
+import { until } from '../support/processes.ts';
+import { untilApprovalRequest, untilBlocked, untilFinished, untilState } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+const notifiers: Record<string, Notifier> = {};
+const webUi = 'https://temporal.example.net/';
+
+describe('The notification targets in the inventory', { concurrency: 4, timeout: 540_000 }, () => {
+  const directory = mkdtempSync(join(tmpdir(), 'cpr-told-'));
+  const receivers: Record<string, Receiver> = {};
+  const recoveries = serveClusters(
+    ['told', 'watched', 'unwatched', 'alerted', 'tested', 'held', 'reset', 'passed', 'raced'],
+    {
+      ...createNotifyActivities({ notifiers, webUi: () => webUi, env: {} }),
+    },
+  );
+  const add = async (name: string, answer: Responder, kind: Notifier['kind'] = 'json') => {
+    const receiver = await startReceiver(answer);
+    const file = join(directory, name);
+    writeFileSync(file, kind === 'pagerduty' ? secretPart : receiver.address);
+    notifiers[name] = { kind, file, ...(kind === 'pagerduty' && { address: receiver.address }) };
+    receivers[name] = receiver;
+  };
+  before(async () => {
+    await add('ops', respondWith(200));
+    await add('down', respondWith(503));
+    await add('gone', respondWith(404, 'no_service'));
+    await add('oncall', respondWith(202), 'pagerduty');
+  });
+  after(() => {
+    for (const receiver of Object.values(receivers)) receiver.close();
+    rmSync(directory, { recursive: true });
+  });
+  /** The notifications received for a cluster. */
+  const receivedFor = (cluster: string, name = 'ops') =>
+    (receivers[name]?.got ?? []).map(({ body }) => body).filter((body) => body['cluster'] === cluster);
+  const events = (cluster: string) =>
+    receivedFor(cluster).map(({ event, reminder }) => `${String(event)}${reminder ? ' again' : ''}`);
+
+  it('are notified once of an approval request, a failed step and the outcome, and get reminders, even if another service is down', async () => {
+    const policy = { notify: ['down', 'gone', 'ops'], remindEveryMs: 3_000 };
+    const simulator = recoveries.host(brokenCluster('told', policy));
+    simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
+    const recovery = await recoveries.start(simulator.cluster);
+    await until(() => events('told').includes('approval-needed again'));
+    await approve(recovery);
+    const { blocked } = await untilBlocked(recovery);
+    await until(() => events('told').includes('decision-needed'));
+    await retry(recovery, blocked.stepId);
+    const { outcome } = await untilFinished(recovery);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    await until(() => events('told').includes('ended'));
+
+    const once = events('told').filter((event) => !event.endsWith('again'));
+    assert.deepEqual(once, ['approval-needed', 'decision-needed', 'ended']);
+    const ids = receivedFor('told').map(({ id }) => id);
+    assert.equal(new Set(ids).size, ids.length, 'each notification has its own ID');
+    const { page, command } = receivedFor('told')[0] ?? {};
+    assert.equal(command, 'cpr approve told');
+    assert.match(
+      String(page),
+      /^https:\/\/temporal\.example\.net\/namespaces\/default\/workflows\/recovery%2Ftold\//,
+    );
+    const histories = JSON.stringify(await recovery.fetchHistory());
+    assert.ok(!histories.includes(secretPart));
+  });
+
+  it('are not notified of the outcome of an attended run that never needed a response', async () => {
+    const simulator = recoveries.host(brokenCluster('watched', { notify: ['ops'], approvals: 'none' }));
+    const watched = await recoveries.start(simulator.cluster);
+    assert.equal((await untilFinished(watched)).outcome.reason, 'ApprovalsNotConfigured');
+    const unwatched = await recoveries.start(simulator.cluster, { origin: 'trigger' });
+    await untilFinished(unwatched);
+    await until(() => events('watched').length > 0);
+    const [only, ...others] = receivedFor('watched');
+    assert.equal(only?.['run'], unwatched.firstExecutionRunId);
+    assert.deepEqual([only?.['event'], others], ['ended', []]);
+  });
+
+  it('get one alert in PagerDuty, which is resolved at the end; the run logs which targets it could not notify', async () => {
+    const simulator = recoveries.host(brokenCluster('alerted', { notify: ['oncall', 'gone'] }));
+    const recovery = await recoveries.start(simulator.cluster);
+    await untilApprovalRequest(recovery);
+    const got = receivers['oncall']?.got ?? [];
+    await until(() => got.length === 1);
+    const { timeline } = await untilState(recovery, (state) =>
+      state.timeline.some(({ text }) => text.startsWith('Could not notify gone')),
+    );
+    assert.match(
+      timeline.at(-1)?.text ?? '',
+      /^Could not notify gone: the service returned HTTP 404: no_service; check the contents of/,
+    );
+    await abort(recovery);
+    await until(() => got.length === 2);
+    const actions = got.map(({ body }) => [body['event_action'], body['dedup_key']]);
+    const key = `cpr/alerted/${recovery.firstExecutionRunId}`;
+    assert.deepEqual(actions, [
+      ['trigger', key],
+      ['resolve', key],
+    ]);
+  });
+
+  it('get no delayed approval request after the run has ended', async () => {
+    let isDown = true;
+    await add('late', (response) => response.writeHead(isDown ? 503 : 200).end());
+    const simulator = recoveries.host(brokenCluster('unwatched', { notify: ['late'] }));
+    const recovery = await recoveries.start(simulator.cluster);
+    const got = receivers['late']?.got ?? [];
+    await until(() => got.length > 0);
+    await abort(recovery);
+    await untilState(recovery, ({ phase }) => phase === 'closed');
+    await recovery.result();
+    const tried = got.length;
+    isDown = false;
+    await until(() => got.slice(tried).some(({ body }) => body['event'] === 'ended'));
+    const { client } = recoveries.temporal;
+    const query = `WorkflowId STARTS_WITH 'notification/unwatched/' AND ExecutionStatus = 'Completed'`;
+    await until(async () => (await client.workflow.count(query)).count === 2);
+    assert.ok(got.slice(tried).every(({ body }) => body['event'] === 'ended'));
+  });
+
+  it('are notified that a recovery is paused, but only after a delay', async () => {
+    const { cluster } = recoveries.host(brokenCluster('held', { notify: ['ops'], remindEveryMs: 2_000 }));
+    const recovery = await recoveries.start(cluster);
+    await untilApprovalRequest(recovery);
+    const pauseHandle = await pause(recoveries, 'held');
+    await approve(recovery);
+    await until(() => events('held').filter((event) => event === 'paused again').length >= 2);
+    assert.ok(!events('held').includes('paused'));
+    assert.match(
+      String(receivedFor('held').at(-1)?.['sentence']),
+      /is still paused: the switch is being replaced \(olga\)/,
+    );
+    await resume(pauseHandle);
+    assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
+  });
+
+  it('are notified of an approval request once, even across a reset, and then of the outcome', async () => {
+    const { cluster } = recoveries.host(brokenCluster('reset', { notify: ['ops'] }));
+    const first = await recoveries.start(cluster);
+    await until(() => events('reset').length === 1);
+    const again = await reset(recoveries, first, lastTask);
+    await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('was reset')));
+    await abort(again);
+    await until(() => events('reset').length === 2);
+    await again.result();
+    assert.deepEqual(events('reset'), ['approval-needed', 'ended']);
+  });
+
+  it('get no delayed approval request after the plan was approved', async () => {
+    let isDown = true;
+    await add('back', (response) => response.writeHead(isDown ? 503 : 200).end());
+    const simulator = recoveries.host(brokenCluster('passed', { notify: ['back'] }));
+    simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
+    const recovery = await recoveries.start(simulator.cluster);
+    const got = receivers['back']?.got ?? [];
+    await until(() => got.length > 0);
+    await approve(recovery);
+    await untilBlocked(recovery);
+    const tried = got.length;
+    isDown = false;
+    const { client } = recoveries.temporal;
+    const query = `WorkflowId STARTS_WITH 'notification/passed/' AND ExecutionStatus = 'Completed'`;
+    await until(async () => (await client.workflow.count(query)).count === 2);
+    const late = got.slice(tried).map(({ body }) => body['event']);
+    assert.deepEqual(new Set(late), new Set(['decision-needed']));
+  });
+
+  it('have no alert left open by a notification that was still in flight when the run ended', async () => {
+    const held: ServerResponse[] = [];
+    await add(
+      'slow',
+      (response, request) => {
+        if (request === 1) held.push(response);
+        else for (const each of [...held, response]) each.end();
+      },
+      'pagerduty',
+    );
+    const { cluster } = recoveries.host(brokenCluster('raced', { notify: ['slow'] }));
+    const recovery = await recoveries.start(cluster);
+    const got = receivers['slow']?.got ?? [];
+    await until(() => got.length === 1);
+    await abort(recovery);
+    await until(() => got.length === 3);
+    const actions = got.map(({ body }) => body['event_action']);
+    assert.deepEqual(actions, ['trigger', 'resolve', 'resolve']);
+  });
+
+  it('receive nothing if the workflow is started with invalid input', async () => {
+    const { client } = recoveries.temporal;
+    const notice = { cluster: 'told', sentence: 'x', details: [] };
+    for (const [index, input] of [
+      {},
+      { notice, names: 'ops' },
+      { notice, names: [], goodForMs: '1' },
+    ].entries()) {
+      const options = { workflowId: `made-up-${index}`, taskQueue: runbookQueue, args: [input] };
+      await assert.rejects(client.workflow.execute('Notification', options), ({ cause }: Error) => {
+        assert.match(String(cause), /This workflow is started only by recoveries/);
+        return true;
+      });
+    }
+  });
+
+  it('can be tested: the result shows whether each one received the notification', async () => {
+    recoveries.host(brokenCluster('tested', { notify: ['gone', 'ops'] }));
+    const { client, server } = recoveries.temporal;
+    const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
+    const deliveries = await gateway.testNotifiers('tested', { by: 'anna', timeoutMs: 60_000 });
+    assert.deepEqual(
+      deliveries.map(({ name, state }) => [name, state]),
+      [
+        ['gone', 'failed'],
+        ['ops', 'arrived'],
+      ],
+    );
+    assert.match(deliveries[0]?.because ?? '', /404: no_service; check the contents of/);
+    assert.deepEqual(events('tested'), ['test']);
+    assert.deepEqual(
+      await gateway.undelivered('tested'),
+      [],
+      'a failed test was already reported to the user who ran it',
+    );
+  });
+});
