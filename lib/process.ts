@@ -73,14 +73,14 @@ function createConsumer(stdout: Readable | null, take: ProcessOptions['take'], k
   let error: unknown;
   let queue = Promise.resolve();
   const consume = async (chunk: Buffer) => {
-    if (error !== undefined) return;
     try {
-      await take?.(chunk);
-      stdout?.resume();
+      if (error === undefined) await take?.(chunk);
     } catch (thrown) {
       error = thrown ?? new Error('refused');
       kill();
     }
+    // Also after an error: a paused stream never closes.
+    stdout?.resume();
   };
   return {
     push(chunk: Buffer): void {

@@ -56,7 +56,7 @@ const truths: Record<string, Truth> = {
   },
   'nodes that look lost, though etcd was away for two minutes': {
     archive: 'okd412-etcd-outage-all-nodes-unknown',
-    wrong: [['NodesLostTogether', /what they share has failed, the API or etcd/]],
+    wrong: [['NodesLostTogether', /the API or etcd has failed, not the kubelets/]],
     notes: ['UpdateUnderWay'],
     effects: ['NodeNotReady', 'WorkersNotReady'],
   },

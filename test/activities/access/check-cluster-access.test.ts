@@ -61,7 +61,7 @@ const problems = (checks: Check[]) => checks.filter(({ state }) => state !== 'go
 function onlyProblem(checks: Check[]): Check {
   const found = problems(checks);
   assert.equal(found.length, 1, JSON.stringify(found, null, 2));
-  return found[0];
+  return found[0]!;
 }
 
 describe('checkClusterAccess', { concurrency: 4, timeout: 300_000 }, () => {
@@ -216,7 +216,7 @@ Host key verification failed.' >&2; exit 255`,
       'a disk that is too small for the database',
       (site) => void (site.ssh = 'cat >/dev/null; echo cpr-user 0; echo cpr-etcd 900000000000000'),
       'wrong',
-      /free in .*copies, 1800000067 MB needed/,
+      /free in .*copies, 1676380.7 GiB needed/,
     ],
   ];
   for (const [what, change, state, expected] of storageCases) {

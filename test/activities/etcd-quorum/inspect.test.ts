@@ -9,7 +9,7 @@ const [early, late] = ['2026-12-18T02:04:31.000Z', '2026-12-18T02:04:41.000Z'];
 async function directoryWith(t: TestContext, ...logs: Buffer[]) {
   const master = preparedMaster(t);
   for (const [at, log] of logs.entries()) master.write(`${member}/wal/${at}.wal`, log);
-  return (await master.survey()).directories[0];
+  return (await master.survey()).directories[0]!;
 }
 
 describe('inspecting a master', { concurrency: 4 }, () => {
@@ -55,7 +55,7 @@ describe('inspecting a master', { concurrency: 4 }, () => {
     const master = preparedMaster(t);
     const revisionIn = async (file: Buffer) => {
       master.write(`${member}/snap/db`, file);
-      return (await master.survey()).directories[0].database?.revision;
+      return (await master.survey()).directories[0]!.database?.revision;
     };
     assert.equal(await revisionIn(revision77), 77);
     for (const key of ['meta', 'members_removed', '\0\0\0\0\0\0\0\x01'])
@@ -71,7 +71,7 @@ describe('inspecting a master', { concurrency: 4 }, () => {
         command awk "$@"
         if [[ $* == *mode=facts* && -f $CPR_ROOT/next ]]; then mv "$CPR_ROOT/next" "$FILE"; fi
       }`);
-    assert.equal((await master.survey()).directories[0].database?.revision, 77);
+    assert.equal((await master.survey()).directories[0]!.database?.revision, 77);
   });
 
   it('reads nothing from empty, overwritten or truncated files', async (t) => {
@@ -85,7 +85,7 @@ describe('inspecting a master', { concurrency: 4 }, () => {
       for (const file of [`${member}/snap/db`, `${member}/wal/0.wal`, 'home/core/backup/snapshot 1.db'])
         master.write(file, bytes);
       const { directories, snapshots } = await master.survey();
-      assert.deepEqual([Object.keys(directories[0]), snapshots[0]?.whole], [['path', 'bytes'], 'no']);
+      assert.deepEqual([Object.keys(directories[0]!), snapshots[0]?.whole], [['path', 'bytes'], 'no']);
     }
   });
 

@@ -76,7 +76,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
           masters.of(name).write(`fake/space/pages/${key}`, JSON.stringify(page));
       await assert.rejects(
         verifyObjectsFit(access, pins),
-        fails('LiveObjectsFill', /configmaps \(2 objects, 0 MiB\) and apps.example.org\/widgets \(1 object/),
+        fails('LiveObjectsFill', /configmaps \(2 objects, 6 KiB\) and apps.example.org\/widgets \(1 object/),
       );
     });
   });

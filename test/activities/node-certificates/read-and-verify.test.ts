@@ -18,7 +18,7 @@ describe('readAwaitedCertificates', { concurrency: 4 }, () => {
     for (let index = 0; index < 600; index++)
       on.cluster.csrs.push({
         ...own,
-        metadata: { ...own.metadata, name: `more-${index}`, uid: `more-${index}` },
+        metadata: { ...own!.metadata, name: `more-${index}`, uid: `more-${index}` },
       });
     let turns = 0;
     const other = setInterval(() => (turns += 1), 1);
@@ -95,7 +95,7 @@ describe('verifying node certificates', { concurrency: 4 }, () => {
   it('fails while a Ready node has no serving certificate', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     await on.approve(['worker-0']);
-    on.kubelets['worker-0'].serving = 'another';
+    on.kubelets['worker-0']!.serving = 'another';
     const verifying = on.run((activities) => activities.proveNodesServe(verifyInput));
     await assert.rejects(verifying, fails('NotYetHealthy', /worker-0 has no serving certificate/));
   });

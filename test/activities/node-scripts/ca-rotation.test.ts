@@ -31,7 +31,7 @@ interface Kubeconfig {
 function setCaBundle(on: FakeNode, path: string, ...bundle: string[]): void {
   const file = parse(on.read(path)) as Kubeconfig;
   const text = bundle.join('');
-  file.clusters[0].cluster['certificate-authority-data'] = Buffer.from(text).toString('base64');
+  file.clusters[0]!.cluster['certificate-authority-data'] = Buffer.from(text).toString('base64');
   on.write(path, stringify({ ...file, preferences: {} }, { lineWidth: 0, indentSeq: false }));
 }
 

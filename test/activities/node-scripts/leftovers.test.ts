@@ -98,8 +98,8 @@ describe('the leftovers of a run', { concurrency: 4 }, () => {
       ],
     );
     assert.ok((kept[0]?.bytes ?? 0) >= 5_000 && (kept[1]?.bytes ?? 0) >= 6_000, JSON.stringify(kept));
-    const { mtimeMs } = statSync(join(on.root, kept[0].path));
-    assert.equal(Date.parse(kept[0].changedAt), Math.floor(mtimeMs / 1000) * 1000);
+    const { mtimeMs } = statSync(join(on.root, kept[0]!.path));
+    assert.equal(Date.parse(kept[0]!.changedAt), Math.floor(mtimeMs / 1000) * 1000);
   });
 
   it('show whether the etcd manifest exists only in quarantine', async (t) => {

@@ -56,7 +56,7 @@ describe('a cached build', () => {
     for (const fault of [Object.assign(new Error('write failed'), { code: 'ENOSPC' }), tarError]) {
       await assert.rejects(
         buildOnce(target, () => Promise.reject(fault), { ...options, needs: 1000 }),
-        /^Error: The disk filled up while creating a thing at \/.*it needs about 1 MB.*XDG_CACHE_HOME/,
+        /^Error: The disk filled up while creating a thing at \/.*it needs about 1000 B.*XDG_CACHE_HOME/,
       );
     }
   });

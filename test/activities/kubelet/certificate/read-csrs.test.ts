@@ -22,7 +22,7 @@ function systemd(ms: number): string {
 /** A node whose kubelet started a minute ago, and whose clock is offset from the API server clock. */
 function transportOf(nodeAheadMs: number) {
   const nodeNow = Date.now() + nodeAheadMs;
-  const unit = healthyOutput()['unit'].replace(/Timestamp=.*/, `Timestamp=${systemd(nodeNow - 60_000)}`);
+  const unit = healthyOutput()['unit']!.replace(/Timestamp=.*/, `Timestamp=${systemd(nodeNow - 60_000)}`);
   return stubTransport(async () => healthyOutput({ nodeTime: new Date(nodeNow).toISOString(), unit }));
 }
 
