@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { failure } from '../activities/failure.ts';
 import { codeWithHash, nodeScripts } from '../activities/node-scripts/scripts.ts';
 import { matchCsr } from '../domain/cluster/kubelet/csr.ts';
+import { labelOf } from '../domain/pages/labels.ts';
 import type { NodeRef } from '../domain/run/activities.ts';
 import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { kubeletCsr } from './observations/control-plane.ts';
@@ -120,7 +121,7 @@ export function simulatedKubeletActions(cluster: SimulatedCluster, clock: () => 
       if (node.backups[runId]) node.concluded[runId] ??= how;
       delete node.halfWritten[runId];
       // Not recorded as an effect, because it does not change the control plane.
-      return { changed: true, sentence: `Run ${runId} is marked as "${how}".` };
+      return { changed: true, sentence: `Run ${runId} is marked as "${labelOf(how)}".` };
     },
   } satisfies Partial<KubeletActivities>;
 }

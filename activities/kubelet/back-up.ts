@@ -1,3 +1,4 @@
+import { labelOf } from '../../domain/pages/labels.ts';
 import type { RunRef } from '../../domain/run/activities.ts';
 import type {
   Conclusion,
@@ -35,5 +36,5 @@ export async function concludeRun(
   const { changed, values } = await runScript(access, run, 'conclude-run.sh', [how]);
   const { directory = 'none' } = values;
   const backup = directory === 'none' ? 'no backup was made' : `its backup is kept in ${directory}`;
-  return { changed, sentence: `${run.node}: run ${run.runId} is marked as "${how}"; ${backup}` };
+  return { changed, sentence: `${run.node}: run ${run.runId} is marked as "${labelOf(how)}"; ${backup}` };
 }

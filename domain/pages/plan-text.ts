@@ -19,7 +19,7 @@ export function renderPlan(plan: Plan, digest: string): string {
 
 function targetText({ target, cluster }: Plan): string {
   const whole = plain(cluster);
-  return target === cluster ? `of ${whole}` : `on ${plain(target)} of ${whole}`;
+  return target === cluster ? `of ${whole}` : `for ${plain(target)} in ${whole}`;
 }
 
 /** The steps as a Markdown table. Uses no HTML, not even line breaks, because the Web UI strips it. */

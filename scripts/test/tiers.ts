@@ -2,6 +2,7 @@ import { chmod, glob, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureTemporalServer } from '../../lab/binaries/ensure.ts';
+import { cacheDir } from '../../lab/host/cache.ts';
 import {
   ensureCommands,
   type HostCommand,
@@ -37,6 +38,9 @@ const POSTGRES: HostCommand = {
   why: 'for the database of a production Temporal server',
 };
 
+/** The folders of test/temporal that `npm test` runs. The tier `integrations` runs all others. */
+const CORE = 'approvals|engine|health-check|overrides|runbooks';
+
 /** The files of test/lab that the end-to-end tier also runs. */
 const LAB_ESSENTIALS = 'test/lab/{crictl-contract,etcd-files,cleanup,signed-approval,web-ui}.test.ts';
 
@@ -50,7 +54,7 @@ export const TIERS: readonly Tier[] = [
       ['test/{domain,client,workflows}/**/*.test.ts'],
       [
         'test/*.test.ts',
-        'test/!(domain|client|workflows|activities|temporal|temporal-long|installed|cluster|smoke|e2e|lab|lab-long)/**/*.test.ts',
+        'test/!(domain|client|workflows|activities|temporal|installed|cluster|smoke|e2e|lab|lab-long)/**/*.test.ts',
       ],
     ),
   },
@@ -65,7 +69,7 @@ export const TIERS: readonly Tier[] = [
   {
     name: 'temporal',
     description: 'the runbooks on a real Temporal server, with simulated clusters',
-    run: onTemporal('test/temporal/**/*.test.ts'),
+    run: onTemporal(`test/temporal/@(${CORE})/**/*.test.ts`),
   },
   {
     name: 'smoke',
@@ -80,10 +84,10 @@ export const TIERS: readonly Tier[] = [
       nodeTest({ files: ['test/installed/**/*.test.ts'], flags: [], timeoutMinutes: 10 }, context),
   },
   {
-    name: 'temporal-long',
-    description: 'cpr and its workers as processes, on a real Temporal server',
+    name: 'integrations',
+    description: 'the CLI, worker, triggers, notifications and generated inputs on a real Temporal server',
     onRequest: true,
-    run: onTemporal('test/temporal-long/**/*.test.ts'),
+    run: onTemporal(`test/temporal/!(${CORE})/**/*.test.ts`),
   },
   {
     name: 'e2e',
@@ -131,7 +135,7 @@ function inTwoProcesses(...parts: string[][]): Tier['run'] {
 }
 
 function onTemporal(files: string): Tier['run'] {
-  const options = { files: [files], flags: ['--test-concurrency=2'], timeoutMinutes: 10 };
+  const options = { files: [files], flags: ['--test-concurrency=3'], timeoutMinutes: 10 };
   return async (context) => nodeTest({ ...options, env: await temporal(context) }, context);
 }
 
@@ -206,5 +210,9 @@ async function runCluster(context: TierContext): Promise<Result> {
 
 /** Finds, downloads or builds the Temporal server before the tests, so that its progress is visible. */
 async function temporal({ progress, signal }: TierContext): Promise<NodeJS.ProcessEnv> {
-  return { TEMPORAL_CLI_PATH: await resolveTemporalBinary({ progress, signal }) };
+  return {
+    TEMPORAL_CLI_PATH: await resolveTemporalBinary({ progress, signal }),
+    // These tests start hundreds of processes, which would each strip the same types.
+    NODE_COMPILE_CACHE: join(cacheDir(), 'compiled-tests'),
+  };
 }

@@ -13,14 +13,13 @@ import { serveClusters } from '../support/served-clusters.ts';
 type Name = keyof Simulator['activities'];
 const mutating = (Object.keys(simulate(healthyCluster('any')).activities) as Name[]).filter(isMutating);
 
-/** Every other call fails, so each use of an activity fails once and is then retried by Temporal. */
-function crash(when: 'before' | 'after'): Interception {
-  return async (perform, call) => {
-    if (call % 2 === 0) return await perform();
-    if (when === 'after') await perform();
-    throw new Error(`injected crash ${when} the effect`);
-  };
-}
+/** Each use of an activity fails before its effect, fails again after it, and succeeds on Temporal's second retry. */
+const crash: Interception = async (perform, call) => {
+  if (call % 3 === 1) throw new Error('injected crash before the effect');
+  const result = await perform();
+  if (call % 3 === 2) throw new Error('injected crash after the effect');
+  return result;
+};
 
 /** The first call fails with a non-retryable error, so the step blocks until a person retries it. */
 const blockAfterEffect: Interception = async (perform, call) => {
@@ -35,72 +34,69 @@ const cases = runbooks.flatMap(({ name }) =>
   ),
 );
 
-describe(
-  'a run ends in the same state if every mutating activity fails before or after its effect',
-  { concurrency: 6 },
-  () => {
-    const recoveries = serveClusters(cases.map((_, index) => `crash-${index}`));
-    const called = new Set<Name>();
+describe('the end state after every mutating activity has failed', { concurrency: 12 }, () => {
+  const recoveries = serveClusters(cases.map((_, index) => `crash-${index}`));
+  const called = new Set<Name>();
 
-    async function run(name: string, runbook: Runbook, incident: Incident, interception?: Interception) {
-      const { abortAt } = incident;
-      const simulator = recoveries.host(incident.cluster(name));
-      for (const activity of mutating) if (interception) simulator.intercept(activity, interception);
-      if (abortAt) simulator.fail(abortAt, 'PreconditionFailed', Infinity);
-      const recovery = await recoveries.start({ name }, incident.request, runbook);
-      const { gate } = await untilApprovalRequest(recovery);
-      for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded))
-        await sendResponse(recovery, unsignedResponse(gate!, by));
-      for (;;) {
-        const { blocked } = await untilState(
-          recovery,
-          (state) => Boolean(state.blocked) || state.phase === 'closed',
-        );
-        if (!blocked) break;
-        const isAbort = blocked.error.includes('injected: PreconditionFailed');
-        assert.ok(
-          isAbort || interception === blockAfterEffect,
-          `${blocked.stepId} is blocked: ${blocked.error}`,
-        );
-        await resolveStep(recovery, {
-          stepId: blocked.stepId,
-          action: isAbort ? 'abort' : 'retry',
-          by: 'grace',
-          reason: 'test',
-        });
-      }
-      const { outcome, state } = await recovery.result();
-      for (const activity of simulator.calls) called.add(activity);
-      return {
-        status: outcome.status,
-        // A retry that finds its change in place reports `already-so`.
-        steps: state.steps.map((step) => `${step.id} ${step.state.replace('already-so', 'done')}`),
-        effects: simulator.cluster.effects,
-      };
-    }
-
-    for (const [index, { runbook, title, incident }] of cases.entries()) {
-      it(`${runbook}: ${title}`, async () => {
-        const runWith = (interception?: Interception) =>
-          run(`crash-${index}`, runbook, incident, interception);
-        const expected = await runWith();
-        assert.equal(expected.status, incident.outcome ?? (incident.abortAt ? 'aborted' : 'healed'));
-        assert.notDeepEqual(expected.effects, []);
-        assert.deepEqual(await runWith(crash('before')), expected, 'crashes before each effect');
-        assert.deepEqual(await runWith(crash('after')), expected, 'crashes after each effect');
-        // A manual retry may repeat a restart on purpose, so the effects can differ.
-        const { status, steps } = await runWith(blockAfterEffect);
-        assert.deepEqual(
-          { status, steps },
-          { status: expected.status, steps: expected.steps },
-          'manual retries',
-        );
+  async function run(name: string, runbook: Runbook, incident: Incident, interception?: Interception) {
+    const { abortAt } = incident;
+    const simulator = recoveries.host(incident.cluster(name));
+    // The watchdog that reverts an override never waits for a person.
+    const affected = mutating.filter((activity) => interception === crash || activity !== 'restoreLease');
+    for (const activity of affected) if (interception) simulator.intercept(activity, interception);
+    if (abortAt) simulator.fail(abortAt, 'PreconditionFailed', Infinity);
+    const recovery = await recoveries.start({ name }, incident.request, runbook);
+    const { gate } = await untilApprovalRequest(recovery);
+    for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded))
+      await sendResponse(recovery, unsignedResponse(gate!, by));
+    for (;;) {
+      const { blocked } = await untilState(
+        recovery,
+        (state) => Boolean(state.blocked) || state.phase === 'closed',
+      );
+      if (!blocked) break;
+      const isAbort = blocked.error.includes('injected: PreconditionFailed');
+      assert.ok(
+        isAbort || interception === blockAfterEffect,
+        `${blocked.stepId} is blocked: ${blocked.error}`,
+      );
+      await resolveStep(recovery, {
+        stepId: blocked.stepId,
+        action: isAbort ? 'abort' : 'retry',
+        by: 'grace',
+        reason: 'test',
       });
     }
+    const { outcome, state } = await recovery.result();
+    await incident.afterwards?.(simulator.cluster, state.plan!, recoveries.temporal.client);
+    for (const activity of simulator.calls) called.add(activity);
+    return {
+      status: outcome.status,
+      // A retry that finds its change in place reports `already-so`.
+      steps: state.steps.map((step) => `${step.id} ${step.state.replace('already-so', 'done')}`),
+      effects: simulator.cluster.effects,
+    };
+  }
 
-    after(() => {
-      const missing = mutating.filter((name) => !called.has(name));
-      assert.deepEqual(missing, [], 'no incident calls these mutating activities');
+  for (const [index, { runbook, title, incident }] of cases.entries()) {
+    it(`${runbook}: ${title}`, async () => {
+      const runWith = (interception?: Interception) => run(`crash-${index}`, runbook, incident, interception);
+      const expected = await runWith();
+      assert.equal(expected.status, incident.outcome ?? (incident.abortAt ? 'aborted' : 'healed'));
+      assert.notDeepEqual(expected.effects, []);
+      assert.deepEqual(await runWith(crash), expected, 'automatic retries');
+      // A manual retry may repeat a restart on purpose, so the effects can differ.
+      const { status, steps } = await runWith(blockAfterEffect);
+      assert.deepEqual(
+        { status, steps },
+        { status: expected.status, steps: expected.steps },
+        'manual retries',
+      );
     });
-  },
-);
+  }
+
+  after(() => {
+    const missing = mutating.filter((name) => !called.has(name));
+    assert.deepEqual(missing, [], 'no incident calls these mutating activities');
+  });
+});

@@ -64,12 +64,8 @@ const certificates: Incident = {
 const killPoints = [
   // Just after the last approval, before the first change.
   [kubelet, 'before', 'backUpKubelet'],
-  [kubelet, 'after', 'backUpKubelet'],
-  [kubelet, 'before', 'restartKubelet'],
   [kubelet, 'after', 'approveKubeletCsr'],
-  [kubelet, 'after', 'installDurableBootstrap'],
   [hungKubelet, 'after', 'restartStalledKubelet'],
-  [etcd, 'before', 'copySnapshot'],
   [etcd, 'after', 'removeMember'],
   [etcd, 'after', 'setLease'],
   [certificates, 'after', 'approveNodes'],

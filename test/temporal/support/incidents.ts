@@ -1,10 +1,15 @@
+import type { Client } from '@temporalio/client';
+import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import {
   breakMemberCertificate,
   changeMemberAddress,
   damageMemberData,
+  etcdMasterIn,
   fillEtcd,
   healthyEtcd,
+  type TestEtcd,
 } from '../../simulator/etcd/state.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
@@ -19,6 +24,8 @@ export interface Incident {
   abortAt?: keyof Simulator['activities'];
   /** Defaults to `healed`, or to `aborted` with `abortAt`. */
   outcome?: string;
+  /** Completes what the run left to another workflow. */
+  afterwards?: (cluster: TestCluster, plan: Plan, client: Client) => Promise<unknown>;
 }
 
 const changed =
@@ -36,9 +43,9 @@ export const incidents: Record<string, Record<string, Incident>> = {
   KubeletAuthRecovery: {
     'new bootstrap token': { cluster: brokenCluster },
     'relinked certificate': { cluster: changed(brokenCluster, (cluster) => (master(cluster).kept = true)) },
-    'manual CSR': {
-      cluster: changed(brokenCluster, (cluster) => (cluster.bootstrapSecret = false)),
-      outcome: 'owed',
+    'manual CSR': { cluster: changed(brokenCluster, (cluster) => (cluster.bootstrapSecret = false)) },
+    'leftover cluster-admin': {
+      cluster: changed(healthyCluster, (cluster) => (master(cluster).lent = 'kubeconfig')),
     },
     'admin bootstrap': {
       cluster: changed(brokenCluster, (cluster) => (cluster.mayApprove = false)),
@@ -57,12 +64,30 @@ export const incidents: Record<string, Record<string, Incident>> = {
   },
   EtcdSpace: { 'full database': { cluster: (name) => fillEtcd(healthyEtcd(name)) } },
   EtcdRecovery: {
-    'changed address': { cluster: (name) => changeMemberAddress(healthyEtcd(name)) },
+    'changed address': {
+      cluster: (name) => changeMemberAddress(healthyEtcd(name, { kind: 'copies-gated' })),
+    },
+    'changed address, in place': {
+      cluster: (name) => {
+        const cluster = changeMemberAddress(healthyEtcd(name, { etcd: { inPlace: true } }));
+        cluster.model.lag.machine = 'never';
+        return cluster;
+      },
+    },
+    rollback: { cluster: corruptMember, abortAt: 'quarantineEtcd' },
     'corrupt data': { cluster: corruptMember },
     'broken certificate': { cluster: (name) => breakMemberCertificate(healthyEtcd(name)) },
   },
   EtcdQuorumRestore: {
     'one survivor': { cluster: lostQuorum },
+    'a master returns later': {
+      cluster: (name) => afterOutage(name, 'runs', 'lost', 'off'),
+      outcome: 'owed',
+      afterwards(cluster, { pins }, client) {
+        Object.assign(etcdMasterIn(cluster as TestEtcd, 'master-2'), { ssh: true, stopped: false });
+        return client.workflow.result(guardWorkflowId(cluster.name, pins.runId));
+      },
+    },
     rollback: { cluster: lostQuorum, abortAt: 'fenceMasters' },
   },
   Cleanup: {

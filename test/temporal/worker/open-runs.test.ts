@@ -113,7 +113,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
       replayOpenRuns(client, { codePath: ours }, 'no such code', { withinMs, historyBytes });
     const long = await replay(60_000, 10);
     assert.equal(long.fine, 0);
-    assert.match(long.unknown[0] ?? '', /^recovery\/\w+: its history of 0 MB is too large/);
+    assert.match(long.unknown[0] ?? '', /^recovery\/\w+: its history of \d+ (B|KiB) is too large/);
     // The second run is the follow-up for the kubelet that was recovered above.
     const late = await replay(0, 1e9);
     assert.deepEqual(late.unknown, ['2 more runs: the replay time limit was reached.']);
