@@ -142,6 +142,8 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
       const { master, node } = targetOf(cluster, input);
       if (master.inAllCerts === master.address && master.secrets === master.address)
         return unchanged('The certificates are already valid.');
+      if (master.secrets === '' || master.inAllCerts === '')
+        return unchanged('New certificates were already requested.');
       if (input.pins.certificates.cure === 'delete-secrets') master.secrets = '';
       else master.inAllCerts = '';
       return change(cluster, `renew certificates of ${node}`, `Requested new certificates for ${node}.`);

@@ -74,7 +74,7 @@ describe('the end state after every mutating activity has failed', { concurrency
       status: outcome.status,
       // A retry that finds its change in place reports `already-so`.
       steps: state.steps.map((step) => `${step.id} ${step.state.replace('already-so', 'done')}`),
-      effects: simulator.cluster.effects,
+      effects: simulator.cluster.effects.map((effect) => effect.replaceAll(state.plan!.pins.runId, 'RUN')),
     };
   }
 

@@ -46,7 +46,7 @@ export async function untilState(
   let state: RunState | undefined;
   let error: unknown;
   const until = Date.now() + TIMEOUT_MS;
-  while (Date.now() < until) {
+  for (let delayMs = 50; Date.now() < until; delayMs = Math.min(delayMs * 1.5, 1000)) {
     try {
       [state, error] = [await recovery.query(stateQuery), undefined];
     } catch (failure) {
@@ -54,7 +54,7 @@ export async function untilState(
       error = failure;
     }
     if (state && !error && holds(state)) return state;
-    await sleep(100);
+    await sleep(delayMs);
   }
   // The last state can be stale, so also report what the server is waiting for.
   const { pendingWorkflowTask, pendingActivities, pendingChildren } =
