@@ -62,8 +62,9 @@ export function simulatedStrategies(cluster: SimulatedCluster, clock: () => Date
 
     installKubeletCertificate: async ({ uid, ...input }) => {
       const node = approvedNode(cluster, input);
-      if (!cluster.csrs.some((csr) => csr.uid === uid && csr.issued))
-        throw failure('CsrNotIssued', 'the CSR has no certificate');
+      const found = cluster.csrs.find((csr) => csr.uid === uid);
+      if (!found) throw failure('PreconditionFailed', 'the CSR no longer exists');
+      if (!found.issued) throw failure('CsrNotIssued', 'the CSR has no certificate');
       if (node.certificate === 'present') return unchanged(`${input.node} already has its certificate.`);
       node.certificate = 'present';
       const sentence = `Installed the certificate of ${input.node}.`;
