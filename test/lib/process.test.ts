@@ -31,9 +31,10 @@ test('throws the abort reason, the error of the consumer, or the spawn error', a
   await assert.rejects(runProcess(['/nonexistent/command'], { input: 'x' }), { code: 'ENOENT' });
 });
 
+const failSlowly = () => setTimeout(50).then(() => Promise.reject(new Error('disk full')));
+
 test('does not hang if the consumer fails while the pipe is full', async () => {
-  const take = () => setTimeout(50).then(() => Promise.reject(new Error('disk full')));
-  await assert.rejects(sh('head -c 50000000 /dev/zero', { take }), /disk full/);
+  await assert.rejects(sh('head -c 50000000 /dev/zero', { take: failSlowly }), /disk full/);
 });
 
 test('a slow consumer receives all output in order', async () => {

@@ -70,7 +70,7 @@ export function serveClusters(
 }
 
 /** Routes each activity call to the simulator of the cluster in its input. */
-function simulated(simulators: Map<string, Simulator>): Partial<Activities> {
+export function simulated(simulators: Map<string, Simulator>): Partial<Activities> {
   // Taken from a simulator, so that new activities need no change here.
   const names = Object.keys(simulate(healthyCluster('any')).activities) as (keyof Simulator['activities'])[];
   const entries = names.map((name) => {
