@@ -1,5 +1,5 @@
 import type { WorkflowHandle } from '@temporalio/client';
-import { optionalTsToMs } from '@temporalio/common/lib/time.js';
+import { optionalTsToMs } from '@temporalio/common/time';
 
 /** The times of one activity in a run's history, in Unix milliseconds. */
 export interface ActivityTimes {

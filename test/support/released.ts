@@ -1,4 +1,4 @@
-import { mkdir, symlink } from 'node:fs/promises';
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import { mustRun, run } from '../../lab/host/run.ts';
@@ -23,6 +23,9 @@ export async function checkOutRelease(directory: string): Promise<string> {
   await mustRun(['git', 'archive', '--output', archive, released], { cwd: here });
   await mustRun(['tar', '-xf', archive, '-C', directory]);
   await symlink(join(here, 'node_modules'), join(directory, 'node_modules'));
+  // The release's SDK had no export map. This one resolves the same module only without the extension.
+  const seed = join(directory, 'workflows/temporal/seed.ts');
+  await writeFile(seed, (await readFile(seed, 'utf8')).replace('global-attributes.js', 'global-attributes'));
   return directory;
 }
 

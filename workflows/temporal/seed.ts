@@ -1,4 +1,4 @@
-import { getActivator } from '@temporalio/workflow/lib/global-attributes.js';
+import { getActivator } from '@temporalio/workflow/lib/global-attributes';
 
 /**
  * A reset gives the run a new seed at the reset point. This is the only way for a workflow to detect a reset, since

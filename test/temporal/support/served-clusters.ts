@@ -70,7 +70,7 @@ export function serveClusters(
 }
 
 /** Routes each activity call to the simulator of the cluster in its input. */
-export function simulated(simulators: Map<string, Simulator>): Partial<Activities> {
+export function simulated(simulators: Map<string, Simulator>): Simulator['activities'] {
   // Taken from a simulator, so that new activities need no change here.
   const names = Object.keys(simulate(healthyCluster('any')).activities) as (keyof Simulator['activities'])[];
   const entries = names.map((name) => {
@@ -82,5 +82,5 @@ export function simulated(simulators: Map<string, Simulator>): Partial<Activitie
     };
     return [name, call];
   });
-  return Object.fromEntries(entries) as Partial<Activities>;
+  return Object.fromEntries(entries) as Simulator['activities'];
 }

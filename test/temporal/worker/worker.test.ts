@@ -82,7 +82,8 @@ describe('The worker', () => {
         return (raw.pendingWorkflowTask?.attempt ?? 0) > 2;
       });
       const failures = await tasksFailedOf(spinning);
-      assert.match(failures.join(), /^(Script execution timed out after 5000ms,?)+$/);
+      assert.notDeepEqual(failures, []);
+      for (const failure of failures) assert.match(failure, /Script execution timed out after 5000ms/);
       await spinning.terminate();
       await waiting.signal(go);
       assert.equal(await waiting.result(), '0 findings; attempt 1 did it');
