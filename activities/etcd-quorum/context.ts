@@ -2,7 +2,7 @@ import type { EtcdNodeState } from '../../domain/runbooks/etcd-quorum-restore/in
 import type { QuorumParameters } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Values } from '../connections/node/script-values.ts';
-import type { NodeScriptName } from '../node-scripts/scripts.ts';
+import { type Command, runScript } from '../etcd/run-script.ts';
 import { inspectMaster } from './inspect.ts';
 
 /** Shared by all activities of a quorum restore. */
@@ -10,20 +10,8 @@ export interface RestoreContext extends ClusterAccess {
   pins: QuorumParameters;
 }
 
-export function runOn(
-  { transport, signal, pins: { runId } }: RestoreContext,
-  node: string,
-  [script, ...args]: [NodeScriptName, ...(string | number)[]],
-  minutes = 4,
-): Promise<Values> {
-  return transport.run({
-    node,
-    script,
-    runId,
-    args: [node, ...args.map(String)],
-    timeoutMs: minutes * 60_000,
-    signal,
-  });
+export function runOn(context: RestoreContext, node: string, command: Command, minutes = 4): Promise<Values> {
+  return runScript(context, node, command, minutes * 60_000, context.pins.runId);
 }
 
 export function inspectMember(context: RestoreContext, node: string): Promise<EtcdNodeState> {

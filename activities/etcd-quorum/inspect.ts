@@ -5,6 +5,7 @@ import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { listCopies } from '../connections/copy-store.ts';
 import { readNode } from '../connections/objects/reads.ts';
 import { observeMember } from '../etcd/observe/observe-member.ts';
+import { runScript } from '../etcd/run-script.ts';
 import { parseNodeState } from './parse-inspection.ts';
 
 /** An observation must complete within one minute. */
@@ -46,7 +47,7 @@ async function observeMaster(
 ): Promise<Reading<EtcdNodeState>> {
   const [seen, member] = await Promise.all([
     readingOf(inspectMaster(access, node, options), `${node}: survey-etcd.sh`),
-    options.scope === 'all' ? observeMember(access.transport, node, access.signal) : undefined,
+    options.scope === 'all' ? observeMember(access, node) : undefined,
   ]);
   if (!member) return seen;
   const { host } = member;
@@ -59,20 +60,13 @@ async function observeMaster(
 
 /** Transport errors propagate. */
 export async function inspectMaster(
-  { cluster, transport, signal }: ClusterAccess,
+  access: ClusterAccess,
   node: string,
   { scope, runId, snapshot = '' }: InspectOptions,
 ): Promise<EtcdNodeState> {
-  const masters = Object.keys(cluster.masters);
-  const args = [node, scope, masters.join('|'), snapshot];
+  const masters = Object.keys(access.cluster.masters);
+  const args = [scope, masters.join('|'), snapshot];
   const startedAt = Date.now();
-  const values = await transport.run({
-    node,
-    script: 'survey-etcd.sh',
-    runId,
-    args,
-    timeoutMs: INSPECT_TIMEOUT_MS,
-    signal,
-  });
+  const values = await runScript(access, node, ['survey-etcd.sh', ...args], INSPECT_TIMEOUT_MS, runId);
   return parseNodeState(values, masters, startedAt);
 }

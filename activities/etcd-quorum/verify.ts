@@ -32,6 +32,8 @@ interface WaitOptions {
   timeoutMs: number;
 }
 
+const notYetHealthy = (missing: string) => failure('NotYetHealthy', missing);
+
 export async function verifyQuorumServes(
   context: RestoreContext,
   { soakMs, timeoutMs }: WaitOptions,
@@ -61,11 +63,7 @@ export async function verifyQuorumServes(
     );
   };
   const waiting = { soakMs, timeoutMs, pollMs: POLL_MS, signal };
-  const { proofs } = await waitUntilStable(
-    checkOnce,
-    (missing) => failure('NotYetHealthy', missing),
-    waiting,
-  );
+  const { proofs } = await waitUntilStable(checkOnce, notYetHealthy, waiting);
   return { proofs };
 }
 
@@ -102,9 +100,7 @@ async function hashMembers(context: RestoreContext) {
   );
   const revision = Math.min(...members.map((member) => member.revision));
   return await Promise.all(
-    members.map(async (member) =>
-      Object.assign(member, await readHash(context.transport, member.node, revision, context.signal)),
-    ),
+    members.map(async (member) => Object.assign(member, await readHash(context, member.node, revision))),
   );
 }
 
@@ -113,10 +109,10 @@ export async function verifyEtcdRecovered(
   context: RestoreContext,
   { soakMs, timeoutMs }: WaitOptions,
 ): Promise<{ proofs: string[] }> {
-  const { cluster, transport, signal } = context;
   const { first, hosts } = context.pins;
   const clusterId = ownDirectory(await inspectMember(context, first))?.log?.clusterId;
   if (clusterId === undefined) throw failure('OutcomeUnknown', `the etcd WAL on ${first} cannot be read`);
+  const cluster = context.cluster.name;
   const pins = {
     clusterId,
     target: { node: first, addresses: [canonicalHost(hosts[first] ?? '')] },
@@ -126,12 +122,7 @@ export async function verifyEtcdRecovered(
     // The overrides were unreadable before approval. Reverting a temporary override restores the previous value.
     overrides: 'other keys' as const,
   };
-  return await awaitEtcd(
-    cluster,
-    transport,
-    { cluster: cluster.name, pins, goal: 'recovered', soakMs, timeoutMs },
-    signal,
-  );
+  return await awaitEtcd(context, { cluster, pins, goal: 'recovered', soakMs, timeoutMs });
 }
 
 export async function verifyPlatformRestored(
@@ -140,7 +131,7 @@ export async function verifyPlatformRestored(
 ): ReturnType<QuorumActivities['provePlatformRestored']> {
   const { proofs, notReady } = await waitUntilStable(
     async () => verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal)),
-    (missing) => failure('NotYetHealthy', missing),
+    notYetHealthy,
     { soakMs, timeoutMs, pollMs: POLL_MS, signal },
   );
   return { proofs, notReady };

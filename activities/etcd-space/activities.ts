@@ -1,4 +1,5 @@
 import type { EtcdSpaceActivities, SpaceActivityInput } from '../../domain/runbooks/etcd-space/activities.ts';
+import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { DetailedObservations } from '../contract.ts';
@@ -15,22 +16,20 @@ export function createEtcdSpaceActivities(
   /** Runs only the approved scripts, on the masters in the plan. */
   function onMasters<T>(
     { cluster, pins }: SpaceActivityInput,
-    work: (session: ClusterAccess) => Promise<T>,
+    work: (session: ClusterAccess, pins: EtcdSpaceParameters) => Promise<T>,
   ): Promise<T> {
     const nodes = [pins.executor, ...pins.members].map(({ node }) => node);
-    return withCluster(access, { cluster, nodes, scripts: pins.scripts }, work);
+    return withCluster(access, { cluster, nodes, scripts: pins.scripts }, (session) => work(session, pins));
   }
   return {
     measureEtcdSpace: ({ cluster }) =>
       withCluster(access, { cluster }, (session) => measureEtcdSpace(session, sizeCache)),
     saveEtcdSnapshot: (input) =>
-      onMasters(input, ({ transport, signal }) =>
-        takeSnapshot(transport, { ...input.pins, survivors: input.pins.members }, signal),
-      ),
-    compactEtcd: (input) => onMasters(input, (session) => compactEtcd(session, input.pins)),
-    proveObjectsFit: (input) => onMasters(input, (session) => verifyObjectsFit(session, input.pins)),
-    defragmentNext: (input) => onMasters(input, (session) => defragmentNext(session, input.pins)),
-    disarmNoSpace: (input) => onMasters(input, (session) => disarmNoSpace(session, input.pins)),
+      onMasters(input, (session, pins) => takeSnapshot(session, { ...pins, survivors: pins.members })),
+    compactEtcd: (input) => onMasters(input, compactEtcd),
+    proveObjectsFit: (input) => onMasters(input, verifyObjectsFit),
+    defragmentNext: (input) => onMasters(input, defragmentNext),
+    disarmNoSpace: (input) => onMasters(input, disarmNoSpace),
     proveSpace: (input) => onMasters(input, (session) => verifySpace(session, input.pins, input)),
   };
 }

@@ -1,4 +1,3 @@
-import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import {
   isFilledBy,
@@ -11,8 +10,8 @@ import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
-import { measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
-import { measureIdleMembers } from './members.ts';
+import { maxInUseBytes, measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
+import { callMember, measureIdleMembers } from './members.ts';
 import { isFragmented, isOverQuota } from './space.ts';
 
 /** Longer than the script waits for two compactions. */
@@ -24,25 +23,15 @@ const compactionWait = { soakMs: 5000, timeoutMs: 300_000, pollMs: 1500 };
 
 /** Compacts the history of all objects. Returns once every member has finished. */
 export async function compactEtcd(access: ClusterAccess, pins: EtcdSpaceParameters): Promise<ActivityResult> {
-  const { transport, signal } = access;
-  const { executor, clusterId, runId } = pins;
   const before = await measureIdleMembers(access, pins);
   // The problem may have been fixed manually since the plan was created.
   if (before.every(hasEnoughSpace)) {
     const sentence = 'etcd accepts writes again and every member has enough space: compaction was skipped';
     return { changed: false, sentence };
   }
-  const { node } = executor;
-  const args = [node, decimalId(clusterId), decimalId(executor.memberId)];
+  const { node } = pins.executor;
   reportWaiting([`etcd on ${node} is compacting`]);
-  const values = await transport.run({
-    node,
-    script: 'compact-etcd.sh',
-    runId,
-    args,
-    timeoutMs: COMPACT_MS,
-    signal,
-  });
+  const values = await callMember(access, pins, node, ['compact-etcd.sh'], COMPACT_MS);
   const after = await waitForCompaction(access, pins, before);
   const changed = values['changed'] === 'yes';
   const revision = values['revision'] ?? '';
@@ -75,10 +64,6 @@ async function waitForCompaction(
     { ...compactionWait, signal: access.signal },
   );
   return members;
-}
-
-function maxInUseBytes(members: MemberMeasurement[]): number {
-  return Math.max(...members.map(({ inUseBytes }) => inUseBytes));
 }
 
 /** Throws if live objects alone would fill a quota again. The error lists the largest resource types. */

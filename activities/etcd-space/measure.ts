@@ -4,6 +4,7 @@ import { mapReading, readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { linesOf, type Values } from '../connections/node/script-values.ts';
 import { parseAlarms, parseRead, type Self } from '../etcd/parse/etcdctl.ts';
+import { type NodeAccess, runScript } from '../etcd/run-script.ts';
 import { failure, messageOf } from '../failure.ts';
 
 /** Longer than the sum of the script's timeouts. */
@@ -12,7 +13,6 @@ const MEASURE_MS = 30_000;
 const actionLimits = { seconds: 90, timeoutMs: 150_000 };
 /** An observation must complete within one minute. */
 const observationLimits = { seconds: 15, timeoutMs: 25_000 };
-const READ_ONLY = 'observe';
 
 /** The state that a member reports on its own master. */
 export interface MemberMeasurement extends MemberSpace {
@@ -36,52 +36,43 @@ export type ObjectSizeCache = Map<string, { revision: number; found: Reading<Obj
  * revision changes only when objects are deleted.
  */
 export async function measureEtcdSpace(
-  { cluster, transport, signal }: ClusterAccess,
+  access: ClusterAccess,
   before: ObjectSizeCache = new Map(),
 ): Promise<SpaceMeasured> {
+  const { cluster, signal } = access;
   const members = await Promise.all(
-    Object.keys(cluster.masters).map(async (node) => {
-      const seen = readingOf(measureMember({ transport, signal }, node), `${node}: etcd's metrics`);
-      return { node, space: await seen };
-    }),
+    Object.keys(cluster.masters).map(async (node) => ({
+      node,
+      space: await readingOf(measureMember(access, node), `${node}: etcd's metrics`),
+    })),
   );
   signal.throwIfAborted();
   const one = pickMemberToMeasure(members.flatMap(({ space }) => (space.known ? [space.value] : [])));
   const revision = one?.answer?.revision ?? 0;
   const last = before.get(cluster.name);
-  const found = last?.revision === revision ? last.found : await readObjectSizes({ transport, signal }, one);
+  const found = last?.revision === revision ? last.found : await readObjectSizes(access, one);
   signal.throwIfAborted();
   if (found.known) before.set(cluster.name, { revision, found });
   return {
-    members: members.map(({ node, space }) => ({ node, space: onlySpace(space) })),
+    members: members.map(({ node, space }) => ({ node, space: mapReading(space, onlySpace) })),
     kinds: mapReading(found, ({ kinds }) => kinds),
     ...(found.known && found.value.unweighed > 0 ? { unweighed: found.value.unweighed } : {}),
   };
 }
 
-function onlySpace(seen: Reading<MemberMeasurement>): Reading<MemberSpace> {
-  if (!seen.known) return seen;
-  const { fileBytes, inUseBytes, quotaBytes, freeBytes, snapshotFreeBytes, isDefragmenting } = seen.value;
-  return {
-    ...seen,
-    value: {
-      fileBytes,
-      inUseBytes,
-      quotaBytes,
-      freeBytes,
-      ...(snapshotFreeBytes !== undefined && { snapshotFreeBytes }),
-      isDefragmenting,
-    },
-  };
+function onlySpace(member: MemberMeasurement): MemberSpace {
+  const { fileBytes, inUseBytes, quotaBytes, freeBytes, snapshotFreeBytes, isDefragmenting } = member;
+  const space = { fileBytes, inUseBytes, quotaBytes, freeBytes, isDefragmenting };
+  return snapshotFreeBytes === undefined ? space : { ...space, snapshotFreeBytes };
+}
+
+export function maxInUseBytes(members: MemberMeasurement[]): number {
+  return Math.max(...members.map(({ inUseBytes }) => inUseBytes));
 }
 
 /** Transport errors propagate. Throws `OutcomeUnknown` if the member's metrics are incomplete. */
-export async function measureMember(
-  { transport, signal }: Pick<ClusterAccess, 'transport' | 'signal'>,
-  node: string,
-): Promise<MemberMeasurement> {
-  const call = { node, script: 'measure-etcd.sh' as const, runId: READ_ONLY, args: [node] };
-  const values = await transport.run({ ...call, timeoutMs: MEASURE_MS, signal });
+export async function measureMember(access: NodeAccess, node: string): Promise<MemberMeasurement> {
+  const values = await runScript(access, node, ['measure-etcd.sh'], MEASURE_MS);
   try {
     return { node, ...parseMember(values) };
   } catch (error) {
@@ -128,7 +119,7 @@ export interface ObjectSizes {
 
 /** Queries one member, preferably a follower, because reading every object is expensive. All have the same objects. */
 async function readObjectSizes(
-  access: Pick<ClusterAccess, 'transport' | 'signal'>,
+  access: NodeAccess,
   one: MemberMeasurement | undefined,
 ): Promise<Reading<ObjectSizes>> {
   const script = 'measure-etcd.sh objects';
@@ -142,13 +133,11 @@ export function pickMemberToMeasure(members: MemberMeasurement[]): MemberMeasure
 }
 
 export async function measureObjects(
-  { transport, signal }: Pick<ClusterAccess, 'transport' | 'signal'>,
+  access: NodeAccess,
   node: string,
   { seconds, timeoutMs } = actionLimits,
 ): Promise<ObjectSizes> {
-  const args = [node, 'objects', String(seconds)];
-  const call = { node, script: 'measure-etcd.sh' as const, runId: READ_ONLY, args };
-  const values = await transport.run({ ...call, timeoutMs, signal });
+  const values = await runScript(access, node, ['measure-etcd.sh', 'objects', seconds], timeoutMs);
   const kinds = linesOf(values['kinds'] ?? '').flatMap((line): KindSize[] => {
     const [, bytes, count, kind] = /^(\d{1,16}) (\d{1,16}) ([\w./?-]{1,253})$/.exec(line) ?? [];
     return kind === undefined ? [] : [{ kind, count: Number(count), bytes: Number(bytes) }];

@@ -1,7 +1,10 @@
+import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { listOf } from '../../domain/text.ts';
 import { poll } from '../../lib/wait.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import type { Values } from '../connections/node/script-values.ts';
+import { type Command, runScript } from '../etcd/run-script.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { measureMember, type MemberMeasurement } from './measure.ts';
@@ -53,4 +56,18 @@ function requireApprovedMember(
   if (answer.clusterId === clusterId && answer.memberId === approved) return;
   const is = `member ${answer.memberId} of cluster ${answer.clusterId}`;
   throw failure('PreconditionFailed', `etcd on ${node} is ${is}, not ${approved} of ${clusterId}`);
+}
+
+/** Passes the approved cluster and member IDs, which the script checks before it changes anything. */
+export function callMember(
+  access: ClusterAccess,
+  { members, clusterId, runId }: EtcdSpaceParameters,
+  node: string,
+  [script, ...args]: Command,
+  timeoutMs: number,
+): Promise<Values> {
+  const memberId = members.find((member) => member.node === node)?.memberId;
+  if (memberId === undefined) throw failure('PreconditionFailed', `the plan has no member on ${node}`);
+  const ids = [decimalId(clusterId), decimalId(memberId)];
+  return runScript(access, node, [script, ...ids, ...args], timeoutMs, runId);
 }

@@ -1,4 +1,3 @@
-import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import { spaceForDefragmentation } from '../../domain/runbooks/etcd-space/disk-space.ts';
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
@@ -7,7 +6,7 @@ import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import type { MemberMeasurement } from './measure.ts';
-import { measureIdleMembers } from './members.ts';
+import { callMember, measureIdleMembers } from './members.ts';
 
 /** Longer than the script waits for a member. */
 const DEFRAGMENT_MS = 1_180_000;
@@ -19,22 +18,18 @@ export async function defragmentNext(
   pins: EtcdSpaceParameters,
 ): Promise<ActivityResult & { done: boolean }> {
   const members = await measureIdleMembers(access, pins);
-  const next = nextOf(members);
+  // A learner rejects defragmentation requests.
+  const large = members.filter((one) => !one.isLearner && isFragmented(one));
+  const next = large.find(({ isLeader }) => !isLeader) ?? large[0];
   if (!next) return { changed: false, done: true, sentence: 'no member needs defragmentation' };
   const { node, inUseBytes } = next;
-  const sizes = [defragmentedSizeLimit(next), spaceForDefragmentation(next)].map(String);
+  const sizes = [defragmentedSizeLimit(next), spaceForDefragmentation(next)];
   reportWaiting([`etcd on ${node} is defragmenting ${sizeOf(inUseBytes)}`]);
-  const values = await callMember(access, pins, node, 'defragment-etcd.sh', DEFRAGMENT_MS, sizes);
+  const values = await callMember(access, pins, node, ['defragment-etcd.sh', ...sizes], DEFRAGMENT_MS);
   const [before, after] = [Number(values['before']), Number(values['file'])].map(sizeOf);
   const changed = values['changed'] === 'yes';
   const sentence = `the etcd database on ${node} is ${after}${changed ? ` (was ${before})` : ''}, with ${sizeOf(inUseBytes)} in use`;
   return { changed, done: false, sentence };
-}
-
-function nextOf(members: MemberMeasurement[]): MemberMeasurement | undefined {
-  // A learner rejects defragmentation requests.
-  const large = members.filter((one) => !one.isLearner && isFragmented(one));
-  return large.find(({ isLeader }) => !isLeader) ?? large[0];
 }
 
 export function isFragmented(member: MemberMeasurement): boolean {
@@ -59,7 +54,7 @@ export async function disarmNoSpace(
       `the etcd database on ${full.node} is ${sizeOf(full.fileBytes)}, and its quota is ${sizeOf(full.quotaBytes)}: the alarm would soon be raised again`,
     );
   const { node } = pins.executor;
-  const { changed } = await callMember(access, pins, node, 'disarm-etcd.sh', DISARM_MS);
+  const { changed } = await callMember(access, pins, node, ['disarm-etcd.sh'], DISARM_MS);
   const sentence = changed === 'yes' ? 'the NOSPACE alarm was disarmed' : 'no NOSPACE alarm is active';
   return { changed: changed === 'yes', sentence };
 }
@@ -67,18 +62,4 @@ export async function disarmNoSpace(
 /** Also true so close to the quota that the next large object would raise the alarm again. */
 export function isOverQuota({ fileBytes, quotaBytes }: MemberMeasurement): boolean {
   return fileBytes >= 0.95 * quotaBytes;
-}
-
-function callMember(
-  { transport, signal }: ClusterAccess,
-  { members, clusterId, runId }: EtcdSpaceParameters,
-  node: string,
-  script: 'defragment-etcd.sh' | 'disarm-etcd.sh',
-  timeoutMs: number,
-  more: string[] = [],
-): Promise<Record<string, string>> {
-  const memberId = members.find((member) => member.node === node)?.memberId;
-  if (memberId === undefined) throw failure('PreconditionFailed', `the plan has no member on ${node}`);
-  const args = [node, decimalId(clusterId), decimalId(memberId), ...more];
-  return transport.run({ node, script, runId, args, timeoutMs, signal });
 }

@@ -11,7 +11,7 @@ import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
-import { measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
+import { maxInUseBytes, measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
 import { measureIdleMembers } from './members.ts';
 import { isOverQuota } from './space.ts';
 
@@ -40,12 +40,9 @@ export async function verifySpace(
     const last = await waitUntilStable(
       async (): Promise<Sample> => {
         const members = await measureIdleMembers(access, pins);
-        const missing = [
-          ...faultsOf(members),
-          ...(revisionOf(members) > startRevision
-            ? []
-            : [`etcd has not committed a write since revision ${startRevision}`]),
-        ];
+        const missing = faultsOf(members);
+        if (revisionOf(members) <= startRevision)
+          missing.push(`etcd has not committed a write since revision ${startRevision}`);
         const sample = { missing, members, at: Date.now() };
         first = missing.length === 0 ? (first ?? sample) : undefined;
         return sample;
@@ -84,16 +81,13 @@ function revisionOf(members: MemberMeasurement[]): number {
 }
 
 /** Sequential, because a member accepts no writes while it hashes its data. */
-async function verifySameHash(
-  { transport, signal }: ClusterAccess,
-  members: MemberMeasurement[],
-): Promise<DataHash> {
+async function verifySameHash(access: ClusterAccess, members: MemberMeasurement[]): Promise<DataHash> {
   const revision = Math.min(...members.map(({ answer }) => answer?.revision ?? 0));
   for (let tries = 1; ; tries++) {
     const hashes: DataHash[] = [];
     for (const { node } of members) {
       reportWaiting([`etcd on ${node} is hashing its data`]);
-      hashes.push(await readHash(transport, node, revision, signal));
+      hashes.push(await readHash(access, node, revision));
     }
     const [one] = hashes;
     const isComparable = hashes.every(({ compactRevision }) => compactRevision === one?.compactRevision);
@@ -121,10 +115,6 @@ function growthWarning(first: Sample, last: Sample): string | undefined {
 
 function usageRatio({ fileBytes, quotaBytes }: MemberMeasurement): number {
   return fileBytes / quotaBytes;
-}
-
-function maxInUseBytes(members: MemberMeasurement[]): number {
-  return Math.max(...members.map(({ inUseBytes }) => inUseBytes));
 }
 
 async function outlookNow(

@@ -2,6 +2,7 @@ import type {
   EtcdActivityInput,
   EtcdRecoveryActivities,
 } from '../../domain/runbooks/etcd-recovery/activities.ts';
+import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
@@ -23,51 +24,38 @@ export function createEtcdActivities(
   /** For actions on masters. Runs only the approved scripts. */
   function onMasters<T>(
     { cluster, pins }: EtcdActivityInput,
-    work: (session: ClusterAccess) => Promise<T>,
+    work: (session: ClusterAccess, pins: EtcdParameters) => Promise<T>,
   ): Promise<T> {
     const { target, executor, survivors, scripts } = pins;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
-    return withCluster(access, { cluster, nodes, scripts }, work);
+    return withCluster(access, { cluster, nodes, scripts }, (session) => work(session, pins));
   }
-  /** For actions that only use the API. */
-  function onObjects<T>(
+  /** For activities that run no script, or only observe. */
+  function onCluster<T>(
     { cluster }: { cluster: string },
     work: (session: ClusterAccess) => Promise<T>,
   ): Promise<T> {
     return withCluster(access, { cluster }, work);
   }
   return {
-    observeEtcd: ({ cluster: name, before, silent }) =>
-      withCluster(access, { cluster: name }, ({ cluster, transport, signal }) =>
-        observeEtcd(cluster, transport, { before, silent, signal }),
-      ),
+    observeEtcd: (input) => onCluster(input, (session) => observeEtcd(session, input)),
     awaitEtcd: (input) =>
-      withCluster(
-        access,
-        { cluster: input.cluster, nodes: [input.pins.target.node] },
-        ({ cluster, transport, signal }) => awaitEtcd(cluster, transport, input, signal),
+      withCluster(access, { cluster: input.cluster, nodes: [input.pins.target.node] }, (session) =>
+        awaitEtcd(session, input),
       ),
-    readEtcdGate: (input) =>
-      withCluster(access, input, ({ cluster, transport, signal }) =>
-        readQuorumGuard(cluster, transport, signal),
-      ),
-    takeSnapshot: (input) =>
-      onMasters(input, ({ transport, signal }) => takeSnapshot(transport, input.pins, signal)),
-    copySnapshot: (input) => onMasters(input, (session) => copySnapshot(session, input.pins, input.snapshot)),
-    quarantineEtcd: (input) =>
-      onMasters(input, ({ transport, signal }) => quarantineEtcd(transport, input.pins, signal)),
-    restoreEtcd: (input) =>
-      onMasters(input, ({ transport, signal }) => restoreEtcd(transport, input.pins, signal)),
-    removeMember: (input) =>
-      onMasters(input, ({ transport, signal }) => removeMember(transport, input.pins, signal)),
-    updateMember: (input) =>
-      onMasters(input, ({ transport, signal }) => updateMember(transport, input.pins, input.to, signal)),
-    renewCertificates: (input) => onObjects(input, (session) => renewCertificates(session, input.pins)),
-    forceRedeployment: (input) => onObjects(input, (session) => forceRedeployment(session, input.pins)),
+    readEtcdGate: (input) => onCluster(input, readQuorumGuard),
+    takeSnapshot: (input) => onMasters(input, takeSnapshot),
+    copySnapshot: (input) => onMasters(input, (session, pins) => copySnapshot(session, pins, input.snapshot)),
+    quarantineEtcd: (input) => onMasters(input, quarantineEtcd),
+    restoreEtcd: (input) => onMasters(input, restoreEtcd),
+    removeMember: (input) => onMasters(input, removeMember),
+    updateMember: (input) => onMasters(input, (session, pins) => updateMember(session, pins, input.to)),
+    renewCertificates: (input) => onCluster(input, (session) => renewCertificates(session, input.pins)),
+    forceRedeployment: (input) => onCluster(input, (session) => forceRedeployment(session, input.pins)),
     pauseRemediators: (input) =>
-      onObjects(input, (session) =>
+      onCluster(input, (session) =>
         pauseRemediators(session, input.pins, (run) => isRecoveryOver(input.cluster, run)),
       ),
-    resumeRemediators: (input) => onObjects(input, (session) => resumeRemediators(session, input.pins)),
+    resumeRemediators: (input) => onCluster(input, (session) => resumeRemediators(session, input.pins)),
   };
 }

@@ -46,7 +46,7 @@ async function dropFromAllCerts(
         changed: false,
         sentence: `${key} was already removed from ${allCertsSecret}: the operator will renew it`,
       };
-    const faults = await faultsNow(api, target, all, new Date(Date.now() + api.clockOffsetMs()));
+    const faults = await faultsNow(api, target, all);
     if (!faults.some(({ name }) => certificates.secrets.includes(name)))
       return { changed: false, sentence: `the certificates of ${target.node} are already valid` };
     const patch = [
@@ -87,7 +87,7 @@ async function deleteIfStale(
   return await retryOnConflict(access, async (api) => {
     const secret = await readEtcdSecret(api, name);
     if (!secret) return false;
-    const faults = await faultsNow(api, target, undefined, new Date(Date.now() + api.clockOffsetMs()));
+    const faults = await faultsNow(api, target);
     if (!faults.some((fault) => fault.where === 'secret' && fault.name === name)) return false;
     const uid = secret.metadata?.uid;
     if (uid === undefined) throw failure('PreconditionFailed', `secret ${name} has no UID`);
@@ -102,16 +102,15 @@ async function deleteIfStale(
   });
 }
 
-/** `all`: the `etcd-all-certs` secret, if already read. `now`: the API server's time. */
+/** `all`: the `etcd-all-certs` secret, if already read. Expiry is judged by the API server's clock. */
 async function faultsNow(
   api: Kubernetes,
   { node, nodeUid, addresses }: EtcdParameters['target'],
-  all: SecretObject | undefined,
-  now: Date,
+  all?: SecretObject,
 ): Promise<CertificateFault[]> {
-  const names = certificateSecrets(node);
+  const now = new Date(Date.now() + api.clockOffsetMs());
   const own = await Promise.all(
-    names.map(async (name) => factsOfSecret(name, await readEtcdSecret(api, name))),
+    certificateSecrets(node).map(async (name) => factsOfSecret(name, await readEtcdSecret(api, name))),
   );
   const inAllCerts = factsInAllCerts(node, all ?? (await readEtcdSecret(api, allCertsSecret)));
   const approved = { uid: nodeUid, ready: 'Unknown' as const, readyReason: '', internalIps: addresses };

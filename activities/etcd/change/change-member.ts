@@ -1,16 +1,18 @@
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import {
+  isSame,
   type Membership,
   membershipOf,
   type MembersSeen,
 } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
-import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { type EtcdParameters, survivorsIn } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { poll } from '../../../lib/wait.ts';
-import type { NodeTransport } from '../../connections/node/transport.ts';
-import { failure, isFailure, messageOf } from '../../failure.ts';
+import { failure, isFailure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
+import { redact } from '../../redact.ts';
 import { readAllMembers } from '../observe/read-members.ts';
+import { type Command, type NodeAccess, runScript } from '../run-script.ts';
 
 /** A follower may lag briefly. */
 const MAX_READS = 5;
@@ -18,16 +20,12 @@ const PAUSE_MS = 1000;
 const CHANGE_MS = 60_000;
 
 /** Removes only the approved member, and returns once no surviving member lists it. */
-export async function removeMember(
-  transport: NodeTransport,
-  pins: EtcdParameters,
-  signal: AbortSignal,
-): Promise<ActivityResult> {
+export async function removeMember(access: NodeAccess, pins: EtcdParameters): Promise<ActivityResult> {
   const { member, node } = pins.target;
   if (!member) return { changed: false, sentence: `${node} had no member, so there is nothing to remove` };
   const from = member.peerUrls;
-  const changed = await change(transport, pins, { how: 'remove', from, to: [], wanted: 'removed' }, signal);
-  const listed = `${namesOf(pins)} no longer list it`;
+  const changed = await change(access, pins, { how: 'remove', from, to: [], wanted: 'removed' });
+  const listed = `${survivorsIn(pins, ' and ')} no longer list it`;
   const sentence = changed
     ? `removed member ${member.id} of ${node} through ${pins.executor.node}: ${listed}`
     : `member ${member.id} of ${node} was already removed: ${listed}`;
@@ -36,21 +34,20 @@ export async function removeMember(
 
 /** Sets the approved member's peer URLs to `to`: either the planned URL or, for a rollback, the original URLs. */
 export async function updateMember(
-  transport: NodeTransport,
+  access: NodeAccess,
   pins: EtcdParameters,
   to: string[],
-  signal: AbortSignal,
 ): Promise<ActivityResult> {
   const { member, newPeerUrl } = pins.target;
   const planned = newPeerUrl === undefined ? [] : [newPeerUrl];
-  const forward = sameUrls(to, planned);
-  if (!member || planned.length === 0 || !(forward || sameUrls(to, member.peerUrls)))
+  const forward = isSame(to, planned);
+  if (!member || planned.length === 0 || to.length === 0 || !(forward || isSame(to, member.peerUrls)))
     throw failure('PreconditionFailed', `${to.join(', ')} is not a peer URL in the plan`);
   const from = forward ? member.peerUrls : planned;
   const wanted = forward ? 'updated' : 'listed';
   const how = forward ? 'update' : 'restore';
-  const changed = await change(transport, pins, { how, from, to, wanted }, signal);
-  const sentence = `member ${member.id} of ${pins.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${namesOf(pins)}`;
+  const changed = await change(access, pins, { how, from, to, wanted });
+  const sentence = `member ${member.id} of ${pins.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${survivorsIn(pins, ' and ')}`;
   return { changed, sentence };
 }
 
@@ -66,26 +63,30 @@ interface Change {
  * regardless of the script's result: a removal whose response was lost must be neither repeated nor assumed.
  */
 async function change(
-  transport: NodeTransport,
+  access: NodeAccess,
   pins: EtcdParameters,
   { how, from, to, wanted }: Change,
-  signal: AbortSignal,
 ): Promise<boolean> {
   const { executor, target, clusterId, runId } = pins;
   const id = target.member?.id ?? '';
   if (executor.node === target.node || executor.memberId === id)
     throw failure('PreconditionFailed', 'a member must not change itself');
   const ids = [decimalId(clusterId), decimalId(executor.memberId), how, decimalId(id)];
-  const args = [executor.node, ...ids, from.join(','), to.join(',')];
-  const outcome = await transport
-    .run({ node: executor.node, script: 'change-member.sh', runId, args, timeoutMs: CHANGE_MS, signal })
-    .then(
-      (values) => ({ changed: values['changed'] === 'yes' }),
-      (error: unknown) => ({ error }),
-    );
-  signal.throwIfAborted();
+  const command: Command = ['change-member.sh', ...ids, from.join(','), to.join(',')];
+  const outcome = await runScript(access, executor.node, command, CHANGE_MS, runId).then(
+    (values) => ({ changed: values['changed'] === 'yes' }),
+    (error: unknown) => ({ error }),
+  );
+  access.signal.throwIfAborted();
   if ('error' in outcome && isFailure(outcome.error, 'PreconditionFailed')) throw outcome.error;
-  const { membership, seen } = await readBack(transport, pins, wanted, signal);
+  const seen = await poll(() => readAllMembers(access, pins), {
+    until: (members) => membershipOf(members, pins) === wanted,
+    onWait: () => reportWaiting([`not every healthy member reports the member as ${wanted} yet`]),
+    maxTries: MAX_READS,
+    everyMs: PAUSE_MS,
+    signal: access.signal,
+  });
+  const membership = membershipOf(seen, pins);
   if (membership === wanted) return 'error' in outcome || outcome.changed;
   if (membership === 'unclear') throw membershipUnclearError(id, seen);
   // All surviving members list the member unchanged, so the next attempt can safely retry.
@@ -93,25 +94,9 @@ async function change(
   throw membershipUnclearError(id, seen);
 }
 
-async function readBack(
-  transport: NodeTransport,
-  pins: EtcdParameters,
-  wanted: Membership,
-  signal: AbortSignal,
-): Promise<{ membership: Membership; seen: MembersSeen[] }> {
-  const seen = await poll(() => readAllMembers(transport, pins, signal), {
-    until: (members) => membershipOf(members, pins) === wanted,
-    onWait: () => reportWaiting([`not every healthy member reports the member as ${wanted} yet`]),
-    maxTries: MAX_READS,
-    everyMs: PAUSE_MS,
-    signal,
-  });
-  return { membership: membershipOf(seen, pins), seen };
-}
-
 function membershipUnclearError(id: string, seen: MembersSeen[]): Error {
   const reports = seen.map(({ name, view: { members } }) => {
-    if (!members.known) return `${name} does not respond (${messageOf(new Error(members.why))})`;
+    if (!members.known) return `${name} does not respond (${redact(members.why)})`;
     const member = members.value.find((one) => one.id === id);
     return `${name} ${member ? `lists it at ${member.peerUrls.join(', ')}` : 'no longer lists it'}`;
   });
@@ -119,12 +104,4 @@ function membershipUnclearError(id: string, seen: MembersSeen[]): Error {
     'MembershipUnclear',
     `could not determine whether member ${id} was changed: ${reports.join('; ')}`,
   );
-}
-
-function sameUrls(left: string[], right: string[]): boolean {
-  return left.length > 0 && left.toSorted().join(' ') === right.toSorted().join(' ');
-}
-
-function namesOf({ survivors }: EtcdParameters): string {
-  return survivors.map(({ node }) => node).join(' and ');
 }

@@ -171,10 +171,7 @@ async function applyRetention(
   return expired.length;
 }
 
-async function onDisk<T>(
-  { directory }: Pick<SnapshotStorage, 'directory'>,
-  work: () => Promise<T>,
-): Promise<T> {
+async function onDisk<T>({ directory }: SnapshotStorage, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

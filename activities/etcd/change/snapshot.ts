@@ -2,36 +2,34 @@ import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdRecoveryActivities } from '../../../domain/runbooks/etcd-recovery/activities.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { snapshotFault } from '../../../domain/runbooks/etcd-recovery/snapshots/snapshot-fault.ts';
-import type { NodeTransport } from '../../connections/node/transport.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { highestRevision, readAllMembers } from '../observe/read-members.ts';
+import { type NodeAccess, runScript } from '../run-script.ts';
 
 /** Enough for 8 GB, etcd's recommended maximum, on a slow disk. */
 const SNAPSHOT_MS = 900_000;
 
 /** `survivors`: the members whose revision the snapshot must have reached. */
-export type SnapshotParameters = Pick<EtcdParameters, 'clusterId' | 'runId'> & {
-  executor: Pick<EtcdParameters['executor'], 'node' | 'memberId'>;
-  survivors: Pick<EtcdParameters['executor'], 'node'>[];
-};
+interface SnapshotParameters extends Pick<EtcdParameters, 'clusterId' | 'runId'> {
+  executor: { node: string; memberId: string };
+  survivors: { node: string }[];
+}
 
 /**
  * Takes a snapshot through the executor's approved member, and verifies it on that master before giving it its final
  * name. Throws `SnapshotNotVerified` if it is invalid.
  */
 export async function takeSnapshot(
-  transport: NodeTransport,
+  access: NodeAccess,
   pins: SnapshotParameters,
-  signal: AbortSignal,
 ): ReturnType<EtcdRecoveryActivities['takeSnapshot']> {
   const { executor, clusterId, runId } = pins;
   const { node } = executor;
-  const before = highestRevision(await readAllMembers(transport, pins, signal, ['revision']));
-  const args = [node, decimalId(clusterId), decimalId(executor.memberId), String(before)];
-  const script = 'snapshot-etcd.sh';
+  const before = highestRevision(await readAllMembers(access, pins, ['revision']));
+  const args = [decimalId(clusterId), decimalId(executor.memberId), before];
   reportWaiting([`${node} is saving and verifying the snapshot`]);
-  const values = await transport.run({ node, script, runId, args, timeoutMs: SNAPSHOT_MS, signal });
+  const values = await runScript(access, node, ['snapshot-etcd.sh', ...args], SNAPSHOT_MS, runId);
   const { path = '', sha256 = '' } = values;
   const bytes = numberOf(values['bytes']);
   const revision = numberOf(values['revision']);

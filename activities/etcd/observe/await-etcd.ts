@@ -17,15 +17,15 @@ import {
 import { sleep } from '../../../lib/wait.ts';
 import { type ApiSession, openApiSession, read } from '../../cluster/api-session.ts';
 import { createBudget } from '../../connections/api/budget.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
-import type { NodeTransport } from '../../connections/node/transport.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
-import { parseEtcdOperator } from '../../platform/parse-platform.ts';
 import { describeUnmet, reportUnmet } from '../../wait-until-stable.ts';
 import type { AwaitEtcdInput } from '../contract.ts';
 import { parseEtcdPod } from '../parse/master.ts';
-import { observeEtcd, readCertificates, readMaster } from './observe-etcd.ts';
+import type { NodeAccess } from '../run-script.ts';
+import { observeEtcd, readNodeAndCertificates, readOperator } from './observe-etcd.ts';
 import { queryMember } from './observe-member.ts';
 import { readHashes } from './read-hashes.ts';
 
@@ -57,18 +57,20 @@ interface CheckResult extends VerificationResult {
 }
 
 /** `full`: check everything even if a condition is already unmet, so that the error lists all of them. */
-type Checker<Result = CheckResult> = (full: boolean) => Promise<Result>;
+type Checker = (full: boolean) => Promise<CheckResult>;
 
-/** Waits until the goal is met; for `recovered`, until it has held continuously for `soakMs`. */
-export async function awaitEtcd(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  input: AwaitEtcdInput,
-  signal: AbortSignal,
-): Promise<{ proofs: string[] }> {
+export async function awaitEtcd(access: ClusterAccess, input: AwaitEtcdInput): Promise<{ proofs: string[] }> {
   const { goal, timeoutMs } = input;
   const soakMs = goal === 'recovered' ? input.soakMs : 0;
-  const checkOnce = createChecker(cluster, transport, input, signal);
+  const check = checkerFor(access, input);
+  // A check that throws counts as an unmet condition and is retried.
+  const checkOnce = async (full: boolean) => {
+    const result = await check(full).catch((error: unknown): CheckResult => {
+      access.signal.throwIfAborted();
+      return { proofs: [], missing: [messageOf(error)] };
+    });
+    return { seenAt: Date.now(), ...result };
+  };
   const deadline = Date.now() + timeoutMs;
   let waitsSince = Date.now();
   let heldSince: number | undefined;
@@ -90,7 +92,7 @@ export async function awaitEtcd(
     const pauseMs = result.only === 'api' ? API_POLL_MS : usual;
     const lastCheckAt =
       heldSince === undefined ? deadline : startOfLastCheck(heldSince + soakMs, seenAt - startedAt);
-    await sleep(Math.min(pauseMs, Math.max(50, Math.min(deadline, lastCheckAt) - now)), signal);
+    await sleep(Math.min(pauseMs, Math.max(50, Math.min(deadline, lastCheckAt) - now)), access.signal);
   }
 }
 
@@ -99,67 +101,38 @@ function startOfLastCheck(endsAt: number, checkDurationMs: number): number {
   return endsAt - 0.75 * checkDurationMs;
 }
 
-/** A check that throws counts as an unmet condition and is retried. */
-function createChecker(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  input: AwaitEtcdInput,
-  signal: AbortSignal,
-): Checker<CheckResult & { seenAt: number }> {
-  const checkOnce = checkerFor(cluster, transport, input, signal);
-  return async (full) => {
-    const result = await checkOnce(full).catch((error: unknown): CheckResult => {
-      signal.throwIfAborted();
-      return { proofs: [], missing: [messageOf(error)] };
-    });
-    return { seenAt: Date.now(), ...result };
-  };
-}
-
-function checkerFor(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  input: AwaitEtcdInput,
-  signal: AbortSignal,
-): Checker {
-  const throughApi = (work: (api: ApiSession) => Promise<CheckResult>) => () =>
-    withApiReader(cluster, transport, signal, work);
-  if (input.goal === 'revision') return throughApi((api) => checkRevision(api, input));
-  if (input.goal === 'rolled-out') return throughApi((api) => checkRollout(api, input));
-  if (input.goal === 'voter')
-    return (full) =>
-      full ? checkVoterAndMachine(cluster, transport, input, signal) : checkVoter(transport, input, signal);
-  return createRecoveryChecker(cluster, transport, input, signal);
+function checkerFor(access: ClusterAccess, input: AwaitEtcdInput): Checker {
+  const { goal, pins } = input;
+  if (goal === 'revision') return () => withApiReader(access, (api) => checkRevision(api, input));
+  if (goal === 'rolled-out') return () => withApiReader(access, (api) => checkRollout(api, pins));
+  if (goal === 'voter') return (full) => (full ? checkVoterAndMachine : checkVoter)(access, pins);
+  return createRecoveryChecker(access, pins);
 }
 
 async function withApiReader<T>(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  signal: AbortSignal,
+  { cluster, transport, signal }: ClusterAccess,
   work: (api: ApiSession) => Promise<T>,
 ): Promise<T> {
-  const result = await openApiSession(cluster, transport, createBudget(), signal);
+  const session = await openApiSession(cluster, transport, createBudget(), signal);
   try {
-    return await work(result);
+    return await work(session);
   } finally {
-    result.api?.close();
+    session.api?.close();
   }
 }
 
 async function checkRevision(api: ApiSession, { pins, after = 0 }: AwaitEtcdInput): Promise<CheckResult> {
-  const { node: name } = pins.target;
   const at = new Date().toISOString();
-  const [operator, node, certificates] = await Promise.all([
+  const [operator, target] = await Promise.all([
     readOperator(api),
-    readMaster(api, name),
-    readCertificates(api, name),
+    readNodeAndCertificates(api, pins.target.node),
   ]);
-  const missing = missingForRevision({ operator, target: { name, node, certificates } }, { after, pins, at });
+  const missing = missingForRevision({ operator, target }, { after, pins, at });
   const newest = operator.known ? operator.value.latestAvailableRevision : after;
   return { missing, proofs: [`revision ${newest} is available`] };
 }
 
-async function checkRollout(api: ApiSession, { pins }: AwaitEtcdInput): Promise<CheckResult> {
+async function checkRollout(api: ApiSession, pins: GoalParameters): Promise<CheckResult> {
   const { node } = pins.target;
   const [operator, pod] = await Promise.all([
     readOperator(api),
@@ -171,35 +144,17 @@ async function checkRollout(api: ApiSession, { pins }: AwaitEtcdInput): Promise<
   return { missing: missingForRollout(operator, pod, pins), proofs: [verification] };
 }
 
-function readOperator(api: ApiSession) {
-  return read(api, 'GET etcds/cluster', async (kubernetes) =>
-    parseEtcdOperator(await platform.readStaticPodOperator(kubernetes, 'etcds')),
-  );
-}
-
 /** Queries only the surviving members. The cause of a delay is investigated only after the timeout. */
-async function checkVoter(
-  transport: NodeTransport,
-  { pins }: AwaitEtcdInput,
-  signal: AbortSignal,
-): Promise<CheckResult> {
+async function checkVoter(access: NodeAccess, pins: GoalParameters): Promise<CheckResult> {
   const survivors = await Promise.all(
-    pins.survivors.map(async ({ node: name }) => ({
-      name,
-      view: await queryMember(transport, name, signal),
-    })),
+    pins.survivors.map(async ({ node: name }) => ({ name, view: await queryMember(access, name) })),
   );
-  signal.throwIfAborted();
+  access.signal.throwIfAborted();
   return { ...voterAmong(survivors, pins), only: 'survivors' };
 }
 
-async function checkVoterAndMachine(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  { pins }: AwaitEtcdInput,
-  signal: AbortSignal,
-): Promise<CheckResult> {
-  const { masters } = await observeEtcd(cluster, transport, { signal });
+async function checkVoterAndMachine(access: ClusterAccess, pins: GoalParameters): Promise<CheckResult> {
+  const { masters } = await observeEtcd(access);
   const result = voterAmong(masters, pins);
   if (result.missing.length === 0) return result;
   return { ...result, machine: waitsForMachine(masters, pins) };
@@ -215,18 +170,13 @@ function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalPa
  * failure: data that is equal at a revision stays equal. A rollout takes minutes, so only the operator is queried until
  * it has settled.
  */
-function createRecoveryChecker(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  { pins }: AwaitEtcdInput,
-  signal: AbortSignal,
-): Checker {
-  const { raftGapAtMost } = cluster.etcd;
-  const expected = { pins, raftGapAtMost };
+function createRecoveryChecker(access: ClusterAccess, pins: GoalParameters): Checker {
+  const { cluster } = access;
+  const expected = { pins, raftGapAtMost: cluster.etcd.raftGapAtMost };
   let hashes: DataHash[] = [];
   let isSettled = true;
   const checkAll = async (): Promise<CheckResult> => {
-    const observation = await observeEtcd(cluster, transport, { signal });
+    const observation = await observeEtcd(access);
     const seenAt = Date.now();
     isSettled = unsettled(cluster, observation.operator).length === 0;
     const verification = verifyEtcdRecovered(observation, hashes, expected);
@@ -236,14 +186,14 @@ function createRecoveryChecker(
       const isVoter = missingForVoter(observation.masters, pins).length === 0;
       return { ...verification, machine: isVoter ? undefined : waitsForMachine(observation.masters, pins) };
     }
-    const fresh = await readHashes(transport, observation, signal);
+    const fresh = await readHashes(access, observation);
     const all = verifyEtcdRecovered(observation, fresh, expected);
     if (all.missing.length === 0) hashes = fresh;
     return { ...all, seenAt };
   };
   return async (full) => {
     if (full || isSettled) return await checkAll();
-    const operator = await withApiReader(cluster, transport, signal, readOperator);
+    const operator = await withApiReader(access, readOperator);
     const missing = unsettled(cluster, operator);
     return missing.length > 0 ? { missing, proofs: [], only: 'api' } : await checkAll();
   };

@@ -10,11 +10,10 @@ import { known, type Reading, valueOf } from '../../../domain/cluster/reading.ts
 import { type ApiSession, finalEndpoint, openApiSession, read } from '../../cluster/api-session.ts';
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
-import type { ClusterConnection } from '../../connections/cluster.ts';
-import type { NodeTransport } from '../../connections/node/transport.ts';
 import type { NodeObject } from '../../connections/objects/objects.ts';
-import type { EtcdPodObject, MachineObject } from '../../connections/objects/platform-objects.ts';
+import type { MachineObject } from '../../connections/objects/platform-objects.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { readLease, readNode } from '../../connections/objects/reads.ts';
 import {
@@ -26,7 +25,7 @@ import {
 import type { UnreachableEndpoints } from '../contract.ts';
 import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
 import { parseEtcdPod, parseKubeletLease, parseMachine, parseNode } from '../parse/master.ts';
-import { type MemberObservation, observeMember, unknownMember } from './observe-member.ts';
+import { observeMember, unknownMember } from './observe-member.ts';
 import { readCopyDestination } from './read-copy-destination.ts';
 
 /** Three masters need about thirty calls and half a megabyte. */
@@ -34,29 +33,22 @@ const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
 
 /** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
 export async function observeEtcd(
-  cluster: ClusterConnection,
-  transport: NodeTransport,
-  {
-    before,
-    silent,
-    signal,
-  }: { before?: Sighting | undefined; silent?: UnreachableEndpoints | undefined; signal: AbortSignal },
+  access: ClusterAccess,
+  { before, silent }: { before?: Sighting | undefined; silent?: UnreachableEndpoints | undefined } = {},
 ): Promise<EtcdObservation> {
+  const { cluster, transport, signal } = access;
   const at = new Date().toISOString();
   const budget = createBudget(limits);
   const reader = silent?.api
     ? { api: undefined, endpoint: Promise.resolve(silent.api) }
     : await openApiSession(cluster, transport, budget, signal);
   try {
-    const [clusterObjects, masters, copies] = await Promise.all([
+    const [{ checks, ...readings }, masters, copies] = await Promise.all([
       readClusterObjects(reader),
-      observeMasters(cluster, reader, silent?.masters ?? {}, (name) =>
-        observeMember(transport, name, signal),
-      ),
+      observeMasters(access, reader, silent?.masters ?? {}),
       readCopyDestination(cluster),
     ]);
     signal.throwIfAborted();
-    const { checks, ...readings } = clusterObjects;
     return {
       cluster: cluster.name,
       at,
@@ -73,12 +65,15 @@ export async function observeEtcd(
   }
 }
 
-/** Reads the cluster-wide objects. */
+export function readOperator(reader: ApiSession) {
+  return read(reader, 'GET etcds/cluster', async (api) =>
+    parseEtcdOperator(await platform.readStaticPodOperator(api, 'etcds')),
+  );
+}
+
 async function readClusterObjects(reader: ApiSession) {
   const [operator, version, pools, topology, checks] = await Promise.all([
-    read(reader, 'GET etcds/cluster', async (api) =>
-      parseEtcdOperator(await platform.readStaticPodOperator(api, 'etcds')),
-    ),
+    readOperator(reader),
     read(reader, 'GET clusterversions/version', async (api) =>
       parseClusterVersion(await platform.readClusterVersion(api)),
     ),
@@ -130,38 +125,32 @@ function allOf<T>(values: (T | undefined)[]): T[] | undefined {
 }
 
 function observeMasters(
-  cluster: ClusterConnection,
+  access: ClusterAccess,
   reader: ApiSession,
   silent: UnreachableEndpoints['masters'],
-  observeOne: (name: string) => Promise<MemberObservation>,
 ): Promise<ObservedMaster[]> {
   // Read once for all masters.
   const pods = read(reader, 'GET pods in openshift-etcd', platform.listEtcdPods);
   const machines = read(reader, 'GET machines', platform.listMachines);
   const allCerts = readAllCerts(reader);
   return Promise.all(
-    Object.keys(cluster.masters).map(async (name): Promise<ObservedMaster> => {
-      const object = readNodeObject(reader, name);
-      const own = object.then((seen) => mapReading(seen, parseNode));
-      const [kubelet, secrets, seen] = await Promise.all([
+    Object.keys(access.cluster.masters).map(async (name): Promise<ObservedMaster> => {
+      const [node, kubelet, secrets, member] = await Promise.all([
+        readNodeObject(reader, name),
         readKubeletLease(reader, name),
         readOwnSecrets(reader, name),
-        silent[name] ? unknownMember(silent[name]) : observeOne(name),
+        silent[name] ? unknownMember(silent[name]) : observeMember(access, name),
       ]);
-      const node = await object;
-      const allMachines = await machines;
       const master: EtcdMaster = {
         name,
-        node: await own,
-        machine: await machineOf(name, node, machines),
-        pod: mapReading(await pods, (all: EtcdPodObject[]) => parseEtcdPod(all, name)),
+        node: mapReading(node, parseNode),
+        machine: machineOf(name, node, await machines),
+        pod: mapReading(await pods, (all) => parseEtcdPod(all, name)),
         kubelet,
-        host: seen.host,
-        view: seen.view,
         certificates: certificatesOf(name, secrets, await allCerts),
-        room: seen.room,
+        ...member,
       };
-      return { master, node, machines: allMachines };
+      return { master, node, machines: await machines };
     }),
   );
 }
@@ -170,16 +159,11 @@ function readNodeObject(reader: ApiSession, name: string): Promise<Reading<NodeO
   return read(reader, `GET nodes/${name}`, (api) => readNode(api, name));
 }
 
-export async function readMaster(reader: ApiSession, name: string): Promise<EtcdMaster['node']> {
-  return mapReading(await readNodeObject(reader, name), parseNode);
-}
-
-async function machineOf(
+function machineOf(
   name: string,
-  node: Reading<NodeObject>,
-  machines: Promise<Reading<MachineObject[] | undefined>>,
-): Promise<EtcdMaster['machine']> {
-  const all = await machines;
+  node: ObservedMaster['node'],
+  all: ObservedMaster['machines'],
+): EtcdMaster['machine'] {
   if (!all.known) return all;
   // Without the Node's annotation, a Machine may still name the node in its status.
   const annotations = valueOf(node)?.metadata?.annotations;
@@ -208,12 +192,13 @@ function readAllCerts(reader: ApiSession) {
   return read(reader, `GET secrets/${allCertsSecret}`, (api) => platform.readEtcdSecret(api, allCertsSecret));
 }
 
-export async function readCertificates(
-  reader: ApiSession,
-  node: string,
-): Promise<EtcdMaster['certificates']> {
-  const [secrets, allCerts] = await Promise.all([readOwnSecrets(reader, node), readAllCerts(reader)]);
-  return certificatesOf(node, secrets, allCerts);
+export async function readNodeAndCertificates(reader: ApiSession, name: string) {
+  const [node, secrets, allCerts] = await Promise.all([
+    readNodeObject(reader, name),
+    readOwnSecrets(reader, name),
+    readAllCerts(reader),
+  ]);
+  return { name, node: mapReading(node, parseNode), certificates: certificatesOf(name, secrets, allCerts) };
 }
 
 function certificatesOf(

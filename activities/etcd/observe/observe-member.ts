@@ -2,12 +2,12 @@ import type { EtcdHost, MemberView } from '../../../domain/cluster/etcd/observat
 import { type Reading, type Unknown, unknown } from '../../../domain/cluster/reading.ts';
 import { parsedReading, unreadable } from '../../cluster/readings.ts';
 import type { Values } from '../../connections/node/script-values.ts';
-import type { NodeTransport } from '../../connections/node/transport.ts';
 import { messageOf } from '../../failure.ts';
 import { parseFreeSpace, parseHost } from '../parse/host.ts';
 import { parseView, unknownView } from '../parse/member-view.ts';
+import { type NodeAccess, runScript } from '../run-script.ts';
 
-export interface MemberObservation {
+interface MemberObservation {
   view: MemberView;
   host: Reading<EtcdHost>;
   room: Reading<{ freeBytes: number }>;
@@ -17,46 +17,34 @@ export interface MemberObservation {
 const TIMEOUT_MS = 35_000;
 
 /** Queries only the member on one master. Throws only if `signal` aborts. */
-export async function queryMember(
-  transport: NodeTransport,
-  node: string,
-  signal: AbortSignal,
-): Promise<MemberView> {
+export async function queryMember(access: NodeAccess, node: string): Promise<MemberView> {
   try {
-    return parseView(await observe(transport, [node, 'member'], signal), `etcdctl on ${node}`);
+    const values = await runScript(access, node, ['observe-etcd.sh', 'member'], TIMEOUT_MS);
+    return parseView(values, `etcdctl on ${node}`);
   } catch (error) {
-    signal.throwIfAborted();
+    access.signal.throwIfAborted();
     return unknownView(unreadable(error, `${node}: observe-etcd.sh`));
   }
 }
 
 /** Queries the member on one master and inspects its disk. Throws only if `signal` aborts. */
-export async function observeMember(
-  transport: NodeTransport,
-  node: string,
-  signal: AbortSignal,
-): Promise<MemberObservation> {
+export async function observeMember(access: NodeAccess, node: string): Promise<MemberObservation> {
   const source = `${node}: observe-etcd.sh`;
   try {
-    const values = await observe(transport, [node], signal);
+    const values = await runScript(access, node, ['observe-etcd.sh'], TIMEOUT_MS);
     return {
       view: parseView(values, `etcdctl on ${node}`),
       host: hostOf(values, source),
       room: parsedReading(() => parseFreeSpace(values), source),
     };
   } catch (error) {
-    signal.throwIfAborted();
+    access.signal.throwIfAborted();
     return unknownMember(unreadable(error, source));
   }
 }
 
 export function unknownMember(why: Unknown): MemberObservation {
   return { view: unknownView(why), host: why, room: why };
-}
-
-function observe(transport: NodeTransport, args: [node: string, ...only: string[]], signal: AbortSignal) {
-  const script = 'observe-etcd.sh';
-  return transport.run({ node: args[0], script, runId: 'observe', args, timeoutMs: TIMEOUT_MS, signal });
 }
 
 /** Logs are unavailable without the container runtime, and missing evidence must not look like a healthy host. */

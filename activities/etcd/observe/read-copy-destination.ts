@@ -13,10 +13,8 @@ export async function readCopyDestination({
   if (!snapshots) return known({ recipient: '', freeBytes: 0 }, 'the inventory');
   const source = `the worker's ${snapshots.directory}`;
   try {
-    return known(
-      { recipient: snapshots.recipient, freeBytes: await freeBytesIn(snapshots.directory) },
-      source,
-    );
+    const freeBytes = await freeBytesIn(snapshots.directory);
+    return known({ recipient: snapshots.recipient, freeBytes }, source);
   } catch (error) {
     return unknown(messageOf(error), source);
   }

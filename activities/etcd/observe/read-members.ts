@@ -1,12 +1,13 @@
 import { hostsOf } from '../../../domain/cluster/etcd/addresses.ts';
 import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdMember } from '../../../domain/cluster/etcd/observation.ts';
-import { known, unknown } from '../../../domain/cluster/reading.ts';
+import { known } from '../../../domain/cluster/reading.ts';
 import type { MembersSeen } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
-import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import type { NodeTransport } from '../../connections/node/transport.ts';
-import { failure, failureTypeOf, messageOf } from '../../failure.ts';
+import { unreadable } from '../../cluster/readings.ts';
+import { failure } from '../../failure.ts';
+import type { Self } from '../parse/etcdctl.ts';
 import { withoutLogLines } from '../parse/lossless.ts';
+import { type NodeAccess, runScript } from '../run-script.ts';
 
 const READ_MS = 30_000;
 
@@ -17,26 +18,22 @@ interface MembersRead extends MembersSeen {
 
 /** Queries every surviving member on its own master. An unresponsive member's view is unknown. */
 export async function readAllMembers(
-  transport: NodeTransport,
-  { survivors, runId }: { survivors: Pick<EtcdParameters['executor'], 'node'>[]; runId: string },
-  signal: AbortSignal,
+  access: NodeAccess,
+  { survivors, runId }: { survivors: { node: string }[]; runId: string },
   also: 'revision'[] = [],
 ): Promise<MembersRead[]> {
-  return await Promise.all(
-    survivors.map(({ node }) => readMembers(transport, [node, ...also], { runId, signal })),
-  );
+  return await Promise.all(survivors.map(({ node }) => readMembers(access, node, runId, also)));
 }
 
 async function readMembers(
-  transport: NodeTransport,
-  args: [node: string, ...also: 'revision'[]],
-  { runId, signal }: { runId: string; signal: AbortSignal },
+  access: NodeAccess,
+  node: string,
+  runId: string,
+  also: string[],
 ): Promise<MembersRead> {
-  const [node] = args;
   const source = `etcdctl member list on ${node}`;
   try {
-    const script = 'read-members.sh';
-    const values = await transport.run({ node, script, runId, args, timeoutMs: READ_MS, signal });
+    const values = await runScript(access, node, ['read-members.sh', ...also], READ_MS, runId);
     const { self, members } = parseMembers(values['members'] ?? '');
     const revision = Number(values['revision'] ?? '');
     return {
@@ -45,8 +42,8 @@ async function readMembers(
       ...(values['revision'] && Number.isSafeInteger(revision) ? { revision } : {}),
     };
   } catch (error) {
-    signal.throwIfAborted();
-    const why = unknown(messageOf(error), source, failureTypeOf(error));
+    access.signal.throwIfAborted();
+    const why = unreadable(error, source);
     return { name: node, view: { self: why, members: why } };
   }
 }
@@ -55,31 +52,24 @@ async function readMembers(
  * Parses `etcdctl -w fields member list`: one `"Key" : value` per line, with decimal IDs. Throws on anything else,
  * because members missing from a truncated list would appear to be removed.
  */
-function parseMembers(text: string): {
-  self: { clusterId: string; memberId: string };
-  members: EtcdMember[];
-} {
+function parseMembers(text: string): { self: Self; members: EtcdMember[] } {
   const head: Record<string, string> = {};
   const members: EtcdMember[] = [];
-  for (const line of withoutLogLines(text)
-    .split('\n')
-    .filter((one) => one.trim() !== '')) {
+  for (const line of withoutLogLines(text).split('\n')) {
+    if (line.trim() === '') continue;
     const [, key = '', value = ''] = /^"(\w+)" : (.+)$/.exec(line.trim()) ?? [];
     if (key === '') throw new Error(`unexpected output from etcdctl member list: '${line.slice(0, 200)}'`);
-    if (key === 'ID') members.push(newMember(value));
-    else if (members.length === 0) head[key] = value;
-    else addTo(members.at(-1), key, value);
+    const member = members.at(-1);
+    if (key === 'ID')
+      members.push({ id: idOf(value), name: '', peerUrls: [], clientUrls: [], learner: false });
+    else if (member) addTo(member, key, value);
+    else head[key] = value;
   }
   const { ClusterID = '', MemberID = '' } = head;
   return { self: { clusterId: idOf(ClusterID), memberId: idOf(MemberID) }, members };
 }
 
-function newMember(id: string): EtcdMember {
-  return { id: idOf(id), name: '', peerUrls: [], clientUrls: [], learner: false };
-}
-
-function addTo(member: EtcdMember | undefined, key: string, value: string): void {
-  if (!member) return;
+function addTo(member: EtcdMember, key: string, value: string): void {
   if (key === 'Name') member.name = textOf(value);
   else if (key === 'PeerURL') member.peerUrls.push(urlOf(value));
   else if (key === 'ClientURL') member.clientUrls.push(urlOf(value));

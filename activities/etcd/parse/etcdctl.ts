@@ -4,7 +4,7 @@ import type { EtcdAlarm, EtcdMember, MemberStatus } from '../../../domain/cluste
 import type { Health } from '../../../domain/cluster/observation.ts';
 import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { redact, verbatim } from '../../redact.ts';
-import { fieldsIn, listIn, type Lossless, parseLossless, textIn } from './lossless.ts';
+import { listIn, type Lossless, parseLossless, textIn } from './lossless.ts';
 
 /**
  * Parsers for the `etcdctl -w json` output of 3.5 and 3.6, which omits zero, false and empty fields. Each throws on a
@@ -164,9 +164,9 @@ function count(raw: Lossless | undefined, what: string): number {
 }
 
 function fieldsOf(value: Lossless | undefined, what: string): Fields {
-  const fields = fieldsIn(value);
-  if (!fields) throw new Error(`${what}: missing`);
-  return fields;
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new Error(`${what}: missing`);
+  return value;
 }
 
 function listOf(value: Lossless | undefined, what: string): Lossless[] {

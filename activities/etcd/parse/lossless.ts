@@ -11,10 +11,6 @@ export function parseLossless(text: string): Lossless {
   return JSON.parse(withoutLogLines(text), keepDigits) as Lossless;
 }
 
-export function fieldsIn(value: Lossless | undefined): { [key: string]: Lossless } | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
-}
-
 export function listIn(value: Lossless | undefined): Lossless[] | undefined {
   return Array.isArray(value) ? value : undefined;
 }

@@ -5,15 +5,13 @@ import type {
   MasterNode,
 } from '../../../domain/cluster/etcd/observation.ts';
 import { conditionOf } from '../../cluster/parse-objects.ts';
-import { type Address, type LeaseObject, type NodeObject } from '../../connections/objects/objects.ts';
+import type { Address, LeaseObject, NodeObject } from '../../connections/objects/objects.ts';
 import type {
   ContainerStatus,
   EtcdPodObject,
   MachineObject,
 } from '../../connections/objects/platform-objects.ts';
 import { redact, verbatim } from '../../redact.ts';
-
-/** Converts a master's Kubernetes objects to domain types. */
 
 export function parseNode({ metadata = {}, status = {} }: NodeObject): MasterNode {
   const ready = conditionOf(status.conditions, 'Ready');
@@ -59,7 +57,6 @@ export function parseMachine(
   };
 }
 
-/** The etcd pod of one master. */
 export function parseEtcdPod(pods: EtcdPodObject[], node: string): EtcdPod {
   const pod = pods.find(({ metadata }) => metadata?.name === `etcd-${node}`);
   if (!pod) return { state: 'absent' };
@@ -100,15 +97,13 @@ function stateOf({ name = '', ready, restartCount, state = {}, lastState }: Cont
     ready: ready === true,
     ...phaseOf(state),
     restarts: restartCount ?? 0,
-    ...(ended === undefined
-      ? {}
-      : {
-          lastTermination: {
-            exitCode: ended.exitCode ?? -1,
-            reason: redact(ended.reason ?? '', 80),
-            message: redact(ended.message ?? '', 300),
-          },
-        }),
+    ...(ended && {
+      lastTermination: {
+        exitCode: ended.exitCode ?? -1,
+        reason: redact(ended.reason ?? '', 80),
+        message: redact(ended.message ?? '', 300),
+      },
+    }),
   };
 }
 

@@ -24,24 +24,18 @@ export function parseView(values: Values, source: string): MemberView {
     return { ...unknownView(unknown(detail, source)), read: known({ healthy: false, detail }, source) };
   }
   const responses = parseResponses(values['member'] ?? '');
-  const none = redact(values['memberError'] ?? '', 300);
-  const readResponse = <T>(name: string, parse: (stdout: string) => T): Reading<T> =>
-    readingOf(responses.get(name), parse, { source, none });
-  const status = readResponse('status', parseStatus);
-  const members = fromSameMember(readResponse('members', parseMembers), status);
+  const from = { source, none: redact(values['memberError'] ?? '', 300) };
+  const status = readingOf(responses.get('status'), parseStatus, from);
+  const members = fromSameMember(readingOf(responses.get('members'), parseMembers, from), status);
+  // Every response identifies its member, so one timeout does not hide which member sent the others.
+  const identified: Reading<{ self: Self }> = status.known || !members.known ? status : members;
   return {
-    // Every response identifies its member, so one timeout does not hide which member sent the others.
-    self: mapReading<{ self: Self }, Self>(
-      status.known || !members.known ? status : members,
-      ({ self }) => self,
-    ),
+    self: mapReading(identified, ({ self }) => self),
     status: mapReading(status, (value) => value.status),
     members: mapReading(members, (value) => value.members),
-    read: readHealth(responses.get('read'), { source, none }),
-    alarms: readResponse('alarms', parseAlarms),
-    reach: members.known
-      ? reachabilityOf(responses.get('reach'), members.value.members, { source, none })
-      : members,
+    read: readHealth(responses.get('read'), from),
+    alarms: readingOf(responses.get('alarms'), parseAlarms, from),
+    reach: members.known ? reachabilityOf(responses.get('reach'), members.value.members, from) : members,
   };
 }
 
@@ -80,19 +74,11 @@ const etcdctlFaults = /private key does not match|no such file or directory|fail
 
 /** A member without quorum rejects a linearizable read or times out. */
 function readHealth(response: EtcdctlResponse | undefined, from: ResponseOrigin): Reading<Health> {
-  const { source } = from;
-  if (!response || (response.code !== 0 && etcdctlFaults.test(response.error))) {
-    return readingOf(response, () => ({ healthy: false, detail: '' }), from);
+  if (response && response.code !== 0 && !etcdctlFaults.test(response.error)) {
+    const detail = redact(response.error, 200) || `exit code ${response.code}`;
+    return known({ healthy: false, detail }, from.source);
   }
-  if (response.code !== 0)
-    return known(
-      { healthy: false, detail: redact(response.error, 200) || `exit code ${response.code}` },
-      source,
-    );
-  return mapReading(
-    parsedReading(() => parseRead(response.stdout), source),
-    () => ({ healthy: true, detail: 'responded' }),
-  );
+  return mapReading(readingOf(response, parseRead, from), () => ({ healthy: true, detail: 'responded' }));
 }
 
 /** The exit code is ignored, because it only indicates whether all members are healthy. */
@@ -107,9 +93,9 @@ function reachabilityOf(
 }
 
 /** Unknown if the member list and the status came from different members. */
-function fromSameMember<T extends { self: { clusterId: string; memberId: string } }>(
+function fromSameMember<T extends { self: Self }>(
   list: Reading<T>,
-  status: Reading<ReturnType<typeof parseStatus>>,
+  status: Reading<{ self: Self }>,
 ): Reading<T> {
   if (!list.known || !status.known) return list;
   const [statusSender, listSender] = [status.value.self, list.value.self];

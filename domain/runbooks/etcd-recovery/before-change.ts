@@ -127,6 +127,6 @@ function checkTargetUnchanged(
     : `Node ${target.node} was recreated or changed its addresses since the plan was made`;
 }
 
-function isSame(left: string[], right: string[]): boolean {
+export function isSame(left: string[], right: string[]): boolean {
   return left.toSorted().join(' ') === right.toSorted().join(' ');
 }

@@ -34,17 +34,8 @@ for (const [runtime, quoted] of Object.entries({
 
 test('the output of a released script is parsed even if it contains an etcdctl warning', async (t) => {
   const hash = `${hashOutput('8', '9')}\n\n{"level":"warn","msg":"unrecognized environment variable"}\n`;
-  assert.equal(
-    (
-      await readHash(
-        stubTransport(async () => ({ hash })),
-        'master-1',
-        9,
-        t.signal,
-      )
-    ).hash,
-    '77',
-  );
+  const transport = stubTransport(async () => ({ hash }));
+  assert.equal((await readHash({ transport, signal: t.signal }, 'master-1', 9)).hash, '77');
 });
 
 test('programs are found in pipelines, substitutions and behind wrappers, but not in text', () => {

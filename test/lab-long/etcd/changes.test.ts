@@ -81,11 +81,11 @@ async function parametersFor(node: string): Promise<EtcdParameters> {
 }
 
 test('a snapshot is taken, verified, and copied with encryption that only the private key can decrypt', async () => {
-  const snapshot = await takeSnapshot(transport, parameters, signal);
+  const snapshot = await takeSnapshot({ transport, signal }, parameters);
   assert.equal(snapshot.changed, true);
   const { stdout } = await lab.sh('master-0', ['stat', '-c', '%a %s', snapshot.path]);
   assert.equal(stdout.trim(), `600 ${snapshot.bytes}`);
-  assert.equal((await takeSnapshot(transport, parameters, signal)).changed, false);
+  assert.equal((await takeSnapshot({ transport, signal }, parameters)).changed, false);
   const left = await lab.sh('master-0', ['sh', '-c', 'ls -A /var/lib/etcd']);
   assert.doesNotMatch(left.stdout, /cpr-snapshot/, 'no temporary file remains in the data directory');
 
@@ -123,11 +123,11 @@ test('current certificates are not renewed', async () => {
 });
 
 test('data is quarantined, and can be restored while its member is still listed', async () => {
-  const { directory, changed } = await quarantineEtcd(transport, parameters, signal);
+  const { directory, changed } = await quarantineEtcd({ transport, signal }, parameters);
   assert.equal(changed, true);
   const { stdout } = await lab.sh(NODE, ['ls', directory]);
   assert.match(stdout, /^member$/m);
-  assert.equal((await restoreEtcd(transport, parameters, signal)).changed, true);
+  assert.equal((await restoreEtcd({ transport, signal }, parameters)).changed, true);
   await untilThreeVoters(lab, 'master-0');
   const left = await lab.sh(NODE, ['ls', '-A', '/var/lib/etcd']);
   assert.doesNotMatch(left.stdout, /quarantine/);
@@ -137,12 +137,14 @@ test('only the failed member is removed, its data cannot be restored, and its re
   await untilSettled(lab, 2);
   const fresh = { ...(await parametersFor(NODE)), runId: 'er-acts-2' };
   await faultNamed('etcd-data-lost').break(lab, NODE, { progress });
-  const removed = await removeMember(transport, fresh, signal);
+  const removed = await removeMember({ transport, signal }, fresh);
   assert.equal(removed.changed, true);
-  assert.equal((await removeMember(transport, fresh, signal)).changed, false);
-  await assert.rejects(restoreEtcd(transport, fresh, signal), (error) => isFailure(error, 'MemberRemoved'));
+  assert.equal((await removeMember({ transport, signal }, fresh)).changed, false);
+  await assert.rejects(restoreEtcd({ transport, signal }, fresh), (error) =>
+    isFailure(error, 'MemberRemoved'),
+  );
   await untilThreeVoters(lab, 'master-0', 15);
-  assert.equal((await removeMember(transport, fresh, signal)).changed, false);
+  assert.equal((await removeMember({ transport, signal }, fresh)).changed, false);
   const members = await memberLines(lab, 'master-0');
   assert.equal(members.length, 3);
   assert.ok(members.every((line) => !line.startsWith(fresh.target.member?.id ?? 'none')));

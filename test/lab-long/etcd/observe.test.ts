@@ -60,7 +60,7 @@ async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sig
   let before: Sighting | undefined;
   let lastVerdict = '';
   for (;;) {
-    const observation = await observeEtcd(cluster, transport, { before, signal });
+    const observation = await observeEtcd({ cluster, transport, signal }, { before });
     const verdict = decide(observation);
     before = sightingOf(observation);
     if (describeVerdict(verdict) !== lastVerdict)
@@ -74,15 +74,15 @@ async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sig
 
 test('a healthy cluster is fully observed and needs no recovery', async (t) => {
   await untilSettled(lab, 2);
-  const observation = await observeEtcd(cluster, transport, { signal });
+  const observation = await observeEtcd({ cluster, transport, signal });
   t.diagnostic(`three masters in ${observation.cost.milliseconds} ms, ${observation.cost.apiCalls} calls`);
   const verdict = decide(observation);
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdHealthy', describeVerdict(verdict));
-  assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
+  assert.equal((await readQuorumGuard({ cluster, transport, signal })).gate, 'open');
 });
 
 test('a healthy cluster passes verification, with identical data on all members at one revision', async () => {
-  const { clusterId, survivors, members } = clusterViewOf(await observeEtcd(cluster, transport, { signal }));
+  const { clusterId, survivors, members } = clusterViewOf(await observeEtcd({ cluster, transport, signal }));
   const all = survivors.map(({ master, memberId }) => ({
     node: master.name,
     memberId,
@@ -107,7 +107,7 @@ test('a healthy cluster passes verification, with identical data on all members 
   };
   const input = { cluster: lab.name, pins, soakMs: 5_000, timeoutMs: 5 * 60_000 };
   for (const goal of ['rolled-out', 'voter', 'recovered'] as const)
-    await awaitEtcd(cluster, transport, { ...input, goal }, signal);
+    await awaitEtcd({ cluster, transport, signal }, { ...input, goal });
 });
 
 const cases: [fault: string, cause: FaultKind][] = [

@@ -54,3 +54,7 @@ export interface MemberRef {
   memberId: string;
   peerUrls: string[];
 }
+
+export function survivorsIn({ survivors }: EtcdParameters, separator: string): string {
+  return survivors.map(({ node }) => node).join(separator);
+}

@@ -2,7 +2,7 @@ import { memberStateText } from '../../../cluster/etcd/assessment/member-state.t
 import { etcdScripts } from '../../../cluster/etcd/names.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { EtcdStep } from '../context.ts';
-import type { EtcdParameters } from '../plan/parameters.ts';
+import { survivorsIn } from '../plan/parameters.ts';
 import { needsUpdate } from '../plan/strategy.ts';
 
 /** Covers the change and confirming it with every survivor. */
@@ -90,7 +90,3 @@ export const updateMember: EtcdStep = {
   },
   advice: memberUnchangedAdvice,
 };
-
-function survivorsIn({ survivors }: EtcdParameters, separator: string): string {
-  return survivors.map(({ node }) => node).join(separator);
-}

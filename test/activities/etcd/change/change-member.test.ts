@@ -48,11 +48,14 @@ describe('removing a member', { concurrency }, () => {
 
   it('removes only the approved member by ID, once, and waits until no survivor lists it', async (t) => {
     const masters = fakeMasters(t);
-    const { changed } = await removeMember(masters.transport, etcdParameters(), signal);
+    const { changed } = await removeMember({ transport: masters.transport, signal }, etcdParameters());
     assert.equal(changed, true);
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
     assert.match(removals(masters).join(), new RegExp(`member remove ${broken}$`));
-    assert.equal((await removeMember(masters.transport, etcdParameters(), signal)).changed, false);
+    assert.equal(
+      (await removeMember({ transport: masters.transport, signal }, etcdParameters())).changed,
+      false,
+    );
     assert.equal(removals(masters).length, 1);
   });
 
@@ -60,7 +63,10 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${another} master-2 ${peerOf('master-2')}`]);
-    assert.equal((await removeMember(masters.transport, etcdParameters(), signal)).changed, false);
+    assert.equal(
+      (await removeMember({ transport: masters.transport, signal }, etcdParameters())).changed,
+      false,
+    );
     assert.deepEqual(ids(masters)[2], another);
     assert.deepEqual(removals(masters), []);
   });
@@ -70,7 +76,7 @@ describe('removing a member', { concurrency }, () => {
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${broken} master-2 https://10.0.0.99:2380`]);
     await assert.rejects(
-      removeMember(masters.transport, etcdParameters(), signal),
+      removeMember({ transport: masters.transport, signal }, etcdParameters()),
       fails('PreconditionFailed', /10\.0\.0\.99/),
     );
     assert.deepEqual(removals(masters), []);
@@ -80,14 +86,14 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     const foreign = etcdParameters({ clusterId: 'abc' });
     await assert.rejects(
-      removeMember(masters.transport, foreign, signal),
+      removeMember({ transport: masters.transport, signal }, foreign),
       fails('PreconditionFailed', /cluster/),
     );
     const [executor] = etcdParameters().survivors;
     assert.ok(executor);
     const moved = etcdParameters({ executor: { ...executor, memberId: another } });
     await assert.rejects(
-      removeMember(masters.transport, moved, signal),
+      removeMember({ transport: masters.transport, signal }, moved),
       fails('PreconditionFailed', /the local member is/),
     );
     assert.deepEqual(removals(masters), []);
@@ -98,13 +104,16 @@ describe('removing a member', { concurrency }, () => {
     const [one = '', , three = ''] = masters.members();
     const hostile = `${memberIds['master-1']} master-1","ID":${BigInt(`0x${broken}`)} ${peerOf('master-1')}`;
     masters.setMembers([one, hostile, three]);
-    await removeMember(masters.transport, etcdParameters(), signal);
+    await removeMember({ transport: masters.transport, signal }, etcdParameters());
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
   });
 
   it('is not repeated when the script result was lost', async (t) => {
     const masters = fakeMasters(t);
-    const { changed } = await removeMember(losingReplies(masters.transport), etcdParameters(), signal);
+    const { changed } = await removeMember(
+      { transport: losingReplies(masters.transport), signal },
+      etcdParameters(),
+    );
     assert.equal(changed, true);
     assert.equal(removals(masters).length, 1);
   });
@@ -112,7 +121,10 @@ describe('removing a member', { concurrency }, () => {
   it('is not repeated when the response from etcd was lost', async (t) => {
     const masters = fakeMasters(t);
     masters.writeShared('loses-reply');
-    assert.equal((await removeMember(masters.transport, etcdParameters(), signal)).changed, true);
+    assert.equal(
+      (await removeMember({ transport: masters.transport, signal }, etcdParameters())).changed,
+      true,
+    );
   });
 
   it('fails with a retryable error and keeps the member when etcd refuses', async (t) => {
@@ -122,7 +134,7 @@ describe('removing a member', { concurrency }, () => {
       'Error: etcdserver: re-configuration failed due to not enough started members',
     );
     await assert.rejects(
-      removeMember(masters.transport, etcdParameters(), signal),
+      removeMember({ transport: masters.transport, signal }, etcdParameters()),
       fails('OutcomeUnknown', /not enough started/),
     );
     assert.equal(masters.members().length, 3);
@@ -139,7 +151,7 @@ describe('removing a member', { concurrency }, () => {
         .concat('\n'),
     );
     await assert.rejects(
-      removeMember(masters.transport, etcdParameters(), signal),
+      removeMember({ transport: masters.transport, signal }, etcdParameters()),
       fails('MembershipUnclear', /master-1 lists it at/),
     );
   });
@@ -148,7 +160,7 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
     await assert.rejects(
-      removeMember(masters.transport, etcdParameters(), signal),
+      removeMember({ transport: masters.transport, signal }, etcdParameters()),
       fails('MembershipUnclear', /master-1 does not respond/),
     );
   });
@@ -160,7 +172,7 @@ describe('removing a member', { concurrency }, () => {
       executor: { node: 'master-2', memberId: broken, peerUrls: target.member?.peerUrls ?? [] },
     });
     await assert.rejects(
-      removeMember(masters.transport, itself, signal),
+      removeMember({ transport: masters.transport, signal }, itself),
       fails('PreconditionFailed', /itself/),
     );
     assert.equal(masters.members().length, 3);
@@ -176,11 +188,14 @@ describe('updating a peer URL', { concurrency }, () => {
 
   it('updates the approved member once, and can be rolled back', async (t: TestContext) => {
     const masters = fakeMasters(t);
-    assert.equal((await updateMember(masters.transport, inPlace(), to, signal)).changed, true);
+    assert.equal((await updateMember({ transport: masters.transport, signal }, inPlace(), to)).changed, true);
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.22/);
-    assert.equal((await updateMember(masters.transport, inPlace(), to, signal)).changed, false);
     assert.equal(
-      (await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal)).changed,
+      (await updateMember({ transport: masters.transport, signal }, inPlace(), to)).changed,
+      false,
+    );
+    assert.equal(
+      (await updateMember({ transport: masters.transport, signal }, inPlace(), [peerOf('master-2')])).changed,
       true,
     );
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
@@ -188,16 +203,18 @@ describe('updating a peer URL', { concurrency }, () => {
 
   it('refuses a late update after a rollback', async (t) => {
     const masters = fakeMasters(t);
-    const back = await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal);
+    const back = await updateMember({ transport: masters.transport, signal }, inPlace(), [
+      peerOf('master-2'),
+    ]);
     assert.equal(back.changed, false);
     // Simulates an attempt that lost its worker and was still waiting on the node.
     await assert.rejects(
-      updateMember(masters.transport, inPlace(), to, signal),
+      updateMember({ transport: masters.transport, signal }, inPlace(), to),
       fails('PreconditionFailed', /aborted on this node/),
     );
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
     assert.equal(
-      (await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal)).changed,
+      (await updateMember({ transport: masters.transport, signal }, inPlace(), [peerOf('master-2')])).changed,
       false,
       'a second rollback changes nothing',
     );
@@ -207,7 +224,7 @@ describe('updating a peer URL', { concurrency }, () => {
     const masters = fakeMasters(t);
     const elsewhere = ['https://10.6.6.6:2380'];
     await assert.rejects(
-      updateMember(masters.transport, inPlace(), elsewhere, signal),
+      updateMember({ transport: masters.transport, signal }, inPlace(), elsewhere),
       fails('PreconditionFailed'),
     );
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
@@ -216,7 +233,10 @@ describe('updating a peer URL', { concurrency }, () => {
   it('refuses if the member was removed', async (t) => {
     const masters = fakeMasters(t);
     masters.setMembers(masters.members().slice(0, 2));
-    await assert.rejects(updateMember(masters.transport, inPlace(), to, signal), fails('PreconditionFailed'));
+    await assert.rejects(
+      updateMember({ transport: masters.transport, signal }, inPlace(), to),
+      fails('PreconditionFailed'),
+    );
   });
 });
 
@@ -226,12 +246,15 @@ describe('data of a removed member', () => {
     const all = masters.members();
     masters.of('master-1').write('fake/member-silent', '');
     await assert.rejects(
-      restoreEtcd(masters.transport, etcdParameters(), signal),
+      restoreEtcd({ transport: masters.transport, signal }, etcdParameters()),
       fails('MembershipUnclear'),
     );
     const removed = fakeMasters(t);
     removed.setMembers(all.slice(0, 2));
-    await assert.rejects(restoreEtcd(removed.transport, etcdParameters(), signal), fails('MemberRemoved'));
+    await assert.rejects(
+      restoreEtcd({ transport: removed.transport, signal }, etcdParameters()),
+      fails('MemberRemoved'),
+    );
     assert.equal(removed.of('master-2').calls().length, 0);
   });
 
@@ -240,12 +263,12 @@ describe('data of a removed member', () => {
     const on = masters.of('master-2');
     const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
     const before = on.read(manifest);
-    await quarantineEtcd(masters.transport, etcdParameters(), signal);
+    await quarantineEtcd({ transport: masters.transport, signal }, etcdParameters());
     // Simulates a script that was killed while the manifest was removed.
     rmSync(join(on.root, manifest));
     masters.setMembers(masters.members().slice(0, 2));
     await assert.rejects(
-      restoreEtcd(masters.transport, etcdParameters(), signal),
+      restoreEtcd({ transport: masters.transport, signal }, etcdParameters()),
       fails('MemberRemoved', /its data was not restored; the manifest is in place/),
     );
     assert.equal(on.read(manifest), before);

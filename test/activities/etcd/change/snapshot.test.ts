@@ -38,7 +38,7 @@ describe('a snapshot', { concurrency }, () => {
   it('is taken on the executor, is readable only by root, and leaves nothing in the data directory', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
-    const taken = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const taken = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     const file = join(on.root, onNode);
     assert.deepEqual(
       { path: taken.path, bytes: taken.bytes, sha256: taken.sha256, revision: taken.revision },
@@ -51,9 +51,9 @@ describe('a snapshot', { concurrency }, () => {
 
   it('is taken only once per run, even if the cluster has new revisions', async (t) => {
     const masters = fakeMasters(t);
-    const first = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const first = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     masters.writeShared('revision', '9999');
-    const second = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const second = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     assert.deepEqual({ ...second, changed: true, sentence: first.sentence }, first);
     assert.equal(second.changed, false);
   });
@@ -61,7 +61,7 @@ describe('a snapshot', { concurrency }, () => {
   it('is retaken after an hour, and the old one is kept', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
-    const first = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const first = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     const old = readFileSync(join(on.root, onNode));
     const takenAt = statSync(join(on.root, onNode)).mtimeMs;
     const aged = (minutes: number) => {
@@ -69,17 +69,23 @@ describe('a snapshot', { concurrency }, () => {
       utimesSync(join(on.root, onNode), then, then);
     };
     aged(55);
-    assert.equal((await takeSnapshot(masters.transport, etcdParameters(), signal)).changed, false);
+    assert.equal(
+      (await takeSnapshot({ transport: masters.transport, signal }, etcdParameters())).changed,
+      false,
+    );
     aged(65);
     masters.writeShared('revision', '9999');
-    const second = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const second = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     assert.deepEqual([second.changed, second.revision], [true, 9999]);
     assert.notEqual(second.sha256, first.sha256);
     const files = readdirSync(join(on.root, onNode, '..'));
     const kept = files.find((name) => /^snapshot-\d{8}T\d{6}Z\.db$/.test(name)) ?? '';
     assert.deepEqual(readFileSync(join(on.root, onNode, '..', kept)), old);
     assert.ok(files.includes(kept.replace(/db$/, 'record')));
-    assert.equal((await takeSnapshot(masters.transport, etcdParameters(), signal)).changed, false);
+    assert.equal(
+      (await takeSnapshot({ transport: masters.transport, signal }, etcdParameters())).changed,
+      false,
+    );
   });
 
   it('is taken, and sent if large, at the lowest priority to protect the local member', async (t) => {
@@ -92,7 +98,7 @@ sha256sum() { nice >>"$CPR_ROOT/fake/niceness"; command sha256sum "$@"; }
 head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] || command head "$@"; }
 `,
     );
-    const { sha256: hash } = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const { sha256: hash } = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     const niceness = (file: string) => [...new Set(on.read(file).trim().split('\n'))];
     assert.deepEqual(niceness('fake/niceness'), ['19']);
     const sentAt = async () => {
@@ -133,7 +139,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
       const masters = fakeMasters(t);
       masters.of('master-0').write(file, content);
       await assert.rejects(
-        takeSnapshot(masters.transport, etcdParameters(), signal),
+        takeSnapshot({ transport: masters.transport, signal }, etcdParameters()),
         fails('SnapshotNotVerified', message),
       );
       assert.equal(masters.of('master-0').has(onNode), false);
@@ -145,7 +151,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/revision', '5000');
     await assert.rejects(
-      takeSnapshot(masters.transport, etcdParameters(), signal),
+      takeSnapshot({ transport: masters.transport, signal }, etcdParameters()),
       fails('SnapshotNotVerified', /older than 5000/),
     );
   });
@@ -154,7 +160,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-0').write('fake/full', '');
     await assert.rejects(
-      takeSnapshot(masters.transport, etcdParameters(), signal),
+      takeSnapshot({ transport: masters.transport, signal }, etcdParameters()),
       fails('NodeScriptFailed', /bytes are free/),
     );
     assert.equal(
@@ -168,10 +174,10 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
 
   it('is refused if it was modified afterward', async (t) => {
     const masters = fakeMasters(t);
-    await takeSnapshot(masters.transport, etcdParameters(), signal);
+    await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     masters.of('master-0').write(onNode, 'something else');
     await assert.rejects(
-      takeSnapshot(masters.transport, etcdParameters(), signal),
+      takeSnapshot({ transport: masters.transport, signal }, etcdParameters()),
       fails('NodeScriptFailed', /does not match its record/),
     );
   });
@@ -180,7 +186,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
     await assert.rejects(
-      takeSnapshot(masters.transport, etcdParameters(), signal),
+      takeSnapshot({ transport: masters.transport, signal }, etcdParameters()),
       fails('MembershipUnclear'),
     );
   });
@@ -201,7 +207,7 @@ async function setUp(t: TestContext): Promise<Fixture> {
   const parent = mkdtempSync(join(tmpdir(), 'cpr-copies-'));
   t.after(() => rmSync(parent, { recursive: true }));
   const directory = join(parent, 'copies');
-  const taken = await takeSnapshot(masters.transport, etcdParameters(), signal);
+  const taken = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
   return {
     masters,
     directory,
@@ -236,7 +242,7 @@ describe('a snapshot copy', { concurrency }, () => {
     const on = masters.of('master-0');
     const then = statSync(join(on.root, onNode)).mtimeMs / 1000 - 7_200;
     utimesSync(join(on.root, onNode), then, then);
-    const later = await takeSnapshot(masters.transport, etcdParameters(), signal);
+    const later = await takeSnapshot({ transport: masters.transport, signal }, etcdParameters());
     // Copy names have a resolution of one second.
     await sleep(1_100);
     const snapshots = { directory, recipient, keep: { copies: 5 } };

@@ -63,10 +63,12 @@ async function waiting(
   return {
     fake,
     waited: awaitEtcd(
-      fake.cluster,
-      fake.transport,
+      {
+        cluster: fake.cluster,
+        transport: fake.transport,
+        signal: input.soakMs === -1 ? AbortSignal.abort() : signal,
+      },
       fullInput,
-      input.soakMs === -1 ? AbortSignal.abort() : signal,
     ),
   };
 }
@@ -309,7 +311,7 @@ describe('the quorum guard', { concurrency: 2 }, () => {
       ];
     });
     const { cluster, transport } = await fakeEtcd(t, { api });
-    assert.deepEqual(await readQuorumGuard(cluster, transport, signal), {
+    assert.deepEqual(await readQuorumGuard({ cluster, transport, signal }), {
       latestAvailableRevision: 2,
       gate: 'shut',
       because: `RevisionControllerDegraded=True (SyncError): ${message}`,
@@ -318,14 +320,14 @@ describe('the quorum guard', { concurrency: 2 }, () => {
 
   it('is open when the operator is healthy', async (t) => {
     const { cluster, transport } = await fakeEtcd(t);
-    assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
+    assert.equal((await readQuorumGuard({ cluster, transport, signal })).gate, 'open');
   });
 
   it('is unknown when the operator cannot be read', async (t) => {
     const { cluster, transport } = await fakeEtcd(t, {
       api: ({ path }) => (path.endsWith('/etcds/cluster') ? refused(503, 'no leader') : undefined),
     });
-    const guard = await readQuorumGuard(cluster, transport, signal);
+    const guard = await readQuorumGuard({ cluster, transport, signal });
     assert.equal(guard.gate, 'unknown');
     assert.match(guard.because, /no leader/);
   });

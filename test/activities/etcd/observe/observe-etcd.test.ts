@@ -13,7 +13,7 @@ import { fakeEtcd, type FakeEtcd, gone, observeEtcdOutput, secretKey } from '../
 const { signal } = new AbortController();
 
 function observe({ cluster, transport }: FakeEtcd): Promise<EtcdObservation> {
-  return observeEtcd(cluster, transport, { signal });
+  return observeEtcd({ cluster, transport, signal });
 }
 
 async function observeWith(
@@ -141,7 +141,7 @@ describe('observeEtcd', { concurrency: 2 }, () => {
       api: unknown('no route', 'GET /version', 'ApiUnreachable'),
       masters: { 'master-1': unknown('timed out', 'ssh', 'NodeUnreachable') },
     };
-    const seen = await observeEtcd(cluster, transport, { silent, signal });
+    const seen = await observeEtcd({ cluster, transport, signal }, { silent });
     assert.deepEqual(api.calls, []);
     assert.deepEqual(ran.sort(), ['master-0 observe-etcd.sh', 'master-2 observe-etcd.sh']);
     assert.equal(whyOf(seen.masters[1]?.host), 'timed out');
@@ -187,8 +187,8 @@ describe('observeEtcd', { concurrency: 2 }, () => {
   it('keeps the conclusion of the previous observation', async (t) => {
     const { cluster, transport } = await fakeEtcd(t);
     const before = { fault: 'x', since: 'a', rollOut: 'r', rollOutSince: 'a', last: 'a' };
-    assert.deepEqual((await observeEtcd(cluster, transport, { before, signal })).before, before);
-    assert.equal(sightingOf(await observeEtcd(cluster, transport, { signal })), undefined);
+    assert.deepEqual((await observeEtcd({ cluster, transport, signal }, { before })).before, before);
+    assert.equal(sightingOf(await observeEtcd({ cluster, transport, signal })), undefined);
   });
 
   it('reports free space for copies, even if the directory does not exist yet', async (t) => {
@@ -209,6 +209,6 @@ describe('observeEtcd', { concurrency: 2 }, () => {
         throw new Error('connection closed');
       },
     });
-    await assert.rejects(observeEtcd(cluster, transport, { signal: stop.signal }), /stopped/);
+    await assert.rejects(observeEtcd({ cluster, transport, signal: stop.signal }), /stopped/);
   });
 });
