@@ -1,5 +1,6 @@
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
+import type { StepText } from '../../../run/step.ts';
 import { deletionHint, type EtcdStep } from '../context.ts';
 import { shownRecipient } from '../snapshots/copies.ts';
 
@@ -8,40 +9,63 @@ import { shownRecipient } from '../snapshots/copies.ts';
  * leave time for a leader election. If all fail quickly, the step blocks after three minutes.
  */
 const retry = { initialInterval: '10s', maximumInterval: '1m', maximumAttempts: 5 } as const;
-const snapshotTimeouts: StepTimeouts = { startToCloseTimeout: '20m', scheduleToCloseTimeout: '1h', retry };
+export const snapshotTimeouts: StepTimeouts = {
+  startToCloseTimeout: '20m',
+  scheduleToCloseTimeout: '1h',
+  retry,
+};
 const copyTimeouts: StepTimeouts = { startToCloseTimeout: '135m', scheduleToCloseTimeout: '5h', retry };
 
-export const snapshot: EtcdStep = {
-  id: 'snapshot',
-  title: 'Take an etcd snapshot',
-  text: ({ pins: { executor, runId } }) => ({
+/** The parameters that the snapshot steps of EtcdRecovery and EtcdSpace have in common. */
+interface SnapshotTarget {
+  runId: string;
+  executor: { node: string };
+}
+
+/** `contents`: what the snapshot contains. `floor`: when the revision that it must have reached is read. */
+export function snapshotText({ executor, runId }: SnapshotTarget, contents: string, floor: string): StepText {
+  return {
     sentence: `Take an etcd snapshot through ${executor.node} and verify it`,
     target: executor.node,
     changes: {
       what: `${snapshotDirectory(runId)} on ${executor.node}`,
       from: 'absent',
-      to: 'a snapshot of the whole cluster, mode 0600',
+      to: `a snapshot of ${contents}, mode 0600`,
     },
     undo: 'not needed: the snapshot is kept',
-    proof:
-      "the integrity trailer and pages are valid, and the revision is at least the cluster's revision when the snapshot was started",
-  }),
+    proof: `the integrity trailer and pages are valid, and the revision is at least the cluster's revision ${floor}`,
+  };
+}
+
+/** Recorded before the activity, which also leaves files if it fails partway. */
+export function partialSnapshotNote({ executor: { node }, runId }: SnapshotTarget): string {
+  const directory = snapshotDirectory(runId);
+  const beside = `/var/lib/etcd/.cpr-snapshot-${runId}.*`;
+  return `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${deletionHint(node, `${directory} ${beside}`)}`;
+}
+
+export function snapshotNote(
+  { executor: { node }, runId }: SnapshotTarget,
+  path: string,
+  details: string,
+): string {
+  return `${path} on ${node}: etcd snapshot at ${details}. It contains every Secret in the cluster. ${deletionHint(node, snapshotDirectory(runId))}`;
+}
+
+export const snapshot: EtcdStep = {
+  id: 'snapshot',
+  title: 'Take an etcd snapshot',
+  text: ({ pins }) => snapshotText(pins, 'the whole cluster', 'when the snapshot was started'),
   script: etcdScripts.always.snapshot,
   run: async (context) => {
     const { cluster, pins } = context.plan;
-    const { node } = pins.executor;
-    const directory = snapshotDirectory(pins.runId);
-    const beside = `/var/lib/etcd/.cpr-snapshot-${pins.runId}.*`;
-    context.keep(
-      'snapshot',
-      `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${deletionHint(node, `${directory} ${beside}`)}`,
-    );
+    context.keep('snapshot', partialSnapshotNote(pins));
     try {
       const taken = await context.activities.takeSnapshot({ cluster, pins }, snapshotTimeouts);
       const { changed, sentence, path, sha256, bytes, revision } = taken;
       context.memory.snapshot = { path, sha256, bytes, revision };
-      const what = `${path} on ${node}: etcd snapshot at revision ${revision}, ${bytes} bytes, SHA-256 ${sha256}. It contains every Secret in the cluster.`;
-      context.keep('snapshot', `${what} ${deletionHint(node, directory)}`);
+      const details = `revision ${revision}, ${bytes} bytes, SHA-256 ${sha256}`;
+      context.keep('snapshot', snapshotNote(pins, path, details));
       return { changed, sentence };
     } catch (error) {
       const { type, message } = context.describeFailure(error);
