@@ -2,14 +2,9 @@ import type { ActivityResult } from '../../run/activities.ts';
 import type { StepContext, StepTimeouts } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
 import type { QuorumActivities, QuorumActivityInput } from './activities.ts';
-import type { QuorumParameters, QuorumPlan } from './plan/parameters.ts';
+import type { QuorumPlan } from './plan/parameters.ts';
 
-export type QuorumStep = Step<QuorumPlanInput, QuorumContext>;
-
-export interface QuorumPlanInput {
-  cluster: string;
-  pins: QuorumParameters;
-}
+export type QuorumStep = Step<QuorumActivityInput, QuorumContext>;
 
 /** The operations available to an EtcdQuorumRestore step. */
 export interface QuorumContext extends StepContext<

@@ -10,7 +10,7 @@ import {
   highestRevision,
   type Inspection,
   lastWriteIn,
-  type ReachableMaster,
+  mastersWhere,
   reachedIn,
   unreachableMasters,
 } from './inspection.ts';
@@ -99,18 +99,14 @@ function parametersFor(
   const peers = reachedIn(inspection).find(({ name }) => name === chosen.first)?.peers ?? [];
   const silent = unreachableMasters(inspection);
   const until = lastWriteIn(inspection);
-  const namesOf = (is: (master: ReachableMaster) => boolean | undefined) =>
-    reachedIn(inspection)
-      .filter(is)
-      .map(({ name }) => name);
   return {
     ...chosen,
     runId,
     scripts: Object.fromEntries(scriptsOf(quorumSteps).map((name) => [name, scripts[name] ?? ''])),
     hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
-    quarantineBeside: namesOf(({ host }) => canQuarantineBeside(host)),
-    unauthenticated: namesOf(({ unauthenticated }) => unauthenticated),
-    arbiters: namesOf(({ isArbiter }) => isArbiter),
+    quarantineBeside: mastersWhere(inspection, ({ host }) => canQuarantineBeside(host)),
+    unauthenticated: mastersWhere(inspection, ({ unauthenticated }) => unauthenticated),
+    arbiters: mastersWhere(inspection, ({ isArbiter }) => isArbiter),
     silent,
     off: silent.filter((node) => request.restore?.off?.includes(node)),
     lastSeen: { revision: highestRevision(inspection), ...(until && { until }) },

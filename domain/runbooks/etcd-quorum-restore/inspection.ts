@@ -66,7 +66,7 @@ export interface Contents {
 export interface Progress {
   revision: number;
   /** The last master kubelet heartbeat in the data. Every write acknowledged before then is included. */
-  until?: string;
+  until?: string | undefined;
 }
 
 export interface Directory {
@@ -98,6 +98,16 @@ export type ReachableMaster = EtcdNodeState & { name: string };
 
 export function reachedIn({ masters }: Inspection): ReachableMaster[] {
   return masters.flatMap(({ name, seen }) => (seen.known ? [{ name, ...seen.value }] : []));
+}
+
+/** The names of the reachable masters that match. */
+export function mastersWhere(
+  inspection: Inspection,
+  matches: (master: ReachableMaster) => unknown,
+): string[] {
+  return reachedIn(inspection)
+    .filter(matches)
+    .map(({ name }) => name);
 }
 
 /** Excludes masters where the inspection started and then failed, because those are powered on. */

@@ -61,16 +61,7 @@ function databasesOn(master: ReachableMaster, inspection: Inspection): SizedSour
     if (!database || !listed || !hasUsableDatabase(master, directory)) return [];
     const { revision, until, bytes = directory.bytes } = database;
     return [
-      {
-        way: 'database',
-        node: master.name,
-        path,
-        identity: listed.id,
-        revision,
-        bytes,
-        contents,
-        ...(until && { until }),
-      },
+      { way: 'database', node: master.name, path, identity: listed.id, revision, bytes, contents, until },
     ];
   });
 }
@@ -98,36 +89,18 @@ function survivorOn(master: ReachableMaster): SizedSource[] {
       revision,
       bytes,
       contents: { alarms },
-      ...(until && { until }),
+      until,
     },
   ];
 }
 
 function copyOf({ master, path, log, revision, until, bytes, contents }: DataHistory): SizedSource {
-  return {
-    way: 'copy',
-    node: master.name,
-    path,
-    identity: log.clusterId,
-    revision,
-    bytes,
-    contents,
-    ...(until && { until }),
-  };
+  return { way: 'copy', node: master.name, path, identity: log.clusterId, revision, bytes, contents, until };
 }
 
 function snapshotOn(
   node: string,
   { path, trailer, revision, until, bytes, contents }: SnapshotFile,
 ): SizedSource {
-  return {
-    way: 'snapshot',
-    node,
-    path,
-    identity: trailer,
-    revision,
-    bytes,
-    contents,
-    ...(until && { until }),
-  };
+  return { way: 'snapshot', node, path, identity: trailer, revision, bytes, contents, until };
 }

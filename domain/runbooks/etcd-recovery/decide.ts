@@ -1,17 +1,15 @@
 import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
-import type { Fault } from '../../cluster/etcd/assessment/fault.ts';
-import type { MemberState } from '../../cluster/etcd/assessment/member-state.ts';
 import { describeQuorumImpact } from '../../cluster/etcd/assessment/quorum.ts';
 import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
-import { type OperatorKind, quorumGuardOf } from '../../cluster/etcd/operator-kind.ts';
-import { valueOf } from '../../cluster/reading.ts';
+import { quorumGuardOf } from '../../cluster/etcd/operator-kind.ts';
+import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import type { Refuse, Verdict, Wait } from '../../run/verdict.ts';
-import { scriptsNeeded } from './plan/build-parameters.ts';
+import { type PlanInput, scriptsNeeded } from './plan/build-parameters.ts';
 import type { EtcdPlan } from './plan/parameters.ts';
 import { planEtcdRecovery } from './plan/plan.ts';
 import { strategyFor } from './plan/strategy.ts';
@@ -91,8 +89,8 @@ export function decideEtcdRecovery(
   const held = platformWait(assessment, policy) ?? (target ? rolloutWait : joiningWait)(assessment, policy);
   if (held) return held;
   if (!target) return refuseFor(nothingToRepair(assessment));
-  const fullTarget: Target = { ...target, assessment, kind: found.kind };
-  return targetVerdict(fullTarget, decision) ?? proceed(fullTarget, decision, digestOf);
+  const input = { ...target, assessment, kind: found.kind, decision };
+  return targetVerdict(input) ?? preflightRefusal(input) ?? proceed(input, digestOf);
 }
 
 function checkObservation({ observation, now }: EtcdDecision): EtcdPreflightFailure | undefined {
@@ -113,18 +111,8 @@ function nothingToRepair({ observation }: Assessment): EtcdPreflightFailure {
   ]);
 }
 
-interface Target {
-  state: MemberState;
-  fault: Fault;
-  assessment: Assessment;
-  kind: OperatorKind;
-}
-
 /** Checks that concern only the broken master; undefined if all pass. */
-function targetVerdict(
-  { state, fault, assessment }: Target,
-  decision: EtcdDecision,
-): Wait | Refuse | undefined {
+function targetVerdict({ state, fault, assessment, decision }: PlanInput): Wait | Refuse | undefined {
   const { policy } = decision;
   const strategy = strategyFor(fault, policy);
   const early = checkTargetNode(state);
@@ -134,17 +122,14 @@ function targetVerdict(
   const failure =
     checkCause(fault, state) ?? checkMachine(state, assessment, strategy) ?? checkCertificatesRead(state);
   if (failure) return refuseFor(failure);
-  const waiting =
+  return (
     sightingWait(assessment, fault, policy) ??
     machineWait(assessment, state, { strategy, policy }) ??
-    graceWait(assessment, fault, policy);
-  return waiting ?? preflightRefusal({ state, fault, assessment }, decision);
+    graceWait(assessment, fault, policy)
+  );
 }
 
-function preflightRefusal(
-  { state, fault, assessment }: Omit<Target, 'kind'>,
-  decision: EtcdDecision,
-): Refuse | undefined {
+function preflightRefusal({ state, fault, assessment, decision }: PlanInput): Refuse | undefined {
   const room =
     checkSnapshotSpace(assessment) ??
     checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy)) ??
@@ -152,20 +137,14 @@ function preflightRefusal(
   return room && refuseFor(room);
 }
 
-function proceed(
-  { state, fault, assessment, kind }: Target,
-  decision: EtcdDecision,
-  digestOf: (plan: EtcdPlan) => string,
-): EtcdVerdict {
-  const plan = planEtcdRecovery({ state, fault, assessment, kind, decision });
+function proceed(input: PlanInput, digestOf: (plan: EtcdPlan) => string): EtcdVerdict {
+  const { fault, assessment } = input;
+  const plan = planEtcdRecovery(input);
   if ('reason' in plan) return refuseFor(plan);
   const { clusterView, observation, memberStates } = assessment;
   const healthy = memberStates.filter((one) => one.state === 'healthy').length;
   const count = { voters: clusterView.voters.length, healthy };
-  const quorumImpact = describeQuorumImpact(count, changeOf(plan)).map((fact) => ({
-    fact,
-    source: 'counted',
-  }));
+  const quorumImpact = evidenceFrom('counted', describeQuorumImpact(count, changeOf(plan)));
   const operator = valueOf(observation.operator);
   const quorumGuard = {
     fact: `the operator's quorum guard is ${operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,

@@ -3,38 +3,38 @@ import { hasStarted } from '../../cluster/etcd/assessment/cluster-view.ts';
 import { certificateFaults } from '../../cluster/etcd/certificates.ts';
 import { isMachineStale } from '../../cluster/etcd/machines.ts';
 import { ipVariable, urlHostVariable } from '../../cluster/etcd/names.ts';
-import type { EtcdMaster, EtcdMember, EtcdPod, NodeCertificates } from '../../cluster/etcd/observation.ts';
+import type { EtcdMaster, EtcdMember, EtcdPod } from '../../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
 import type { GoalParameters } from './plan/parameters.ts';
 
 /** Each function lists the unmet conditions of a goal; empty if it is reached. Unreadable data counts as unmet. */
 
+type CertifiedMaster = Pick<EtcdMaster, 'name' | 'node' | 'certificates'>;
+
 /** Requires a revision newer than `after` and, if planned, certificates for the node's current addresses. */
 export function missingForRevision(
-  seen: { operator: Reading<EtcdOperator>; target: Pick<EtcdMaster, 'name' | 'node' | 'certificates'> },
+  { operator, target }: { operator: Reading<EtcdOperator>; target: CertifiedMaster },
   { after, pins, at }: { after: number; pins: GoalParameters; at: string },
 ): string[] {
-  const { operator, target } = seen;
-  const newest = operator.known
-    ? notNewer(operator.value, after)
-    : [`etcds/cluster could not be read (${operator.why})`];
-  return [...newest, ...(pins.certificates.cure === 'none' ? [] : staleCertificates(target, at))];
+  return [
+    ...notNewer(operator, after),
+    ...(pins.certificates.cure === 'none' ? [] : staleCertificates(target, at)),
+  ];
 }
 
-function notNewer({ latestAvailableRevision }: EtcdOperator, after: number): string[] {
+function notNewer(operator: Reading<EtcdOperator>, after: number): string[] {
+  if (!operator.known) return [`etcds/cluster could not be read (${operator.why})`];
+  const { latestAvailableRevision } = operator.value;
   if (latestAvailableRevision > after) return [];
   return [`the etcd operator's latest revision is ${latestAvailableRevision}, not yet newer than ${after}`];
 }
 
-function staleCertificates(
-  target: { name: string; node: EtcdMaster['node']; certificates: Reading<NodeCertificates> },
-  at: string,
-): string[] {
+function staleCertificates(target: CertifiedMaster, at: string): string[] {
   const { name, node, certificates } = target;
   if (!node.known) return [`Node ${name} could not be read (${node.why})`];
   if (!certificates.known) return [`the certificates of ${name} could not be read (${certificates.why})`];
-  return certificateFaults({ ...target, certificates }, at).map(({ fact }) => fact);
+  return certificateFaults(target, at).map(({ fact }) => fact);
 }
 
 /** Requires that the target's pod has the latest revision and its node's addresses. */
@@ -65,15 +65,9 @@ type QueriedMaster = Pick<EtcdMaster, 'name' | 'view'>;
 
 /** Requires one voter at the target's addresses that every survivor in the plan lists and can reach. */
 export function missingForVoter(masters: QueriedMaster[], pins: GoalParameters): string[] {
-  const reports = pins.survivors.map(({ node }) =>
-    reportOf(
-      masters.find(({ name }) => name === node),
-      node,
-      pins,
-    ),
-  );
-  const ids = new Set(reports.flatMap(({ id }) => (id === undefined ? [] : [id])));
-  const faults = reports.flatMap(({ missing }) => (missing === undefined ? [] : [missing]));
+  const reports = pins.survivors.map(({ node }) => reportOf(node, masters, pins));
+  const ids = new Set(reports.flatMap(({ id }) => id ?? []));
+  const faults = reports.flatMap(({ missing }) => missing ?? []);
   return ids.size > 1
     ? [...faults, `the surviving members list different members at that address: ${[...ids].join(', ')}`]
     : faults;
@@ -84,7 +78,8 @@ interface Report {
   missing?: string;
 }
 
-function reportOf(survivor: QueriedMaster | undefined, name: string, pins: GoalParameters): Report {
+function reportOf(name: string, masters: QueriedMaster[], pins: GoalParameters): Report {
+  const survivor = masters.find((master) => master.name === name);
   const { addresses } = pins.target;
   const where = addresses.join(' or ');
   if (!survivor) return { missing: `${name} was not checked` };

@@ -5,7 +5,7 @@ import { memberStateText } from '../../cluster/etcd/assessment/member-state.ts';
 import { certificateFaults } from '../../cluster/etcd/certificates.ts';
 import { type NamedReading, unreadFacts } from '../../cluster/etcd/facts.ts';
 import { overrideKey } from '../../cluster/etcd/names.ts';
-import type { EtcdMaster, EtcdObservation } from '../../cluster/etcd/observation.ts';
+import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
 import type { Rollout } from '../../cluster/etcd/rollout.ts';
 import { valueOf } from '../../cluster/reading.ts';
@@ -25,11 +25,6 @@ export interface DataHash {
   hash: string;
 }
 
-export interface EtcdExpectations {
-  pins: GoalParameters;
-  raftGapAtMost: number;
-}
-
 /**
  * Verifies that the cluster has recovered. A Ready pod is not enough, because its probe does not need quorum, and
  * ClusterOperator/etcd lags by ten minutes.
@@ -37,10 +32,10 @@ export interface EtcdExpectations {
 export function verifyEtcdRecovered(
   observation: EtcdObservation,
   hashes: DataHash[],
-  { pins, raftGapAtMost }: EtcdExpectations,
+  { pins, raftGapAtMost }: { pins: GoalParameters; raftGapAtMost: number },
 ): VerificationResult {
   const assessment = assess(observation);
-  const target = observation.masters.find(({ name }) => name === pins.target.node);
+
   return evaluatePostconditions([
     { claim: 'all required data was read', fault: unreadFault(observation) },
     { claim: `this is cluster ${pins.clusterId}`, fault: clusterFault(assessment, pins) },
@@ -58,7 +53,7 @@ export function verifyEtcdRecovered(
     { claim: 'all members have the same data at the same revision', fault: hashFault(assessment, hashes) },
     {
       claim: `the certificates of ${pins.target.node} cover its addresses`,
-      fault: target ? certificateFault(target, observation.at) : 'the node is not a master',
+      fault: certificateFault(observation, pins),
     },
     { claim: 'the operator has settled', fault: operatorFault(assessment) },
     { claim: 'every etcd pod lists every voter as an endpoint', fault: endpointsFault(assessment) },
@@ -170,8 +165,9 @@ function hashFault({ clusterView }: Assessment, hashes: DataHash[]): string | un
   return same.size === 1 ? undefined : `the hashes differ: ${[...same].join('; ')}`;
 }
 
-function certificateFault(target: EtcdMaster, at: string): string | undefined {
-  return faultOf(certificateFaults(target, at).map(({ fact }) => fact));
+function certificateFault({ masters, at }: EtcdObservation, { target }: GoalParameters): string | undefined {
+  const master = masters.find(({ name }) => name === target.node);
+  return master ? faultOf(certificateFaults(master, at).map(({ fact }) => fact)) : 'the node is not a master';
 }
 
 /** Only the conditions that this recovery affects. Others may have been Degraded for unrelated reasons. */

@@ -112,4 +112,4 @@ export type EtcdRefusal = keyof typeof etcdRefusals;
 
 export type EtcdPreflightFailure = PreflightFailure<EtcdRefusal>;
 
-export const { refuseFor } = createRefusers(etcdRefusals);
+export const { refuse, refuseFor } = createRefusers(etcdRefusals);

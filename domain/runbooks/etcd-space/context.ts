@@ -1,13 +1,8 @@
 import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
-import type { EtcdSpaceActivities } from './activities.ts';
-import type { EtcdSpaceParameters, EtcdSpacePlan } from './parameters.ts';
+import type { EtcdSpaceActivities, SpaceActivityInput } from './activities.ts';
+import type { EtcdSpacePlan } from './parameters.ts';
 
 export type SpaceContext = StepContext<EtcdSpacePlan, EtcdSpaceActivities>;
 
-export type SpaceStep = Step<SpacePlanInput, SpaceContext>;
-
-export interface SpacePlanInput {
-  cluster: string;
-  pins: EtcdSpaceParameters;
-}
+export type SpaceStep = Step<SpaceActivityInput, SpaceContext>;

@@ -44,16 +44,12 @@ export function decideEtcdSpace(
   digestOf: (plan: EtcdSpacePlan) => string,
 ): Verdict<EtcdSpacePlan> {
   const { observation, closer, now } = decision;
-  const { masters, cluster } = observation;
   const failure =
     checkObservationAge(observation, now) ??
     checkApiReachable(observation) ??
     withSizeEvidence(checkAlarms(observation), closer) ??
     checkMembers(observation) ??
-    checkMeasurements(
-      closer,
-      masters.map(({ name }) => name),
-    );
+    checkMeasurements(closer, observation);
   if (failure || !closer) return refuseFor(failure ?? missingMemberIds(observation));
   const full = checkDiskSpace(closer);
   if (full) return refuseFor(full);
@@ -67,7 +63,7 @@ export function decideEtcdSpace(
     );
   const pins = parametersFor(decision, closer);
   if ('reason' in pins) return refuseFor(pins);
-  const plan = planEtcdSpace({ cluster, pins });
+  const plan = planEtcdSpace({ cluster: observation.cluster, pins });
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }
 

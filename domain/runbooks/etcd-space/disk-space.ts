@@ -33,9 +33,9 @@ export function isFilledBy(inUseBytes: number, { quotaBytes }: Pick<MemberSpace,
   return inUseBytes >= fullAt * quotaBytes;
 }
 
-/** The largest kinds in one line: `configmaps (64 objects, 43 MiB) and secrets (…)`. */
-export function largestOf(kinds: readonly KindSize[], atMost = 3): string {
-  const sorted = kinds.toSorted((one, other) => other.bytes - one.bytes).slice(0, atMost);
+/** The three largest kinds in one line: `configmaps (64 objects, 43 MiB) and secrets (…)`. */
+export function largestOf(kinds: readonly KindSize[]): string {
+  const sorted = kinds.toSorted((one, other) => other.bytes - one.bytes).slice(0, 3);
   return listOf(sorted.map(kindText));
 }
 

@@ -1,10 +1,10 @@
 import { snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { planSteps } from '../../run/step.ts';
-import type { SpacePlanInput } from './context.ts';
+import type { SpaceActivityInput } from './activities.ts';
 import type { EtcdSpacePlan } from './parameters.ts';
 import { spaceSteps } from './steps/index.ts';
 
-export function planEtcdSpace(input: SpacePlanInput): EtcdSpacePlan {
+export function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
   const { cluster, pins } = input;
   const { executor, runId, members } = pins;
   return {

@@ -29,10 +29,6 @@ export interface EtcdRun {
   memory: Memory;
 }
 
-function etcdPolicyOf({ policy }: Memory): EtcdPolicy {
-  return policy ?? defaultEtcdPolicy;
-}
-
 /** A fault counts only if every observation shows it, so one that does not resets the timer. */
 export async function observeEtcd(
   run: Run,
@@ -52,14 +48,10 @@ export async function observeEtcd(
 
 export function buildDecisionInput(run: Run, observation: EtcdObservation, memory: Memory): EtcdDecision {
   const { request, runId } = run;
-  const { scripts = {} } = memory;
-  return { observation, request, policy: etcdPolicyOf(memory), runId, scripts, owner: ownerOf(), now: now() };
-}
-
-/** The owner as an override records it. An override held by this run does not block the run. */
-function ownerOf(): { workflow: string; run: string } {
-  const { workflowId, runId } = workflowInfo();
-  return { workflow: workflowId, run: runId };
+  const { scripts = {}, policy = defaultEtcdPolicy } = memory;
+  // The owner as an override records it. An override held by this run does not block the run.
+  const owner = { workflow: workflowInfo().workflowId, run: workflowInfo().runId };
+  return { observation, request, policy, runId, scripts, owner, now: now() };
 }
 
 export async function observeAndDecide(run: Run, memory: Memory): Promise<Verdict> {
@@ -92,10 +84,10 @@ const slowIntervalsMs: Record<string, number | undefined> = {
  * A rollout, an upgrade or a lagging Machine can take half an hour. The decision logic enforces those timeouts, so the
  * run must wait longer than it does. Each observation adds about 100 kB to the history.
  */
-export function paceOf(memory: Memory): Pace {
-  const { patienceMs, machinePatienceMs, operatorGraceMs } = etcdPolicyOf(memory);
+export function paceOf({ policy = defaultEtcdPolicy, waitsFor }: Memory): Pace {
+  const { patienceMs, machinePatienceMs, operatorGraceMs } = policy;
   return {
-    everyMs: (memory.waitsFor && slowIntervalsMs[memory.waitsFor]) || defaultIntervalMs,
+    everyMs: (waitsFor && slowIntervalsMs[waitsFor]) || defaultIntervalMs,
     atMostMs: Math.max(patienceMs, machinePatienceMs) + operatorGraceMs + 5 * 60_000,
   };
 }

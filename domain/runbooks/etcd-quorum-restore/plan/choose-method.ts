@@ -10,7 +10,7 @@ import {
   restoredAt,
 } from '../data-directories.ts';
 import { progressText } from '../facts.ts';
-import { dataDirectory, highestRevision, type Inspection, reachedIn } from '../inspection.ts';
+import { dataDirectory, highestRevision, type Inspection, mastersWhere } from '../inspection.ts';
 import { checkDiskSpace } from '../preflight/masters.ts';
 import { checkSource, uncheckedOf } from '../preflight/source.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
@@ -105,9 +105,7 @@ function restoreFrom(inspection: Inspection, chosen: SizedSource, all: SizedSour
   // Omits the size, which can change even if the data does not.
   const { way, node, path, identity, revision, until } = chosen;
   const source = { way, node, path, identity, revision, ...(until && { until }) };
-  const others = reachedIn(inspection)
-    .map(({ name }) => name)
-    .filter((name) => name !== source.node);
+  const others = mastersWhere(inspection, ({ name }) => name !== source.node);
   const known = [highestRevision(inspection), restoredAt(inspection), ...all.map((one) => one.revision)];
   return {
     because: whyThisSource(chosen, all),

@@ -1,10 +1,10 @@
 import { planSteps } from '../../../run/step.ts';
-import type { QuorumPlanInput } from '../context.ts';
+import type { QuorumActivityInput } from '../activities.ts';
 import { quorumSteps } from '../steps/index.ts';
 import { endsHealthy, type QuorumPlan, remainingAlarms } from './parameters.ts';
 import { confirmations, lossText, warnings } from './text.ts';
 
-export function planQuorumRestore(input: QuorumPlanInput, because: string): QuorumPlan {
+export function planQuorumRestore(input: QuorumActivityInput, because: string): QuorumPlan {
   const { cluster, pins } = input;
   const isFullRecovery = endsHealthy(pins);
   return {

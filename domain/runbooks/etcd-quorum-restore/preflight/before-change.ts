@@ -1,5 +1,5 @@
 import { listOf } from '../../../text.ts';
-import { highestRevision, type Inspection, ownDirectory, reachedIn } from '../inspection.ts';
+import { highestRevision, type Inspection, mastersWhere, ownDirectory } from '../inspection.ts';
 import type { QuorumParameters } from '../plan/parameters.ts';
 import { checkQuorumIsLost, signOfLife } from './quorum.ts';
 
@@ -22,9 +22,10 @@ export function checkBeforeFence(
 
 /** The same check immediately before etcd is started. Also verifies that every fenced master is still fenced. */
 export function checkBeforeStart(inspection: Inspection, pins: QuorumParameters): string | undefined {
-  const open = reachedIn(inspection)
-    .filter((master) => pins.fenced.includes(master.name) && (master.listening || ownDirectory(master)))
-    .map(({ name }) => name);
+  const open = mastersWhere(
+    inspection,
+    (master) => pins.fenced.includes(master.name) && (master.listening || ownDirectory(master)),
+  );
   return (
     checkBeforeFence(inspection, pins) ??
     (open.length > 0 ? `etcd is running or has data again on ${listOf(open)}` : undefined)

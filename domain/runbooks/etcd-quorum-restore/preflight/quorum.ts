@@ -9,6 +9,7 @@ import {
   highestRevision,
   type Inspection,
   lastWriteIn,
+  mastersWhere,
   reachedIn,
   unreachableMasters,
 } from '../inspection.ts';
@@ -17,12 +18,8 @@ import type { QuorumPreflightFailure } from '../refusals.ts';
 /** Preflight checks that quorum is lost everywhere and will not return on its own. */
 
 export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailure | undefined {
-  const led = reachedIn(inspection).filter(({ answer }) => answer?.hasLeader);
-  if (led.length > 0)
-    return [
-      'EtcdHasQuorum',
-      `quorum is not lost: etcd on ${listOf(led.map(({ name }) => name))} has a leader`,
-    ];
+  const led = mastersWhere(inspection, ({ answer }) => answer?.hasLeader);
+  if (led.length > 0) return ['EtcdHasQuorum', `quorum is not lost: etcd on ${listOf(led)} has a leader`];
   if (inspection.apiReads)
     return ['QuorumElsewhere', 'the API can still read from etcd, so the unreachable members have quorum'];
   const unread = inspection.masters.filter(

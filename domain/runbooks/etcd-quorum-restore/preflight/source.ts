@@ -1,6 +1,6 @@
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf } from '../../../text.ts';
-import { dataDirectory, type Inspection, reachedIn } from '../inspection.ts';
+import { dataDirectory, type Inspection, mastersWhere, reachedIn } from '../inspection.ts';
 import { sourceText } from '../plan/text.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import type { SizedSource } from '../sources.ts';
@@ -23,11 +23,8 @@ function checkEncryptionKeys(
   inspection: Inspection,
   source: SizedSource,
 ): QuorumPreflightFailure | undefined {
-  const servers = reachedIn(inspection).filter(({ hasApiServer }) => hasApiServer);
   const missing = (source.contents?.requiredKeys ?? []).flatMap((key) => {
-    const without = servers
-      .filter(({ encryptionKeys }) => !encryptionKeys?.includes(key))
-      .map(({ name }) => name);
+    const without = mastersWhere(inspection, (one) => one.hasApiServer && !one.encryptionKeys?.includes(key));
     return without.length > 0 ? [`encryption key ${key}, which is missing on ${listOf(without)}`] : [];
   });
   return missing.length > 0

@@ -14,7 +14,7 @@ import { valueOf } from '../../../cluster/reading.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
-import { snapshotSpaceNeeded } from '../preflight/target.ts';
+import { withSnapshotSpace } from '../preflight/target.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import type { EtcdParameters, MemberRef } from './parameters.ts';
 import { certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
@@ -37,20 +37,13 @@ export function scriptsNeeded(fault: Fault, state: MemberState): string[] {
 }
 
 /** Fails if a fact is missing, instead of guessing. */
-export function parametersFor({
-  state,
-  fault,
-  assessment,
-  kind,
-  decision,
-}: PlanInput): EtcdParameters | EtcdPreflightFailure {
-  const { clusterView, observation, rollOut } = assessment;
-  const { memberStates } = assessment;
+export function parametersFor(input: PlanInput): EtcdParameters | EtcdPreflightFailure {
+  const { state, fault, assessment, kind, decision } = input;
+  const { clusterView, observation, rollOut, memberStates } = assessment;
   const node = valueOf(state.master.node);
   const survivors = memberRefs(assessment);
-  const executor = survivors.find(
-    ({ node: name }) => hasSnapshotSpace(name, assessment) && name !== fault.node,
-  );
+  const withSpace = withSnapshotSpace(assessment).filter((name) => name !== fault.node);
+  const executor = survivors.find((survivor) => withSpace.includes(survivor.node));
   const cause = repairableCause(fault);
   if (!node || !rollOut || !executor || !cause || !areIds(fault, clusterView, survivors)) {
     const because = 'the plan cannot be bound to one cluster, one target member and one surviving member';
@@ -111,12 +104,6 @@ function memberRefs({ clusterView }: Assessment): MemberRef[] {
     memberId,
     peerUrls: clusterView.members.find(({ id }) => id === memberId)?.peerUrls ?? [],
   }));
-}
-
-function hasSnapshotSpace(node: string, assessment: Assessment): boolean {
-  const survivor = assessment.clusterView.survivors.find(({ master }) => master.name === node);
-  const free = survivor && valueOf(survivor.master.room)?.freeBytes;
-  return free !== undefined && free >= snapshotSpaceNeeded(assessment);
 }
 
 function pick(scripts: Record<string, string>, names: string[]): Record<string, string> {

@@ -10,14 +10,7 @@ export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }
     title: `etcd on ${target} ${faults[cause]}`,
     // Drops the last sentence, which describes the plan.
     problem: because.replace(/(?<=\.) [^.]*\.$/, ''),
-    plan:
-      strategy === 'replace' && !removes
-        ? 'Take a snapshot and have the operator add a new member.'
-        : plans[strategy],
-    done:
-      strategy === 'replace' && !removes
-        ? 'Snapshot taken, new member added by the operator.'
-        : done[strategy],
+    ...descriptions[strategy === 'replace' && !removes ? 'add' : strategy],
     impact: [
       ...residualRisk.filter((risk) => risk.startsWith('Until ')),
       ...(rolls ? ['The operator restarts etcd on the masters, one at a time.'] : []),
@@ -39,15 +32,22 @@ const faults: Record<FaultKind, string> = {
   'not-rejoined': 'had not rejoined the cluster',
 };
 
-const plans: Record<Strategy, string> = {
-  replace: 'Take a snapshot, remove the member, and have the operator add a new one.',
-  'in-place':
-    "Take a snapshot and update the member's address, keeping its data. The platform vendor does not document this procedure.",
-  rewrite: "Take a snapshot and have the operator rewrite the member's files. The data is kept.",
-};
-
-const done: Record<Strategy, string> = {
-  replace: 'Snapshot taken, member removed, new member added by the operator.',
-  'in-place': 'Snapshot taken, member address updated.',
-  rewrite: 'Snapshot taken, member files rewritten by the operator.',
+/** `add`: a replacement whose old member is already gone. */
+const descriptions: Record<Strategy | 'add', { plan: string; done: string }> = {
+  add: {
+    plan: 'Take a snapshot and have the operator add a new member.',
+    done: 'Snapshot taken, new member added by the operator.',
+  },
+  replace: {
+    plan: 'Take a snapshot, remove the member, and have the operator add a new one.',
+    done: 'Snapshot taken, member removed, new member added by the operator.',
+  },
+  'in-place': {
+    plan: "Take a snapshot and update the member's address, keeping its data. The platform vendor does not document this procedure.",
+    done: 'Snapshot taken, member address updated.',
+  },
+  rewrite: {
+    plan: "Take a snapshot and have the operator rewrite the member's files. The data is kept.",
+    done: 'Snapshot taken, member files rewritten by the operator.',
+  },
 };

@@ -8,12 +8,17 @@ import {
   readFacts,
   unreadFacts,
 } from '../../../cluster/etcd/facts.ts';
-import type { EtcdMaster, EtcdMember, EtcdObservation } from '../../../cluster/etcd/observation.ts';
+import type {
+  EtcdMaster,
+  EtcdMember,
+  EtcdObservation,
+  MemberView,
+} from '../../../cluster/etcd/observation.ts';
 import { operatorKind, type OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
-import { factOf, valueOf } from '../../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorName } from '../../../run/remediators/pausing.ts';
-import { type EtcdPreflightFailure } from '../refusals.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
 
 /** Checked before the API: without quorum the API is down too, but only as a symptom. */
 export function checkQuorum(observation: EtcdObservation): EtcdPreflightFailure | undefined {
@@ -142,11 +147,7 @@ export function checkOperator(
   if (lease.state === 'free') return undefined;
   if (lease.state === 'foreign') {
     const because = 'the override that disables the operator’s quorum guard was set outside this run';
-    return preflightFailure(
-      'ForeignOverride',
-      because,
-      lease.evidence.map((fact) => ({ fact, source })),
-    );
+    return preflightFailure('ForeignOverride', because, evidenceFrom(source, lease.evidence));
   }
   const { owner: held, deadline } = lease.lease;
   if (owner && held.workflow === owner.workflow && held.run === owner.run) return undefined;
@@ -192,18 +193,13 @@ export function checkAlarms({ clusterView }: Assessment): EtcdPreflightFailure |
   for (const { master } of clusterView.survivors) {
     const { alarms, status } = master.view;
     const types = (valueOf(alarms) ?? []).map(({ type }) => type);
-    const raised = alarms.known
-      ? alarms.value.map(({ memberId, type }) => ({
-          fact: `alarm ${type} on member ${memberId}`,
-          source: alarms.source,
-        }))
-      : [];
+    const evidence = alarmFacts(alarms);
     if (types.includes('CORRUPT'))
-      return preflightFailure('EtcdDataCorrupt', 'etcd has raised the CORRUPT alarm', raised);
+      return preflightFailure('EtcdDataCorrupt', 'etcd has raised the CORRUPT alarm', evidence);
     if (types.includes('NOSPACE'))
-      return preflightFailure('EtcdOutOfSpace', 'etcd has raised the NOSPACE alarm', raised);
+      return preflightFailure('EtcdOutOfSpace', 'etcd has raised the NOSPACE alarm', evidence);
     if (types.length > 0)
-      return preflightFailure('EvidenceIncomplete', 'etcd has raised an unknown alarm', raised);
+      return preflightFailure('EvidenceIncomplete', 'etcd has raised an unknown alarm', evidence);
     const { dbSizeBytes = 0, dbQuotaBytes } = valueOf(status) ?? {};
     if (dbQuotaBytes !== undefined && dbSizeBytes >= fullAt * dbQuotaBytes) {
       const fact = `database on ${master.name}: ${dbSizeBytes} of ${dbQuotaBytes} bytes`;
@@ -213,4 +209,9 @@ export function checkAlarms({ clusterView }: Assessment): EtcdPreflightFailure |
     }
   }
   return undefined;
+}
+
+export function alarmFacts(alarms: MemberView['alarms']): Evidence[] {
+  const facts = (valueOf(alarms) ?? []).map(({ memberId, type }) => `alarm ${type} on member ${memberId}`);
+  return evidenceFrom(alarms.source, facts);
 }

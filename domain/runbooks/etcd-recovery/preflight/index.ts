@@ -1,9 +1,14 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
-import { firstPreflightFailure } from '../../../run/refusals.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import { checkAlarms, checkOperator, checkSurvivorsAgree, type OverrideOwnerRef } from './cluster.ts';
-import { checkLearners, checkMemberCount, checkSurvivorHealth, checkTarget } from './members.ts';
+import {
+  checkLearners,
+  checkMemberCount,
+  checkSurvivorHealth,
+  checkSurvivorsResponded,
+  checkTarget,
+} from './members.ts';
 
 export interface PreflightOptions {
   policy: EtcdPolicy;
@@ -19,14 +24,15 @@ export function checkEtcdCluster(
   named: string | undefined,
   { policy, owner }: PreflightOptions,
 ): EtcdPreflightFailure | undefined {
-  return firstPreflightFailure(assessment, [
-    checkSurvivorsAgree,
+  return (
+    checkSurvivorsAgree(assessment) ??
     // Before the target check, so that the cluster is never reported as healthy while an alarm is active.
-    checkAlarms,
-    (one: Assessment) => checkTarget(one, named),
-    (one: Assessment) => checkOperator(one.observation, owner),
-    checkLearners,
-    checkMemberCount,
-    (one: Assessment) => checkSurvivorHealth(one, policy.raftGapAtMost),
-  ]);
+    checkAlarms(assessment) ??
+    checkTarget(assessment, named) ??
+    checkOperator(assessment.observation, owner) ??
+    checkLearners(assessment) ??
+    checkMemberCount(assessment) ??
+    checkSurvivorsResponded(assessment) ??
+    checkSurvivorHealth(assessment, policy.raftGapAtMost)
+  );
 }

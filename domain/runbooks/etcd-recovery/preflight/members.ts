@@ -57,13 +57,8 @@ function checkCandidates(
   }
   if (target) {
     const others = addressMismatches(assessment, target.master.name);
-    if (others.length > 0) {
-      return preflightFailure(
-        'TwoCandidates',
-        `etcd on ${target.master.name} is unhealthy, and another master also has an address mismatch`,
-        others,
-      );
-    }
+    const because = `etcd on ${target.master.name} is unhealthy, and another master also has an address mismatch`;
+    if (others.length > 0) return preflightFailure('TwoCandidates', because, others);
   }
   if (!target || (named !== undefined && named !== target.master.name)) {
     if (memberStates.some(({ state }) => state === 'joining')) return undefined;
@@ -134,12 +129,9 @@ export function checkMemberCount(assessment: Assessment): EtcdPreflightFailure |
 }
 
 export function checkSurvivorHealth(
-  { clusterView, observation, memberStates }: Assessment,
+  { clusterView: { survivors }, observation }: Assessment,
   raftGapAtMost: number,
 ): EtcdPreflightFailure | undefined {
-  const unqueried = checkSurvivorsResponded({ clusterView, memberStates });
-  if (unqueried) return unqueried;
-  const { survivors } = clusterView;
   const unread = unreadFacts(
     survivors.flatMap(({ master: { name, view, node, machine } }): NamedReading[] => [
       [`etcd status on ${name}`, view.status],
@@ -194,10 +186,8 @@ export function checkSurvivorHealth(
 }
 
 /** Every member reported as healthy must have responded directly, and there must be at least two. */
-function checkSurvivorsResponded({
-  clusterView,
-  memberStates,
-}: Pick<Assessment, 'clusterView' | 'memberStates'>): EtcdPreflightFailure | undefined {
+export function checkSurvivorsResponded(assessment: Assessment): EtcdPreflightFailure | undefined {
+  const { clusterView, memberStates } = assessment;
   const responded = new Set(clusterView.survivors.map(({ master }) => master.name));
   const unqueried = memberStates.filter(
     ({ state, master }) => state === 'healthy' && !responded.has(master.name),

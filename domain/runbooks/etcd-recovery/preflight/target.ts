@@ -89,12 +89,19 @@ export function checkMachine(
 
 const mebibyte = 1024 * 1024;
 
-/** Space for the snapshot and for the test restore that verifies it. */
-export function snapshotSpaceNeeded({ clusterView }: Assessment): number {
-  const sizes = clusterView.survivors.map(({ master }) => valueOf(master.view.status)?.dbSizeBytes ?? 0);
-  return spaceForSnapshot(Math.max(0, ...sizes));
+function largestDatabase({ clusterView: { survivors } }: Assessment): number {
+  return Math.max(0, ...survivors.map(({ master }) => valueOf(master.view.status)?.dbSizeBytes ?? 0));
 }
 
+/** The names of the surviving masters with enough disk space for a snapshot. */
+export function withSnapshotSpace(assessment: Assessment): string[] {
+  const needed = spaceForSnapshot(largestDatabase(assessment));
+  return assessment.clusterView.survivors
+    .filter(({ master }) => (valueOf(master.room)?.freeBytes ?? 0) >= needed)
+    .map(({ master }) => master.name);
+}
+
+/** Space for the snapshot and for the test restore that verifies it. */
 export function spaceForSnapshot(dbSizeBytes: number): number {
   return 2 * dbSizeBytes + 64 * mebibyte;
 }
@@ -102,13 +109,10 @@ export function spaceForSnapshot(dbSizeBytes: number): number {
 /** The old data stays on disk, quarantined or archived, while the new member receives a full database. */
 export function checkLearnerSpace(
   { master }: MemberState,
-  { clusterView }: Assessment,
+  assessment: Assessment,
   strategy: Strategy,
 ): EtcdPreflightFailure | undefined {
-  const sizes = clusterView.survivors.map(
-    (survivor) => valueOf(survivor.master.view.status)?.dbSizeBytes ?? 0,
-  );
-  const needed = spaceForMember(Math.max(0, ...sizes));
+  const needed = spaceForMember(largestDatabase(assessment));
   if (strategy !== 'replace' || !master.host.known || master.host.value.data.freeBytes >= needed)
     return undefined;
   const fact = `${sizeOf(master.host.value.data.freeBytes)} free in /var/lib/etcd, ${sizeOf(needed)} needed`;
@@ -122,29 +126,21 @@ export function checkLearnerSpace(
 export function checkSnapshotSpace(assessment: Assessment): EtcdPreflightFailure | undefined {
   const { observation, clusterView } = assessment;
   const { copies } = observation;
-  const needed = snapshotSpaceNeeded(assessment);
-  const spaceEvidence = clusterView.survivors.map(({ master }) =>
-    factOf(
-      master.room,
-      `disk space on ${master.name}`,
-      ({ freeBytes }) => `${freeBytes} bytes free, ${needed} needed`,
-    ),
-  );
-  if (!clusterView.survivors.some(({ master }) => (valueOf(master.room)?.freeBytes ?? 0) >= needed)) {
+  const needed = spaceForSnapshot(largestDatabase(assessment));
+  const describe = ({ freeBytes }: { freeBytes: number }) => `${freeBytes} bytes free, ${needed} needed`;
+  if (withSnapshotSpace(assessment).length === 0) {
     const isRead = clusterView.survivors.every(({ master }) => master.room.known);
     return preflightFailure(
       isRead ? 'NoRoomForSnapshot' : 'EvidenceIncomplete',
       isRead
         ? 'no healthy master has enough disk space for a snapshot'
         : 'could not determine whether a healthy master has enough disk space for a snapshot',
-      spaceEvidence,
+      clusterView.survivors.map(({ master }) =>
+        factOf(master.room, `disk space on ${master.name}`, describe),
+      ),
     );
   }
-  const fact = factOf(
-    copies,
-    'directory for snapshot copies',
-    ({ freeBytes }) => `${freeBytes} bytes free, ${needed} needed`,
-  );
+  const fact = factOf(copies, 'directory for snapshot copies', describe);
   if (!copies.known)
     return preflightFailure('EvidenceIncomplete', 'the directory for snapshot copies could not be read', [
       fact,

@@ -7,27 +7,14 @@ import { isBlockedBy } from '../../../cluster/etcd/rollout.ts';
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
-import { preflightFailure } from '../../../run/refusals.ts';
 import { type Refuse, wait, type Wait } from '../../../run/verdict.ts';
 import type { Strategy } from '../plan/strategy.ts';
-import { type EtcdRefusal, refuseFor } from '../refusals.ts';
+import { refuse } from '../refusals.ts';
 import { checkRemediation } from './cluster.ts';
 
 /** How long the fault has been observed without interruption. */
 function seenMs({ sighting, observation }: Assessment): number {
   return sighting ? elapsedMs(sighting.since, observation.at) : 0;
-}
-
-/** Waits for a temporary condition to clear, and refuses after a timeout. */
-function waitFor(
-  keepWaiting: boolean,
-  reason: EtcdRefusal,
-  because: string,
-  evidence: Evidence[],
-): Wait | Refuse {
-  return keepWaiting
-    ? wait(reason, because, evidence)
-    : refuseFor(preflightFailure(reason, because, evidence));
 }
 
 /** The pools of masters and arbiters. All other pools contain only worker nodes. */
@@ -38,19 +25,13 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
   const { observation } = assessment;
   const { version, pools } = observation;
   const release = valueOf(version);
-  const keepWaiting = seenMs(assessment) < policy.patienceMs;
+  const verdict = seenMs(assessment) < policy.patienceMs ? wait : refuse;
   const remediation = checkRemediation(observation);
-  if (remediation) return waitFor(keepWaiting, remediation.reason, remediation.because, remediation.evidence);
+  if (remediation) return verdict(remediation.reason, remediation.because, remediation.evidence);
   if (release && (release.state !== 'Completed' || release.progressing)) {
-    const evidence = [
-      factOf(
-        version,
-        'ClusterVersion',
-        ({ state, version: name, since }) => `${name} ${state} since ${since}`,
-      ),
-    ];
+    const fact = `ClusterVersion: ${release.version} ${release.state} since ${release.since}`;
     const because = 'an upgrade is in progress, which restarts masters';
-    return waitFor(keepWaiting, 'UpgradeInProgress', because, evidence);
+    return verdict('UpgradeInProgress', because, [{ fact, source: version.source }]);
   }
   const updating = (valueOf(pools) ?? []).filter(
     (pool) => pool.updating && poolsOfMasters.includes(pool.name),
@@ -61,7 +42,7 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
     source: pools.source,
   }));
   const because = 'a new machine configuration is being rolled out, which reboots nodes';
-  return waitFor(keepWaiting, 'MachineConfigRollOut', because, evidence);
+  return verdict('MachineConfigRollOut', because, evidence);
 }
 
 /** Waits for a rollout, which restarts members, unless only the broken member blocks it: then it would never finish. */
@@ -75,7 +56,7 @@ export function rolloutWait(assessment: Assessment, policy: EtcdPolicy): Wait | 
   ];
   const keepWaiting = seenMs(assessment) < policy.patienceMs;
   const because = `the etcd operator is rolling out a revision${keepWaiting ? '' : ', and the rollout has not finished in time'}`;
-  return waitFor(keepWaiting, 'RollOutInProgress', because, evidence);
+  return (keepWaiting ? wait : refuse)('RollOutInProgress', because, evidence);
 }
 
 /** A learner at its master's address means that the operator or a person is adding the member back. */
@@ -86,7 +67,7 @@ export function joiningWait(assessment: Assessment, policy: EtcdPolicy): Wait | 
   const because = `the member on ${joining.master.name} has been added and is catching up`;
   return seenMs(assessment) < policy.patienceMs
     ? wait('OperatorHealing', because, evidence)
-    : refuseFor(preflightFailure('LearnerInTheWay', `${because}, but has not become a voter`, evidence));
+    : refuse('LearnerInTheWay', `${because}, but has not become a voter`, evidence);
 }
 
 /** After this time, the kubelet's restart backoff is long enough for an observation to see a crash loop. */
@@ -126,7 +107,7 @@ export function machineWait(
   const because = `the Machine of ${master.name} does not have its node's address yet, and the operator does not add a member until it does`;
   return seenMs(assessment) < policy.machinePatienceMs
     ? wait('MachineLags', because, evidence)
-    : refuseFor(preflightFailure('MachineNeverFollowed', because, evidence));
+    : refuse('MachineNeverFollowed', because, evidence);
 }
 
 /** The operator may recover the cluster on its own, which took two minutes when measured. */

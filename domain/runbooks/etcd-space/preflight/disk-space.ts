@@ -1,3 +1,4 @@
+import type { Observation } from '../../../cluster/observation.ts';
 import { type Evidence, factOf, known, valueOf } from '../../../cluster/reading.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { listOf, sizeOf } from '../../../text.ts';
@@ -9,9 +10,9 @@ type Member = SpaceMeasured['members'][number];
 
 export function checkMeasurements(
   measured: SpaceMeasured | undefined,
-  masters: readonly string[],
+  { masters }: Observation,
 ): SpacePreflightFailure | undefined {
-  const unread = masters.flatMap((name) => {
+  const unread = masters.flatMap(({ name }) => {
     const space = measured?.members.find(({ node }) => node === name)?.space;
     if (space?.known) return [];
     return space

@@ -1,8 +1,10 @@
+import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import type { EtcdMember, MemberView } from '../../../cluster/etcd/member.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { listOf } from '../../../text.ts';
+import { alarmFacts } from '../../etcd-recovery/preflight/cluster.ts';
 import type { SpacePreflightFailure } from '../refusals.ts';
 
 /** With fewer, the inventory may be incomplete, and etcd would be unavailable while a member is defragmented. */
@@ -16,9 +18,7 @@ export function checkAlarms({ masters, cluster }: Observation): SpacePreflightFa
     return preflightFailure('EvidenceIncomplete', because, masters.map(unreadAlarms));
   }
   const raised = reported.flatMap(({ value }) => value.map(({ type }) => type));
-  const evidence = reported.flatMap(({ value, source }) =>
-    value.map(({ type, memberId }) => ({ fact: `alarm ${type} on member ${memberId}`, source })),
-  );
+  const evidence = reported.flatMap(alarmFacts);
   if (raised.includes('CORRUPT'))
     return preflightFailure('EtcdDataCorrupt', 'etcd has raised the CORRUPT alarm', evidence);
   if (raised.includes('OTHER'))
@@ -66,24 +66,22 @@ function readFact({ name, view }: QueriedMaster): Evidence {
 }
 
 function unreadFactsOf({ name, view }: QueriedMaster): Evidence[] {
-  const { read, self, members, status } = view;
-  const readings: [string, Reading<unknown>][] = [
-    [`linearizable read on ${name}`, read],
-    [`identity of etcd on ${name}`, self],
-    [`member list from ${name}`, members],
-    [`etcd status on ${name}`, status],
-  ];
-  return readings.filter(([, { known }]) => !known).map(([what, one]) => factOf(one, what, () => ''));
+  return unreadFacts([
+    [`linearizable read on ${name}`, view.read],
+    [`identity of etcd on ${name}`, view.self],
+    [`member list from ${name}`, view.members],
+    [`etcd status on ${name}`, view.status],
+  ]);
 }
 
 function checkMemberLists(queried: QueriedMaster[], cluster: string): SpacePreflightFailure | undefined {
   const evidence = queried.map(listFact);
-  const lists = new Set(queried.map(({ view }) => listText(valueOf(view.members))));
+  const lists = queried.map(({ view }) => valueOf(view.members) ?? []);
   const clusters = new Set(queried.map(({ view }) => valueOf(view.self)?.clusterId));
   const responders = new Set(queried.map(({ view }) => valueOf(view.self)?.memberId));
-  if (lists.size > 1 || clusters.size > 1 || responders.size < queried.length)
+  if (new Set(lists.map(listText)).size > 1 || clusters.size > 1 || responders.size < queried.length)
     return preflightFailure('SurvivorsDisagree', 'the members disagree about cluster membership', evidence);
-  const members = valueOf(queried[0]?.view.members ?? notQueried) ?? [];
+  const [members = []] = lists;
   if (members.some(({ learner, clientUrls }) => learner || clientUrls.length === 0))
     return preflightFailure('LearnerInTheWay', 'a member is a learner or has never started', evidence);
   const isEach = members.length === queried.length && members.every(({ id }) => responders.has(id));
@@ -92,9 +90,7 @@ function checkMemberLists(queried: QueriedMaster[], cluster: string): SpacePrefl
   return preflightFailure('UnexpectedMemberCount', because, evidence);
 }
 
-const notQueried: Reading<EtcdMember[]> = { known: false, why: 'no master was queried', source: '' };
-
-function listText(members: EtcdMember[] = []): string {
+function listText(members: EtcdMember[]): string {
   return members
     .map(({ id, learner }) => `${id} ${learner}`)
     .sort()

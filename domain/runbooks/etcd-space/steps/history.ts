@@ -43,10 +43,8 @@ export const objectsFit: SpaceStep = {
   }),
   script: spaceScripts.measure,
   verifies: true,
-  run: (context) => {
-    const { cluster, pins } = context.plan;
-    return context.activities.proveObjectsFit({ cluster, pins }, measureTimeouts);
-  },
+  run: ({ plan: { cluster, pins }, activities }) =>
+    activities.proveObjectsFit({ cluster, pins }, measureTimeouts),
   advice: (_plan, errorType) => (errorType === 'LiveObjectsFill' ? deleteFirst : undefined),
   // Deleted objects stay in the history until the next compaction.
   retryFrom: { from: ['compact'], after: ['LiveObjectsFill'] },

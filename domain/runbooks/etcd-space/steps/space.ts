@@ -66,10 +66,7 @@ export const disarm: SpaceStep = {
     proof: 'etcd reports no alarms',
   }),
   script: spaceScripts.disarm,
-  run: (context) => {
-    const { cluster, pins } = context.plan;
-    return context.activities.disarmNoSpace({ cluster, pins });
-  },
+  run: ({ plan: { cluster, pins }, activities }) => activities.disarmNoSpace({ cluster, pins }),
   // etcd has filled up again, or a member was missed.
   retryFrom: { from: ['compact'], after: ['PreconditionFailed'] },
 };
@@ -84,16 +81,14 @@ export const verify: SpaceStep = {
   script: spaceScripts.measure,
   alsoRuns: [spaceScripts.hash],
   verifies: true,
-  run: async (context) => {
-    const { plan, soakMs } = context;
-    const { cluster, pins } = plan;
+  run: async ({ plan: { cluster, pins }, soakMs, activities }) => {
     const timeoutMs = settleMs + soakMs;
     const minutes = Math.ceil(timeoutMs / 60_000) + compareMinutes;
     const timeouts: StepTimeouts = {
       startToCloseTimeout: `${minutes}m`,
       scheduleToCloseTimeout: `${2 * minutes}m`,
     };
-    const { outlook, ...result } = await context.activities.proveSpace(
+    const { outlook, ...result } = await activities.proveSpace(
       { cluster, pins, soakMs, timeoutMs },
       timeouts,
     );
