@@ -218,5 +218,5 @@ const notReached: Record<AwaitEtcdInput['goal'], string> = {
   revision: 'there is no new revision with valid certificates',
   'rolled-out': 'the pod is not at the latest revision',
   voter: 'no voting member is reachable from all surviving members',
-  recovered: 'not verified as healthy',
+  recovered: 'the success criteria are still not met',
 };
