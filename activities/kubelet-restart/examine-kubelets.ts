@@ -7,11 +7,11 @@ import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
-import type { NodeTransport } from '../connections/node/transport.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
 import { listNodes, orUndefined, readNode } from '../connections/objects/reads.ts';
 import type { DetailedObservationInput } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
+import { runScript } from '../kubelet/run-script.ts';
 import { withWorkers, workerAddress } from '../worker-access.ts';
 import { parseExamined } from './parse-examined.ts';
 
@@ -49,27 +49,17 @@ export async function examineKubelets(
   const targets = node === undefined ? [...masters, ...workers.slice(0, MAX_WORKERS)] : [node];
   const inspections = targets.map(async (name): Promise<InspectedNode> => {
     const object = objects.get(name);
-    const isMaster = masters.includes(name);
     return {
       name,
-      isMaster,
+      isMaster: masters.includes(name),
       cordoned: object?.spec?.unschedulable === true,
       ready: object ? parseNode(object).ready : 'Unknown',
-      kubelet: await readingOf(
-        examine(
-          isMaster ? access.transport : transportToWorkerNode(registry, access, name, object),
-          name,
-          access.signal,
-        ),
-        `ssh ${name}: examine-kubelet.sh`,
-      ),
+      kubelet: await readingOf(examine(registry, access, name, object), `ssh ${name}: examine-kubelet.sh`),
     };
   });
-  const examined = { nodes: await Promise.all(inspections), notExamined: 0 };
+  const examined = await Promise.all(inspections);
   access.signal.throwIfAborted();
-  return node === undefined
-    ? { ...examined, notExamined: Math.max(workers.length - MAX_WORKERS, 0) }
-    : examined;
+  return { nodes: examined, notExamined: node === undefined ? Math.max(workers.length - MAX_WORKERS, 0) : 0 };
 }
 
 /** Returns an empty list if the given node does not exist. */
@@ -81,31 +71,21 @@ function readNodes(access: ClusterAccess, node: string | undefined): Promise<Nod
   });
 }
 
-async function transportToWorkerNode(
+async function examine(
   registry: ClusterRegistry,
   access: ClusterAccess,
-  name: string,
-  object: NodeObject | undefined,
-): Promise<NodeTransport> {
-  if (!object) throw failure('UnknownNode', `could not read Node ${name} in ${access.cluster.name}`);
-  return withWorkers(registry, access, { [name]: { address: workerAddress(access.cluster, object) } })
-    .transport;
-}
-
-async function examine(
-  transport: NodeTransport | Promise<NodeTransport>,
   node: string,
-  signal: AbortSignal,
+  object: NodeObject | undefined,
 ): Promise<InspectedKubelet> {
-  const values = await (
-    await transport
-  ).run({
-    node,
-    script: 'examine-kubelet.sh',
-    runId: 'observe',
-    args: [node],
+  const { cluster } = access;
+  let nodeAccess = access;
+  if (!Object.hasOwn(cluster.masters, node)) {
+    if (!object) throw failure('UnknownNode', `could not read Node ${node} in ${cluster.name}`);
+    nodeAccess = withWorkers(registry, access, { [node]: { address: workerAddress(cluster, object) } });
+  }
+  const run = { node, runId: 'observe' };
+  const { values } = await runScript(nodeAccess, run, 'examine-kubelet.sh', [], {
     timeoutMs: SCRIPT_TIMEOUT_MS,
-    signal,
   });
   try {
     return parseExamined(values, node);

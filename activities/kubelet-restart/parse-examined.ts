@@ -1,20 +1,12 @@
-import type { ApiFaults } from '../../domain/cluster/kubelet-evidence.ts';
 import { certificateFault } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import type { InspectedKubelet } from '../../domain/runbooks/kubelet-restart/observation.ts';
 import { count, linesOf, requireValue, time, type Values } from '../connections/node/script-values.ts';
 import { parseClientCertificate, parseUnit } from '../kubelet/parse/kubelet.ts';
+import { faultNames } from '../kubelet/parse/log.ts';
 import { redact, verbatim } from '../redact.ts';
 
 const healthz = ['answers', 'refused', 'silent'] as const;
 const runtimeStates = ['answers', 'silent', 'stopped'] as const;
-const faults = [
-  'dns',
-  'timedOut',
-  'refused',
-  'unroutable',
-  'certificate',
-  'deadConnection',
-] as const satisfies (keyof ApiFaults)[];
 
 /** Throws an Error that names the missing or inconclusive value; the entire observation is then discarded. */
 export function parseExamined(values: Values, node: string): InspectedKubelet {
@@ -59,7 +51,7 @@ function parseProcess(values: Values): Pick<InspectedKubelet, 'process'> {
 function parseApi(values: Values): InspectedKubelet['api'] {
   const accepted = requireValue(values, 'api.accepted');
   if (accepted === 'yes' || accepted === 'rejected') return { accepted };
-  const fault = faults.find((each) => each === values['api.fault']);
+  const fault = faultNames.find((each) => each === values['api.fault']);
   const detail = redact(values['api.detail'] ?? '', 200);
   return { accepted: 'unknown', ...(fault && { fault }), detail };
 }

@@ -1,31 +1,25 @@
 import type { KubeletRestartActivities } from '../../domain/runbooks/kubelet-restart/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import { failure, messageOf } from '../failure.ts';
+import { messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { observeNodeHealth } from '../kubelet/observe-kubelet.ts';
-import { parseSystemdTime } from '../kubelet/parse/kubelet.ts';
-import { runScript } from '../kubelet/run-script.ts';
+import { startTimeIn } from '../kubelet/restart.ts';
+import { runScript, type WithAccess } from '../kubelet/run-script.ts';
 
-type Activities = KubeletRestartActivities;
+type Activity<Name extends keyof KubeletRestartActivities> = WithAccess<KubeletRestartActivities[Name]>;
 
 /** The scripts check twice, kill the hung process and wait for the new one to start. */
 const RESTART_MS = 85_000;
 const HEALTH_MS = 10_000;
 
-export async function keepKubeletTraces(
-  access: ClusterAccess,
-  run: Parameters<Activities['keepKubeletTraces']>[0],
-): ReturnType<Activities['keepKubeletTraces']> {
+export const keepKubeletTraces: Activity<'keepKubeletTraces'> = async (access, run) => {
   const { changed, values } = await runScript(access, run, 'keep-kubelet-traces.sh');
   const { directory = '' } = values;
   const sentence = `kubelet diagnostics on ${run.node} ${changed ? 'were saved' : 'are already saved'} in ${directory}`;
   return { changed, sentence, directory };
-}
+};
 
-export async function restartRuntime(
-  access: ClusterAccess,
-  { attempt, ...run }: Parameters<Activities['restartRuntime']>[0],
-): ReturnType<Activities['restartRuntime']> {
+export const restartRuntime: Activity<'restartRuntime'> = async (access, { attempt, ...run }) => {
   const args = [String(attempt), await checkOtherMasters(access, run.node)];
   reportWaiting([`the container runtime on ${run.node} is not responding yet`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
@@ -36,28 +30,22 @@ export async function restartRuntime(
     changed,
     sentence: changed ? `${what} was restarted and is responding` : `${what} is responding again`,
   };
-}
+};
 
-export async function restartStalledKubelet(
-  access: ClusterAccess,
-  { attempt, ...run }: Parameters<Activities['restartStalledKubelet']>[0],
-): ReturnType<Activities['restartStalledKubelet']> {
+export const restartStalledKubelet: Activity<'restartStalledKubelet'> = async (
+  access,
+  { attempt, ...run },
+) => {
   const args = [String(attempt), await checkOtherMasters(access, run.node)];
   reportWaiting([`the kubelet on ${run.node} has not started yet`]);
   const { changed, values } = await runScript(access, run, 'restart-stalled-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
   });
-  const startedAt = parseSystemdTime(values['started'] ?? '');
-  if (startedAt === undefined) {
-    throw failure(
-      'OutcomeUnknown',
-      `${run.node}: the kubelet was started, but systemd reports no start time`,
-    );
-  }
+  const startedAt = startTimeIn(values, run.node, 'started');
   const stacks = values['stacks'] === 'yes' ? '; stack traces of the hung kubelet are in the journal' : '';
   const sentence = `the kubelet on ${run.node} was ${changed ? 'started' : 'already started'} at ${startedAt}${stacks}`;
   return { changed, sentence, startedAt };
-}
+};
 
 /**
  * Returns `well`, or why this master must not be touched: all other masters must be healthy. Worker nodes are exempt.

@@ -1,12 +1,11 @@
 import { bootstrapNamespace, bootstrapRequester } from '../../domain/cluster/kubelet/names.ts';
-import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { readBootstrapSecret } from '../connections/objects/reads.ts';
 import { createToken } from '../connections/objects/writes.ts';
 import { failure } from '../failure.ts';
-import { bootstrapKubeconfig, claimsOf } from './bootstrap-file.ts';
+import { bootstrapKubeconfig, type BootstrapParts, claimsOf } from './bootstrap-file.ts';
 import { type BootstrapParameters, type NodeBootstrap, readNodeBootstrap } from './read-bootstrap.ts';
-import { runScript } from './run-script.ts';
+import { type KubeletActivity, runScript } from './run-script.ts';
 
 const bootstrapAccount = { namespace: bootstrapNamespace, name: 'node-bootstrapper' };
 const TOKEN_SECONDS = 3600;
@@ -18,10 +17,10 @@ const MIN_VALID_MS = 20 * 60_000;
  * first is stored nowhere and expires within an hour. A token that this run already installed is kept if it is valid
  * for long enough.
  */
-export async function installBootstrapCredential(
-  access: ClusterAccess,
-  input: BootstrapParameters & { expectedBootstrapSha256: string },
-): ReturnType<KubeletActivities['installBootstrapCredential']> {
+export const installBootstrapCredential: KubeletActivity<'installBootstrapCredential'> = async (
+  access,
+  input,
+) => {
   const { node, expectedBootstrapSha256 } = input;
   const current = await readNodeBootstrap(access, input);
   if (isStillValid(current)) {
@@ -39,13 +38,10 @@ export async function installBootstrapCredential(
   const written = await write(access, input, expectedBootstrapSha256, { ...current, token });
   const sentence = `${node} has a new bootstrap credential for node-bootstrapper, valid until ${expiresAt}`;
   return { ...written, sentence, expiresAt };
-}
+};
 
 /** Installs the non-expiring token from the node-bootstrapper-token secret, so the kubelet can recover on its own. */
-export async function installDurableBootstrap(
-  access: ClusterAccess,
-  input: BootstrapParameters & { expectedBootstrapSha256?: string },
-): ReturnType<KubeletActivities['installDurableBootstrap']> {
+export const installDurableBootstrap: KubeletActivity<'installDurableBootstrap'> = async (access, input) => {
   const { node } = input;
   const current = await readNodeBootstrap(access, input);
   if (current.durable && current.accepted && current.sameCluster && current.subject === bootstrapRequester) {
@@ -62,7 +58,7 @@ export async function installDurableBootstrap(
   const written = await write(access, input, current.sha256, { ...current, token });
   const sentence = `${node} has a non-expiring bootstrap kubeconfig from node-bootstrapper-token that the API server accepts`;
   return { ...written, sentence };
-}
+};
 
 function mayReplace({ ours, sha256, foundSha256 }: NodeBootstrap, approved: string | undefined): boolean {
   return ours || (approved !== undefined && [sha256, foundSha256].includes(approved));
@@ -77,7 +73,7 @@ async function write(
   access: ClusterAccess,
   run: BootstrapParameters,
   expected: string,
-  content: Parameters<typeof bootstrapKubeconfig>[0],
+  content: BootstrapParts,
 ): Promise<{ sha256: string; changed: boolean }> {
   const input = bootstrapKubeconfig(content);
   const { changed, values } = await runScript(access, run, 'install-bootstrap.sh', [expected], { input });

@@ -1,14 +1,11 @@
 import type { RunRef } from '../../domain/run/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
+import type { BootstrapParts } from './bootstrap-file.ts';
 import { runScript } from './run-script.ts';
 
 /** Output of `read-bootstrap.sh`: the inputs for a new bootstrap kubeconfig, and the state of the current one. */
-export interface NodeBootstrap {
-  server: string;
-  tlsServerName: string;
-  /** Base64-encoded PEM. */
-  ca: string;
+export interface NodeBootstrap extends Omit<BootstrapParts, 'token'> {
   /** Hash of the current file, or `missing`. */
   sha256: string;
   /** Hash of the file in the run's backup, if the current file differs from it only in its CAs. */

@@ -1,27 +1,27 @@
-import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
-import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import type { Values } from '../connections/node/script-values.ts';
 import { failure } from '../failure.ts';
 import { parseSystemdTime } from './parse/kubelet.ts';
-import { runScript } from './run-script.ts';
+import { type KubeletActivity, runScript } from './run-script.ts';
 
 /** The script waits up to a minute for the unit. */
 const RESTART_MS = 75_000;
 
-export async function restartKubelet(
-  access: ClusterAccess,
-  { attempt, unusable, means, ...run }: Parameters<KubeletActivities['restartKubelet']>[0],
-): ReturnType<KubeletActivities['restartKubelet']> {
+export const restartKubelet: KubeletActivity<'restartKubelet'> = async (
+  access,
+  { attempt, unusable, means, ...run },
+) => {
   const args = [String(attempt), unusable ?? 'none', means ?? 'none'];
   const { changed, values } = await runScript(access, run, 'restart-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
   });
-  const startedAt = parseSystemdTime(values['started'] ?? '');
-  if (startedAt === undefined) {
-    throw failure(
-      'OutcomeUnknown',
-      `${run.node}: the kubelet was restarted, but systemd reports no start time`,
-    );
-  }
+  const startedAt = startTimeIn(values, run.node, 'restarted');
   const sentence = `the kubelet on ${run.node} was ${changed ? 'restarted' : 'already restarted'} at ${startedAt}`;
   return { changed, sentence, startedAt };
+};
+
+/** The kubelet's start time that a restart script reports. */
+export function startTimeIn({ started = '' }: Values, node: string, how: 'started' | 'restarted'): string {
+  const startedAt = parseSystemdTime(started);
+  if (startedAt !== undefined) return startedAt;
+  throw failure('OutcomeUnknown', `${node}: the kubelet was ${how}, but systemd reports no start time`);
 }

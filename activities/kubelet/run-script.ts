@@ -1,11 +1,20 @@
 import type { RunRef } from '../../domain/run/activities.ts';
+import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { NodeScriptCall } from '../connections/node/transport.ts';
 
-/** Runs a mutating node script. `changed` is false if the change was already in place. */
+/** The implementation of an activity: it takes access to the cluster, then the activity's input. */
+export type WithAccess<Activity extends (input: never) => unknown> = (
+  access: ClusterAccess,
+  input: Parameters<Activity>[0],
+) => ReturnType<Activity>;
+
+export type KubeletActivity<Name extends keyof KubeletActivities> = WithAccess<KubeletActivities[Name]>;
+
+/** Runs a node script. `changed` is false if the script is read-only or its change was already in place. */
 export async function runScript(
   { transport, signal }: Pick<ClusterAccess, 'transport' | 'signal'>,
-  { node, runId }: RunRef,
+  { node, runId }: Pick<RunRef, 'node' | 'runId'>,
   script: NodeScriptCall['script'],
   args: string[] = [],
   options: Pick<NodeScriptCall, 'input' | 'timeoutMs'> = {},

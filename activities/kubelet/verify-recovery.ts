@@ -1,3 +1,6 @@
+import type { KubeletEvidence } from '../../domain/cluster/kubelet-evidence.ts';
+import type { RunRef } from '../../domain/run/activities.ts';
+import type { VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import {
   certificateFault,
@@ -7,7 +10,7 @@ import {
 } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { parseMirrorPods } from '../cluster/parse-objects.ts';
 import { readNodeStatus } from '../cluster/read-nodes.ts';
-import { withApi } from '../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
@@ -16,9 +19,10 @@ import type { VerifyInput, VerifyResult } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 import { observeNode } from './observe-kubelet.ts';
-import type { NodeObservation } from './parse/kubelet.ts';
 
 const POLL_MS = 700;
+
+const verifiers = { graduated: verifyFinalized, recovered: verifyRecovered, serving: verifyNodeServing };
 
 /**
  * Waits until all success criteria have held continuously for `soakMs`. Throws `NotYetHealthy` or `IdentityMissing`
@@ -30,62 +34,56 @@ export async function verifyKubeletRecovery(
   input: VerifyInput,
   signal: AbortSignal,
 ): Promise<VerifyResult> {
-  return await withApi({ cluster, transport, signal }, async (api) => {
-    const poll = () => checkOnce(api, transport, input, signal);
-    const waiting = { ...input, pollMs: POLL_MS, signal };
-    const { proofs, seen } = await waitUntilStable(
-      poll,
-      (missing, last) => timeoutError(input, missing, last),
-      waiting,
-    );
-    return { proofs, evidence: seen!.kubelet };
-  });
+  const criteria: Criteria = {
+    verify: (observed, apiAheadMs) => verifiers[input.stage](observed, { ...input, apiAheadMs }),
+    lacksIdentity: ({ clientCertificate, nodeTime }) =>
+      input.stage !== 'serving' && certificateFault(clientCertificate, input.node, nodeTime) !== undefined,
+  };
+  const access = { cluster, transport, signal };
+  const { proofs, kubelet } = await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, criteria);
+  return { proofs, evidence: kubelet! };
+}
+
+export interface Criteria {
+  /** `apiAheadMs`: API server time minus node time. */
+  verify: (observed: VerificationObservation, apiAheadMs: number) => VerificationResult;
+  /** Whether a timeout is reported as `IdentityMissing` rather than `NotYetHealthy`. */
+  lacksIdentity?: (kubelet: KubeletEvidence) => boolean;
 }
 
 interface CheckResult extends VerificationResult {
   /** Absent if the check failed, in which case `missing` is not empty. */
-  seen?: NodeObservation;
+  kubelet?: KubeletEvidence;
 }
 
-/** A failed check counts as unmet; the next one may succeed. */
-async function checkOnce(
-  api: Kubernetes,
-  transport: NodeTransport,
-  input: VerifyInput,
-  signal: AbortSignal,
+/** Polls a node until the criteria have held for `soakMs`. A failed check counts as unmet; the next may succeed. */
+export function waitUntilVerified(
+  access: ClusterAccess,
+  { node, runId, ...timing }: RunRef & { soakMs: number; timeoutMs: number; pollMs: number },
+  { verify, lacksIdentity }: Criteria,
 ): Promise<CheckResult> {
-  try {
-    const requestedAt = Date.now();
-    const [seen, node, pods] = await Promise.all([
-      observeNode(transport, input.node, { signal, runId: input.runId }),
-      readNodeStatus(api, input.node),
-      listMirrorPods(api, input.node),
-    ]);
-    const verify = { graduated: verifyFinalized, recovered: verifyRecovered, serving: verifyNodeServing }[
-      input.stage
-    ];
-    // The node's clock was read after ours, so the kubelet's start time may be underestimated, never overestimated.
-    const apiAheadMs = requestedAt + api.clockOffsetMs() - Date.parse(seen.kubelet.nodeTime);
-    const mirrorPods = parseMirrorPods(pods);
-    return { ...verify({ ...seen, node, mirrorPods }, { ...input, apiAheadMs }), seen };
-  } catch (error) {
-    signal.throwIfAborted();
-    return { proofs: [], missing: [messageOf(error)] };
-  }
-}
-
-function timeoutError(
-  { node, timeoutMs, stage }: VerifyInput,
-  missing: string,
-  { seen }: CheckResult,
-): Error {
-  const { clientCertificate, nodeTime } = seen?.kubelet ?? {};
-  const hasNoIdentity =
-    stage !== 'serving' &&
-    clientCertificate &&
-    certificateFault(clientCertificate, node, nodeTime ?? '') !== undefined;
-  return failure(
-    hasNoIdentity ? 'IdentityMissing' : 'NotYetHealthy',
-    `${node} failed verification after ${timeoutMs / 1000} s: ${missing}`,
-  );
+  const { transport, signal } = access;
+  const checkOnce = async (api: Kubernetes): Promise<CheckResult> => {
+    try {
+      const requestedAt = Date.now();
+      const [seen, status, pods] = await Promise.all([
+        observeNode(transport, node, { signal, runId }),
+        readNodeStatus(api, node),
+        listMirrorPods(api, node),
+      ]);
+      const { kubelet } = seen;
+      // The node's clock was read after ours, so the kubelet's start time may be underestimated, never overestimated.
+      const apiAheadMs = requestedAt + api.clockOffsetMs() - Date.parse(kubelet.nodeTime);
+      return { ...verify({ ...seen, node: status, mirrorPods: parseMirrorPods(pods) }, apiAheadMs), kubelet };
+    } catch (error) {
+      signal.throwIfAborted();
+      return { proofs: [], missing: [messageOf(error)] };
+    }
+  };
+  const timeoutError = (missing: string, { kubelet }: CheckResult) =>
+    failure(
+      kubelet && lacksIdentity?.(kubelet) ? 'IdentityMissing' : 'NotYetHealthy',
+      `${node} failed verification after ${timing.timeoutMs / 1000} s: ${missing}`,
+    );
+  return withApi(access, (api) => waitUntilStable(() => checkOnce(api), timeoutError, { ...timing, signal }));
 }

@@ -49,12 +49,9 @@ export async function approveNodes(
       }
     };
     const isMaster = (node: string) => listed.some((one) => one.name === node && one.isMaster);
+    const others = nodes.filter((node) => !isMaster(node));
     await forEachConcurrently(nodes.filter(isMaster), 1, recoverNode);
-    await forEachConcurrently(
-      nodes.filter((node) => !isMaster(node)),
-      atOnce,
-      recoverNode,
-    );
+    await forEachConcurrently(others, atOnce, recoverNode);
   });
   return { changed: changed.size > 0, sentence: summarize(nodes, changed, left), left };
 }

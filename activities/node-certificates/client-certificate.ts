@@ -2,17 +2,11 @@ import { chooseClientCsr, type CsrChoice, isLive } from '../../domain/runbooks/n
 import { isSubmittedByNode, type KubeletCsr } from '../../domain/runbooks/node-certificates/predicate.ts';
 import { readCsr } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
+import { notIssued } from '../kubelet/certificate/approve-csr.ts';
+import { runScript } from '../kubelet/run-script.ts';
 import { parseKubeletCsr } from './csrs.ts';
-import type { KubeletCertificateStatus } from './query-node.ts';
-import {
-  apiNow,
-  approve,
-  checkQuorum,
-  isFromCurrentKubelet,
-  matchingCsrs,
-  queryKubelet,
-  type Round,
-} from './round.ts';
+import { apiNow, type KubeletCertificateStatus, queryKubelet } from './query-node.ts';
+import { approve, checkQuorum, isFromCurrentKubelet, matchingCsrs, type Round } from './round.ts';
 
 const WAIT_FOR_CSR_MS = 30_000;
 /** Anyone with the bootstrap credential can create a competing CSR, so wait to see whether one appears. */
@@ -21,13 +15,11 @@ const PICKUP_SECONDS = 20;
 /** The script waits up to a minute for the unit. */
 const RESTART_MS = 80_000;
 
-export interface ClientCertificateResult {
-  status: KubeletCertificateStatus;
-  changed: boolean;
-}
-
 /** Gets the node a client certificate, unless it has one and is not requesting another. Throws if that is blocked. */
-export async function ensureClientCertificate(round: Round, node: string): Promise<ClientCertificateResult> {
+export async function ensureClientCertificate(
+  round: Round,
+  node: string,
+): Promise<{ status: KubeletCertificateStatus; changed: boolean }> {
   let status = await queryRunningKubelet(round, node);
   let changed = false;
   const before = new Set<string>();
@@ -44,7 +36,7 @@ export async function ensureClientCertificate(round: Round, node: string): Promi
     if (status.hasClient) return { status, changed };
     if (isLast) throw failure('PreconditionFailed', describeFailure(node, found));
     for (const { uid } of await round.requests.fresh()) before.add(uid);
-    await restart(round, node, status);
+    await restart(round, node, status.invocationId);
     status = await queryRunningKubelet(round, node);
     changed = true;
   }
@@ -86,7 +78,7 @@ async function findCsr(
     const found = chooseClientCsr(recent, () => true);
     if (found.choice === 'several') return found;
     if (found.choice === 'one') {
-      const age = apiNow(round) - Date.parse(found.request.createdAt);
+      const age = apiNow(round.api) - Date.parse(found.request.createdAt);
       // The clock of the API server that set the timestamp may be ahead by any amount.
       if (age >= SETTLE_MS || Date.now() >= deadline + SETTLE_MS) return found;
       continue;
@@ -103,26 +95,15 @@ async function refuseUnsigned({ api }: Round, { name }: KubeletCsr): Promise<voi
   if (!csr) return;
   const { state, issued } = parseKubeletCsr(csr);
   if (state !== 'Approved' || issued) return;
-  const message = `CSR ${name} is approved but not signed: check that the controller manager is running`;
-  throw failure('CsrNotIssued', message);
+  throw notIssued(name);
 }
 
 /** A restarted kubelet creates one new CSR, which can be distinguished from all earlier ones. */
-async function restart(
-  round: Round,
-  node: string,
-  { invocationId }: KubeletCertificateStatus,
-): Promise<void> {
+async function restart(round: Round, node: string, invocationId: string): Promise<void> {
   const { access, runId, attempt } = round;
   await checkQuorum(round, node);
-  await access.transport.run({
-    node,
-    runId,
-    script: 'restart-waiting-kubelet.sh',
-    args: [node, String(attempt), invocationId],
-    timeoutMs: RESTART_MS,
-    signal: access.signal,
-  });
+  const args = [String(attempt), invocationId];
+  await runScript(access, { node, runId }, 'restart-waiting-kubelet.sh', args, { timeoutMs: RESTART_MS });
 }
 
 function describeFailure(node: string, found: CsrChoice<KubeletCsr>): string {

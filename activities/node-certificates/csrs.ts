@@ -8,6 +8,7 @@ import { parseCsr } from '../cluster/parse-objects.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
 import { pagesOfCsrs } from '../connections/objects/reads.ts';
+import { apiNow } from './query-node.ts';
 import { retryWithBackoff } from './retry-with-backoff.ts';
 
 export function parseKubeletCsr(object: CsrObject): KubeletCsr {
@@ -19,22 +20,20 @@ export function parseKubeletCsr(object: CsrObject): KubeletCsr {
 }
 
 /**
- * Yields the CSRs that a kubelet may still be waiting for. After a day most are too old and are skipped unparsed,
+ * Lists the CSRs that a kubelet may still be waiting for. After a day most are too old and are skipped unparsed,
  * because parsing thousands takes seconds. Heartbeats and other work run in between.
  */
-export async function* kubeletCsrs(
-  api: Kubernetes,
-  parse: (object: CsrObject) => KubeletCsr | undefined = parseKubeletCsr,
-): AsyncGenerator<KubeletCsr> {
+export async function kubeletCsrs(api: Kubernetes, parse = parseKubeletCsr): Promise<KubeletCsr[]> {
+  const found: KubeletCsr[] = [];
   for await (const page of pagesOfCsrs(api)) {
-    const oldest = Date.now() + api.clockOffsetMs() - staleCsrAfterMs;
+    const oldest = apiNow(api) - staleCsrAfterMs;
     for (const [index, object] of page.entries()) {
       if (index % 50 === 49) await setImmediate();
       if (!isKubeletCsr(object) || Date.parse(object.metadata?.creationTimestamp ?? '') < oldest) continue;
-      const request = parse(object);
-      if (request) yield request;
+      found.push(parse(object));
     }
   }
+  return found;
 }
 
 function isKubeletCsr({ spec }: CsrObject): boolean {
@@ -85,11 +84,9 @@ export function createCsrPoller(
       now.set(key, request);
       return request;
     };
-    const found: KubeletCsr[] = [];
-    for await (const request of kubeletCsrs(timed, parse))
-      if (commonNames.has(request.commonName)) found.push(request);
+    const all = await kubeletCsrs(timed, parse);
     parsed = now;
-    return found;
+    return all.filter(({ commonName }) => commonNames.has(commonName));
   }
 
   async function listInTurn(): Promise<KubeletCsr[]> {

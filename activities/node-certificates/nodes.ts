@@ -1,27 +1,23 @@
-import { createCsrMatcher, type KnownNode } from '../../domain/runbooks/node-certificates/predicate.ts';
+import type { KnownNode } from '../../domain/runbooks/node-certificates/predicate.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
-import { listFullNodes, readNode } from '../connections/objects/reads.ts';
+import { listFullNodes } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { verbatim } from '../redact.ts';
 import { withWorkers, workerAddress, type WorkerAddresses } from '../worker-access.ts';
 
-export async function readKnownNodes(api: Kubernetes, cluster: ClusterConnection): Promise<KnownNode[]> {
-  return knownNodesIn(await listFullNodes(api), cluster);
-}
-
 /** A master whose Node was re-registered has no role label, so the inventory is checked too. */
-function knownNodesIn(objects: NodeObject[], { masters }: ClusterConnection): KnownNode[] {
+export function knownNodesIn(objects: NodeObject[], { masters }: ClusterConnection): KnownNode[] {
   const nodes = objects.map(parseKnownNode);
   for (const node of nodes) node.isMaster ||= Object.hasOwn(masters, node.name);
   return nodes;
 }
 
-function parseKnownNode(object: NodeObject): KnownNode {
+export function parseKnownNode(object: NodeObject): KnownNode {
   const { isMaster, ready } = parseNode(object);
   return {
     name: verbatim(object.metadata?.name ?? '', 253),
@@ -32,16 +28,6 @@ function parseKnownNode(object: NodeObject): KnownNode {
       address: verbatim(address, 253),
     })),
   };
-}
-
-/** Returns a CSR validator that uses the current Node object for `name`, and `listed` for all other nodes. */
-export async function currentCsrValidator(
-  api: Kubernetes,
-  name: string,
-  listed: readonly KnownNode[],
-): Promise<ReturnType<typeof createCsrMatcher>> {
-  const node = parseKnownNode(await readNode(api, name));
-  return createCsrMatcher([...listed.filter((other) => other.name !== name), node]);
 }
 
 /** Returns cluster access that covers these nodes, including worker nodes, and why any of them are unreachable. */

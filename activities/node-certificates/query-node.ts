@@ -1,11 +1,13 @@
 import { kubeletStartOnApiClock } from '../../domain/cluster/kubelet/clocks.ts';
 import { isOwnSubject } from '../../domain/cluster/kubelet/identity.ts';
 import { readCertificate } from '../cluster/parse-certificates.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { requireValue, time, type Values } from '../connections/node/script-values.ts';
-import type { NodeTransport } from '../connections/node/transport.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
+import { runScript } from '../kubelet/run-script.ts';
 
 /** The current state of a kubelet's certificates. */
 export interface KubeletCertificateStatus {
@@ -22,32 +24,32 @@ export interface KubeletCertificateStatus {
   servingSerial: string;
 }
 
-export interface NodeQuery {
-  node: string;
-  runId: string;
-  /** Wait for a certificate whose serial number differs from `known`. If absent, do not wait. */
-  until?: { kind: 'client' | 'serving'; known: string; seconds: number };
+/** A certificate to wait for, whose serial number differs from `known`. */
+interface Until {
+  kind: 'client' | 'serving';
+  known: string;
+  seconds: number;
 }
 
 /** Enough to connect and start the script. */
 const SCRIPT_MS = 20_000;
 
-/** `apiNow`: the API server's clock, in ms. Throws transport errors, and `OutcomeUnknown` for unparsable output. */
-export async function queryNode(
-  { transport, signal, apiNow }: { transport: NodeTransport; signal: AbortSignal; apiNow: () => number },
-  { node, runId, until = { kind: 'client', known: 'none', seconds: 0 } }: NodeQuery,
+export function apiNow(api: Kubernetes): number {
+  return Date.now() + api.clockOffsetMs();
+}
+
+/** Throws transport errors, and `OutcomeUnknown` for unparsable output. */
+export async function queryKubelet(
+  { access, api, runId }: { access: ClusterAccess; api: Kubernetes; runId: string },
+  node: string,
+  until: Until = { kind: 'client', known: 'none', seconds: 0 },
 ): Promise<KubeletCertificateStatus> {
   const { kind, known, seconds } = until;
   if (seconds > 0) reportWaiting([`the kubelet on ${node} has no new ${kind} certificate yet`]);
-  const requestedAt = apiNow();
-  const values = await transport.run({
-    node,
-    runId,
-    script: 'await-certificate.sh',
-    args: [node, kind, known, String(seconds)],
-    timeoutMs: SCRIPT_MS + seconds * 1000,
-    signal,
-  });
+  const requestedAt = apiNow(api);
+  const args = [kind, known, String(seconds)];
+  const timeoutMs = SCRIPT_MS + seconds * 1000;
+  const { values } = await runScript(access, { node, runId }, 'await-certificate.sh', args, { timeoutMs });
   try {
     return parseStatus(values, node, requestedAt);
   } catch (error) {

@@ -2,14 +2,15 @@ import { clientSigner, servingSigner } from '../../domain/cluster/kubelet/names.
 import { valueOf } from '../../domain/cluster/reading.ts';
 import type { PendingCertificates } from '../../domain/runbooks/node-certificates/observation.ts';
 import { summarizePendingCsrs } from '../../domain/runbooks/node-certificates/pending.ts';
-import type { KubeletCsr } from '../../domain/runbooks/node-certificates/predicate.ts';
 import { canI } from '../cluster/read-permissions.ts';
 import { mapReading, readingOf, unreadable } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
+import { listFullNodes } from '../connections/objects/reads.ts';
 import { kubeletCsrs } from './csrs.ts';
-import { readKnownNodes } from './nodes.ts';
+import { knownNodesIn } from './nodes.ts';
+import { apiNow } from './query-node.ts';
 import { retryWithBackoff } from './retry-with-backoff.ts';
 
 const source = 'GET nodes, certificatesigningrequests';
@@ -26,9 +27,9 @@ export async function readAwaitedCertificates(access: ClusterAccess): Promise<Pe
         withRetry(() => readApprovalPermissions(api)),
         'SelfSubjectAccessReview',
       );
-      const nodes = await withRetry(() => readKnownNodes(api, access.cluster));
-      const requests = await withRetry(() => listKubeletCsrs(api));
-      return { ...summarizePendingCsrs(nodes, requests, Date.now() + api.clockOffsetMs()), powers };
+      const nodes = knownNodesIn(await withRetry(() => listFullNodes(api)), access.cluster);
+      const requests = await withRetry(() => kubeletCsrs(api));
+      return { ...summarizePendingCsrs(nodes, requests, apiNow(api)), powers };
     }),
     source,
   );
@@ -42,12 +43,6 @@ export async function readAwaitedCertificates(access: ClusterAccess): Promise<Pe
     strangers: valueOf(reading)?.strangers ?? [],
     powers: reading.known ? reading.value.powers : unreadable(reading.why, 'SelfSubjectAccessReview'),
   };
-}
-
-async function listKubeletCsrs(api: Kubernetes): Promise<KubeletCsr[]> {
-  const all: KubeletCsr[] = [];
-  for await (const request of kubeletCsrs(api)) all.push(request);
-  return all;
 }
 
 async function readApprovalPermissions(api: Kubernetes) {

@@ -1,22 +1,24 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../domain/cluster/observation.ts';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import type {
-  CsrMatchResult,
-  KnownNode,
-  KubeletCsr,
+import {
+  createCsrMatcher,
+  type CsrMatchResult,
+  type KnownNode,
+  type KubeletCsr,
 } from '../../domain/runbooks/node-certificates/predicate.ts';
 import { areAllVotersHealthy, checkEtcdMajority } from '../../domain/runbooks/node-certificates/quorum.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
+import { readNode } from '../connections/objects/reads.ts';
 import { failure, isFailure } from '../failure.ts';
 import { approveCsr } from '../kubelet/certificate/approve-csr.ts';
 import { observeNode, observeNodeHealth } from '../kubelet/observe-kubelet.ts';
 import { type CsrPoller, parseKubeletCsr } from './csrs.ts';
-import { currentCsrValidator } from './nodes.ts';
-import { type KubeletCertificateStatus, type NodeQuery, queryNode } from './query-node.ts';
+import { parseKnownNode } from './nodes.ts';
+import type { KubeletCertificateStatus } from './query-node.ts';
 import { retryWithBackoff } from './retry-with-backoff.ts';
 
 /** State shared by all nodes in one activity call. */
@@ -34,26 +36,12 @@ export interface Round {
 
 type Kind = Extract<CsrMatchResult, { fits: true }>['kind'];
 
-export function apiNow({ api }: Pick<Round, 'api'>): number {
-  return Date.now() + api.clockOffsetMs();
-}
-
-export function queryKubelet(
-  round: Round,
-  node: string,
-  until?: NonNullable<NodeQuery['until']>,
-): Promise<KubeletCertificateStatus> {
-  const from = { ...round.access, apiNow: () => apiNow(round) };
-  return queryNode(from, { node, runId: round.runId, ...(until && { until }) });
-}
-
 /** This kubelet's CSRs that match the current Node object. */
 export async function matchingCsrs(round: Round, node: string, kind: Kind): Promise<KubeletCsr[]> {
   const all = await round.requests.fresh();
   const named = all.filter(({ commonName }) => commonName === nodeCommonName(node));
   if (named.length === 0) return [];
-  const validate = await freshValidator(round, node);
-  return named.filter((request) => isFor(validate(request), node, kind));
+  return named.filter(await currentMatcher(round, node, kind));
 }
 
 /**
@@ -62,8 +50,8 @@ export async function matchingCsrs(round: Round, node: string, kind: Kind): Prom
  */
 export async function approve(round: Round, node: string, request: KubeletCsr, kind: Kind): Promise<boolean> {
   if (request.state === 'Approved') return false;
-  const validate = await freshValidator(round, node);
-  const isApproved = (csr: CsrObject) => isFor(validate(parseKubeletCsr(csr)), node, kind);
+  const matches = await currentMatcher(round, node, kind);
+  const isApproved = (csr: CsrObject) => matches(parseKubeletCsr(csr));
   try {
     return await retryWithBackoff(round.access.signal, () =>
       approveCsr(round.api, request, isApproved, round.by),
@@ -74,12 +62,14 @@ export async function approve(round: Round, node: string, request: KubeletCsr, k
   }
 }
 
-function freshValidator({ api, listed, access }: Round, node: string) {
-  return retryWithBackoff(access.signal, () => currentCsrValidator(api, node, listed));
-}
-
-function isFor(judgement: CsrMatchResult, node: string, kind: Kind): boolean {
-  return judgement.fits && judgement.node === node && judgement.kind === kind;
+/** Returns a check against the current Node object for `node`, and against the listed objects for all others. */
+async function currentMatcher({ api, listed, access }: Round, node: string, kind: Kind) {
+  const current = parseKnownNode(await retryWithBackoff(access.signal, () => readNode(api, node)));
+  const match = createCsrMatcher([...listed.filter(({ name }) => name !== node), current]);
+  return (request: KubeletCsr) => {
+    const result = match(request);
+    return result.fits && result.node === node && result.kind === kind;
+  };
 }
 
 export function isFromCurrentKubelet({ createdAt }: ClientCsr, { since }: KubeletCertificateStatus): boolean {

@@ -1,7 +1,7 @@
 import { chooseServingCsr } from '../../domain/runbooks/node-certificates/choice.ts';
 import { failure } from '../failure.ts';
-import type { ClientCertificateResult } from './client-certificate.ts';
-import { approve, isFromCurrentKubelet, matchingCsrs, queryKubelet, type Round } from './round.ts';
+import { type KubeletCertificateStatus, queryKubelet } from './query-node.ts';
+import { approve, isFromCurrentKubelet, matchingCsrs, type Round } from './round.ts';
 
 /** A kubelet that had to wait for its client certificate requests the serving certificate up to 36 s later. */
 const WAIT_MS = 90_000;
@@ -11,7 +11,7 @@ const PICKUP_SECONDS = 15;
 export async function ensureServingCertificate(
   round: Round,
   node: string,
-  first: ClientCertificateResult['status'],
+  first: KubeletCertificateStatus,
 ): Promise<boolean> {
   const deadline = Date.now() + WAIT_MS;
   let status = first;

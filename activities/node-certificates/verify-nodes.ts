@@ -9,7 +9,7 @@ import { listNodeLeases, listNodes } from '../connections/objects/reads.ts';
 import { failure, messageOf } from '../failure.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 import { accessNodes } from './nodes.ts';
-import { queryNode } from './query-node.ts';
+import { apiNow, queryKubelet } from './query-node.ts';
 import { retryWithBackoff } from './retry-with-backoff.ts';
 
 type VerifyNodes = NodeCertificateActivities['proveNodesServe'];
@@ -29,17 +29,21 @@ export async function proveNodesServe(
     const { access } = await retryWithBackoff(signal, () => accessNodes(registry, clusterAccess, api, nodes));
     // Each node is verified only once: a kubelet does not lose a certificate that it just received.
     const serving = new Set<string>();
+    const toFaults = (error: unknown) => {
+      signal.throwIfAborted();
+      return [messageOf(error)];
+    };
+    const checkServing = async (node: string): Promise<string[]> => {
+      const { serves } = await queryKubelet({ access, api, runId: 'observe' }, node);
+      if (!serves) return [`${node} has no serving certificate`];
+      serving.add(node);
+      return [];
+    };
     const checkOnce = async () => {
-      const missing = await notReady(api, nodes).catch((error: unknown) => {
-        signal.throwIfAborted();
-        return [messageOf(error)];
-      });
-      const apiNow = () => Date.now() + api.clockOffsetMs();
+      const missing = await notReady(api, nodes).catch(toFaults);
       const unchecked = missing.length === 0 ? nodes.filter((node) => !serving.has(node)) : [];
       await forEachConcurrently(unchecked, CONCURRENCY, async (node) => {
-        const fault = await servingFault({ ...access, apiNow }, node);
-        if (fault === undefined) serving.add(node);
-        else missing.push(fault);
+        missing.push(...(await checkServing(node).catch(toFaults)));
       });
       return { missing };
     };
@@ -57,7 +61,7 @@ export async function proveNodesServe(
 
 async function notReady(api: Kubernetes, nodes: readonly string[]): Promise<string[]> {
   const [objects, leases] = await Promise.all([listNodes(api), listNodeLeases(api)]);
-  const now = new Date(Date.now() + api.clockOffsetMs()).toISOString();
+  const now = new Date(apiNow(api)).toISOString();
   const statuses = new Map(objects.map((object) => [object.metadata?.name, object]));
   const renewals = new Map(leases.map((lease) => [lease.metadata?.name, lease]));
   const missing = nodes.flatMap((name) => {
@@ -69,17 +73,4 @@ async function notReady(api: Kubernetes, nodes: readonly string[]): Promise<stri
   });
   const more = missing.length - MAX_SHOWN;
   return more > 0 ? [...missing.slice(0, MAX_SHOWN), `and ${more} more`] : missing;
-}
-
-async function servingFault(
-  from: Parameters<typeof queryNode>[0],
-  node: string,
-): Promise<string | undefined> {
-  try {
-    const { serves } = await queryNode(from, { node, runId: 'observe' });
-    return serves ? undefined : `${node} has no serving certificate`;
-  } catch (error) {
-    from.signal.throwIfAborted();
-    return messageOf(error);
-  }
 }

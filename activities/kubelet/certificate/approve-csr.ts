@@ -183,8 +183,10 @@ export async function waitUntilIssued(
   const onWait = () =>
     reportWaiting([`CSR ${name} is approved, but the controller manager has not signed it`]);
   if (await poll(isIssued, { onWait, timeoutMs: WAIT_FOR_CERTIFICATE_MS, everyMs: POLL_MS, signal })) return;
-  throw failure(
-    'CsrNotIssued',
-    `CSR ${name} is approved but not signed: check that the controller manager is running`,
-  );
+  throw notIssued(name);
+}
+
+export function notIssued(name: string): Error {
+  const message = `CSR ${name} is approved but not signed: check that the controller manager is running`;
+  return failure('CsrNotIssued', message);
 }

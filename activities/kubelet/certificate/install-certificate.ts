@@ -1,32 +1,23 @@
 import { manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
-import type { RunRef } from '../../../domain/run/activities.ts';
-import type {
-  KubeletActivities,
-  ManualCsrInput,
-} from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
-import type { FileWithHash } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
-import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
+import { withApi } from '../../connections/api/cluster-api.ts';
 import { readCsr } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';
-import { runScript } from '../run-script.ts';
+import { type KubeletActivity, runScript } from '../run-script.ts';
 
 /** Installs a kubelet client certificate: either an existing one on the node, or the one issued for a manual CSR. */
 
-export async function relinkCertificate(
-  access: ClusterAccess,
-  { kept, ...run }: RunRef & { kept: FileWithHash },
-): ReturnType<KubeletActivities['relinkCertificate']> {
+export const relinkCertificate: KubeletActivity<'relinkCertificate'> = async (access, { kept, ...run }) => {
   const { changed } = await runScript(access, run, 'relink-certificate.sh', [kept.path, kept.sha256]);
   const sentence = changed
     ? `the kubelet's client certificate on ${run.node} is now a link to ${kept.path}`
     : `the kubelet's client certificate on ${run.node} was already linked`;
   return { changed, sentence };
-}
+};
 
-export async function installKubeletCertificate(
-  access: ClusterAccess,
-  input: ManualCsrInput & { uid: string },
-): ReturnType<KubeletActivities['installKubeletCertificate']> {
+export const installKubeletCertificate: KubeletActivity<'installKubeletCertificate'> = async (
+  access,
+  input,
+) => {
   const { node, runId, publicKeySha256, uid } = input;
   const name = manualCsrName(runId, node);
   const csr = await withApi(access, (api) => readCsr(api, name));
@@ -40,4 +31,4 @@ export async function installKubeletCertificate(
   });
   const sentence = `the certificate from CSR ${name} ${changed ? 'is now' : 'was already'} installed for the kubelet on ${node}`;
   return { changed, sentence };
-}
+};

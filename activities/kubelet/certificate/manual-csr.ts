@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { Pkcs10CertificateRequest } from '@peculiar/x509';
 import { mismatchesOf } from '../../../domain/cluster/kubelet/csr.ts';
 import { clientSigner, manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
-import type { RunRef } from '../../../domain/run/activities.ts';
 import type {
   KubeletActivities,
   ManualCsrInput,
@@ -15,7 +14,7 @@ import type { CsrObject } from '../../connections/objects/objects.ts';
 import { readCsr } from '../../connections/objects/reads.ts';
 import { createCsr } from '../../connections/objects/writes.ts';
 import { failure } from '../../failure.ts';
-import { runScript } from '../run-script.ts';
+import { type KubeletActivity, runScript } from '../run-script.ts';
 import { approveCsr, waitUntilIssued } from './approve-csr.ts';
 
 /**
@@ -23,10 +22,7 @@ import { approveCsr, waitUntilIssued } from './approve-csr.ts';
  * The CSR and certificate are not secret, but are reread when needed to keep them out of the workflow history.
  */
 
-export async function makeKubeletKey(
-  access: ClusterAccess,
-  run: RunRef,
-): ReturnType<KubeletActivities['makeKubeletKey']> {
+export const makeKubeletKey: KubeletActivity<'makeKubeletKey'> = async (access, run) => {
   const { changed, values } = await runScript(access, run, 'make-kubelet-key.sh');
   const { publicKeySha256 = '' } = values;
   if (!/^[0-9a-f]{64}$/.test(publicKeySha256))
@@ -37,12 +33,9 @@ export async function makeKubeletKey(
     sentence: `${made}; the SHA-256 of its public key is ${publicKeySha256}`,
     publicKeySha256,
   };
-}
+};
 
-export async function fileKubeletRequest(
-  access: ClusterAccess,
-  input: ManualCsrInput,
-): ReturnType<KubeletActivities['fileKubeletRequest']> {
+export const fileKubeletRequest: KubeletActivity<'fileKubeletRequest'> = async (access, input) => {
   const { node, runId, publicKeySha256 } = input;
   const name = manualCsrName(runId, node);
   const { values } = await runScript(access, input, 'make-kubelet-key.sh');
@@ -68,7 +61,7 @@ export async function fileKubeletRequest(
     const sentence = `created CSR ${name} for ${input.csr.commonName}`;
     return { changed: true, sentence, name, uid: verifiedUid(created, input) };
   });
-}
+};
 
 export async function approveOwnRequest(
   access: ClusterAccess,
@@ -111,10 +104,9 @@ function verifiedUid(csr: CsrObject, { csr: predicate, publicKeySha256 }: Manual
 function publicKeyHash(request: string): string {
   try {
     const { publicKey } = new Pkcs10CertificateRequest(Buffer.from(request, 'base64').toString('utf8'));
-    const base64 = Buffer.from(publicKey.rawData).toString('base64');
-    const lines = base64.match(/.{1,64}/g) ?? [];
-    const pem = ['-----BEGIN PUBLIC KEY-----', ...lines, '-----END PUBLIC KEY-----', ''].join('\n');
-    return createHash('sha256').update(pem).digest('hex');
+    return createHash('sha256')
+      .update(`${publicKey.toString('pem')}\n`)
+      .digest('hex');
   } catch {
     return 'unreadable';
   }

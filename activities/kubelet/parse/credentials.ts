@@ -17,10 +17,8 @@ export function parseCredentials(
 ): Pick<KubeletEvidence, 'identity' | 'clientFiles' | 'adminKubeconfigs'> {
   return {
     identity: parseIdentity(values),
-    clientFiles: numbered(values, 'client', (field) =>
-      parseClientFile(field, requireValue(values, 'nodeTime')),
-    ),
-    adminKubeconfigs: numbered(values, 'admin', parseAdminKubeconfig),
+    clientFiles: numbered(values, 'client').flatMap((field) => parseClientFile(field, values) ?? []),
+    adminKubeconfigs: numbered(values, 'admin').flatMap((field) => parseAdminKubeconfig(field) ?? []),
   };
 }
 
@@ -37,24 +35,16 @@ function parseIdentity(values: Values): KubeletIdentity {
   };
 }
 
-/** `parse` returns undefined if there is no file with this number. The script returns at most twenty. */
-function numbered<T>(
-  values: Values,
-  kind: string,
-  parse: (field: (name: string) => string | undefined) => T | undefined,
-): T[] {
-  const found: T[] = [];
-  for (let number = 0; number < 20; number += 1) {
-    const one = parse((name) => values[`${kind}.${number}.${name}`]);
-    if (one !== undefined) found.push(one);
-  }
-  return found;
+/** Reads one field of a file that the script describes. */
+type Field = (name: string) => string | undefined;
+
+/** The script returns at most twenty files of each kind. */
+function numbered(values: Values, kind: string): Field[] {
+  return Array.from({ length: 20 }, (_, number) => (name) => values[`${kind}.${number}.${name}`]);
 }
 
-function parseClientFile(
-  field: (name: string) => string | undefined,
-  nodeTime: string,
-): ClientFile | undefined {
+function parseClientFile(field: Field, values: Values): ClientFile | undefined {
+  const nodeTime = requireValue(values, 'nodeTime');
   const path = field('path');
   if (path === undefined) return undefined;
   const certificate = readCertificate(field('pem') ?? '');
@@ -70,7 +60,7 @@ function parseClientFile(
 }
 
 /** A kubeconfig without a certificate is unusable and is skipped. */
-function parseAdminKubeconfig(field: (name: string) => string | undefined): AdminKubeconfig | undefined {
+function parseAdminKubeconfig(field: Field): AdminKubeconfig | undefined {
   const certificate = readCertificate(field('embeddedPem') ?? '');
   const path = field('path');
   if (path === undefined || !certificate) return undefined;

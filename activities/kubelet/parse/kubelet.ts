@@ -140,6 +140,8 @@ export function parseClientCertificate(values: Values): ClientCertificate {
   return { state, isSymlink: values['certLink'] !== undefined, ...certificate };
 }
 
+type PresentKubeconfig = Extract<Kubeconfig, { state: 'present' }>;
+
 function parseKubeconfig(values: Values, prefix: 'kubeconfig' | 'bootstrap'): Kubeconfig {
   const field = (name: string) => values[`${prefix}.${name}`] ?? '';
   const state = requireValue(values, `${prefix}.state`);
@@ -160,12 +162,7 @@ function parseKubeconfig(values: Values, prefix: 'kubeconfig' | 'bootstrap'): Ku
 }
 
 /** An unparsable certificate still counts as present, with no organizations. */
-function embeddedIn(
-  pem: string,
-): Pick<
-  Extract<Kubeconfig, { state: 'present' }>,
-  'embeddedOrganizations' | 'embeddedCommonName' | 'embeddedNotAfter'
-> {
+function embeddedIn(pem: string): Partial<PresentKubeconfig> {
   if (pem === '') return {};
   const certificate = readCertificate(pem);
   if (!certificate) return { embeddedOrganizations: [] };
@@ -177,9 +174,7 @@ function embeddedIn(
   };
 }
 
-function credentialOf(
-  field: (name: string) => string,
-): Extract<Kubeconfig, { state: 'present' }>['credential'] {
+function credentialOf(field: (name: string) => string): PresentKubeconfig['credential'] {
   if (field('other') !== '') return 'other';
   if (field('certificatePath') !== '') return 'client-certificate-file';
   if (field('embeddedPem') !== '') return 'client-certificate-data';

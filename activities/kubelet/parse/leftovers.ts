@@ -6,11 +6,8 @@ const MAX_ROWS = 200;
 
 /** Parses what runs left on the node. Throws if the output is missing, so that it is not mistaken for "nothing". */
 export function parseLeftovers(values: Values): NodeLeftovers {
-  const runs = new Map<string, RunOnNode>();
-  for (const line of rowsOf(requireValue(values, 'runs'))) {
-    const run = parseRun(line);
-    runs.set(run.runId, run);
-  }
+  const withDirectory = rowsOf(requireValue(values, 'runs')).map(parseRun);
+  const runs = new Map(withDirectory.map((run) => [run.runId, run]));
   for (const [name = '', path = ''] of rowsOf(requireValue(values, 'halfWritten'))) {
     const runId = verbatim(name, 63);
     const run = runs.get(runId) ?? emptyRun(runId);
@@ -25,16 +22,9 @@ export function parseLeftovers(values: Values): NodeLeftovers {
   };
 }
 
-function parseKept([
-  kind,
-  name = '',
-  path = '',
-  bytes = '',
-  changed = '',
-  manifest,
-  content,
-]: string[]): RetainedEtcdData {
-  if (!isKindOfKept(kind)) throw new Error(`etcdKept: '${redact(kind ?? '', 40)}' is not a known kind`);
+function parseKept(row: string[]): RetainedEtcdData {
+  const [kind = '', name = '', path = '', bytes = '', changed = '', manifest, content] = row;
+  if (!isKindOfKept(kind)) throw new Error(`etcdKept: '${redact(kind, 40)}' is not a known kind`);
   if (!/^\d{1,15}$/.test(bytes) || !/^\d{1,12}$/.test(changed))
     throw new Error(`etcdKept: expected numbers, got '${redact(`${bytes} ${changed}`, 60)}'`);
   return {
@@ -48,26 +38,20 @@ function parseKept([
   };
 }
 
-function isKindOfKept(kind: string | undefined): kind is RetainedEtcdData['kind'] {
+function isKindOfKept(kind: string): kind is RetainedEtcdData['kind'] {
   return kind === 'quarantine' || kind === 'snapshot' || kind === 'archive';
 }
 
-function parseRun([
-  name = '',
-  conclusion = '',
-  aborted,
-  holdsBootstrap,
-  restarts,
-  quarantined,
-]: string[]): RunOnNode {
+function parseRun(row: string[]): RunOnNode {
+  const [name = '', conclusion = '', aborted, holdsBootstrap, restarts = '', quarantined = ''] = row;
   return {
     ...emptyRun(verbatim(name, 63)),
     hasDirectory: true,
     ...(conclusion === '' ? {} : { concluded: redact(conclusion, 40) }),
     aborted: aborted === 'yes',
     holdsBootstrap: holdsBootstrap === 'yes',
-    restarts: count(restarts ?? '', 'runs'),
-    quarantined: count(quarantined ?? '', 'runs'),
+    restarts: count(restarts, 'runs'),
+    quarantined: count(quarantined, 'runs'),
   };
 }
 

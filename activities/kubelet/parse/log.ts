@@ -16,7 +16,14 @@ const journalNames = [
   'serverCertificateUntrusted',
 ] as const;
 
-const faultNames = ['dns', 'timedOut', 'refused', 'unroutable', 'certificate', 'deadConnection'] as const;
+export const faultNames = [
+  'dns',
+  'timedOut',
+  'refused',
+  'unroutable',
+  'certificate',
+  'deadConnection',
+] as const;
 
 /** Parses kubelet log counts computed on the node. Older scripts do not count API faults. */
 export function parseLog(values: Values): Pick<KubeletEvidence, 'journal' | 'apiFaults'> {

@@ -12,6 +12,8 @@ const controlPlanePods = new Set([
   'openshift-kube-scheduler',
 ]);
 
+type Pod = Pick<StaticPodManifest, 'namespace' | 'podName'>;
+
 interface Sandbox {
   namespace?: string;
   name?: string;
@@ -30,26 +32,26 @@ export function parseManifests(
 ): Pick<KubeletEvidence, 'manifests' | 'orphanPods' | 'runtime'> {
   const runtime = isRuntimeUnresponsive(values) ? 'silent' : 'answers';
   const sandboxes = runtime === 'silent' ? [] : parseSandboxes(values['pods'], values['podsFailed']);
-  const node = values['nodeName'] ?? '';
+  const ready = sandboxes.filter(({ state }) => state === 'SANDBOX_READY');
+  const runs = (sandbox: Sandbox, { namespace, podName }: Pod) =>
+    sandbox.namespace === namespace && sandbox.name === `${podName}-${values['nodeName'] ?? ''}`;
   const manifests: StaticPodManifest[] = [];
   for (let number = 0; values[`manifest.${number}.file`] !== undefined; number += 1) {
-    const pod = parsePod(values[`manifest.${number}.body`] ?? '');
-    const running = newestOf(
-      sandboxes.filter(
-        (sandbox) => sandbox.namespace === pod.namespace && sandbox.name === `${pod.podName}-${node}`,
-      ),
-    );
+    const field = (name: string) => values[`manifest.${number}.${name}`] ?? '';
+    const pod = parsePod(field('body'));
+    const [running] = ready.filter((sandbox) => runs(sandbox, pod)).sort(newestFirst);
     manifests.push({
-      file: redact(values[`manifest.${number}.file`] ?? '', 200),
-      sha256: verbatim(values[`manifest.${number}.sha256`] ?? '', 64),
+      file: redact(field('file'), 200),
+      sha256: verbatim(field('sha256'), 64),
       ...pod,
       ...(running?.hash === undefined ? {} : { runningHash: verbatim(running.hash, 100) }),
-      ...(running && isNewer(pod.podName, values[`manifest.${number}.changed`], running)
-        ? { writtenSince: true }
-        : {}),
+      ...(running && isNewer(pod.podName, field('changed'), running) ? { writtenSince: true } : {}),
     });
   }
-  return { manifests, orphanPods: orphansOf(sandboxes, manifests, node), runtime };
+  const orphanPods = ready
+    .filter((sandbox) => !manifests.some((manifest) => runs(sandbox, manifest)))
+    .map(({ namespace = '', name = '' }) => ({ namespace: verbatim(namespace), name: verbatim(name) }));
+  return { manifests, orphanPods, runtime };
 }
 
 /** 124 is the exit code of `timeout`. Other errors may come from crictl itself and say nothing about the runtime. */
@@ -64,30 +66,13 @@ function isRuntimeUnresponsive({ pods, podsFailed = '' }: Values): boolean {
  * Whether a control plane manifest was written after its sandbox was created. `changed` is in seconds, `createdAt` in
  * nanoseconds. A static pod normally starts in the same second that its manifest is written.
  */
-function isNewer(podName: string, changed: string | undefined, { createdAt }: Sandbox): boolean {
-  if (changed === undefined || !/^\d{1,12}$/.test(changed))
-    throw new Error('manifest: the modification time is missing');
+function isNewer(podName: string, changed: string, { createdAt }: Sandbox): boolean {
+  if (!/^\d{1,12}$/.test(changed)) throw new Error('manifest: the modification time is missing');
   return controlPlanePods.has(podName) && Number(changed) > Math.floor(Number(createdAt ?? 0) / 1e9);
 }
 
-function orphansOf(
-  sandboxes: Sandbox[],
-  manifests: StaticPodManifest[],
-  node: string,
-): KubeletEvidence['orphanPods'] {
-  const orphans = sandboxes.filter(
-    ({ state, namespace, name }) =>
-      state === 'SANDBOX_READY' &&
-      !manifests.some((one) => one.namespace === namespace && `${one.podName}-${node}` === name),
-  );
-  return orphans.map(({ namespace = '', name = '' }) => ({
-    namespace: verbatim(namespace),
-    name: verbatim(name),
-  }));
-}
-
 /** The kubelet reads YAML and JSON, which is YAML, too. A file that is not a pod gets a name that no pod can have. */
-function parsePod(text: string): { namespace: string; podName: string } {
+function parsePod(text: string): Pod {
   try {
     const { metadata } = parse(text, { maxAliasCount: 20 }) as {
       metadata?: { name?: unknown; namespace?: unknown };
@@ -113,8 +98,6 @@ function parseSandboxes(text: string | undefined, failed = 'no reason'): Sandbox
   return sandboxes as Sandbox[];
 }
 
-function newestOf(sandboxes: Sandbox[]): Sandbox | undefined {
-  return sandboxes
-    .filter((sandbox) => sandbox.state === 'SANDBOX_READY')
-    .sort((left, right) => Number(right.createdAt ?? 0) - Number(left.createdAt ?? 0))[0];
+function newestFirst(left: Sandbox, right: Sandbox): number {
+  return Number(right.createdAt ?? 0) - Number(left.createdAt ?? 0);
 }

@@ -21,10 +21,7 @@ export function parseMember(values: Values): MemberView | undefined {
   const status = readResponse('status', (body) => parseStatus(`[{"Status":${body}}]`));
   const members = readResponse('members', parseMembers);
   return {
-    self: mapReading<
-      { self: { clusterId: string; memberId: string } },
-      { clusterId: string; memberId: string }
-    >(status.known ? status : members, ({ self }) => self),
+    self: status.known ? mapReading(status, ({ self }) => self) : mapReading(members, ({ self }) => self),
     status: mapReading(status, (value) => value.status),
     members: mapReading(members, (value) => value.members),
     read: readHealth(values, readResponse('read', parseRead)),
