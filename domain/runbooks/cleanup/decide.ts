@@ -1,4 +1,4 @@
-import type { Evidence } from '../../cluster/reading.ts';
+import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
 import {
   describeOverride,
   findLeftoverOverrides,
@@ -48,17 +48,12 @@ export function decideCleanup(decision: CleanupDecision, digestOf: (plan: Plan) 
 
 function findLeftovers(decision: CleanupDecision): FoundLeftovers {
   const { observation, about, open, leaseWatched } = decision;
+  const nothingPaused = `no finished run left health checks paused on ${observation.cluster}`;
   return {
-    leases: about ? noOverrides : findLeftoverOverrides(observation.lentSettings, leaseWatched),
+    leases: findLeftoverOverrides(about ? [] : observation.lentSettings, leaseWatched),
     pauses: about === 'node' ? { resumable: [], evidence: [] } : judgePauses(observation, open),
-    onNode: about === 'pauses' ? nothingPaused(observation.cluster) : judgeNode(decision),
+    onNode: about === 'pauses' ? refuse('NothingLeft', nothingPaused, []) : judgeNode(decision),
   };
-}
-
-const noOverrides: LeftoverOverrides = { held: [], changed: [], unread: [] };
-
-function nothingPaused(cluster: string): Refuse {
-  return refuse('NothingLeft', `no finished run left health checks paused on ${cluster}`, []);
 }
 
 interface FoundLeftovers {
@@ -79,7 +74,7 @@ function overrideRefusal({ changed, unread }: LeftoverOverrides): Refuse | undef
 }
 
 function evidenceOfSetting({ facts, source }: LeftoverOverrides['changed'][number]): Evidence[] {
-  return facts.map((fact) => ({ fact, source }));
+  return evidenceFrom(source, facts);
 }
 
 function proceedWithPlan(
@@ -114,19 +109,18 @@ function proceedWithPlan(
 
 function reasonsFor({ leases, pauses, onNode }: FoundLeftovers): string[] {
   const reasons: string[] = [];
-  if (leases.held.length > 0) reasons.push(overrideReason);
-  if (pauses.resumable.length > 0) reasons.push(pauseReason);
+  if (leases.held.length > 0)
+    reasons.push('A temporary override is still set, and no run or watchdog remains to revert it.');
+  if (pauses.resumable.length > 0)
+    reasons.push(
+      'Health checks for the masters are still paused by a finished run, and nothing will resume them automatically.',
+    );
   if (onNode.kind === 'tidying')
     reasons.push(
       `Leftovers from finished runs on ${onNode.master.name} could be mistaken for a fault, or cause one.`,
     );
   return reasons;
 }
-
-const overrideReason = 'A temporary override is still set, and no run or watchdog remains to revert it.';
-
-const pauseReason =
-  'Health checks for the masters are still paused by a finished run, and nothing will resume them automatically.';
 
 /** Omits error text, which could differ in the next observation and invalidate an approval. */
 function describeRemaining({

@@ -1,13 +1,13 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { type Leftovers, leftoversOn, runFacts } from '../../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { type Evidence, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { checkEndpoint } from '../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret, type Situation } from '../../run/preflight/masters.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { scriptsOf } from '../../run/step.ts';
-import type { Refuse, Wait } from '../../run/verdict.ts';
+import { type Refuse, wait, type Wait } from '../../run/verdict.ts';
 import type { LeftoverBootstrap } from './parameters.ts';
 import { refuse, refuseFor } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';
@@ -41,7 +41,8 @@ export function judgeNode(decision: NodeQuestion): NodeCleanup | Refuse | Wait {
   const { observation } = decision;
   const chosen = chooseNode(decision);
   if ('kind' in chosen) return chosen;
-  if (chosen.left.lockHeld) return waitForLock(chosen);
+  if (chosen.left.lockHeld)
+    return wait('NodeLocked', `a cpr script is running or hung on ${chosen.master.name}`, evidenceOf(chosen));
   return (
     noLeftoversRefusal(chosen, decision) ??
     healthRefusal(chosen, observation) ??
@@ -56,30 +57,21 @@ function chooseNode({ observation, request, open, runId }: NodeQuestion): Candid
     const kubelet = valueOf(master.kubelet);
     return kubelet ? [{ master, left: leftoversOn(kubelet, others) }] : [];
   });
-  if (request.node !== undefined) return namedNode(request.node, observation, candidates);
-  const [first, ...more] = candidates.filter(({ left }) => hasLeftovers(left));
-  if (first && more.length === 0) return first;
-  if (first) {
-    const names = [first, ...more].map(({ master }) => master.name).join(' and ');
-    return refuse(
-      'SeveralNodesWithLeftovers',
-      `${names} have leftovers from earlier runs; nodes are cleaned up one at a time`,
-      [...evidenceOf(first), ...more.flatMap(evidenceOf)],
-    );
+  if (request.node !== undefined) {
+    const named = masters.find(({ name }) => name === request.node);
+    if (!named) return refuse('UnknownNode', `${request.node} is not a master of ${cluster}`, []);
+    return candidates.find(({ master }) => master === named) ?? notInspectedRefusal(named);
   }
+  const affected = candidates.filter(({ left }) => hasLeftovers(left));
+  if (affected.length > 1) {
+    const names = affected.map(({ master }) => master.name).join(' and ');
+    const because = `${names} have leftovers from earlier runs; nodes are cleaned up one at a time`;
+    return refuse('SeveralNodesWithLeftovers', because, affected.flatMap(evidenceOf));
+  }
+  if (affected[0]) return affected[0];
   const notInspected = masters.find(({ kubelet }) => !kubelet.known);
   if (notInspected) return notInspectedRefusal(notInspected);
   return refuse('NothingLeft', `no master of ${cluster} has leftovers from earlier runs`, []);
-}
-
-function namedNode(
-  name: string,
-  { cluster, masters }: Observation,
-  candidates: Candidate[],
-): Candidate | Refuse {
-  const master = masters.find((one) => one.name === name);
-  if (!master) return refuse('UnknownNode', `${name} is not a master of ${cluster}`, []);
-  return candidates.find((one) => one.master === master) ?? notInspectedRefusal(master);
 }
 
 function notInspectedRefusal({ name, kubelet }: MasterObservation): Refuse {
@@ -96,16 +88,7 @@ function hasLeftovers({ runs, credential, lockHeld }: Leftovers): boolean {
 export function evidenceOf({ master, left }: Candidate): Evidence[] {
   const facts = left.runs.flatMap(runFacts);
   if (left.credential) facts.push('the bootstrap kubeconfig has an expiring token');
-  return facts.map((fact) => ({ fact, source: master.kubelet.source }));
-}
-
-function waitForLock(chosen: Candidate): Wait {
-  return {
-    kind: 'wait',
-    reason: 'NodeLocked',
-    because: `A cpr script is running or hung on ${chosen.master.name}.`,
-    evidence: evidenceOf(chosen),
-  };
+  return evidenceFrom(master.kubelet.source, facts);
 }
 
 function noLeftoversRefusal({ master, left }: Candidate, { open, runId }: NodeQuestion): Refuse | undefined {

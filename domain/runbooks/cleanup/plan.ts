@@ -1,7 +1,7 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import { planSteps } from '../../run/step.ts';
 import type { CleanupPlanInput } from './context.ts';
-import type { CleanupParameters, CleanupPlan } from './parameters.ts';
+import type { CleanupPlan } from './parameters.ts';
 import { cleanupSteps } from './steps/index.ts';
 
 export function planCleanup(found: CleanupPlanInput): CleanupPlan {
@@ -13,27 +13,24 @@ export function planCleanup(found: CleanupPlanInput): CleanupPlan {
     target,
     because,
     steps: planSteps(cleanupSteps, found, target),
-    proof: [...clusterSuccessCriteria(pins), ...(onNode ? nodeSuccessCriteria(onNode.node) : [])],
+    proof: successCriteria(found),
     residualRisk: [...(onNode ? describeKeptFiles(onNode) : []), ...stays],
     pins,
   };
 }
 
-function clusterSuccessCriteria({ leases, pauses = [] }: CleanupParameters): string[] {
-  return [
-    ...(leases.length > 0
-      ? ['no setting in this plan is still overridden or has an override annotation']
-      : []),
-    ...(pauses.length > 0 ? ['no health check in this plan is still paused by a finished run'] : []),
-  ];
-}
-
-function nodeSuccessCriteria(node: string): string[] {
-  return [
-    `the kubelet on ${node} is as healthy as before`,
-    'every finished run has its outcome recorded in its directory',
-    'no temporary credential or partially written cpr file remains',
-  ];
+function successCriteria({ pins: { leases, pauses = [] }, onNode }: CleanupPlanInput): string[] {
+  const criteria: string[] = [];
+  if (leases.length > 0)
+    criteria.push('no setting in this plan is still overridden or has an override annotation');
+  if (pauses.length > 0) criteria.push('no health check in this plan is still paused by a finished run');
+  if (onNode)
+    criteria.push(
+      `the kubelet on ${onNode.node} is as healthy as before`,
+      'every finished run has its outcome recorded in its directory',
+      'no temporary credential or partially written cpr file remains',
+    );
+  return criteria;
 }
 
 function describeKeptFiles({ node, runs, etcd }: NonNullable<CleanupPlanInput['onNode']>): string[] {

@@ -91,13 +91,9 @@ export interface KubeletActivities {
 export type Conclusion = 'healed' | 'left owing' | 'put back' | 'cleaned up';
 
 /** The approved criteria for a CSR that does not exist yet. */
-export interface ApproveCsrInput extends NodeRef {
+export interface ApproveCsrInput extends NodeRef, CsrPredicate {
   /** UIDs of the CSRs that existed before the restart. */
   before: string[];
-  requester: string;
-  commonName: string;
-  organizations: string[];
-  usages: string[];
 }
 
 export interface ManualCsrInput extends RunRef {

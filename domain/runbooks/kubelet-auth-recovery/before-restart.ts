@@ -2,12 +2,7 @@ import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { checkManifests, checkOtherMasters, checkSigner } from '../../run/preflight/masters.ts';
-import type { KubeletStrategy } from './strategies/strategy.ts';
-
-/** With these strategies, the kubelet gets its certificate only after the restart. */
-function needsSigner(rung: KubeletStrategy): boolean {
-  return rung === 'R2a' || rung === 'R2b' || rung === 'R4a';
-}
+import { type KubeletStrategy, nextCredentials } from './strategies/strategy.ts';
 
 /**
  * Why the kubelet on `node` must not be restarted now, or undefined. Checked before every restart, because a step may
@@ -24,7 +19,8 @@ export function checkBeforeRestart(
   const classes = observation.masters.map((master) => classify(master, observation));
   const failure =
     checkOtherMasters({ observation, target, classes }) ??
-    (needsSigner(rung) ? checkSigner({ observation }) : undefined) ??
+    // With a bootstrap credential, the kubelet gets its certificate only after the restart.
+    (nextCredentials[rung] === 'bootstrap' ? checkSigner({ observation }) : undefined) ??
     checkManifests({ target });
   return failure && [failure.because, ...failure.evidence.map(({ fact }) => fact)].join('; ');
 }

@@ -3,7 +3,6 @@ import { type Classification, kubeletClassNames } from '../../cluster/kubelet/cl
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { apiAheadMs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import { bootstrapPath, isRemovable, kubeconfigPath } from '../../cluster/kubelet/names.ts';
-import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import type { Plan } from '../../run/plan.ts';
@@ -32,15 +31,9 @@ import { buildParameters } from './plan/build-parameters.ts';
 import { planRecovery } from './plan/plan.ts';
 import { type KubeletPreflightFailure, refuse, refuseFor } from './refusals.ts';
 import { kubeletSteps } from './steps/index.ts';
-import { chooseStrategy, mostUsefulReason, type StrategyChoice } from './strategies/choose-strategy.ts';
-import { kubeletStrategies, type StrategyInput } from './strategies/strategy.ts';
-import {
-  chooseTargets,
-  type ChosenTarget,
-  masterRefusal,
-  reachabilityRefusal,
-  statusRefusal,
-} from './target.ts';
+import { chooseStrategy, mostUsefulReason } from './strategies/choose-strategy.ts';
+import { kubeletStrategies, type KubeletStrategy, type StrategyInput } from './strategies/strategy.ts';
+import { chooseTargets, type ChosenTarget, targetRefusal } from './target.ts';
 
 /** The policy's approval mode is not checked here; the workflow enforces it (`ApprovalsNotConfigured`). */
 export type KubeletDecision = DecisionInput;
@@ -91,20 +84,39 @@ function judgeTarget(
 ): Verdict {
   const { observation, request } = decision;
   const situation: Situation = { observation, target, classes };
-  const refusal = masterRefusal(target) ?? reachabilityRefusal(target, seen) ?? statusRefusal(seen, classes);
+  const refusal = targetRefusal(target, seen, classes);
   if (refusal) return refusal;
   const failure = firstPreflightFailure(situation, [checkOtherMasters, checkCsrsReadable, checkRemediators]);
   if (failure) return waitForStart(situation, failure) ?? refuseFor(failure);
 
-  const kubelet = valueOf(target.kubelet)!;
-  const strategyInput: StrategyInput = { ...situation, seen, kubelet, request };
-  const issuing = waitForIssuing(seen, decision);
-  if (issuing) return issuing;
-  const choice = chooseStrategy(strategyInput);
-  if ('none' in choice) return noStrategyRefusal(seen, choice.none);
-  const late = firstPreflightFailure(situation, [checkManifests, checkBackupSpace]);
+  if (seen.class === 'C2' && isBeingIssued(decision))
+    return wait('CsrBeingIssued', seen.sentence, seen.evidence);
+  return judgeStrategy(
+    { ...situation, seen, kubelet: valueOf(target.kubelet)!, request },
+    decision,
+    digestOf,
+  );
+}
+
+function judgeStrategy(
+  input: StrategyInput,
+  decision: KubeletDecision,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { seen } = input;
+  const { rung, failures, evidence: passedOver } = chooseStrategy(input);
+  const evidence = [...seen.evidence, ...passedOver];
+  if (rung === undefined) {
+    const useful = mostUsefulReason(failures);
+    if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence]);
+    return refuse('ClassNotSupported', `${withFaultClass(seen)}, and no recovery strategy applies`, evidence);
+  }
+  const late = firstPreflightFailure(input, [checkManifests, checkBackupSpace]);
   if (late) return refuseFor(late);
-  return adminRefusal(strategyInput) ?? proceed(strategyInput, choice, decision, digestOf);
+  const plan = adminRefusal(input) ?? planFor(input, rung, decision);
+  return 'kind' in plan
+    ? plan
+    : { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }
 
 /** An API server that just started is not a fault on the other master; it is ready within a minute. */
@@ -116,35 +128,10 @@ function waitForStart(
   return isTransient ? wait('ApiServerStarting', because, evidence) : undefined;
 }
 
-function noStrategyRefusal(
-  seen: Classification,
-  none: [StrategyChoice['rung'], KubeletPreflightFailure][],
-): Refuse {
-  const { evidence } = seen;
-  const why = none.map(([rung, { because }]) => ({
-    fact: notApplicable(rung, because),
-    source: strategySource,
-  }));
-  const useful = mostUsefulReason(none.map(([, failure]) => failure));
-  if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence, ...why]);
-  return refuse('ClassNotSupported', `${withFaultClass(seen)}, and no recovery strategy applies`, [
-    ...evidence,
-    ...why,
-  ]);
-}
-
 /** A running signer issues an approved CSR within seconds; a CSR older than this will never be issued. */
 const maxIssuingMs = 2 * 60_000;
 
-function waitForIssuing(
-  { class: kind, sentence, evidence }: Classification,
-  { observation, now }: KubeletDecision,
-): Verdict | undefined {
-  if (kind !== 'C2' || !isBeingIssued(observation, now)) return undefined;
-  return wait('CsrBeingIssued', sentence, evidence);
-}
-
-function isBeingIssued(observation: Observation, now: string): boolean {
+function isBeingIssued({ observation, now }: KubeletDecision): boolean {
   const nowThere = Date.parse(now) + apiAheadMs(observation);
   return (valueOf(observation.csrs) ?? []).some(
     ({ state, issued, createdAt }) =>
@@ -163,32 +150,29 @@ function adminRefusal({ kubelet: { adminCredentials }, seen }: StrategyInput): R
   );
 }
 
-function proceed(
+function planFor(
   input: StrategyInput,
-  choice: StrategyChoice,
-  decision: KubeletDecision,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+  rung: KubeletStrategy,
+  { runId, scripts }: KubeletDecision,
+): Plan | Refuse {
   const { observation, target, seen, kubelet } = input;
-  const { runId, scripts } = decision;
   const endpoint = endpointFor(input);
   if ('reason' in endpoint) return refuseFor(endpoint);
-  const secretRefusal = bootstrapSecretRefusal(input, choice, endpoint);
+  const secretRefusal = bootstrapSecretRefusal(input, rung, endpoint);
   if (secretRefusal) return secretRefusal;
   const scriptsFailure = checkScriptHashes(scriptsOf(kubeletSteps), { scripts, runId });
   if (scriptsFailure) return refuseFor(scriptsFailure);
-  const pins = buildParameters(input, choice.rung, endpoint, { runId, scripts });
+  const pins = buildParameters(input, rung, endpoint, { runId, scripts });
   if (!pins)
     return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);
-  const because = planRationale(input, choice);
-  const plan = planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins });
-  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence: evidenceOf(seen, choice) };
+  const because = planRationale(input, rung);
+  return planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins });
 }
 
 /** A kubelet's credentials must not be removed or elevated unless it can end up with a long-lived bootstrap file. */
 function bootstrapSecretRefusal(
   input: StrategyInput,
-  { rung }: StrategyChoice,
+  rung: KubeletStrategy,
   { server, source }: Endpoint,
 ): Refuse | undefined {
   if (isDurable(input.kubelet, server)) return undefined;
@@ -200,7 +184,7 @@ function bootstrapSecretRefusal(
   return failure && !(mayDefer && failure.reason !== 'EvidenceIncomplete') ? refuseFor(failure) : undefined;
 }
 
-function planRationale({ seen, target, classes }: StrategyInput, { rung }: StrategyChoice): string {
+function planRationale({ seen, target, classes }: StrategyInput, rung: KubeletStrategy): string {
   const others = classes.filter(({ node, standing }) => standing === 'lost' && node !== target.name);
   const several =
     others.length === 0
@@ -208,17 +192,6 @@ function planRationale({ seen, target, classes }: StrategyInput, { rung }: Strat
       : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} cannot authenticate either. This run recovers only ${target.name}; each master needs its own run.`;
   const { name, description } = kubeletStrategies[rung];
   return `${sentenceCase(withFaultClass(seen))}. Strategy "${name}": ${description}.${several}`;
-}
-
-function evidenceOf({ evidence }: Classification, { passedOver }: StrategyChoice) {
-  const facts = passedOver.map(([rung, { because }]) => notApplicable(rung, because));
-  return [...evidence, ...facts.map((fact) => ({ fact, source: strategySource }))];
-}
-
-const strategySource = 'strategy selection';
-
-function notApplicable(rung: StrategyChoice['rung'], because: string): string {
-  return `"${kubeletStrategies[rung].name}" does not apply: ${because}`;
 }
 
 /** The plan summary strips this suffix by pattern; keep the two in sync. */

@@ -18,9 +18,6 @@ export interface RecoveryExpectation extends RestartInfo {
   node: string;
   /** The API server that the plan is bound to. */
   server: string;
-}
-
-export interface FinalizationExpectation extends RecoveryExpectation {
   /** A long-lived bootstrap kubeconfig cannot be created now, so it is not checked. */
   bootstrapOwed?: boolean;
 }
@@ -44,13 +41,25 @@ export function verifyNodeServing(
 /** The node is recovered, can bootstrap unaided next time, and has no leftovers from cpr. */
 export function verifyFinalized(
   observed: VerificationObservation,
-  expected: FinalizationExpectation,
+  expected: RecoveryExpectation,
 ): VerificationResult {
-  const bootstrap = expected.bootstrapOwed ? [] : bootstrapPostconditions(observed.kubelet, expected);
+  const { kubelet } = observed;
+  const { server, bootstrapOwed } = expected;
+  const bootstrap = [
+    {
+      claim: `the bootstrap kubeconfig points to ${server} and is accepted`,
+      fault: bootstrapFault(kubelet.bootstrap, server),
+    },
+    { claim: 'the bootstrap credential does not expire', fault: expiryFault(kubelet) },
+  ];
   return evaluatePostconditions([
     ...recoveredPostconditions(observed, expected),
-    ...bootstrap,
-    ...noLeftoversPostconditions(observed.kubelet),
+    ...(bootstrapOwed ? [] : bootstrap),
+    {
+      claim: 'no system:masters certificate is in the kubelet’s directories or in cpr’s backups',
+      fault: foundIn(kubelet.adminCredentials),
+    },
+    { claim: 'no temporary credential remains', fault: foundIn(kubelet.temporaryCredentials) },
   ]);
 }
 
@@ -86,33 +95,8 @@ function servingPostconditions(
   return [...runningPostconditions(observed, expected), ...controlPlanePostconditions(observed, expected)];
 }
 
-function bootstrapPostconditions(
-  kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>,
-  { server }: RecoveryExpectation,
-): Postcondition[] {
-  return [
-    {
-      claim: `the bootstrap kubeconfig points to ${server} and is accepted`,
-      fault: bootstrapFault(kubelet.bootstrap, server),
-    },
-    { claim: 'the bootstrap credential does not expire', fault: expiryFault(kubelet) },
-  ];
-}
-
-function noLeftoversPostconditions({
-  adminCredentials,
-  temporaryCredentials,
-}: KubeletEvidence): Postcondition[] {
-  return [
-    {
-      claim: 'no system:masters certificate is in the kubelet’s directories or in cpr’s backups',
-      fault: adminCredentials.length === 0 ? undefined : `found in ${adminCredentials.join(', ')}`,
-    },
-    {
-      claim: 'no temporary credential remains',
-      fault: temporaryCredentials.length === 0 ? undefined : `found in ${temporaryCredentials.join(', ')}`,
-    },
-  ];
+function foundIn(paths: string[]): string | undefined {
+  return paths.length === 0 ? undefined : `found in ${paths.join(', ')}`;
 }
 
 function expiryFault(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>): string | undefined {

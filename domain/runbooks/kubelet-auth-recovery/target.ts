@@ -57,25 +57,21 @@ function summaryOf({ node, sentence }: Classification): Evidence {
   return { fact: sentence, source: `observation of ${node}` };
 }
 
-export function masterRefusal({ name, node }: MasterObservation): Refuse | undefined {
-  if (!node.known || node.value.isMaster) return undefined;
-  return refuse('NotAMaster', `${name} is not a master`, [
-    { fact: `Node ${name} has neither the master nor the control-plane role`, source: node.source },
-  ]);
-}
-
-export function reachabilityRefusal(
+/** Refuses unless the target is an inspected master whose kubelet has an authentication fault. */
+export function targetRefusal(
   target: MasterObservation,
-  { sentence, evidence }: Classification,
+  { standing, sentence, evidence }: Classification,
+  classes: Classification[],
 ): Refuse | undefined {
-  const { kubelet } = target;
-  if (kubelet.known) return undefined;
-  const reason = isReached(target) ? 'EvidenceIncomplete' : 'NodeUnreachable';
-  return refuse(reason, `${sentence}: ${kubelet.why}`, evidence);
-}
-
-export function statusRefusal(seen: Classification, classes: Classification[]): Refuse | undefined {
-  const { standing, sentence, evidence } = seen;
+  const { name, node, kubelet } = target;
+  if (node.known && !node.value.isMaster) {
+    const fact = `Node ${name} has neither the master nor the control-plane role`;
+    return refuse('NotAMaster', `${name} is not a master`, [{ fact, source: node.source }]);
+  }
+  if (!kubelet.known) {
+    const reason = isReached(target) ? 'EvidenceIncomplete' : 'NodeUnreachable';
+    return refuse(reason, `${sentence}: ${kubelet.why}`, evidence);
+  }
   switch (standing) {
     case 'healthy': {
       const lost = classes.filter((one) => one.standing === 'lost').map(summaryOf);

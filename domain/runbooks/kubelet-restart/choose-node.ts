@@ -1,16 +1,11 @@
-import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import type { RecoveryRequest } from '../../run/run.ts';
 import type { Refuse } from '../../run/verdict.ts';
 import { listOf } from '../../text.ts';
-import { nodeFacts } from './facts.ts';
+import { evidenceOf } from './facts.ts';
 import type { InspectedNode, KubeletsInspection } from './observation.ts';
 import { refuse } from './refusals.ts';
 import { stallOf } from './stall.ts';
-
-interface NodeSelection {
-  cluster: string;
-  /** The node that the user specified. */
-  node?: string;
-}
 
 /**
  * Returns the named node, or all nodes with a stalled kubelet or runtime, masters first; the caller takes the first
@@ -18,7 +13,7 @@ interface NodeSelection {
  */
 export function chooseNodes(
   { nodes, notExamined }: KubeletsInspection,
-  { cluster, node }: NodeSelection,
+  { cluster, node }: RecoveryRequest,
 ): InspectedNode[] | Refuse {
   if (node !== undefined) {
     const named = nodes.filter(({ name }) => name === node);
@@ -33,9 +28,10 @@ export function chooseNodes(
     ({ kubelet, ready, cordoned }) => !kubelet.known && ready !== 'True' && !cordoned,
   );
   if (notInspected.length > 0) return notInspected;
-  return notExamined > 0
-    ? refuse('EvidenceIncomplete', tooManyNodesMessage(notExamined), [])
-    : refuse('NodeHealthy', `no kubelet in ${cluster} is stopped or hung`, factsOf(nodes));
+  if (notExamined === 0)
+    return refuse('NodeHealthy', `no kubelet in ${cluster} is stopped or hung`, nodes.flatMap(evidenceOf));
+  const because = `${notExamined} worker nodes that are not Ready were not inspected, because there are too many to check at once; select one with --node`;
+  return refuse('EvidenceIncomplete', because, []);
 }
 
 function isStalled(node: InspectedNode): boolean {
@@ -50,13 +46,5 @@ function mastersFirst(left: InspectedNode, right: InspectedNode): number {
 function cordonedRefusal(stalled: InspectedNode[]): Refuse {
   const names = stalled.map(({ name }) => name);
   const because = `${listOf(names)} ${names.length === 1 ? 'is' : 'are'} cordoned, so the stalled kubelet may be intentional`;
-  return refuse('NodeCordoned', because, factsOf(stalled));
-}
-
-function tooManyNodesMessage(notExamined: number): string {
-  return `${notExamined} worker nodes that are not Ready were not inspected, because there are too many to check at once; select one with --node`;
-}
-
-function factsOf(nodes: InspectedNode[]): Evidence[] {
-  return nodes.flatMap((node) => evidenceFrom(node.kubelet.source, nodeFacts(node)));
+  return refuse('NodeCordoned', because, stalled.flatMap(evidenceOf));
 }

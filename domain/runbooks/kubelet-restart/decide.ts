@@ -1,5 +1,5 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
-import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
+import { evidenceFrom, type Unknown } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import type { Plan } from '../../run/plan.ts';
 import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
@@ -12,18 +12,11 @@ import { scriptsOf } from '../../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
 import { sentenceCase } from '../../text.ts';
 import { chooseNodes } from './choose-node.ts';
-import { nodeFacts } from './facts.ts';
+import { evidenceOf } from './facts.ts';
 import type { InspectedNode, KubeletsInspection } from './observation.ts';
 import { planRestart } from './plan.ts';
 import { checkStaticPods } from './pods.ts';
-import {
-  checkApiConnectivity,
-  checkCertificate,
-  checkDisk,
-  checkKillable,
-  checkUnit,
-  type StalledNode,
-} from './preflight.ts';
+import { checkNode, type StalledNode } from './preflight.ts';
 import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
 import { describeStall, stallOf } from './stall.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
@@ -70,7 +63,7 @@ function judgeNode(
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { kubelet, name, isMaster } = node;
-  if (!kubelet.known) return notInspectedRefusal(node);
+  if (!kubelet.known) return notInspectedRefusal(node, kubelet);
   const seen = kubelet.value;
   const stall = stallOf(node, seen);
   if (!stall)
@@ -80,8 +73,7 @@ function judgeNode(
       evidenceOf(node),
     );
   const found: StalledNode = { node, seen, stall };
-  const failure =
-    firstPreflightFailure(found, nodeChecks) ?? (isMaster ? checkMaster(found, question) : undefined);
+  const failure = checkNode(found) ?? (isMaster ? checkMaster(found, question) : undefined);
   const { observation, runId, scripts } = question;
   if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
     return wait('ApiServerStarting', failure.because, failure.evidence);
@@ -101,14 +93,10 @@ function judgeNode(
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
 }
 
-const nodeChecks = [checkUnit, checkCertificate, checkApiConnectivity, checkDisk, checkKillable];
-
-function notInspectedRefusal(node: InspectedNode): Refuse {
-  const { kubelet, name } = node;
-  const { why = '', cause = 'NodeUnreachable' } = kubelet.known ? {} : kubelet;
+function notInspectedRefusal(node: InspectedNode, { why, cause = 'NodeUnreachable' }: Unknown): Refuse {
   // Any other cause means that SSH works: a failed script did run.
   const reason = cause === 'NodeUnreachable' || cause === 'UnknownNode' ? cause : 'EvidenceIncomplete';
-  return refuse(reason, `${name} could not be inspected: ${why}`, evidenceOf(node));
+  return refuse(reason, `${node.name} could not be inspected: ${why}`, evidenceOf(node));
 }
 
 function checkMaster(
@@ -126,8 +114,4 @@ function checkMaster(
   return (
     firstPreflightFailure(situation, [checkOtherMasters, checkRemediators]) ?? checkStaticPods(found, target)
   );
-}
-
-function evidenceOf(node: InspectedNode): Evidence[] {
-  return evidenceFrom(node.kubelet.source, nodeFacts(node));
 }

@@ -1,12 +1,12 @@
+import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
 import { sizeOf } from '../../text.ts';
 import type { InspectedKubelet, InspectedNode } from './observation.ts';
 
 /** Observed facts about one node. They vary between observations, so they are evidence and not part of the plan. */
-export function nodeFacts({ name, ready, cordoned, kubelet }: InspectedNode): string[] {
+export function evidenceOf({ name, ready, cordoned, kubelet }: InspectedNode): Evidence[] {
   const node = `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`;
-  return kubelet.known
-    ? [node, ...kubeletFacts(name, kubelet.value)]
-    : [`${node}; not inspected: ${kubelet.why}`];
+  if (!kubelet.known) return evidenceFrom(kubelet.source, [`${node}; not inspected: ${kubelet.why}`]);
+  return evidenceFrom(kubelet.source, [node, ...kubeletFacts(name, kubelet.value)]);
 }
 
 function kubeletFacts(

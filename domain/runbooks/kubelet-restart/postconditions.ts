@@ -17,22 +17,15 @@ export function verifyKubeletServing(
   const [mirrorPods, ...controlPlane] = controlPlanePostconditions(observed, restarted);
   return evaluatePostconditions([
     ...runningPostconditions(observed, restarted),
-    {
-      claim: 'the kubelet responds on port 10248',
-      fault:
-        healthz === 'answers'
-          ? undefined
-          : `probe result: ${healthz === 'silent' ? 'no response' : (healthz ?? 'unknown')}`,
-    },
-    {
-      claim: 'the container runtime responds',
-      fault:
-        runtime === 'answers'
-          ? undefined
-          : `probe result: ${runtime === 'silent' ? 'no response' : (runtime ?? 'unknown')}`,
-    },
+    { claim: 'the kubelet responds on port 10248', fault: probeFault(healthz) },
+    { claim: 'the container runtime responds', fault: probeFault(runtime) },
     // Worker nodes can have static pods too.
     ...(mirrorPods && (isMaster || manifests.length > 0) ? [mirrorPods] : []),
     ...(isMaster ? controlPlane : []),
   ]);
+}
+
+function probeFault(result = 'unknown'): string | undefined {
+  if (result === 'answers') return undefined;
+  return `probe result: ${result === 'silent' ? 'no response' : result}`;
 }

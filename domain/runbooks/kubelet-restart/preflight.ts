@@ -1,12 +1,10 @@
 import type { ApiFaults } from '../../cluster/kubelet-evidence.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import { listOf, sizeOf } from '../../text.ts';
-import { nodeFacts } from './facts.ts';
+import { evidenceOf } from './facts.ts';
 import type { InspectedKubelet, InspectedNode } from './observation.ts';
 import type { KubeletRestartPreflightFailure } from './refusals.ts';
 import type { Stall } from './stall.ts';
-
-/** Preflight checks for conditions on the node that make a restart unsafe or useless. */
 
 export interface StalledNode {
   node: InspectedNode;
@@ -14,52 +12,45 @@ export interface StalledNode {
   stall: Stall;
 }
 
-type CheckResult = KubeletRestartPreflightFailure | undefined;
+type CheckResult =
+  | { reason: KubeletRestartPreflightFailure['reason']; because: string; fact?: string }
+  | undefined;
 
-function fail(
-  { node }: StalledNode,
-  reason: KubeletRestartPreflightFailure['reason'],
-  because: string,
-  facts: string[] = [],
-): KubeletRestartPreflightFailure {
-  const { source } = node.kubelet;
-  return preflightFailure(
-    reason,
-    because,
-    [...facts, ...nodeFacts(node)].map((fact) => ({ fact, source })),
-  );
+/** Checks for conditions on the node that make a restart unsafe or useless. */
+export function checkNode(stalled: StalledNode): KubeletRestartPreflightFailure | undefined {
+  const failure =
+    checkUnit(stalled) ??
+    checkCertificate(stalled) ??
+    checkApiConnectivity(stalled) ??
+    checkDisk(stalled) ??
+    checkKillable(stalled);
+  if (!failure) return undefined;
+  const { reason, because, fact } = failure;
+  const own = fact === undefined ? [] : [{ fact, source: stalled.node.kubelet.source }];
+  return preflightFailure(reason, because, [...own, ...evidenceOf(stalled.node)]);
 }
 
-export function checkUnit(stalled: StalledNode): CheckResult {
-  const { node, seen, stall } = stalled;
+function checkUnit({ node: { name }, seen, stall }: StalledNode): CheckResult {
   const { loadState } = seen.unit;
-  if (loadState === 'masked') return fail(stalled, 'KubeletMasked', `the kubelet on ${node.name} is masked`);
-  if (loadState !== 'loaded')
-    return fail(
-      stalled,
-      'KubeletNotInstalled',
-      `${node.name} has no usable kubelet.service unit (it is ${loadState})`,
-    );
-  if (stall.runtime?.unit === '')
-    return fail(
-      stalled,
-      'EvidenceIncomplete',
-      `could not identify the container runtime unit on ${node.name}`,
-    );
+  if (loadState === 'masked') return { reason: 'KubeletMasked', because: `the kubelet on ${name} is masked` };
+  if (loadState !== 'loaded') {
+    const because = `${name} has no usable kubelet.service unit (it is ${loadState})`;
+    return { reason: 'KubeletNotInstalled', because };
+  }
+  if (stall.runtime?.unit === '') {
+    const because = `could not identify the container runtime unit on ${name}`;
+    return { reason: 'EvidenceIncomplete', because };
+  }
   if (stall.kubelet !== 'starting') return undefined;
-  return fail(stalled, 'KubeletStarting', `the kubelet on ${node.name} is starting or crash-looping`);
+  return { reason: 'KubeletStarting', because: `the kubelet on ${name} is starting or crash-looping` };
 }
 
-export function checkCertificate(stalled: StalledNode): CheckResult {
-  const { node, seen } = stalled;
+function checkCertificate({ node, seen }: StalledNode): CheckResult {
   const fault =
     seen.certificateFault ?? (seen.api.accepted === 'rejected' ? 'the API server rejects it' : undefined);
   if (fault === undefined) return undefined;
-  return fail(
-    stalled,
-    'CertificateUnusable',
-    `the client certificate of the kubelet on ${node.name} cannot be used: ${fault}`,
-  );
+  const because = `the client certificate of the kubelet on ${node.name} cannot be used: ${fault}`;
+  return { reason: 'CertificateUnusable', because };
 }
 
 const connectivityAdvice: Record<keyof ApiFaults, string> = {
@@ -72,33 +63,28 @@ const connectivityAdvice: Record<keyof ApiFaults, string> = {
 };
 
 /** A restarted kubelet that cannot reach the API server is no more useful than a hung one. */
-export function checkApiConnectivity(stalled: StalledNode): CheckResult {
-  const { node, seen } = stalled;
+function checkApiConnectivity({ node, seen }: StalledNode): CheckResult {
   if (seen.api.accepted !== 'unknown') return undefined;
   const { fault, detail } = seen.api;
   const why = fault === undefined ? 'see the evidence for the error' : connectivityAdvice[fault];
-  return fail(stalled, 'NodeCutOff', `${node.name} cannot reach the API server: ${why}`, [
-    `checked from ${node.name}: ${detail}`,
-  ]);
+  const because = `${node.name} cannot reach the API server: ${why}`;
+  return { reason: 'NodeCutOff', because, fact: `checked from ${node.name}: ${detail}` };
 }
 
 /** Space for the stack dump that a hung kubelet writes to the journal, and for the saved diagnostics. */
 const minFreeBytes = 64 * 1024 * 1024;
 
-export function checkDisk(stalled: StalledNode): CheckResult {
-  const { node, seen } = stalled;
+function checkDisk({ node, seen }: StalledNode): CheckResult {
   const { path, freeBytes, writable } = seen.disk;
-  if (!writable) return fail(stalled, 'DiskReadOnly', `${path} on ${node.name} is not writable`);
+  if (!writable) return { reason: 'DiskReadOnly', because: `${path} on ${node.name} is not writable` };
   if (freeBytes >= minFreeBytes) return undefined;
-  return fail(stalled, 'NoRoomForBackup', `${path} on ${node.name} is full`, [
-    `${sizeOf(minFreeBytes)} of free space is required`,
-  ]);
+  const fact = `${sizeOf(minFreeBytes)} of free space is required`;
+  return { reason: 'NoRoomForBackup', because: `${path} on ${node.name} is full`, fact };
 }
 
-export function checkKillable(stalled: StalledNode): CheckResult {
-  const { node, seen } = stalled;
+function checkKillable({ node, seen }: StalledNode): CheckResult {
   const stuckIn = [...new Set(seen.process?.stuckIn)];
   if (stuckIn.length === 0) return undefined;
   const because = `the kubelet on ${node.name} is in uninterruptible sleep and cannot be killed`;
-  return fail(stalled, 'StuckInKernel', because, [`threads in state D are blocked in ${listOf(stuckIn)}`]);
+  return { reason: 'StuckInKernel', because, fact: `threads in state D are blocked in ${listOf(stuckIn)}` };
 }

@@ -1,8 +1,21 @@
 import type { StepContext } from '../../run/context.ts';
+import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { Step } from '../../run/step.ts';
 import type { NodeCertificateActivities } from './activities.ts';
 import type { PendingCertificates } from './observation.ts';
-import type { NodeCertificateParameters, NodeCertificatePlan } from './parameters.ts';
+
+export type NodeCertificatePlan = Plan<'NodeCertificates', NodeCertificateParameters>;
+
+/**
+ * The nodes whose kubelets may get certificates: all nodes, or the named one, rather than those waiting right now. A
+ * cluster that was powered off starts over many minutes, and each newly waiting node would invalidate the approvals.
+ */
+export interface NodeCertificateParameters extends RunParameters {
+  masters: string[];
+  workers: string[];
+  /** Worker nodes that cannot be recovered because their SSH host key is unknown, if any. */
+  withoutHostKey?: string[];
+}
 
 export type NodeCertificateStep = Step<NodeCertificatePlanInput, NodeCertificateContext>;
 

@@ -4,12 +4,12 @@ import type { Plan } from '../../run/plan.ts';
 import { checkSigner } from '../../run/preflight/masters.ts';
 import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
-import { preflightFailure, type PreflightFailure } from '../../run/refusals.ts';
+import { type PreflightFailure, preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { scriptsOf } from '../../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
 import { listOf } from '../../text.ts';
-import type { NodeCsrStatus, PendingCertificates } from './observation.ts';
+import { isWaiting, type NodeCsrStatus, type PendingCertificates } from './observation.ts';
 import { planCertificates } from './plan.ts';
 import { checkEtcdMajority } from './quorum.ts';
 import { type CertificateRefusal, refuse, refuseFor } from './refusals.ts';
@@ -93,10 +93,6 @@ function notWaitingVerdict(
   return refuse('NothingAwaited', because, evidence);
 }
 
-function isWaiting({ pending }: NodeCsrStatus): boolean {
-  return pending.client + pending.serving > 0;
-}
-
 function runPreflightChecks(
   { observation, closer }: CertificateQuestion,
   all: NodeCsrStatus[],
@@ -111,19 +107,16 @@ function runPreflightChecks(
 
 function checkPermissions({ powers }: PendingCertificates): PreflightFailure<CertificateRefusal> | undefined {
   const value = valueOf(powers);
-  if (value?.approveClient && value.approveServing) return undefined;
   const missing = [
     ...(value?.approveClient ? [] : ['client']),
     ...(value?.approveServing ? [] : ['serving']),
   ];
-  const fact = factOf(powers, "cpr's permissions", () => `cannot approve ${listOf(missing)} CSRs`);
-  return value
-    ? preflightFailure('PowersMissing', 'the cpr account does not have permission to approve kubelet CSRs', [
-        fact,
-      ])
-    : preflightFailure('EvidenceIncomplete', 'could not determine which CSRs the cpr account may approve', [
-        fact,
-      ]);
+  if (missing.length === 0) return undefined;
+  const evidence = [factOf(powers, "cpr's permissions", () => `cannot approve ${listOf(missing)} CSRs`)];
+  const denied = 'the cpr account does not have permission to approve kubelet CSRs';
+  if (value) return preflightFailure('PowersMissing', denied, evidence);
+  const unknown = 'could not determine which CSRs the cpr account may approve';
+  return preflightFailure('EvidenceIncomplete', unknown, evidence);
 }
 
 const maxShown = 20;

@@ -23,6 +23,10 @@ export interface NodeCsrStatus {
   pending: { client: number; serving: number };
 }
 
+export function isWaiting({ pending }: NodeCsrStatus): boolean {
+  return pending.client + pending.serving > 0;
+}
+
 export interface UnmatchedCsrs {
   /** Completes "12 CSRs …", for example `for a Node that is not in this cluster`. */
   because: string;

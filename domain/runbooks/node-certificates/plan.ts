@@ -1,7 +1,6 @@
 import { planSteps } from '../../run/step.ts';
 import { shortListOf } from '../../text.ts';
-import type { NodeCertificatePlanInput } from './context.ts';
-import type { NodeCertificatePlan } from './parameters.ts';
+import type { NodeCertificatePlan, NodeCertificatePlanInput } from './context.ts';
 import { certificateSteps } from './steps/index.ts';
 
 export function planCertificates(input: NodeCertificatePlanInput): NodeCertificatePlan {

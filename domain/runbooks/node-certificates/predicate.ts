@@ -109,8 +109,7 @@ type Owners = Map<string, string[]>;
 function ownersOf(nodes: readonly KnownNode[]): Owners {
   const owners: Owners = new Map();
   for (const { name, addresses } of nodes)
-    for (const key of new Set(keysOf(namesIn(addresses))))
-      owners.set(key, [...(owners.get(key) ?? []), name]);
+    for (const key of new Set(addresses.flatMap(keyOf))) owners.set(key, [...(owners.get(key) ?? []), name]);
   return owners;
 }
 
@@ -118,17 +117,12 @@ const dnsTypes = ['Hostname', 'InternalDNS', 'ExternalDNS'];
 const addressTypes = ['InternalIP', 'ExternalIP'];
 
 /** Classifies addresses as the kubelet does: a hostname may be an IP address. */
-function namesIn(addresses: KnownNode['addresses']): Omit<AlternativeNames, 'others'> {
-  const isAddress = ({ type, address }: KnownNode['addresses'][number]) =>
-    addressTypes.includes(type) || (type === 'Hostname' && /^[\d.]+$|:/.test(address));
-  return {
-    dnsNames: addresses
-      .filter((one) => dnsTypes.includes(one.type) && !isAddress(one))
-      .map(({ address }) => address),
-    addresses: addresses.filter(isAddress).map(({ address }) => address),
-  };
+function keyOf({ type, address }: KnownNode['addresses'][number]): string[] {
+  const isAddress = addressTypes.includes(type) || (type === 'Hostname' && /^[\d.]+$|:/.test(address));
+  if (isAddress) return [`IP:${canonicalHost(address)}`];
+  return dnsTypes.includes(type) ? [`DNS:${address}`] : [];
 }
 
-function keysOf({ dnsNames, addresses }: Omit<AlternativeNames, 'others'>): string[] {
+function keysOf({ dnsNames, addresses }: AlternativeNames): string[] {
   return [...dnsNames.map((name) => `DNS:${name}`), ...addresses.map((one) => `IP:${canonicalHost(one)}`)];
 }

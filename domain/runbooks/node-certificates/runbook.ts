@@ -1,6 +1,6 @@
 import type { PlanResult, Runbook } from '../../run/runbook.ts';
+import type { NodeCertificatePlan } from './context.ts';
 import { decideNodeCertificates } from './decide.ts';
-import type { NodeCertificatePlan } from './parameters.ts';
 import { hostKeyWarning } from './plan.ts';
 import { certificateRefusals } from './refusals.ts';
 import { certificateSteps } from './steps/index.ts';

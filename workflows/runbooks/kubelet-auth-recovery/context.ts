@@ -4,6 +4,7 @@ import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
 import { type KubeletContext, newMemory } from '../../../domain/runbooks/kubelet-auth-recovery/context.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { runRefOf } from '../../../domain/runbooks/kubelet-auth-recovery/steps/backup.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
 import type { Run } from '../../engine/run.ts';
 import { isAborted } from '../../engine/stop.ts';
@@ -41,21 +42,11 @@ export function kubeletContext(
       // The soak time has already passed, and the running kubelet does not reread the changed bootstrap kubeconfig.
       const soakMs = stage === 'graduated' ? 0 : run.policy.soakMs;
       const timeoutMs = recoveryTimeMs + soakMs;
-      const { runId, server, bootstrapOwed, etcdWasUnhealthy } = pins;
+      const { server, bootstrapOwed, etcdWasUnhealthy } = pins;
       const since = memory.since ?? run.state.startedAt;
       const owed = bootstrapOwed && stage === 'graduated' ? { bootstrapOwed } : {};
-      const input: VerifyInput = {
-        cluster,
-        node,
-        runId,
-        server,
-        ...owed,
-        etcdWasUnhealthy,
-        stage,
-        since,
-        soakMs,
-        timeoutMs,
-      };
+      const expected = { server, ...owed, etcdWasUnhealthy, stage, since };
+      const input: VerifyInput = { cluster, node, runId: pins.runId, ...expected, soakMs, timeoutMs };
       const timeouts = {
         startToCloseTimeout: timeoutMs + 30_000,
         scheduleToCloseTimeout: timeoutMs + workerOutageMs,
@@ -81,7 +72,7 @@ export function kubeletContext(
     },
     conclude: (how) =>
       change.concludeRun.executeWithOptions(labelled(`${label.summary}: record the result on the node`), [
-        { cluster, node, runId: pins.runId, scripts: pins.scripts, how },
+        { ...runRefOf({ plan }), how },
       ]),
     openFollowUp: () => openFollowUp(run, plan),
   });

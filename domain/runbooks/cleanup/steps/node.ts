@@ -1,24 +1,14 @@
-import {
-  backupDirectory,
-  bootstrapNamespace,
-  bootstrapPath,
-  bootstrapRequester,
-  bootstrapSecretName,
-} from '../../../cluster/kubelet/names.ts';
+import { backupDirectory, bootstrapPath, bootstrapRequester } from '../../../cluster/kubelet/names.ts';
 import type { RunOnNode } from '../../../cluster/observation.ts';
-import type { RunRef } from '../../../run/activities.ts';
+import { runRefOf } from '../../kubelet-auth-recovery/steps/backup.ts';
+import { describeDurableBootstrap } from '../../kubelet-auth-recovery/steps/bootstrap.ts';
 import type { CleanupContext, CleanupPlanInput, CleanupStep } from '../context.ts';
 
 /** Steps for leftovers on a node. Each script gets the ID of the original run, to locate that run's backup. */
 
-const bootstrapFile = {
-  id: 'bootstrap',
-  undo: 'not needed: the running kubelet does not read this file',
-};
-
 /** For an aborted run that did not finish its rollback. */
 export const restoreBootstrap: CleanupStep = {
-  id: bootstrapFile.id,
+  id: 'bootstrap',
   title: ({ pins }) =>
     pins.bootstrap?.aborted
       ? 'Restore the previous bootstrap kubeconfig'
@@ -41,9 +31,8 @@ export const replaceBootstrap: CleanupStep = {
   when: ({ pins }) => pins.bootstrap?.aborted === false,
   text: (found) => {
     const { server = '', caSha256 = '' } = found.pins.bootstrap ?? {};
-    const durable = `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${server}, CA SHA-256 ${caSha256}`;
     return {
-      ...credentialText(found, durable),
+      ...credentialText(found, describeDurableBootstrap({ server, caSha256 })),
       sentence: `Replace the temporary bootstrap credential on ${nodeOf(found)} with a long-lived one`,
       proof: 'the API server accepts the new kubeconfig from the node, and its token does not expire',
     };
@@ -56,7 +45,7 @@ function credentialText(found: CleanupPlanInput, to: string) {
   const from = `expiring token for ${bootstrapRequester}, installed by run ${found.pins.bootstrap?.runId}`;
   return {
     changes: [{ what: bootstrapPath, from, to }],
-    undo: bootstrapFile.undo,
+    undo: 'not needed: the running kubelet does not read this file',
     skipMeans: `after the token expires, ${nodeOf(found)} can no longer request a certificate automatically`,
   };
 }
@@ -65,7 +54,7 @@ function replaceCredential(context: CleanupContext) {
   const { bootstrap } = context.plan.pins;
   if (!bootstrap) throw context.fail('the plan specifies no credential');
   const { runId, aborted, server, caSha256 } = bootstrap;
-  const left = runRefFor(context, runId);
+  const left = { ...runRefOf(context), runId };
   if (aborted) return context.activities.restoreKubeletBackup(left);
   return context.activities.installDurableBootstrap({ ...left, server, caSha256 });
 }
@@ -79,8 +68,7 @@ export const concludeRun: CleanupStep = {
     return concludeText(nodeOf(found), run!);
   },
   script: 'conclude-run.sh',
-  run: (context, runId) =>
-    context.activities.concludeRun({ ...runRefFor(context, runId), how: 'cleaned up' }),
+  run: (context, runId) => context.activities.concludeRun({ ...runRefOf(context), runId, how: 'cleaned up' }),
 };
 
 function concludeText(node: string, { runId, hasDirectory, concluded, halfWritten }: RunOnNode) {
@@ -106,8 +94,4 @@ function concludeText(node: string, { runId, hasDirectory, concluded, halfWritte
 
 function nodeOf({ onNode }: CleanupPlanInput): string {
   return onNode?.node ?? '';
-}
-
-function runRefFor({ plan: { cluster, target, pins } }: CleanupContext, runId: string): RunRef {
-  return { cluster, node: target, runId, scripts: pins.scripts };
 }

@@ -38,7 +38,7 @@ export function buildParameters(
     ...priorFaultsOf(target),
     ...(isBootstrapDeferred ? { bootstrapOwed: true as const } : {}),
   };
-  return withCredentialParameters(input, rung, pins);
+  return withCredentialParameters(input, pins);
 }
 
 /** While another master or an etcd member is unhealthy, operators stay degraded regardless of this recovery. */
@@ -62,40 +62,22 @@ function platformParameters({
 
 function withCredentialParameters(
   input: StrategyInput,
-  rung: KubeletStrategy,
   pins: KubeletParameters,
 ): KubeletParameters | undefined {
-  const unusable = unusableFile(input);
-  switch (rung) {
-    case 'R1': {
-      const [kept] = reusableFiles(input.kubelet, input.target.name);
-      return kept && { ...pins, kept: { path: kept.path, sha256: kept.sha256 } };
-    }
-    case 'R4a':
-    case 'R4b':
-      return withAdmin(input, rung, { ...pins, ...unusable });
-    case 'R2a':
-    case 'R2b':
-      return { ...pins, ...unusable };
-    case 'R0':
-    case 'G':
-    case 'R3':
-      return pins;
+  const { rung } = pins;
+  if (rung === 'R1') {
+    const [kept] = reusableFiles(input.kubelet, input.target.name);
+    return kept && { ...pins, kept: { path: kept.path, sha256: kept.sha256 } };
   }
-}
-
-function withAdmin(
-  input: StrategyInput,
-  rung: KubeletStrategy,
-  pins: KubeletParameters,
-): KubeletParameters | undefined {
+  if (rung === 'R2a' || rung === 'R2b') return { ...pins, ...unusableFile(input) };
+  if (rung !== 'R4a' && rung !== 'R4b') return pins;
   const admin = findAdminKubeconfig(input);
   if (!admin) return undefined;
-  const withAdminFile = { ...pins, admin: { path: admin.path, sha256: admin.sha256 } };
+  const withAdmin = { ...pins, ...unusableFile(input), admin: { path: admin.path, sha256: admin.sha256 } };
   // The admin copy replaces the bootstrap kubeconfig, so finalizing must read the CA from the admin kubeconfig.
   return rung === 'R4a' && pins.source === bootstrapPath
-    ? { ...withAdminFile, source: admin.path, caSha256: admin.caSha256 }
-    : withAdminFile;
+    ? { ...withAdmin, source: admin.path, caSha256: admin.caSha256 }
+    : withAdmin;
 }
 
 /** A readable certificate that must not be used: another node's, from an unknown CA, or not a symlink. */

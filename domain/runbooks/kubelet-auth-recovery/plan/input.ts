@@ -1,7 +1,7 @@
 import { isDurable } from '../../../cluster/kubelet/bootstrap.ts';
 import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
 import type { KubeletEvidence } from '../../../cluster/observation.ts';
-import type { KubeletStrategy } from '../strategies/strategy.ts';
+import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
 import type { KubeletParameters } from './parameters.ts';
 
 /** The input to planning. It stays the same as long as the fault does. */
@@ -43,8 +43,6 @@ export function finalizesCredentials({ kubelet, pins }: KubeletPlanInput): boole
 
 /** A kubelet without a kubeconfig generates one from the bootstrap kubeconfig, which must be long-lived by then. */
 export function finalizesCredentialsFirst(input: KubeletPlanInput): boolean {
-  const { rung, source } = input.pins;
-  return (
-    (rung === 'R1' || rung === 'G' || rung === 'R3') && finalizesCredentials(input) && source !== undefined
-  );
+  const hasCertificate = nextCredentials[strategyOf(input)] === 'certificate';
+  return hasCertificate && finalizesCredentials(input) && input.pins.source !== undefined;
 }

@@ -2,6 +2,7 @@ import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { planSteps } from '../../../run/step.ts';
 import { stepsByStrategy } from '../steps/index.ts';
+import type { KubeletStrategy } from '../strategies/strategy.ts';
 import { type KubeletPlanInput, strategyOf } from './input.ts';
 import type { KubeletPlan } from './parameters.ts';
 
@@ -51,31 +52,20 @@ function residualRiskOf(input: KubeletPlanInput): string[] {
   ];
 }
 
-function strategyRisks({ node, pins }: KubeletPlanInput): string[] {
-  const followUp = pins.bootstrapOwed
-    ? [
-        `A long-lived bootstrap kubeconfig cannot be created because its secret is unusable, so ${node} cannot recover automatically if it loses its certificate again. Restore the secret, then run the recovery again.`,
-      ]
-    : [];
-  switch (pins.rung ?? 'R2b') {
-    case 'R2b':
-      return [
-        `The temporary token stays valid for up to one hour after it was created, although no file on ${node} contains it anymore. It can only create CSRs, and those are not approved automatically.`,
-      ];
-    case 'R4a':
-      return [
-        `From the restart until the long-lived bootstrap kubeconfig is installed, the bootstrap kubeconfig on ${node} grants cluster-admin (${mastersGroup}) to anyone who reads it. The audit log shows what was done as system:admin during that time.`,
-      ];
-    case 'R4b':
-      return [
-        `${node} runs as cluster-admin (${mastersGroup}) until its credentials are finalized. It bypasses authorization and flow control, and anything that mounts /var/lib/kubelet also gets cluster-admin. Follow-up is required; KubeletFollowUp sends reminders until it is done.`,
-        'The certificate in that kubeconfig is never rotated on the node. When it expires, the outage returns.',
-      ];
-    case 'R0':
-    case 'R1':
-    case 'G':
-    case 'R2a':
-    case 'R3':
-      return followUp;
-  }
+function strategyRisks(input: KubeletPlanInput): string[] {
+  const { node, pins } = input;
+  const risks: Partial<Record<KubeletStrategy, string[]>> = {
+    R2b: [
+      `The temporary token stays valid for up to one hour after it was created, although no file on ${node} contains it anymore. It can only create CSRs, and those are not approved automatically.`,
+    ],
+    R4a: [
+      `From the restart until the long-lived bootstrap kubeconfig is installed, the bootstrap kubeconfig on ${node} grants cluster-admin (${mastersGroup}) to anyone who reads it. The audit log shows what was done as system:admin during that time.`,
+    ],
+    R4b: [
+      `${node} runs as cluster-admin (${mastersGroup}) until its credentials are finalized. It bypasses authorization and flow control, and anything that mounts /var/lib/kubelet also gets cluster-admin. Follow-up is required; KubeletFollowUp sends reminders until it is done.`,
+      'The certificate in that kubeconfig is never rotated on the node. When it expires, the outage returns.',
+    ],
+  };
+  const followUp = `A long-lived bootstrap kubeconfig cannot be created because its secret is unusable, so ${node} cannot recover automatically if it loses its certificate again. Restore the secret, then run the recovery again.`;
+  return risks[strategyOf(input)] ?? (pins.bootstrapOwed ? [followUp] : []);
 }

@@ -2,8 +2,8 @@ import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
 import type { StepText } from '../../../run/step.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { type KubeletPlanInput, removesAdmin } from '../plan/input.ts';
-import { nextCredentialOf } from '../strategies/strategy.ts';
+import { type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
+import { nextCredentials } from '../strategies/strategy.ts';
 import { restoreBackup, runRefOf } from './backup.ts';
 import { describeBootstrap } from './bootstrap.ts';
 
@@ -34,7 +34,7 @@ export const withdrawAdmin: KubeletStep = {
     context.pastPointOfNoReturn(() =>
       context.activities.withdrawAdmin({
         ...runRefOf(context),
-        means: requiredParameter(nextCredentialOf(context.plan.pins.rung ?? 'R2b')),
+        means: requiredParameter(nextCredentials[strategyOf(context.plan)]),
       }),
     ),
 };

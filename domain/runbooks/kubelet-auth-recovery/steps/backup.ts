@@ -1,5 +1,7 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import type { Kubeconfig } from '../../../cluster/observation.ts';
+import type { RunRef } from '../../../run/activities.ts';
+import type { Plan } from '../../../run/plan.ts';
 import type { KubeletContext, KubeletStep } from '../context.ts';
 
 export const backup: KubeletStep = {
@@ -34,8 +36,8 @@ function describeFile(file: Kubeconfig): string {
 }
 
 /** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
-export function runRefOf({ plan: { cluster, target: node, pins } }: KubeletContext) {
-  return { cluster, node, runId: pins.runId, scripts: pins.scripts };
+export function runRefOf({ plan }: { plan: Plan }): Required<RunRef> {
+  return { cluster: plan.cluster, node: plan.target, runId: plan.pins.runId, scripts: plan.pins.scripts };
 }
 
 /** Shared by several steps: the first rollback that finds this run's credential restores the previous one. */

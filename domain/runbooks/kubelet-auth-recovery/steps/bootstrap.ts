@@ -45,7 +45,7 @@ const finalization: KubeletStep = {
       changes: {
         what: bootstrapPath,
         from: describeReplacedBootstrap(input),
-        to: `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+        to: describeDurableBootstrap(pins),
       },
       undo: isBeforePointOfNoReturn
         ? 'the bootstrap kubeconfig is restored from the backup'
@@ -64,6 +64,10 @@ export const finalizeCredentials: KubeletStep = {
   ...finalization,
   when: (input) => finalizesCredentials(input) && !finalizesCredentialsFirst(input),
 };
+
+export function describeDurableBootstrap({ server, caSha256 }: { server: string; caSha256: string }): string {
+  return `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${server}, CA SHA-256 ${caSha256}`;
+}
 
 export function describeBootstrap(sha256: string): string {
   return sha256 === 'missing' ? 'missing' : `SHA-256 ${sha256}`;

@@ -4,7 +4,7 @@ import type { Change } from '../../../run/plan.ts';
 import type { KubeletStep } from '../context.ts';
 import { type KubeletPlanInput, removesAdmin, restarts, strategyOf } from '../plan/input.ts';
 import type { KubeletParameters } from '../plan/parameters.ts';
-import { type KubeletStrategy, nextCredentialOf } from '../strategies/strategy.ts';
+import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
 import { runRefOf } from './backup.ts';
 
 /** Where a retry resumes: the bootstrap credential may have expired while the step was blocked. */
@@ -59,7 +59,7 @@ export const restart: KubeletStep = {
       return await context.activities.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
     });
     const attempt = memory.attempt + 1;
-    const means = nextCredentialOf(pins.rung ?? 'R2b');
+    const means = nextCredentials[strategyOf(plan)];
     const how = {
       ...(pins.unusable === undefined ? {} : { unusable: pins.unusable }),
       ...(means === undefined ? {} : { means }),
@@ -98,7 +98,7 @@ const startCredentials: Record<KubeletStrategy, string> = {
 function certificateChange(input: KubeletPlanInput): Change[] {
   const { kubelet, pins } = input;
   const rung = strategyOf(input);
-  if (rung === 'R1' || rung === 'R3' || rung === 'G') return [];
+  if (nextCredentials[rung] === 'certificate') return [];
   const to =
     rung === 'R4b'
       ? 'the cluster-admin certificate, until the node has its own'

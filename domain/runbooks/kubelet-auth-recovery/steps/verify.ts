@@ -1,9 +1,17 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
+import type { RunParameters } from '../../../run/plan.ts';
+import type { StepText } from '../../../run/step.ts';
 import { listOf } from '../../../text.ts';
 import type { KubeletStep } from '../context.ts';
 import { retryFromCredential } from './restart.ts';
 
-const onlyRecordsOutcome = 'not needed: the step only records the outcome in the run directory';
+/** The text of a verification step that also records the run's outcome on the node. */
+export function recordsOutcome({ runId }: RunParameters, to: string): Pick<StepText, 'changes' | 'undo'> {
+  return {
+    changes: { what: `${backupDirectory(runId)}/concluded`, from: 'absent', to },
+    undo: 'not needed: the step only records the outcome in the run directory',
+  };
+}
 
 export const verify: KubeletStep = {
   id: 'verify',
@@ -27,12 +35,7 @@ export const verifyServing: KubeletStep = {
   title: 'Verify that the node is serving',
   text: ({ node, pins }) => ({
     sentence: `Verify that the node is serving: ${node} works again, although not yet with its own identity`,
-    changes: {
-      what: `${backupDirectory(pins.runId)}/concluded`,
-      from: 'absent',
-      to: '`left owing` (follow-up required), once verification passes',
-    },
-    undo: onlyRecordsOutcome,
+    ...recordsOutcome(pins, '`left owing` (follow-up required), once verification passes'),
     proof: 'Lease, Ready, every mirror pod, etcd and API server, all stable for the soak time',
   }),
   script: 'conclude-run.sh',
@@ -49,12 +52,10 @@ export const verifyCredentialsFinalized: KubeletStep = {
   title: 'Verify that no temporary credentials remain',
   text: ({ node, pins }) => ({
     sentence: `Verify that no temporary credentials remain on ${node}, and no admin credentials`,
-    changes: {
-      what: `${backupDirectory(pins.runId)}/concluded`,
-      from: 'absent',
-      to: '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
-    },
-    undo: onlyRecordsOutcome,
+    ...recordsOutcome(
+      pins,
+      '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
+    ),
     proof: `the node passes verification again; ${pins.bootstrapOwed ? 'the bootstrap kubeconfig needs follow-up and is not checked' : 'the bootstrap kubeconfig is long-lived'}; no other credential is in the kubelet’s directories or in cpr’s backups`,
   }),
   script: 'conclude-run.sh',

@@ -57,7 +57,7 @@ export function findAdminKubeconfig({
   kubelet,
   observation,
   target,
-}: Omit<StrategyInput, 'seen' | 'request' | 'classes'>): AdminKubeconfig | undefined {
+}: StrategyInput): AdminKubeconfig | undefined {
   return kubelet.adminKubeconfigs.find(
     (file) =>
       Date.parse(kubelet.nodeTime) + minValidityMs < Date.parse(file.notAfter) &&

@@ -1,13 +1,22 @@
+import type { Evidence } from '../../../cluster/reading.ts';
 import type { KubeletPreflightFailure } from '../refusals.ts';
 import { breakGlassStrategies } from './break-glass.ts';
 import { certificateStrategies } from './certificate.ts';
 import { csrStrategies } from './csr.ts';
-import type { KubeletStrategy, StrategyInput, StrategyRule } from './strategy.ts';
+import {
+  kubeletStrategies,
+  type KubeletStrategy,
+  type StrategyInput,
+  type StrategyRule,
+} from './strategy.ts';
 
 export interface StrategyChoice {
-  rung: KubeletStrategy;
-  /** The safer strategies, each with the reason it does not apply. */
-  passedOver: [KubeletStrategy, KubeletPreflightFailure][];
+  /** Undefined if no strategy applies. */
+  rung?: KubeletStrategy;
+  /** Why each safer strategy does not apply. */
+  failures: KubeletPreflightFailure[];
+  /** The same reasons, each with the strategy's name. */
+  evidence: Evidence[];
 }
 
 const rules: Record<KubeletStrategy, StrategyRule> = {
@@ -24,20 +33,20 @@ function order({ seen }: StrategyInput): KubeletStrategy[] {
 }
 
 /**
- * Returns the safest strategy that applies or, if none does, the reason for each. The search stops at a strategy that
- * cannot be evaluated: missing evidence does not justify a riskier one.
+ * Returns the safest strategy that applies. The search stops at a strategy that cannot be evaluated: missing evidence
+ * does not justify a riskier one.
  */
-export function chooseStrategy(
-  found: StrategyInput,
-): StrategyChoice | { none: [KubeletStrategy, KubeletPreflightFailure][] } {
-  const skipped: [KubeletStrategy, KubeletPreflightFailure][] = [];
+export function chooseStrategy(found: StrategyInput): StrategyChoice {
+  const passedOver: StrategyChoice = { failures: [], evidence: [] };
   for (const rung of order(found)) {
     const failure = rules[rung](found);
-    if (!failure) return { rung, passedOver: skipped };
-    skipped.push([rung, failure]);
+    if (!failure) return { ...passedOver, rung };
+    const fact = `"${kubeletStrategies[rung].name}" does not apply: ${failure.because}`;
+    passedOver.failures.push(failure);
+    passedOver.evidence.push({ fact, source: 'strategy selection' });
     if (failure.reason === 'EvidenceIncomplete') break;
   }
-  return { none: skipped };
+  return passedOver;
 }
 
 /** The most actionable reasons first. */
@@ -50,9 +59,5 @@ const mostUsefulFirst = [
 ] as const;
 
 export function mostUsefulReason(all: KubeletPreflightFailure[]): KubeletPreflightFailure | undefined {
-  for (const reason of mostUsefulFirst) {
-    const found = all.find((failure) => failure.reason === reason);
-    if (found) return found;
-  }
-  return undefined;
+  return mostUsefulFirst.flatMap((reason) => all.filter((failure) => failure.reason === reason))[0];
 }

@@ -7,19 +7,13 @@ import { valueOf } from '../../../cluster/reading.ts';
 import { isUsable } from '../../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret, checkNoCompetingCsrs, checkSigner } from '../../../run/preflight/masters.ts';
 import type { KubeletPreflightFailure } from '../refusals.ts';
-import {
-  checkPermission,
-  inapplicable,
-  observedKubeletOf,
-  type StrategyInput,
-  type StrategyRule,
-} from './strategy.ts';
+import { checkPermission, inapplicable, type StrategyInput, type StrategyRule } from './strategy.ts';
 
 /** Strategies that need a CSR: the signer must be running, and cpr must have permission to approve it. */
 export const csrStrategies = {
   R0: (input) => {
     if (input.seen.class !== 'C1') return inapplicable('the running kubelet has no pending CSR');
-    const waiting = kubeletCsrs(observedKubeletOf(input)).filter(({ state }) => state === 'Pending').length;
+    const waiting = csrsOf(input).filter(({ state }) => state === 'Pending').length;
     if (waiting !== 1)
       return inapplicable('several CSRs are pending, and the running kubelet can only use its newest');
     if (input.kubelet.adminCredentials.some(isRemovable))
@@ -49,6 +43,10 @@ export const csrStrategies = {
   },
 } satisfies Record<string, StrategyRule>;
 
+function csrsOf({ target, kubelet, observation }: StrategyInput) {
+  return kubeletCsrs({ master: target, kubelet, observation });
+}
+
 function checkIssuing(input: StrategyInput): KubeletPreflightFailure | undefined {
   return checkSigner(input) ?? checkPermission(input, 'approveRequests');
 }
@@ -56,15 +54,10 @@ function checkIssuing(input: StrategyInput): KubeletPreflightFailure | undefined
 /** A user or the signer rejected the CSR, so submitting the same request again would not help. */
 export function checkNotDenied(input: StrategyInput): KubeletPreflightFailure | undefined {
   if (input.seen.class !== 'C2') return undefined;
-  const closed = kubeletCsrs(observedKubeletOf(input)).find(
-    ({ state }) => state === 'Denied' || state === 'Failed',
-  );
-  return (
-    closed &&
-    inapplicable(
-      `the kubelet's CSR ${closed.state === 'Denied' ? 'was denied' : 'failed'}: find out who or what caused that`,
-    )
-  );
+  const closed = csrsOf(input).find(({ state }) => state === 'Denied' || state === 'Failed');
+  if (!closed) return undefined;
+  const how = closed.state === 'Denied' ? 'was denied' : 'failed';
+  return inapplicable(`the kubelet's CSR ${how}: find out who or what caused that`);
 }
 
 /** Why the existing bootstrap credential cannot be used. */

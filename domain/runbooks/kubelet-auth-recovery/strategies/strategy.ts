@@ -1,5 +1,5 @@
 import type { KubeletEvidence } from '../../../cluster/kubelet-evidence.ts';
-import type { Classification, ObservedKubelet } from '../../../cluster/kubelet/classification/classes.ts';
+import type { Classification } from '../../../cluster/kubelet/classification/classes.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import type { Situation } from '../../../run/preflight/masters.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
@@ -54,21 +54,16 @@ export type KubeletStrategy = keyof typeof kubeletStrategies;
 export type NextCredential = 'certificate' | 'bootstrap';
 
 /** The credential that the API server must accept just before the kubelet loses its others. Undefined: no check. */
-export function nextCredentialOf(rung: KubeletStrategy): NextCredential | undefined {
-  switch (rung) {
-    case 'R1':
-    case 'G':
-    case 'R3':
-      return 'certificate';
-    case 'R2a':
-    case 'R2b':
-    case 'R4a':
-      return 'bootstrap';
-    case 'R0':
-    case 'R4b':
-      return undefined;
-  }
-}
+export const nextCredentials: Record<KubeletStrategy, NextCredential | undefined> = {
+  R0: undefined,
+  R1: 'certificate',
+  G: 'certificate',
+  R2a: 'bootstrap',
+  R2b: 'bootstrap',
+  R3: 'certificate',
+  R4a: 'bootstrap',
+  R4b: undefined,
+};
 
 /** The input for deciding whether a strategy applies. */
 export interface StrategyInput extends Situation {
@@ -79,10 +74,6 @@ export interface StrategyInput extends Situation {
 
 /** Returns why a strategy does not apply, or undefined if it does. */
 export type StrategyRule = (found: StrategyInput) => KubeletPreflightFailure | undefined;
-
-export function observedKubeletOf({ target, kubelet, observation }: StrategyInput): ObservedKubelet {
-  return { master: target, kubelet, observation };
-}
 
 /** The strategy is meant for a different situation; there is nothing for the user to fix. */
 export function inapplicable(because: string): KubeletPreflightFailure {
@@ -101,14 +92,7 @@ export function checkPermission(
 ): KubeletPreflightFailure | undefined {
   const permissions = valueOf(powers);
   if (permissions?.[permission] !== false) return undefined;
-  return preflightFailure(
-    'PowersMissing',
-    `cpr does not have permission to ${permissionDescriptions[permission]}`,
-    [
-      {
-        fact: `${permissions.username} does not have permission to ${permissionDescriptions[permission]}`,
-        source: powers.source,
-      },
-    ],
-  );
+  const denied = `does not have permission to ${permissionDescriptions[permission]}`;
+  const fact = `${permissions.username} ${denied}`;
+  return preflightFailure('PowersMissing', `cpr ${denied}`, [{ fact, source: powers.source }]);
 }

@@ -1,5 +1,6 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
-import type { KubeletRestartContext, KubeletRestartStep } from '../context.ts';
+import { runRefOf } from '../../kubelet-auth-recovery/steps/backup.ts';
+import type { KubeletRestartStep } from '../context.ts';
 
 /** A restart destroys the evidence of where the kubelet was hung. */
 export const saveDiagnostics: KubeletRestartStep = {
@@ -22,8 +23,3 @@ export const saveDiagnostics: KubeletRestartStep = {
   rollback: (context) => context.activities.concludeRun({ ...runRefOf(context), how: 'put back' }),
   alsoRuns: ['conclude-run.sh'],
 };
-
-/** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
-export function runRefOf({ plan: { cluster, target: node, pins } }: KubeletRestartContext) {
-  return { cluster, node, runId: pins.runId, scripts: pins.scripts };
-}

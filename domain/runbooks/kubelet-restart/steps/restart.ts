@@ -1,5 +1,5 @@
+import { runRefOf } from '../../kubelet-auth-recovery/steps/backup.ts';
 import type { KubeletRestartStep } from '../context.ts';
-import { runRefOf } from './diagnostics.ts';
 
 const undo = 'not needed: a restart stops no containers and is safe to repeat';
 

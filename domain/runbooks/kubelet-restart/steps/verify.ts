@@ -1,6 +1,6 @@
-import { backupDirectory } from '../../../cluster/kubelet/names.ts';
+import { runRefOf } from '../../kubelet-auth-recovery/steps/backup.ts';
+import { recordsOutcome } from '../../kubelet-auth-recovery/steps/verify.ts';
 import type { KubeletRestartStep } from '../context.ts';
-import { runRefOf } from './diagnostics.ts';
 
 /** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
 const recoveryTimeMs = 4 * 60_000;
@@ -10,12 +10,7 @@ export const verify: KubeletRestartStep = {
   title: 'Verify that the node is healthy',
   text: ({ node, pins }) => ({
     sentence: `Verify that the node is healthy: ${node} is serving again and stays healthy`,
-    changes: {
-      what: `${backupDirectory(pins.runId)}/concluded`,
-      from: 'absent',
-      to: '`healed`, once verification passes',
-    },
-    undo: 'not needed: the step only records the outcome in the run directory',
+    ...recordsOutcome(pins, '`healed`, once verification passes'),
     proof:
       'the kubelet and container runtime respond, the Lease is renewed and the Node is Ready, all stable for the soak time',
   }),

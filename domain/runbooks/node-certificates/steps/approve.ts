@@ -4,6 +4,7 @@ import type { StepTimeouts } from '../../../run/context.ts';
 import type { Change } from '../../../run/plan.ts';
 import { listOf, shortListOf } from '../../../text.ts';
 import type { NodeCertificateContext, NodeCertificateStep } from '../context.ts';
+import { isWaiting } from '../observation.ts';
 
 /** The scripts that inspect a node's kubelet and restart it. */
 const scripts = {
@@ -77,7 +78,7 @@ const sameAsMasters: Change = {
 };
 
 /** A dead cpr worker is detected within seconds, so this only covers the work: minutes per kubelet restart. */
-const longTimeouts: StepTimeouts = { startToCloseTimeout: '60m', scheduleToCloseTimeout: '3h' };
+export const longTimeouts: StepTimeouts = { startToCloseTimeout: '60m', scheduleToCloseTimeout: '3h' };
 
 /**
  * Approves CSRs for the nodes that are waiting now, then rechecks, since more may have started. Each node is tried
@@ -128,9 +129,7 @@ export async function readWaitingNodes(context: NodeCertificateContext): Promise
     context.activities.readAwaitedCertificates({ cluster }, { note: 'list waiting nodes' }),
   );
   if (!nodes.known) throw context.fail(`could not determine which nodes are waiting: ${nodes.why}`);
-  return new Set(
-    nodes.value.flatMap(({ name, pending }) => (pending.client + pending.serving > 0 ? name : [])),
-  );
+  return new Set(nodes.value.filter(isWaiting).map(({ name }) => name));
 }
 
 function describeResult(tried: string[], left: ReadonlyMap<string, string>): string {
@@ -139,11 +138,9 @@ function describeResult(tried: string[], left: ReadonlyMap<string, string>): str
   const missed = tried.filter((node) => left.has(node));
   const possessive = helped.length === 1 ? 'its' : 'their';
   return [
-    helped.length > 0 ? `${shortListOf(helped)} received ${possessive} certificates.` : '',
-    missed.length > 0 ? `Manual attention needed: ${shortListOf(missed)}.` : '',
-  ]
-    .filter((part) => part !== '')
-    .join(' ');
+    ...(helped.length > 0 ? [`${shortListOf(helped)} received ${possessive} certificates.`] : []),
+    ...(missed.length > 0 ? [`Manual attention needed: ${shortListOf(missed)}.`] : []),
+  ].join(' ');
 }
 
 const maxReasonsShown = 5;

@@ -1,6 +1,12 @@
 import { shortListOf } from '../../../text.ts';
 import type { NodeCertificateStep } from '../context.ts';
-import { approveMasters, approveWorkers, describeUnrecovered, readWaitingNodes } from './approve.ts';
+import {
+  approveMasters,
+  approveWorkers,
+  describeUnrecovered,
+  longTimeouts,
+  readWaitingNodes,
+} from './approve.ts';
 
 /** Allowed in addition to the soak time. A node becomes Ready within seconds of getting its client certificate. */
 const readyTimeoutMs = 5 * 60_000;
@@ -21,7 +27,7 @@ const verify: NodeCertificateStep = {
     if (nodes.length > 0)
       return await context.activities.proveNodesServe(
         { cluster: plan.cluster, nodes, soakMs, timeoutMs: soakMs + readyTimeoutMs },
-        { startToCloseTimeout: '60m', scheduleToCloseTimeout: '3h' },
+        longTimeouts,
       );
     if (memory.unrecovered.size > 0)
       throw context.fail(describeUnrecovered(memory.unrecovered), 'NotYetHealthy');
