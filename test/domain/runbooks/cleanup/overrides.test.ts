@@ -4,7 +4,9 @@ import { digestOf } from '../../../../activities/decide/index.ts';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
 import { renderPlan } from '../../../../domain/pages/plan-text.ts';
+import { doneOf } from '../../../../domain/pages/run-summary.ts';
 import { riskOf } from '../../../../domain/run/plan.ts';
+import type { StepState } from '../../../../domain/run/run.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
@@ -21,6 +23,7 @@ import {
   secondsAfter,
   unreachableBySsh,
 } from '../../../support/observations.ts';
+import { runState } from '../../../support/run-state.ts';
 
 type Change = (observation: Observation, decision: CleanupDecision) => unknown;
 
@@ -195,3 +198,27 @@ function unreadable(observation: Observation): void {
 function both(...changes: Change[]): Change {
   return (observation, decision) => changes.forEach((change) => change(observation, decision));
 }
+
+describe('the summary of a cleanup', () => {
+  const plan = planned(withLeftovers);
+  const summaryWith = (override: StepState['state']) => {
+    const steps = plan.steps.map(({ id, sentence }): StepState => ({
+      id,
+      sentence,
+      startedAt: observedAt,
+      state: id === 'lease-etcd-unsafe-override' ? override : 'done',
+    }));
+    return doneOf(runState({ plan, steps })) ?? '';
+  };
+
+  it('counts the leftovers if every step was done', () => {
+    assert.match(summaryWith('done'), /^2 leftovers were reverted or removed/);
+  });
+
+  it('names a skipped step instead of counting it', () => {
+    assert.match(
+      summaryWith('skipped'),
+      /^Clean up run \S+ Skipped, possibly incomplete: Revert the override \S+$/,
+    );
+  });
+});
