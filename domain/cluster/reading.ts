@@ -32,8 +32,14 @@ export function unknown(why: string, source: string, cause?: string): Unknown {
 }
 
 /** The value, or undefined if it is unknown. Use only where unknown may be treated as "no". */
-export function valueOf<T>(reading: Reading<T>): T | undefined {
-  return reading.known ? reading.value : undefined;
+export function valueOf<T>(reading: Reading<T> | undefined): T | undefined {
+  return reading?.known ? reading.value : undefined;
+}
+
+/** Like `valueOf`, but also treats `none` (the cluster has no such objects) as undefined. */
+export function existing<T>(reading: Reading<T | 'none'> | undefined): T | undefined {
+  const value = valueOf(reading);
+  return value === 'none' ? undefined : value;
 }
 
 /** A one-line fact that supports a decision. */

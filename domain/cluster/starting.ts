@@ -1,4 +1,4 @@
-import { apiAheadMs } from './kubelet/kubelet-csrs.ts';
+import { observedOnApiClock } from './kubelet/kubelet-csrs.ts';
 import type { MasterObservation, Observation } from './observation.ts';
 import { valueOf } from './reading.ts';
 
@@ -15,8 +15,7 @@ export function isApiServerStarting(
 ): boolean {
   if (!apiServer.known || apiServer.value.healthy) return false;
   const pod = (valueOf(mirrorPods) ?? []).find((one) => one.name === `kube-apiserver-${name}`);
-  const now = Date.parse(observation.at) + apiAheadMs(observation);
-  return now - Date.parse(pod?.statusTime ?? '') < startsWithinMs;
+  return observedOnApiClock(observation) - Date.parse(pod?.statusTime ?? '') < startsWithinMs;
 }
 
 export function isAnotherStarting(observation: Observation, node: string): boolean {

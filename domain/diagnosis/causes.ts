@@ -1,7 +1,5 @@
 import { type Finding, findings, headlineOf } from './finding.ts';
 
-const severities = ['critical', 'warning', 'info'] as const;
-
 /**
  * Sorts causes before effects, each by severity. A cause ranks as high as its most severe effect. Effects of an `info`
  * finding are downgraded to `info`, because they start and end with a rollout.
@@ -9,9 +7,11 @@ const severities = ['critical', 'warning', 'info'] as const;
 export function causesFirst(found: Finding[]): Finding[] {
   const linked = found.map((one) => withCause(one, found));
   const [causes, effects] = [linked.filter(isCause), linked.filter((one) => !isCause(one))];
+  const rankWithEffects = (one: Finding) =>
+    Math.min(rank(one), ...effects.filter((effect) => isCausedBy(effect, one)).map(rank));
   return [
-    ...sortBySeverity(causes, (one) => [one, ...effects.filter((effect) => isCausedBy(effect, one))]),
-    ...sortBySeverity(effects, (one) => [one]),
+    ...causes.toSorted((left, right) => rankWithEffects(left) - rankWithEffects(right)),
+    ...effects.toSorted((left, right) => rank(left) - rank(right)),
   ];
 }
 
@@ -61,8 +61,6 @@ function isInScope(cause: Finding, { node }: Finding): boolean {
   return cause.node === undefined || cause.node === node;
 }
 
-function sortBySeverity(some: Finding[], rankedBy: (one: Finding) => Finding[]): Finding[] {
-  const rank = (one: Finding) =>
-    Math.min(...rankedBy(one).map(({ severity }) => severities.indexOf(severity)));
-  return some.toSorted((left, right) => rank(left) - rank(right));
+function rank({ severity }: Finding): number {
+  return ['critical', 'warning', 'info'].indexOf(severity);
 }

@@ -3,7 +3,7 @@ import type { EtcdMaster, MemberView } from '../cluster/etcd/observation.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
 import type { Leftovers } from '../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
-import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
+import { type Evidence, existing, type Reading } from '../cluster/reading.ts';
 
 /** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
 export interface FindingDefinition {
@@ -17,8 +17,8 @@ export interface FindingDefinition {
    * (see `causes.ts`). Causes must not form a cycle.
    */
   causedBy?: readonly string[];
-  /** Returns every occurrence. */
-  find: (context: DiagnosisContext) => Occurrence[];
+  /** Returns the only occurrence, all occurrences, or undefined if there is none. */
+  find: (context: DiagnosisContext) => Occurrence | Occurrence[] | undefined;
 }
 
 export interface Occurrence {
@@ -79,6 +79,10 @@ export interface OpenWork {
   leaseWatched: boolean;
 }
 
+export function occurrencesOf(find: FindingDefinition['find'], context: DiagnosisContext): Occurrence[] {
+  return [find(context) ?? []].flat();
+}
+
 /** Applies a check to each master. */
 export function onEachMaster(
   find: (observed: ObservedMaster, context: DiagnosisContext) => Occurrence | undefined,
@@ -107,12 +111,6 @@ export const updaterTimeoutMinutes = 40;
 /** A component that may still be starting is not yet an outage, and an update restarts everything once. */
 export function startupSeverity(context: DiagnosisContext): Occurrence['severity'] {
   return isUpdating(context) ? 'info' : 'warning';
-}
-
-/** Treats `none` (the cluster has no such objects) as undefined. */
-export function existing<T>(reading: Reading<T | 'none'> | undefined): T | undefined {
-  const value = reading && valueOf(reading);
-  return value === 'none' ? undefined : value;
 }
 
 export function isWithinMinutes(since: string | undefined, at: string, minutes: number): boolean {

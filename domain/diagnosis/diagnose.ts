@@ -6,7 +6,7 @@ import type { Observation } from '../cluster/observation.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
-import type { DiagnosisContext, Occurrence, OpenWork } from './definition.ts';
+import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
 import { observedMembers } from './findings/members.ts';
 
@@ -35,7 +35,9 @@ export function diagnose(
     open,
   };
   return causesFirst(
-    findingCodes.flatMap((code) => findings[code].find(context).map((one) => toFinding(code, one))),
+    findingCodes.flatMap((code) =>
+      occurrencesOf(findings[code].find, context).map((one) => toFinding(code, one)),
+    ),
   );
 }
 

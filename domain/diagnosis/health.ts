@@ -1,12 +1,7 @@
 import { healthFact } from '../cluster/health-fact.ts';
 import type { MasterObservation } from '../cluster/observation.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import {
-  type DiagnosisContext,
-  type FindingDefinition,
-  type Occurrence,
-  onEachMaster,
-} from './definition.ts';
+import { type DiagnosisContext, type Occurrence, onEachMaster } from './definition.ts';
 
 /** Checks the health of one component, as probed on each master. */
 export function unhealthy(
@@ -14,7 +9,7 @@ export function unhealthy(
   what: string,
   severityOf: (master: MasterObservation, context: DiagnosisContext) => Occurrence['severity'] = () =>
     'critical',
-): FindingDefinition['find'] {
+) {
   return onEachMaster(({ master }, context) => {
     const reading = master[part];
     // A master that could not be inspected is a separate finding.

@@ -1,8 +1,8 @@
 import { conditionsMentioning } from '../cluster/kubelet/classification/consequences.ts';
 import { isHostHealthy } from '../cluster/kubelet/classification/ruled-out.ts';
 import { missingMirrorPods } from '../cluster/kubelet/mirror-pods.ts';
-import type { Health, MasterObservation, Observation } from '../cluster/observation.ts';
-import { type Reading, valueOf } from '../cluster/reading.ts';
+import type { MasterObservation, Observation } from '../cluster/observation.ts';
+import { valueOf } from '../cluster/reading.ts';
 import { span } from '../pages/markdown.ts';
 import type { Occurrence } from './definition.ts';
 
@@ -11,7 +11,11 @@ export function impactSummary(
   master: MasterObservation,
   observation: Observation,
 ): Pick<Occurrence, 'consequences' | 'working'> {
-  return { consequences: consequences(master, observation), working: working(master, observation) };
+  const working = healthyComponents(observation);
+  const kubelet = valueOf(master.kubelet);
+  if (kubelet && isHostHealthy({ master, kubelet, observation }))
+    working.push(`disk and network of ${master.name}`);
+  return { consequences: consequences(master, observation), working };
 }
 
 /** Ordered by how soon users notice them. */
@@ -40,22 +44,14 @@ export const operatorNames = {
   kubescheduler: 'kube-scheduler',
 };
 
-function working(master: MasterObservation, observation: Observation): string[] {
-  const kubelet = valueOf(master.kubelet);
-  const isHealthy = kubelet !== undefined && isHostHealthy({ master, kubelet, observation });
-  return [...healthyComponents(observation), ...(isHealthy ? [`disk and network of ${master.name}`] : [])];
-}
-
 /** Lists healthy control plane components. `fault` excludes a faulty component whose health check may still pass. */
 export function healthyComponents({ api, masters }: Observation, fault?: 'etcd'): string[] {
-  const isEtcdHealthy = fault !== 'etcd' && allHealthy(masters.map(({ etcd }) => etcd));
+  const allHealthy = (part: 'etcd' | 'apiServer') =>
+    masters.every((master) => valueOf(master[part])?.healthy);
+  const isEtcdHealthy = fault !== 'etcd' && allHealthy('etcd');
   return [
     isEtcdHealthy ? `etcd (${masters.length} of ${masters.length} healthy)` : '',
-    allHealthy(masters.map(({ apiServer }) => apiServer)) ? 'API servers' : '',
+    allHealthy('apiServer') ? 'API servers' : '',
     api.known && api.value.through === undefined ? 'API endpoint' : '',
   ].filter((text) => text !== '');
-}
-
-function allHealthy(readings: Reading<Health>[]): boolean {
-  return readings.every((reading) => valueOf(reading)?.healthy === true);
 }

@@ -7,13 +7,18 @@ import { csrPredicate } from './names.ts';
 
 /** CSRs that the running kubelet may have submitted: those created after it started. */
 export function kubeletCsrs({ master, kubelet, observation }: ObservedKubelet): ClientCsr[] {
-  const since = kubeletStartOnApiClock(kubelet, Date.parse(observation.at) + apiAheadMs(observation));
+  const since = kubeletStartOnApiClock(kubelet, observedOnApiClock(observation));
   return matchingCsrs(observation, master.name).filter((csr) => Date.parse(csr.createdAt) >= since);
 }
 
 /** The API server's clock minus the cpr worker's. */
 export function apiAheadMs({ api }: Pick<Observation, 'api'>): number {
   return valueOf(api)?.clockAheadMs ?? 0;
+}
+
+/** When the observation started, in ms on the API server's clock. */
+export function observedOnApiClock(observation: Pick<Observation, 'at' | 'api'>): number {
+  return Date.parse(observation.at) + apiAheadMs(observation);
 }
 
 /** Every CSR, in any state, that this node's kubelet could have submitted with its bootstrap credential. */

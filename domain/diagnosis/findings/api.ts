@@ -31,19 +31,16 @@ export const apiFindings = {
   ClusterUnreachable: {
     headline: 'the entire cluster is unreachable',
     find: ({ observation: { api, cluster, masters, origin } }) => {
-      if (api.known || origin === 'must-gather' || masters.length === 0 || masters.some(isReached)) return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: `The API of ${cluster} and all of its masters are unreachable: the network from the cpr worker is down, the masters are powered off, or their addresses differ from the inventory`,
-          evidence: [
-            factOf(api, 'API', () => ''),
-            ...masters.map(({ name, address, kubelet }) =>
-              factOf(kubelet, `${name} at ${address}`, () => ''),
-            ),
-          ],
-        },
-      ];
+      if (api.known || origin === 'must-gather' || masters.length === 0 || masters.some(isReached))
+        return undefined;
+      return {
+        severity: 'critical',
+        sentence: `The API of ${cluster} and all of its masters are unreachable: the network from the cpr worker is down, the masters are powered off, or their addresses differ from the inventory`,
+        evidence: [
+          factOf(api, 'API', () => ''),
+          ...masters.map(({ name, address, kubelet }) => factOf(kubelet, `${name} at ${address}`, () => '')),
+        ],
+      };
     },
   },
 
@@ -54,32 +51,25 @@ export const apiFindings = {
       // An API that responds but rejects the expired token is reported as OwnTokenEnding.
       const isRefused =
         !api.known && api.cause === 'ApiForbidden' && ownToken && isTokenExpired(ownToken, at);
-      if (api.known || isRefused) return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: `The API of ${cluster} is unreachable, both at its endpoint and through the masters: ${api.why}`,
-          evidence: [factOf(api, 'API', () => ''), ...apiServerFacts(masters)],
-        },
-      ];
+      if (api.known || isRefused) return undefined;
+      return {
+        severity: 'critical',
+        sentence: `The API of ${cluster} is unreachable, both at its endpoint and through the masters: ${api.why}`,
+        evidence: [factOf(api, 'API', () => ''), ...apiServerFacts(masters)],
+      };
     },
   },
 
   ApiEndpointDown: {
     headline: 'the API endpoint is down, but the masters respond',
     find: ({ observation: { api, cluster, masters } }) => {
-      if (!api.known || api.value.through === undefined) return [];
+      if (!api.known || api.value.through === undefined) return undefined;
       const { server, through } = api.value;
-      return [
-        {
-          severity: 'critical',
-          sentence: `The API endpoint of ${cluster} is unreachable, but the API server on ${through.master} responds and was used for this diagnosis`,
-          evidence: [
-            { fact: `${server}: ${through.because}`, source: api.source },
-            ...apiServerFacts(masters),
-          ],
-        },
-      ];
+      return {
+        severity: 'critical',
+        sentence: `The API endpoint of ${cluster} is unreachable, but the API server on ${through.master} responds and was used for this diagnosis`,
+        evidence: [{ fact: `${server}: ${through.because}`, source: api.source }, ...apiServerFacts(masters)],
+      };
     },
   },
 
@@ -94,16 +84,14 @@ export const apiFindings = {
         return node?.ready !== 'Unknown' || isExplained ? Number.NaN : Date.parse(node.readySince ?? '');
       });
       // Kubelets renew their Leases up to 10 s apart.
-      if (times.length < 2 || !(Math.max(...times) - Math.min(...times) <= 30_000)) return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: `no master has reported since ${new Date(Math.min(...times)).toISOString()}. All stopped within seconds of each other, so the API or etcd has failed, not the kubelets`,
-          evidence: masters.map(({ master: { name, node } }) =>
-            factOf(node, `Node ${name}`, ({ ready, readySince }) => `Ready=${ready} since ${readySince}`),
-          ),
-        },
-      ];
+      if (times.length < 2 || !(Math.max(...times) - Math.min(...times) <= 30_000)) return undefined;
+      return {
+        severity: 'critical',
+        sentence: `no master has reported since ${new Date(Math.min(...times)).toISOString()}. All stopped within seconds of each other, so the API or etcd has failed, not the kubelets`,
+        evidence: masters.map(({ master: { name, node } }) =>
+          factOf(node, `Node ${name}`, ({ ready, readySince }) => `Ready=${ready} since ${readySince}`),
+        ),
+      };
     },
   },
 
@@ -115,9 +103,9 @@ export const apiFindings = {
       const canCheck =
         observation.api.known && (observation.signer.known || observation.origin === undefined);
       const failure = canCheck ? checkSigner({ observation }) : undefined;
-      if (!failure) return [];
+      if (!failure) return undefined;
       const { because: sentence, evidence } = failure;
-      return [{ severity: observation.signer.known ? 'critical' : 'warning', sentence, evidence }];
+      return { severity: observation.signer.known ? 'critical' : 'warning', sentence, evidence };
     },
   },
 } satisfies Record<string, FindingDefinition>;

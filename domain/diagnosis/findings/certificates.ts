@@ -17,25 +17,21 @@ export const certificateFindings = {
     find: ({ masters, observation: { cluster } }) => {
       const expired = masters.flatMap((observed) => {
         const days = daysSinceExpiry(observed);
-        return days === undefined ? [] : [{ look: observed, days }];
+        return days === undefined ? [] : [{ ...observed, days }];
       });
-      if (expired.length < 2 || expired.length < masters.length / 2) return [];
-      const names = listOf(expired.map(({ look: observed }) => observed.master.name));
+      if (expired.length < 2 || expired.length < masters.length / 2) return undefined;
+      const names = listOf(expired.map(({ master }) => master.name));
       const days = Math.min(...expired.map((one) => one.days));
-      return [
-        {
-          severity: 'critical',
-          sentence: `the kubelet certificates on ${names} expired at least ${days === 1 ? 'a day' : `${days} days`} ago, while nothing was running to renew them`,
-          evidence: expired.flatMap(({ look: observed }) => clientFacts(observed)),
-          remedy: {
-            // Kubelets whose bootstrap credential has also expired cannot create a CSR.
-            runbook: expired.some(({ look: observed }) => waitsForApproval(observed))
-              ? 'NodeCertificates'
-              : 'KubeletAuthRecovery',
-            target: cluster,
-          },
+      return {
+        severity: 'critical',
+        sentence: `the kubelet certificates on ${names} expired at least ${days === 1 ? 'a day' : `${days} days`} ago, while nothing was running to renew them`,
+        evidence: expired.map(clientFact),
+        remedy: {
+          // Kubelets whose bootstrap credential has also expired cannot create a CSR.
+          runbook: expired.some(waitsForApproval) ? 'NodeCertificates' : 'KubeletAuthRecovery',
+          target: cluster,
         },
-      ];
+      };
     },
   },
 
@@ -44,9 +40,9 @@ export const certificateFindings = {
     causedBy: ['EtcdOutOfSpace', 'WritesRefused', 'ClusterWasOff'],
     find: (context) => {
       const waiting = newestPendingCsrs(context);
-      const serving = namesOf(waiting, 'serving');
-      const client = namesOf(waiting, 'client');
-      if (waiting.length === 0) return [];
+      const serving = waiting.filter(({ kind }) => kind === 'serving').map(nodeOf);
+      const client = waiting.filter(({ kind }) => kind === 'client').map(nodeOf);
+      if (waiting.length === 0) return undefined;
       const effects = [
         client.length === 0
           ? ''
@@ -55,17 +51,15 @@ export const certificateFindings = {
           ? ''
           : `\`oc logs\`, \`oc exec\` and \`oc debug\` fail on ${shortListOf(serving)} without a serving certificate`,
       ].filter((text) => text !== '');
-      return [
-        {
-          severity: 'warning',
-          sentence: `CSRs from ${shortListOf([...new Set([...client, ...serving])])} are waiting for approval: ${effects.join(', and ')}`,
-          evidence: waiting.slice(0, maxCsrsShown).map(({ name, kind, createdAt, ...request }) => ({
-            fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
-            source: context.observation.waitingRequests?.source ?? '',
-          })),
-          remedy: { runbook: 'NodeCertificates', target: context.observation.cluster },
-        },
-      ];
+      return {
+        severity: 'warning',
+        sentence: `CSRs from ${shortListOf([...new Set([...client, ...serving])])} are waiting for approval: ${effects.join(', and ')}`,
+        evidence: waiting.slice(0, maxCsrsShown).map(({ name, kind, createdAt, ...request }) => ({
+          fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
+          source: context.observation.waitingRequests?.source ?? '',
+        })),
+        remedy: { runbook: 'NodeCertificates', target: context.observation.cluster },
+      };
     },
   },
 
@@ -105,12 +99,10 @@ function daysSinceExpiry({ master }: ObservedMaster): number | undefined {
   return days >= 1 ? days : undefined;
 }
 
-function clientFacts({ master: { name, kubelet } }: ObservedMaster): Evidence[] {
-  return [
-    factOf(kubelet, `client certificate of ${name}`, ({ clientCertificate: seen }) =>
-      seen.state === 'present' ? `valid until ${seen.notAfter}` : seen.state,
-    ),
-  ];
+function clientFact({ master: { name, kubelet } }: ObservedMaster): Evidence {
+  return factOf(kubelet, `client certificate of ${name}`, ({ clientCertificate: seen }) =>
+    seen.state === 'present' ? `valid until ${seen.notAfter}` : seen.state,
+  );
 }
 
 function hoursUntil(time: string, { nodeTime }: KubeletEvidence): number {
@@ -126,12 +118,9 @@ function overdue(kubelet: KubeletEvidence) {
     ...(client.state === 'present' ? [{ kind: 'client', ...client }] : []),
     ...(serving?.state === 'present' ? [{ kind: 'serving', ...serving }] : []),
   ];
+  const now = Date.parse(nodeTime);
   return present.filter(({ kind, notBefore, notAfter }) => {
-    const [begin, end, now] = [notBefore, notAfter, nodeTime].map((time) => Date.parse(time)) as [
-      number,
-      number,
-      number,
-    ];
+    const [begin, end] = [Date.parse(notBefore), Date.parse(notAfter)];
     // An expired client certificate is a separate finding.
     return (now < end || kind === 'serving') && now - begin > rotationDeadline * (end - begin);
   });
@@ -149,7 +138,7 @@ function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingK
     .map(({ master }) => master.name);
   const without = masters.filter(lacksServingCertificate).map(({ master }) => master.name);
   const newest = new Map<string, PendingKubeletCsr>();
-  for (const request of (waitingRequests && valueOf(waitingRequests)) ?? []) {
+  for (const request of valueOf(waitingRequests) ?? []) {
     const node = nodeOf(request);
     const age = Date.parse(at) - Date.parse(request.createdAt);
     const isUrgent = request.kind === 'serving' && without.includes(node);
@@ -171,8 +160,4 @@ function lacksServingCertificate({ master }: ObservedMaster): boolean {
 
 function nodeOf({ node, requester }: Pick<PendingKubeletCsr, 'node' | 'requester'>): string {
   return node ?? requester.replace(/^system:node:/, '');
-}
-
-function namesOf(requests: PendingKubeletCsr[], wanted: PendingKubeletCsr['kind']): string[] {
-  return requests.filter(({ kind }) => kind === wanted).map(nodeOf);
 }

@@ -1,10 +1,9 @@
 import { conditionsMentioning } from '../../cluster/kubelet/classification/consequences.ts';
 import type { PlatformView, StaticPodOperator } from '../../cluster/platform-view.ts';
-import { factOf, valueOf } from '../../cluster/reading.ts';
+import { existing, factOf, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import {
   type DiagnosisContext,
-  existing,
   type FindingDefinition,
   isUpdating,
   isWithinMinutes,
@@ -22,15 +21,13 @@ export const changeFindings = {
     find: (context) => {
       const { version } = context.observation.platform;
       const seen = existing(version);
-      if (!seen || !version || !isUpdating(context)) return [];
-      return [
-        {
-          severity: 'info',
-          headline: `OpenShift is updating to ${seen.version}`,
-          sentence: `OpenShift has been updating to ${seen.version} since ${seen.since}: the update restarts operators, then nodes one at a time`,
-          evidence: [factOf(version, 'ClusterVersion', () => `${seen.version} ${seen.state}`)],
-        },
-      ];
+      if (!seen || !version || !isUpdating(context)) return undefined;
+      return {
+        severity: 'info',
+        headline: `OpenShift is updating to ${seen.version}`,
+        sentence: `OpenShift has been updating to ${seen.version} since ${seen.since}: the update restarts operators, then nodes one at a time`,
+        evidence: [factOf(version, 'ClusterVersion', () => `${seen.version} ${seen.state}`)],
+      };
     },
   },
 

@@ -23,15 +23,13 @@ export const etcdClusterFindings = {
     headline: 'the etcd members have inconsistent data',
     find: (context) => {
       const raised = alarmsOf(context, 'CORRUPT');
-      if (raised.length === 0) return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: 'the etcd members have inconsistent data: etcd has raised the CORRUPT alarm',
-          evidence: [...raised, ...context.members.flatMap(revisionFacts)],
-          consequences: ['API responses depend on which member serves the request'],
-        },
-      ];
+      if (raised.length === 0) return undefined;
+      return {
+        severity: 'critical',
+        sentence: 'the etcd members have inconsistent data: etcd has raised the CORRUPT alarm',
+        evidence: [...raised, ...context.members.flatMap(revisionFacts)],
+        consequences: ['API responses depend on which member serves the request'],
+      };
     },
   },
 
@@ -58,18 +56,16 @@ export const etcdClusterFindings = {
   MastersMoved: {
     headline: 'the masters have new addresses, but etcd still uses the old ones',
     find: ({ members }) => {
-      const moved = members.filter(({ host }) => ((host && valueOf(host)?.log.addressRefused) ?? 0) > 0);
-      if (!breaksQuorum(members, moved)) return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so etcd cannot start there: it is configured for the old addresses`,
-          evidence: moved.map(({ name, host }) => ({
-            fact: `etcd on ${name} logs: 'expected … IP to be <new>, got <old>'`,
-            source: host?.source ?? '',
-          })),
-        },
-      ];
+      const moved = members.filter(({ host }) => (valueOf(host)?.log.addressRefused ?? 0) > 0);
+      if (!breaksQuorum(members, moved)) return undefined;
+      return {
+        severity: 'critical',
+        sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so etcd cannot start there: it is configured for the old addresses`,
+        evidence: moved.map(({ name, host }) => ({
+          fact: `etcd on ${name} logs: 'expected … IP to be <new>, got <old>'`,
+          source: host?.source ?? '',
+        })),
+      };
     },
   },
 
@@ -78,23 +74,21 @@ export const etcdClusterFindings = {
     headline: 'etcd member addresses are unreachable',
     causedBy: ['MastersMoved'],
     find: ({ members, etcd, observation: { platform, origin } }) => {
-      const unreached = (platform.unreached && valueOf(platform.unreached)) ?? [];
+      const unreached = valueOf(platform.unreached) ?? [];
       const gone = unreached.filter(({ because }) => because.includes('no route to host'));
       // If all members are healthy, the log line is stale. An unreachable master is a separate finding.
       const mayBeUnhealthy = members.some(({ health }) =>
         health.known ? !health.value.healthy : origin === 'must-gather',
       );
-      if (gone.length === 0 || !mayBeUnhealthy || etcd?.fault?.cause === 'address-changed') return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: `the etcd operator has no route to the etcd members at ${listOf(gone.map(({ address }) => address))}: their masters have new addresses or are powered off`,
-          evidence: gone.map(({ address, because, times }) => ({
-            fact: `etcd operator log: ${address}: ${because}, ${times} times`,
-            source: platform.unreached?.source ?? '',
-          })),
-        },
-      ];
+      if (gone.length === 0 || !mayBeUnhealthy || etcd?.fault?.cause === 'address-changed') return undefined;
+      return {
+        severity: 'critical',
+        sentence: `the etcd operator has no route to the etcd members at ${listOf(gone.map(({ address }) => address))}: their masters have new addresses or are powered off`,
+        evidence: gone.map(({ address, because, times }) => ({
+          fact: `etcd operator log: ${address}: ${because}, ${times} times`,
+          source: platform.unreached?.source ?? '',
+        })),
+      };
     },
   },
 
@@ -103,18 +97,16 @@ export const etcdClusterFindings = {
     find: ({ members, observation }) => {
       const broken = members.filter(dataFaultOf);
       // During a restore, masters that have not joined yet have no data, but they are not voting members either.
-      if (!breaksQuorum(members, broken) || members.some(canRead)) return [];
+      if (!breaksQuorum(members, broken) || members.some(canRead)) return undefined;
       const names = listOf(broken.map(({ name }) => name));
-      return [
-        {
-          severity: 'critical',
-          sentence: `the etcd data on ${names} is missing or unreadable, and quorum requires ${quorumOf(members.length)} of ${members.length} members`,
-          evidence: dataFaultEvidence(broken),
-          remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
-          repairFirst: true,
-          working: healthyComponents(observation, 'etcd'),
-        },
-      ];
+      return {
+        severity: 'critical',
+        sentence: `the etcd data on ${names} is missing or unreadable, and quorum requires ${quorumOf(members.length)} of ${members.length} members`,
+        evidence: dataFaultEvidence(broken),
+        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+        repairFirst: true,
+        working: healthyComponents(observation, 'etcd'),
+      };
     },
   },
 
@@ -123,23 +115,21 @@ export const etcdClusterFindings = {
     causedBy: ['MastersMoved', 'EtcdDataUnreadable'],
     find: (context) => {
       const down = quorumLoss(context);
-      if (!down) return [];
+      if (!down) return undefined;
       const { members, observation } = context;
       const left = members.length - down.length;
       const isConfirmed = down.every(({ health }) => health.known);
-      return [
-        {
-          severity: 'critical',
-          sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isConfirmed ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
-          evidence: [
-            ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
-            ...dataFaultEvidence(down),
-          ],
-          remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
-          repairFirst: true,
-          working: healthyComponents(observation, 'etcd'),
-        },
-      ];
+      return {
+        severity: 'critical',
+        sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isConfirmed ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
+        evidence: [
+          ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
+          ...dataFaultEvidence(down),
+        ],
+        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+        repairFirst: true,
+        working: healthyComponents(observation, 'etcd'),
+      };
     },
   },
 
@@ -149,15 +139,13 @@ export const etcdClusterFindings = {
     causedBy: ['EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdDiskSlow'],
     find: ({ members, observation }) => {
       const leaderless = members.filter(lacksLeader);
-      if (leaderless.length < quorumOf(members.length) || members.some(canRead)) return [];
-      return [
-        {
-          severity: 'critical',
-          sentence: `the etcd members on ${listOf(leaderless.map(({ name }) => name))} are running but have no leader: they cannot reach each other in time`,
-          evidence: leaderless.flatMap(revisionFacts),
-          working: healthyComponents(observation, 'etcd'),
-        },
-      ];
+      if (leaderless.length < quorumOf(members.length) || members.some(canRead)) return undefined;
+      return {
+        severity: 'critical',
+        sentence: `the etcd members on ${listOf(leaderless.map(({ name }) => name))} are running but have no leader: they cannot reach each other in time`,
+        evidence: leaderless.flatMap(revisionFacts),
+        working: healthyComponents(observation, 'etcd'),
+      };
     },
   },
 } satisfies Record<string, FindingDefinition>;

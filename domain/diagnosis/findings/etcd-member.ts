@@ -39,14 +39,13 @@ export const etcdMemberFindings = {
         context.etcd?.fault?.node,
         ...context.members.filter(dataFaultOf).map(({ name }) => name),
       ];
-      const others = unhealthy(
-        'etcd',
-        'the etcd member',
-      )(context).filter(({ node }) => !explained.includes(node));
+      const others = unhealthyMembers(context).filter(({ node }) => !explained.includes(node));
       return [...memberFault(context, ['transient', 'host', 'unexplained', 'unseen']), ...others];
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
 function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
   const find = (context: DiagnosisContext) =>

@@ -1,8 +1,6 @@
 import type { MemberStatus } from '../../cluster/etcd/member.ts';
-import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
-import type { Observation } from '../../cluster/observation.ts';
-import { type Evidence, factOf, type Reading, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, existing, factOf, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import type { DiagnosisContext, FindingDefinition, ObservedMaster } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';
@@ -16,22 +14,18 @@ export const etcdSpaceFindings = {
     headline: 'etcd is out of space',
     find: (context) => {
       const raised = alarmsOf(context, 'NOSPACE');
-      if (raised.length === 0) return [];
-      const sizes = context.members.flatMap(({ view }) => (view && valueOf(view.status)) ?? []);
+      if (raised.length === 0) return undefined;
+      const sizes = context.members.flatMap(({ view }) => valueOf(view?.status) ?? []);
       // The database was compacted but not defragmented.
       const defragmentationHint = sizes.length > 0 && sizes.every(isFragmented) ? `. ${fragmentedText}` : '';
-      return [
-        {
-          severity: 'critical',
-          sentence: `the etcd database is full (NOSPACE alarm): etcd serves reads but rejects all writes${defragmentationHint}`,
-          evidence: [...raised, ...context.members.flatMap(sizeFacts)],
-          consequences: [
-            'nothing in the cluster can be created or changed, although Nodes still appear Ready',
-          ],
-          working: healthyComponents(context.observation, 'etcd'),
-          remedy: { runbook: 'EtcdSpace', target: context.observation.cluster },
-        },
-      ];
+      return {
+        severity: 'critical',
+        sentence: `the etcd database is full (NOSPACE alarm): etcd serves reads but rejects all writes${defragmentationHint}`,
+        evidence: [...raised, ...context.members.flatMap(sizeFacts)],
+        consequences: ['nothing in the cluster can be created or changed, although Nodes still appear Ready'],
+        working: healthyComponents(context.observation, 'etcd'),
+        remedy: { runbook: 'EtcdSpace', target: context.observation.cluster },
+      };
     },
   },
 
@@ -42,26 +36,26 @@ export const etcdSpaceFindings = {
     causedBy: etcdOutages,
     find: (context) => {
       const { api, signer } = context.observation;
-      if (alarmsOf(context, 'NOSPACE').length > 0) return [];
-      if (!api.known || api.value.through || !signer.known || signer.value.alive) return [];
-      if (context.masters.length === 0 || !context.masters.every(cannotRenewLease)) return [];
+      if (alarmsOf(context, 'NOSPACE').length > 0) return undefined;
+      if (!api.known || api.value.through || !signer.known || signer.value.alive) return undefined;
+      if (context.masters.length === 0 || !context.masters.every(cannotRenewLease)) return undefined;
       const areAlarmsKnown = context.members.some(({ view }) => view?.alarms.known);
-      return [
-        {
-          severity: 'critical',
-          sentence: `the API serves reads, but no kubelet or controller can renew its Lease. This happens when etcd is out of space${areAlarmsKnown ? ', although etcd has not raised the alarm' : ', but the etcd alarms could not be read'}`,
-          evidence: [
-            ...context.masters.map(({ master: { name, node } }) =>
-              factOf(node, `Node ${name}`, ({ ready, leaseRenewedAt }) => {
-                return `Ready=${ready}, lease renewed ${leaseRenewedAt ?? 'never'}`;
-              }),
+      return {
+        severity: 'critical',
+        sentence: `the API serves reads, but no kubelet or controller can renew its Lease. This happens when etcd is out of space${areAlarmsKnown ? ', although etcd has not raised the alarm' : ', but the etcd alarms could not be read'}`,
+        evidence: [
+          ...context.masters.map(({ master: { name, node } }) =>
+            factOf(
+              node,
+              `Node ${name}`,
+              ({ ready, leaseRenewedAt }) => `Ready=${ready}, lease renewed ${leaseRenewedAt ?? 'never'}`,
             ),
-            factOf(signer, 'kube-controller-manager', (lease) => `lease renewed ${lease.leaseRenewedAt}`),
-            ...context.members.flatMap(sizeFacts),
-          ],
-          working: healthyComponents(context.observation),
-        },
-      ];
+          ),
+          factOf(signer, 'kube-controller-manager', (lease) => `lease renewed ${lease.leaseRenewedAt}`),
+          ...context.members.flatMap(sizeFacts),
+        ],
+        working: healthyComponents(context.observation),
+      };
     },
   },
 
@@ -69,16 +63,14 @@ export const etcdSpaceFindings = {
     headline: 'the etcd disk is too slow',
     find: (context) => {
       const reported = slowDisk(context);
-      if (!reported) return [];
+      if (!reported) return undefined;
       const [, seconds] = /fsync duration value: ([\d.]+)/.exec(reported.fact) ?? [];
       const took = seconds === undefined ? '' : `: one write takes ${Number(seconds).toFixed(1)} s`;
-      return [
-        {
-          severity: 'warning',
-          sentence: `the etcd operator reports that the etcd disk is too slow${took} (10 ms is healthy)`,
-          evidence: [reported],
-        },
-      ];
+      return {
+        severity: 'warning',
+        sentence: `the etcd operator reports that the etcd disk is too slow${took} (10 ms is healthy)`,
+        evidence: [reported],
+      };
     },
   },
 
@@ -86,26 +78,22 @@ export const etcdSpaceFindings = {
     headline: 'the etcd database is almost full',
     find: (context) => {
       // A full database is reported as EtcdOutOfSpace.
-      if (alarmsOf(context, 'NOSPACE').length > 0) return [];
-      const openshift = valueOf(context.observation.platform.clusterOperators) ?? 'none';
-      const standard = openshift === 'none' ? undefined : openshiftQuota;
-      const sizes = context.members.flatMap(({ name, view }) => {
-        const status = view && valueOf(view.status);
-        return status ? [{ name, status, quota: status.dbQuotaBytes ?? standard }] : [];
+      if (alarmsOf(context, 'NOSPACE').length > 0) return undefined;
+      const standard = existing(context.observation.platform.clusterOperators) && openshiftQuota;
+      const large = context.members.flatMap(({ name, view }) => {
+        const status = valueOf(view?.status);
+        const quota = status?.dbQuotaBytes ?? standard;
+        if (!status || quota === undefined) return [];
+        return status.dbSizeBytes >= quotaWarningRatio * quota ? [{ name, status, quota }] : [];
       });
-      const large = sizes.filter(
-        ({ status, quota }) => quota !== undefined && status.dbSizeBytes >= quotaWarningRatio * quota,
-      );
       const [first] = large;
-      if (!first) return [];
-      const percent = Math.round((100 * first.status.dbSizeBytes) / first.quota!);
-      return [
-        {
-          severity: 'warning',
-          sentence: `the etcd database on ${listOf(large.map(({ name }) => name))} has reached ${percent}% of its quota and will reject writes at 100%. ${isFragmented(first.status) ? fragmentedText : 'Most of the file is in use'}`,
-          evidence: context.members.flatMap(sizeFacts),
-        },
-      ];
+      if (!first) return undefined;
+      const percent = Math.round((100 * first.status.dbSizeBytes) / first.quota);
+      return {
+        severity: 'warning',
+        sentence: `the etcd database on ${listOf(large.map(({ name }) => name))} has reached ${percent}% of its quota and will reject writes at 100%. ${isFragmented(first.status) ? fragmentedText : 'Most of the file is in use'}`,
+        evidence: context.members.flatMap(sizeFacts),
+      };
     },
   },
 } satisfies Record<string, FindingDefinition>;
@@ -128,23 +116,16 @@ function cannotRenewLease({ master, kubelet }: ObservedMaster): boolean {
   return kubelet.standing === 'ailing' && kubelet.class === 'C0';
 }
 
-/** Quotes the operator, which has disk metrics that cpr cannot read. */
-function slowDisk({ observation, etcd }: DiagnosisContext): Evidence | undefined {
-  return inClusterOperator(observation) ?? (etcd && inCondition(etcd.observation.operator));
-}
-
 export const slowDiskPattern = /FSyncController|disk metrics exceeded/;
 
-function inClusterOperator({ platform: { clusterOperators } }: Observation): Evidence | undefined {
-  const operators = valueOf(clusterOperators) ?? 'none';
-  const reported = operators === 'none' ? undefined : operators.find(({ name }) => name === 'etcd')?.message;
-  return reported && slowDiskPattern.test(reported)
-    ? { fact: reported, source: clusterOperators.source }
-    : undefined;
-}
-
-function inCondition(operator: Reading<EtcdOperator>): Evidence | undefined {
-  const reported = valueOf(operator)?.conditions.find(
+/** Quotes the operator, which has disk metrics that cpr cannot read. */
+function slowDisk({ observation, etcd }: DiagnosisContext): Evidence | undefined {
+  const { clusterOperators } = observation.platform;
+  const message = existing(clusterOperators)?.find(({ name }) => name === 'etcd')?.message ?? '';
+  if (slowDiskPattern.test(message)) return { fact: message, source: clusterOperators.source };
+  const operator = etcd?.observation.operator;
+  if (!operator?.known) return undefined;
+  const reported = operator.value.conditions.find(
     ({ type, status }) => slowDiskPattern.test(type) && status === 'True',
   );
   return reported && { fact: `${reported.type}: ${reported.message}`, source: operator.source };

@@ -2,15 +2,10 @@ import { vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
 import { describeRetainedData } from '../../cluster/etcd/retained-data.ts';
 import { runFacts } from '../../cluster/kubelet/leftovers.ts';
 import { bootstrapPath } from '../../cluster/kubelet/names.ts';
-import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeOverride, findLeftoverOverrides } from '../../overrides/leftovers.ts';
 import { describePause, findLeftoverPauses } from '../../run/remediators/leftovers.ts';
-import {
-  type DiagnosisContext,
-  type FindingDefinition,
-  type Occurrence,
-  onEachMaster,
-} from '../definition.ts';
+import { type FindingDefinition, type Occurrence, occurrencesOf, onEachMaster } from '../definition.ts';
 
 /** Findings about leftovers from terminated runs. */
 export const leftoverFindings = {
@@ -39,15 +34,13 @@ export const leftoverFindings = {
     headline: 'node health checks are still paused',
     find: leftBehind(({ observation: { cluster, platform }, open }) => {
       const left = findLeftoverPauses(valueOf(platform.remediators) ?? [], valueOf(open)?.runs ?? []);
-      if (left.length === 0) return [];
-      return [
-        {
-          severity: 'warning',
-          sentence: 'A finished run left node health checks paused',
-          evidence: evidenceFrom(platform.remediators.source, left.map(describePause)),
-          remedy: { runbook: 'Cleanup', target: cluster },
-        },
-      ];
+      if (left.length === 0) return undefined;
+      return {
+        severity: 'warning',
+        sentence: 'A finished run left node health checks paused',
+        evidence: evidenceFrom(platform.remediators.source, left.map(describePause)),
+        remedy: { runbook: 'Cleanup', target: cluster },
+      };
     }),
   },
 
@@ -129,16 +122,18 @@ export const leftoverFindings = {
 
 /** If the open runs are unknown, apparent leftovers may belong to a run that is still open. */
 function leftBehind(find: FindingDefinition['find']): FindingDefinition['find'] {
-  return (context) => find(context).map((found) => downgradeIfUncertain(found, context.open));
+  return (context) => {
+    const { open } = context;
+    const found = occurrencesOf(find, context);
+    if (open.known) return found;
+    const caveat = {
+      fact: `could not determine whether the run is still open: ${open.why}`,
+      source: open.source,
+    };
+    return found.map((one) => downgrade(one, caveat));
+  };
 }
 
-function downgradeIfUncertain(found: Occurrence, open: DiagnosisContext['open']): Occurrence {
-  if (open.known) return found;
-  const { remedy: _, ...rest } = found;
-  const caveat = `could not determine whether the run is still open: ${open.why}`;
-  return {
-    ...rest,
-    severity: 'info',
-    evidence: [...found.evidence, { fact: caveat, source: open.source }],
-  };
+function downgrade({ remedy: _, ...found }: Occurrence, caveat: Evidence): Occurrence {
+  return { ...found, severity: 'info', evidence: [...found.evidence, caveat] };
 }

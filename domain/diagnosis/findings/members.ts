@@ -1,3 +1,4 @@
+import type { FaultKind } from '../../cluster/etcd/assessment/fault.ts';
 import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
 import { dataCorruptSignals, dataLostSignals } from '../../cluster/etcd/assessment/signals.ts';
 import type { EtcdAlarm, EtcdObservation, MemberStatus } from '../../cluster/etcd/observation.ts';
@@ -22,7 +23,7 @@ export function areMembersHealthy(members: ObservedMember[]): boolean {
   return (
     members.every(({ health }) => valueOf(health)?.healthy) &&
     !members.some(lacksLeader) &&
-    !members.some(({ view }) => (view && valueOf(view.alarms))?.length) &&
+    !members.some(({ view }) => valueOf(view?.alarms)?.length) &&
     clustersAmong(members).length < 2
   );
 }
@@ -34,7 +35,7 @@ export function alarmsOf({ members }: DiagnosisContext, wanted: EtcdAlarm['type'
     if (!view?.alarms.known) continue;
     for (const { memberId, type } of view.alarms.value) {
       if (type !== wanted) continue;
-      const at = members.find((one) => one.view && valueOf(one.view.self)?.memberId === memberId);
+      const at = members.find((one) => valueOf(one.view?.self)?.memberId === memberId);
       const fact = `alarm ${type} of member ${memberId}${at ? ` on ${at.name}` : ''}`;
       raised.set(memberId, { fact, source: view.alarms.source });
     }
@@ -78,7 +79,7 @@ export function clustersAmong(members: ObservedMember[]): ObservedMember[][] {
 }
 
 function areInSameCluster({ view: one }: ObservedMember, { view: other }: ObservedMember): boolean {
-  const [left, right] = [one && valueOf(one.self), other && valueOf(other.self)];
+  const [left, right] = [valueOf(one?.self), valueOf(other?.self)];
   if (!one?.members.known || !other?.members.known || !left || !right) return true;
   return (
     left.clusterId === right.clusterId &&
@@ -89,29 +90,25 @@ function areInSameCluster({ view: one }: ObservedMember, { view: other }: Observ
 
 /** A linearizable read, which requires quorum. */
 export function canRead({ view }: ObservedMember): boolean {
-  return (view && valueOf(view.read)?.healthy) === true;
+  return valueOf(view?.read)?.healthy === true;
 }
 
 export function lacksLeader({ view }: ObservedMember): boolean {
-  const status = view && valueOf(view.status);
+  const status = valueOf(view?.status);
   return (
     status !== undefined && (status.leader === '0' || status.errors.some((one) => one.includes('no leader')))
   );
 }
 
 /** A data fault shown by the member's log and files. Healthy members are skipped. */
-export function dataFaultOf({ name, health, host }: ObservedMember): DataFault | undefined {
+export function dataFaultOf({ name, health, host }: ObservedMember) {
   if (!host || valueOf(health)?.healthy) return undefined;
   const master = { name, host };
   const [lost, corrupt] = [dataLostSignals({ master }), dataCorruptSignals({ master })];
   const evidence = [...lost, ...corrupt].map(({ fact, source }) => ({ fact, source }));
   if (evidence.length === 0) return undefined;
-  return { cause: lost.length > 0 ? 'data-lost' : 'data-corrupt', evidence };
-}
-
-interface DataFault {
-  cause: 'data-lost' | 'data-corrupt';
-  evidence: Evidence[];
+  const cause: FaultKind = lost.length > 0 ? 'data-lost' : 'data-corrupt';
+  return { cause, evidence };
 }
 
 /**
@@ -125,7 +122,7 @@ export function quorumLoss({ members, observation }: DiagnosisContext): Observed
   const isCommitting =
     valueOf(observation.signer)?.alive === true ||
     members.some((member) => !down.includes(member) && canRead(member)) ||
-    members.some(({ view }) => (view && valueOf(view.alarms))?.length) ||
+    members.some(({ view }) => valueOf(view?.alarms)?.length) ||
     // Without quorum, the API could not have returned Nodes for the must-gather.
     (observation.origin === 'must-gather' && observation.masters.some(({ node }) => node.known));
   return !isCommitting && breaksQuorum(members, down) ? down : undefined;

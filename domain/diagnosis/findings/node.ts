@@ -3,15 +3,15 @@ import type { Classification } from '../../cluster/kubelet/classification/classe
 import { isReached } from '../../cluster/kubelet/classification/classify.ts';
 import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
-import { apiAheadMs } from '../../cluster/kubelet/kubelet-csrs.ts';
+import { observedOnApiClock } from '../../cluster/kubelet/kubelet-csrs.ts';
 import { missingMirrorPods } from '../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { factOf, valueOf } from '../../cluster/reading.ts';
+import { existing, factOf, valueOf } from '../../cluster/reading.ts';
 import {
   type DiagnosisContext,
-  existing,
   type FindingDefinition,
   isWithinMinutes,
+  type ObservedMaster,
   type Occurrence,
   onEachMaster,
   startupSeverity,
@@ -24,16 +24,17 @@ export const nodeFindings = {
   NodeUnreachable: {
     headline: ['NODE is down or unreachable', 'NODE cannot be inspected over SSH'],
     causedBy: ['ClusterUnreachable', 'MastersMoved', 'EtcdMemberAddressChanged', 'MasterUpdating'],
-    find: onEachMaster(({ master, kubelet }, { observation }) => {
+    find: onEachMaster(({ master, kubelet: { sentence, evidence } }, { observation }) => {
       // A must-gather never includes a node inspection.
       if (master.kubelet.known || observation.origin === 'must-gather') return undefined;
       if (isReady(master) && !isLeaseStale(master, observation))
-        return { severity: 'warning', ...sentenceAndEvidence(kubelet) };
+        return { severity: 'warning', sentence, evidence };
       const headline = `${master.name} is not Ready and cannot be inspected`;
       return {
         severity: 'critical',
         ...(isReached(master) ? { headline } : {}),
-        ...sentenceAndEvidence(kubelet),
+        sentence,
+        evidence,
         ...impactSummary(master, observation),
       };
     }),
@@ -42,32 +43,28 @@ export const nodeFindings = {
   KubeletStopped: {
     headline: "NODE's kubelet is stopped",
     causedBy: ['MasterUpdating'],
-    find: onEachMaster(({ master, kubelet }, { observation }) => {
-      if (kubelet.standing !== 'stopped') return undefined;
-      const { name } = master;
-      return {
-        severity: 'critical',
-        ...sentenceAndEvidence(kubelet),
-        ...impactSummary(master, observation),
-        remedy: { runbook: 'KubeletRestart', target: name },
-      };
-    }),
+    find: needsRestart(({ standing }) => standing === 'stopped'),
   },
 
   KubeletHung: {
     headline: "NODE's kubelet is unresponsive",
-    find: kubeletFault('hung'),
+    find: needsRestart(({ fault }) => fault === 'hung'),
   },
 
   ContainerRuntimeHung: {
     headline: 'the container runtime on NODE is unresponsive',
-    find: kubeletFault('runtime-hung'),
+    find: needsRestart(({ fault }) => fault === 'runtime-hung'),
   },
 
+  /** Has no runbook, because a restart does not help a kubelet that cannot reach the API. */
   KubeletCutOff: {
     headline: "NODE's kubelet cannot reach the API",
     causedBy: [...apiOutages, 'MasterUpdating'],
-    find: kubeletFault('cut-off'),
+    find: onEachMaster((observed, { observation }) => {
+      if (observed.kubelet.fault !== 'cut-off') return undefined;
+      // The node's network may be down, so do not list it as healthy.
+      return { ...kubeletOutage(observed, observation), working: healthyComponents(observation) };
+    }),
   },
 
   NodeNotReady: {
@@ -84,19 +81,17 @@ export const nodeFindings = {
   MachineAddressStale: {
     headline: 'the Machine for NODE has a stale address',
     find: ({ etcd }) =>
-      (etcd?.observation.masters ?? []).flatMap((master): Occurrence[] => {
+      (etcd?.observation.masters ?? []).flatMap((master): Occurrence | [] => {
         const machine = valueOf(master.machine);
         const isStale = etcd && isMachineStale(master, etcd.observation.masters, etcd.clusterView.voters);
         if (!isStale || machine?.state !== 'present') return [];
         const fact = `${machine.name} has ${machine.addresses.join(', ') || 'no address'}`;
-        return [
-          {
-            severity: 'warning',
-            node: master.name,
-            sentence: `The Machine for ${master.name} does not have the node's new address, and the etcd operator will not add a member on the node until it does`,
-            evidence: [{ fact, source: master.machine.source }],
-          },
-        ];
+        return {
+          severity: 'warning',
+          node: master.name,
+          sentence: `The Machine for ${master.name} does not have the node's new address, and the etcd operator will not add a member on the node until it does`,
+          evidence: [{ fact, source: master.machine.source }],
+        };
       }),
   },
 
@@ -112,36 +107,32 @@ export const nodeFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** Finds kubelets that have the given fault. */
-function kubeletFault(fault: Classification['fault']): FindingDefinition['find'] {
-  return onEachMaster(({ master, kubelet }, { observation }) => {
-    if (kubelet.fault !== fault) return undefined;
-    const impact = impactSummary(master, observation);
-    // The node's network may be down, so do not list it as healthy.
-    if (fault === 'cut-off') impact.working = healthyComponents(observation);
-    // A restart does not help a kubelet that cannot reach the API.
-    const remedy = { runbook: 'KubeletRestart', target: master.name };
-    return {
-      severity: 'critical',
-      ...sentenceAndEvidence(kubelet),
-      ...impact,
-      ...(fault === 'cut-off' ? {} : { remedy }),
-    };
+function needsRestart(hasFault: (kubelet: Classification) => boolean): FindingDefinition['find'] {
+  return onEachMaster((observed, { observation }) => {
+    if (!hasFault(observed.kubelet)) return undefined;
+    const remedy = { runbook: 'KubeletRestart', target: observed.master.name };
+    return { ...kubeletOutage(observed, observation), remedy };
   });
+}
+
+function kubeletOutage({ master, kubelet }: ObservedMaster, observation: Observation): Occurrence {
+  const { sentence, evidence } = kubelet;
+  return { severity: 'critical', sentence, evidence, ...impactSummary(master, observation) };
 }
 
 const notReady = onEachMaster(({ master, kubelet }, context) => {
   if (kubelet.standing !== 'ailing' || kubelet.fault || lacksOnlyPods(master)) return undefined;
+  const { sentence, evidence } = kubelet;
   const message = notReadyMessage(master);
   if (message === undefined)
-    return { severity: isReady(master) ? 'warning' : 'critical', ...sentenceAndEvidence(kubelet) };
+    return { severity: isReady(master) ? 'warning' : 'critical', sentence, evidence };
   // Every kubelet reports NotReady for a few seconds after it starts.
   const isStarting = isWithinMinutes(valueOf(master.node)?.readySince, context.observation.at, 1);
   return {
     severity: isStarting ? startupSeverity(context) : 'critical',
     ...(isStarting ? { headline: `${master.name} is not Ready yet` } : {}),
-    ...sentenceAndEvidence(kubelet),
     sentence: `the Node ${master.name} is not Ready: ${message}`,
+    evidence,
   };
 });
 
@@ -189,17 +180,9 @@ function isReady({ node }: MasterObservation): boolean {
 function isLeaseStale({ node }: MasterObservation, observation: Observation): boolean {
   const renewedAt = valueOf(node)?.leaseRenewedAt;
   if (renewedAt === undefined) return false;
-  const now = Date.parse(observation.at) + apiAheadMs(observation);
-  return !isLeaseFresh(renewedAt, new Date(now).toISOString());
+  return !isLeaseFresh(renewedAt, new Date(observedOnApiClock(observation)).toISOString());
 }
 
 function lacksOnlyPods(master: MasterObservation): boolean {
   return isReady(master) && missingMirrorPods(master).length > 0;
-}
-
-function sentenceAndEvidence({
-  sentence,
-  evidence,
-}: Classification): Pick<Occurrence, 'sentence' | 'evidence'> {
-  return { sentence, evidence };
 }

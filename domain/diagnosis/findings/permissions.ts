@@ -1,4 +1,3 @@
-import type { Observation } from '../../cluster/observation.ts';
 import { isExpiringSoon, isTokenExpired } from '../../cluster/own-token.ts';
 import type { Reading } from '../../cluster/reading.ts';
 import type { FindingDefinition } from '../definition.ts';
@@ -8,44 +7,40 @@ export const permissionFindings = {
   OwnTokenEnding: {
     headline: "cpr's token is not being renewed",
     find: ({ observation: { ownToken, at, cluster } }) => {
-      if (!ownToken || !isExpiringSoon(ownToken, at)) return [];
+      if (!ownToken || !isExpiringSoon(ownToken, at)) return undefined;
       const { account, from, until } = ownToken;
       const hours = Math.floor((Date.parse(until) - Date.parse(at)) / 3_600_000);
       const left = hours >= 48 ? `${Math.floor(hours / 24)} days` : `${hours} hours`;
       const what = isTokenExpired(ownToken, at)
         ? 'has expired, so cpr can inspect the masters only over SSH'
         : `expires in ${left}, and the worker is not renewing it`;
-      return [
-        {
-          severity: 'warning',
-          sentence: `the API token that cpr uses for ${cluster} ${what}: run \`cpr setup ${cluster}\` again`,
-          evidence: [{ fact: `token of ${account}: valid from ${from} to ${until}`, source: 'kubeconfig' }],
-        },
-      ];
+      return {
+        severity: 'warning',
+        sentence: `the API token that cpr uses for ${cluster} ${what}: run \`cpr setup ${cluster}\` again`,
+        evidence: [{ fact: `token of ${account}: valid from ${from} to ${until}`, source: 'kubeconfig' }],
+      };
     },
   },
 
   RightsMissing: {
     headline: 'cpr is missing read permissions',
     find: ({ observation }) => {
+      const { version, pools, hosts, clusterOperators } = observation.platform;
+      const platformReadings = [version, pools, hosts, clusterOperators];
       const files = [
         ...(isForbidden(observation.workers) ? ['10-observe.yaml'] : []),
-        ...(platformReadings(observation).some(isForbidden) ? ['15-observe-platform.yaml'] : []),
+        ...(platformReadings.some(isForbidden) ? ['15-observe-platform.yaml'] : []),
       ];
       // If the API is unreachable, reads fail regardless of RBAC.
-      if (files.length === 0 || !observation.api.known) return [];
-      const evidence = [observation.workers, ...platformReadings(observation)].flatMap((reading) =>
+      if (files.length === 0 || !observation.api.known) return undefined;
+      const evidence = [observation.workers, ...platformReadings].flatMap((reading) =>
         isForbidden(reading) ? [{ fact: reading.why, source: reading.source }] : [],
       );
       const sentence = `the RBAC roles for cpr in ${observation.cluster} lack some read permissions: apply deploy/rbac/${files.join(' and ')} again`;
-      return [{ severity: 'info', sentence, evidence }];
+      return { severity: 'info', sentence, evidence };
     },
   },
 } satisfies Record<string, FindingDefinition>;
-
-function platformReadings({ platform: { version, pools, hosts, clusterOperators } }: Observation) {
-  return [version, pools, hosts, clusterOperators];
-}
 
 function isForbidden(reading: Reading<unknown> | undefined): reading is Reading<unknown> & { known: false } {
   return reading !== undefined && !reading.known && reading.cause === 'ApiForbidden';

@@ -1,10 +1,9 @@
 import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
 import type { ClusterOperator } from '../../cluster/platform-view.ts';
-import { valueOf } from '../../cluster/reading.ts';
+import { existing, valueOf } from '../../cluster/reading.ts';
 import { shortListOf } from '../../text.ts';
 import {
   type DiagnosisContext,
-  existing,
   type FindingDefinition,
   isUpdating,
   isWithinMinutes,
@@ -21,20 +20,16 @@ export const platformFindings = {
     headline: 'a machine config rollout is stuck',
     causedBy: [...apiOutages, ...nodeFaults],
     find: ({ observation: { platform } }) =>
-      (existing(platform.pools) ?? []).flatMap(({ name, degraded }): Occurrence[] =>
-        degraded === undefined
-          ? []
-          : [
-              {
-                severity: 'warning',
-                headline: `the machine config rollout in pool ${name} is stuck`,
-                sentence: `the pool ${name} reports: ${degraded}`,
-                evidence: [
-                  { fact: `MachineConfigPool ${name}: ${degraded}`, source: platform.pools?.source ?? '' },
-                ],
-              },
-            ],
-      ),
+      (existing(platform.pools) ?? [])
+        .filter(({ degraded }) => degraded !== undefined)
+        .map(({ name, degraded }) => ({
+          severity: 'warning',
+          headline: `the machine config rollout in pool ${name} is stuck`,
+          sentence: `the pool ${name} reports: ${degraded}`,
+          evidence: [
+            { fact: `MachineConfigPool ${name}: ${degraded}`, source: platform.pools?.source ?? '' },
+          ],
+        })),
   },
 
   /** Quotes the operators. If another finding explains the degradation, this finding becomes its effect. */
@@ -61,25 +56,23 @@ export const platformFindings = {
     headline: 'some worker nodes are not Ready',
     causedBy: apiOutages,
     find: ({ observation: { cluster, workers } }) => {
-      const all = (workers && valueOf(workers)) ?? [];
+      const all = valueOf(workers) ?? [];
       const notReady = all.filter(({ ready }) => ready !== 'True');
-      if (!workers || notReady.length === 0) return [];
+      if (!workers || notReady.length === 0) return undefined;
       // Nodes cordoned by an administrator or an update should not page anyone.
       const isIntended = notReady.every(({ cordoned }) => cordoned);
       // Ready=False is reported by the kubelet, so the kubelet is working.
       const isStalled = notReady.some(({ ready, cordoned }) => ready === 'Unknown' && !cordoned);
       const names = shortListOf(notReady.map(({ name }) => name));
-      return [
-        {
-          severity: isIntended ? 'info' : 'warning',
-          sentence: `${notReady.length} of ${all.length} worker nodes ${notReady.length === 1 ? 'is' : 'are'} not Ready${isIntended ? ' (cordoned)' : ''}: ${names}`,
-          evidence: notReady.slice(0, 20).map(({ name, ready, cordoned }) => ({
-            fact: `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`,
-            source: workers.source,
-          })),
-          ...(isStalled ? { remedy: { runbook: 'KubeletRestart', target: cluster } } : {}),
-        },
-      ];
+      return {
+        severity: isIntended ? 'info' : 'warning',
+        sentence: `${notReady.length} of ${all.length} worker nodes ${notReady.length === 1 ? 'is' : 'are'} not Ready${isIntended ? ' (cordoned)' : ''}: ${names}`,
+        evidence: notReady.slice(0, 20).map(({ name, ready, cordoned }) => ({
+          fact: `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`,
+          source: workers.source,
+        })),
+        ...(isStalled ? { remedy: { runbook: 'KubeletRestart', target: cluster } } : {}),
+      };
     },
   },
 
@@ -90,41 +83,37 @@ export const platformFindings = {
       const hosts = (existing(platform.hosts) ?? []).filter(
         ({ error, since }) => error !== '' || (since !== undefined && !isWithinMinutes(since, at, 30)),
       );
-      if (!platform.hosts || hosts.length === 0) return [];
+      if (!platform.hosts || hosts.length === 0) return undefined;
       // Inspection needs metal3, whose only pod can be stuck terminating on a failed node.
       const stuck = existing(platform.metal3)?.pods.find(({ terminating }) => terminating);
       const description = hosts.map(
         ({ name, state, error }) => `${name} is ${state}${error === '' ? '' : ` (${error})`}`,
       );
-      return [
-        {
-          severity: 'warning',
-          ...(stuck ? { node: stuck.node } : {}),
-          sentence: `${hosts.length === 1 ? 'a bare-metal host is' : 'bare-metal hosts are'} stuck: ${shortListOf(description)}${stuck ? `. The metal3 pod, which manages the hosts, is stuck terminating on ${stuck.node} and cannot start elsewhere` : ''}`,
-          evidence: hosts.slice(0, 20).map(({ name, state, since, error }) => ({
-            fact: `${name}: ${state} since ${since ?? 'an unknown time'}${error === '' ? '' : `, ${error}`}`,
-            source: platform.hosts?.source ?? '',
-          })),
-        },
-      ];
+      return {
+        severity: 'warning',
+        ...(stuck ? { node: stuck.node } : {}),
+        sentence: `${hosts.length === 1 ? 'a bare-metal host is' : 'bare-metal hosts are'} stuck: ${shortListOf(description)}${stuck ? `. The metal3 pod, which manages the hosts, is stuck terminating on ${stuck.node} and cannot start elsewhere` : ''}`,
+        evidence: hosts.slice(0, 20).map(({ name, state, since, error }) => ({
+          fact: `${name}: ${state} since ${since ?? 'an unknown time'}${error === '' ? '' : `, ${error}`}`,
+          source: platform.hosts?.source ?? '',
+        })),
+      };
     },
   },
 
   NoRecentSnapshot: {
     headline: 'there is no recent etcd snapshot',
     find: ({ observation: { newestSnapshot, at } }) => {
-      const snapshot = newestSnapshot && valueOf(newestSnapshot);
-      if (!newestSnapshot || snapshot === undefined) return [];
-      if (snapshot !== 'none' && isWithinMinutes(snapshot.takenAt, at, 2 * 24 * 60)) return [];
+      const snapshot = valueOf(newestSnapshot);
+      if (!newestSnapshot || snapshot === undefined) return undefined;
+      if (snapshot !== 'none' && isWithinMinutes(snapshot.takenAt, at, 2 * 24 * 60)) return undefined;
       const newest =
         snapshot === 'none' ? 'none was found' : `the latest is from ${snapshot.takenAt}, ${snapshot.where}`;
-      return [
-        {
-          severity: 'info',
-          sentence: `there is no etcd snapshot from the last two days: ${newest}`,
-          evidence: [{ fact: newest, source: newestSnapshot.source }],
-        },
-      ];
+      return {
+        severity: 'info',
+        sentence: `there is no etcd snapshot from the last two days: ${newest}`,
+        evidence: [{ fact: newest, source: newestSnapshot.source }],
+      };
     },
   },
 } satisfies Record<string, FindingDefinition>;

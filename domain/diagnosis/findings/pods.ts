@@ -45,7 +45,7 @@ export const podFindings = {
 } satisfies Record<string, FindingDefinition>;
 
 function failing({ master }: ObservedMaster, fault: FailingPod['fault']): FailingPod[] {
-  const log = master.kubeletLog && valueOf(master.kubeletLog);
+  const log = valueOf(master.kubeletLog);
   return (log?.failingPods ?? []).filter((pod) => pod.fault === fault);
 }
 

@@ -1,6 +1,6 @@
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import type { ClusterOperator, StaticPodOperator } from '../../cluster/platform-view.ts';
-import { type Reading, valueOf } from '../../cluster/reading.ts';
+import { existing, type Reading, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import {
   evaluatePostconditions,
@@ -56,9 +56,7 @@ export function verifyPlatformOperators(
 const controlPlaneOperators = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
 export function workersNotReady({ workers }: Observation): string[] {
-  return ((workers && valueOf(workers)) ?? [])
-    .filter(({ ready }) => ready !== 'True')
-    .map(({ name }) => name);
+  return (valueOf(workers) ?? []).filter(({ ready }) => ready !== 'True').map(({ name }) => name);
 }
 
 /** ClusterOperators that were unhealthy before the node failed, so its recovery cannot fix them. */
@@ -68,9 +66,7 @@ export function operatorsUnhealthyBeforeNode(
 ): string[] {
   const { ready, readySince } = valueOf(node) ?? {};
   if (ready === 'True' || readySince === undefined) return [];
-  const operators = valueOf(platform.clusterOperators) ?? 'none';
-  if (operators === 'none') return [];
-  return operators
+  return (existing(platform.clusterOperators) ?? [])
     .filter((operator) => isUnsettled(operator) && Date.parse(operator.since ?? '') < Date.parse(readySince))
     .map(({ name }) => name);
 }
@@ -124,19 +120,15 @@ function operatorPostconditions(
 ): Postcondition[] {
   const degraded = conditions.filter(({ status }) => status !== 'False');
   const status = nodeStatuses.find(({ nodeName }) => nodeName === node);
-  const behind =
-    status === undefined
-      ? [`no status reported for ${node}`]
-      : status.currentRevision === latestAvailableRevision && status.targetRevision === 0
-        ? []
-        : [
-            `revision ${status.currentRevision} of ${latestAvailableRevision}, target ${status.targetRevision}`,
-          ];
+  const isLatest = status?.currentRevision === latestAvailableRevision && status.targetRevision === 0;
+  const revision = status
+    ? `revision ${status.currentRevision} of ${latestAvailableRevision}, target ${status.targetRevision}`
+    : `no status reported for ${node}`;
   return [
     claim(
       `${kind} is not degraded`,
       degraded.map(({ type, message }) => `${type} (${message})`),
     ),
-    claim(`${kind} is at the latest revision on the node`, behind),
+    claim(`${kind} is at the latest revision on the node`, isLatest ? [] : [revision]),
   ];
 }
