@@ -101,13 +101,17 @@ export interface ClientFile {
   accepted: 'yes' | 'rejected' | 'unknown';
 }
 
-/** A cluster-admin kubeconfig in `…/kube-apiserver-certs/secrets/node-kubeconfigs`. Its contents stay on the node. */
-export interface AdminKubeconfig {
-  path: string;
-  sha256: string;
+/** The `cluster` entry of a kubeconfig. */
+export interface ClusterEntry {
   server: string;
   caSha256: string;
   tlsServerName?: string;
+}
+
+/** A cluster-admin kubeconfig in `…/kube-apiserver-certs/secrets/node-kubeconfigs`. Its contents stay on the node. */
+export interface AdminKubeconfig extends ClusterEntry {
+  path: string;
+  sha256: string;
   commonName: string;
   organizations: string[];
   notAfter: string;
@@ -117,12 +121,9 @@ export interface AdminKubeconfig {
 export type Kubeconfig =
   | { state: 'missing' }
   | { state: 'unreadable'; detail: string }
-  | {
+  | (ClusterEntry & {
       state: 'present';
       sha256: string;
-      server: string;
-      caSha256: string;
-      tlsServerName?: string;
       credential: 'client-certificate-file' | 'client-certificate-data' | 'token' | 'none' | 'other';
       /** Set for `client-certificate-file`. */
       certificatePath?: string;
@@ -131,7 +132,7 @@ export type Kubeconfig =
       embeddedOrganizations?: string[];
       embeddedCommonName?: string;
       embeddedNotAfter?: string;
-    };
+    });
 
 /** `/etc/kubernetes/kubeconfig`: the credential that the kubelet uses to request its first certificate. */
 export interface BootstrapFile {

@@ -23,40 +23,25 @@ export function certificateFaults(
   const seen = valueOf(master.certificates);
   const addresses = valueOf(master.node)?.internalIps;
   if (!seen || !addresses) return [];
-  const names = certificateSecrets(master.name);
   const faultsIn = (found: CertificateFacts[], where: CertificateFault['where']) =>
-    names.flatMap((name) => faultOf(name, found, { where, addresses, at }) ?? []);
+    certificateSecrets(master.name).flatMap((name) => {
+      const certificate = found.find((one) => one.name === name) ?? { name, state: 'missing' };
+      const [kind, what] = faultOf(certificate, addresses, Date.parse(at)) ?? [];
+      const place = where === 'secret' ? `secret ${name}` : `${name} in ${allCertsSecret}`;
+      return kind ? [{ name, where, kind, fact: `${place} ${what}` }] : [];
+    });
   return [...faultsIn(seen.secrets, 'secret'), ...faultsIn(seen.inAllCerts, 'all-certs')];
 }
 
-interface CheckOptions {
-  where: CertificateFault['where'];
-  addresses: string[];
-  at: string;
-}
-
 function faultOf(
-  name: string,
-  found: CertificateFacts[],
-  options: CheckOptions,
-): CertificateFault | undefined {
-  const { where, addresses, at } = options;
-  const certificate = found.find((one) => one.name === name) ?? { name, state: 'missing' as const };
-  const place = where === 'secret' ? `secret ${name}` : `${name} in ${allCertsSecret}`;
-  const fault = (kind: CertificateFault['kind'], what: string): CertificateFault => ({
-    name,
-    where,
-    kind,
-    fact: `${place} ${what}`,
-  });
-  if (certificate.state !== 'present') return fault(certificate.state, `is ${certificate.state}`);
-  const uncovered = addresses.filter((address) => !includesHost(certificate.addresses, address));
-  if (uncovered.length > 0) {
-    return fault('stale', `covers ${certificate.addresses.join(', ')}, but not ${uncovered.join(', ')}`);
-  }
-  const valid =
-    Date.parse(certificate.notBefore) <= Date.parse(at) && Date.parse(at) < Date.parse(certificate.notAfter);
-  return valid
-    ? undefined
-    : fault('expired', `is only valid from ${certificate.notBefore} to ${certificate.notAfter}`);
+  certificate: CertificateFacts,
+  addresses: string[],
+  now: number,
+): [kind: CertificateFault['kind'], what: string] | undefined {
+  if (certificate.state !== 'present') return [certificate.state, `is ${certificate.state}`];
+  const { addresses: covered, notBefore, notAfter } = certificate;
+  const uncovered = addresses.filter((address) => !includesHost(covered, address));
+  if (uncovered.length > 0) return ['stale', `covers ${covered.join(', ')}, but not ${uncovered.join(', ')}`];
+  const isValid = Date.parse(notBefore) <= now && now < Date.parse(notAfter);
+  return isValid ? undefined : ['expired', `is only valid from ${notBefore} to ${notAfter}`];
 }

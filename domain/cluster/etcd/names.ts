@@ -17,11 +17,9 @@ export function urlHostVariable(node: string): string {
   return `NODE_${envSafe(node)}_ETCD_URL_HOST`;
 }
 
-const certificateKinds = ['etcd-peer', 'etcd-serving', 'etcd-serving-metrics'] as const;
-
 /** The three secrets of one node. Uses the full name because `master-1` is a prefix of `master-10`. */
 export function certificateSecrets(node: string): string[] {
-  return certificateKinds.map((kind) => `${kind}-${node}`);
+  return ['etcd-peer', 'etcd-serving', 'etcd-serving-metrics'].map((kind) => `${kind}-${node}`);
 }
 
 /** If this key is missing from `etcd-all-certs`, the operator's signer runs even during a rollout. */

@@ -17,14 +17,14 @@ const blockedByKind: Record<OperatorKind, string> = {
 };
 
 /** The first release of each kind, newest first. */
-const kindsSince: [major: number, minor: number, kind: OperatorKind][] = [
-  [4, 18, 'revision-gated'],
-  [4, 17, 'copies-gated'],
-  [4, 14, 'all-gated'],
+const kindsSince: [release: number, kind: OperatorKind][] = [
+  [releaseOf('4.18.0'), 'revision-gated'],
+  [releaseOf('4.17.0'), 'copies-gated'],
+  [releaseOf('4.14.0'), 'all-gated'],
 ];
 
 /** The newest release whose operator source was reviewed. */
-const newestReviewed = [5, 1] as const;
+const newestReviewed = releaseOf('5.1.0');
 
 /**
  * The release determines the expected kind, but the operator's conditions take precedence. Unreviewed releases are
@@ -34,8 +34,7 @@ export function operatorKind(
   version: string,
   operator: EtcdOperator,
 ): { kind: OperatorKind } | { unsupported: string } {
-  const release = releaseOf(version);
-  const [, , kind] = kindsSince.find(([major, minor]) => release && !isBefore(release, [major, minor])) ?? [];
+  const [, kind] = kindsSince.find(([since]) => releaseOf(version) >= since) ?? [];
   if (kind === undefined) return { unsupported: `release ${version || 'unknown'} is not 4.14 or later` };
   const [guarded] = activeGuards(operator);
   if (guarded === undefined || guarded.kinds.includes(kind)) return { kind };
@@ -46,19 +45,13 @@ export function operatorKind(
 
 /** Whether this release is newer than any whose operator source was reviewed. */
 export function isUnreviewedRelease(version: string): boolean {
-  const release = releaseOf(version);
-  return release !== undefined && isBefore(newestReviewed, release);
+  return releaseOf(version) > newestReviewed;
 }
 
-type Release = readonly [major: number, minor: number];
-
-function releaseOf(version: string): Release | undefined {
-  const [, major, minor] = /^(\d{1,3})\.(\d{1,3})\.\d/.exec(version) ?? [];
-  return major === undefined ? undefined : [Number(major), Number(minor)];
-}
-
-function isBefore([major, minor]: Release, [otherMajor, otherMinor]: Release): boolean {
-  return major < otherMajor || (major === otherMajor && minor < otherMinor);
+/** The major and minor version as one comparable number: 4016 for `4.16.21`. Zero if the version is invalid. */
+function releaseOf(version: string): number {
+  const [, major = 0, minor = 0] = /^(\d{1,3})\.(\d{1,3})\.\d/.exec(version) ?? [];
+  return Number(major) * 1000 + Number(minor);
 }
 
 /**
@@ -96,13 +89,12 @@ export function quorumGuardOf(operator: EtcdOperator): {
 } {
   const [active] = activeGuards(operator);
   if (active) return { gate: 'shut', because: describeCondition(active.condition) };
-  const found = guardConditions.map(({ type }) => ({
-    type,
-    condition: operator.conditions.find((one) => one.type === type),
-  }));
-  const missing = found.find(({ condition }) => condition === undefined);
-  if (missing) return { gate: 'unknown', because: `condition ${missing.type} is missing` };
-  const reported = found.flatMap(({ condition }) => condition ?? []);
+  const reported: OperatorCondition[] = [];
+  for (const { type } of guardConditions) {
+    const condition = operator.conditions.find((one) => one.type === type);
+    if (!condition) return { gate: 'unknown', because: `condition ${type} is missing` };
+    reported.push(condition);
+  }
   const isKnown = reported.every(({ status }) => status !== 'Unknown');
   return { gate: isKnown ? 'open' : 'unknown', because: reported.map(describeCondition).join('; ') };
 }

@@ -25,11 +25,8 @@ export function quarantinesOn(
   pins: QuarantineParameters,
   nodes: string[],
 ): [directory: string, nodes: string][] {
-  const directories = new Set(nodes.map((node) => quarantineDirectory(pins, node)));
-  return [...directories].map((path) => [
-    path,
-    listOf(nodes.filter((node) => quarantineDirectory(pins, node) === path)),
-  ]);
+  const groups = Map.groupBy(nodes, (node) => quarantineDirectory(pins, node));
+  return [...groups].map(([directory, group]) => [directory, listOf(group)]);
 }
 
 /** Empty unless OpenShift's own restore would destroy this directory. */

@@ -16,11 +16,7 @@ export function describeRetainedData(
   const what = `${path}: ${empty ? 'a quarantine without data' : kindDescriptions[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
   return manifestOut
     ? `${what}; contains the etcd manifest: move it back to /etc/kubernetes/manifests before deleting anything`
-    : `${what}; when no longer needed: ${deleteCommand(path)}`;
-}
-
-function deleteCommand(path: string): string {
-  return `sudo rm -rf -- ${path}`;
+    : `${what}; when no longer needed: sudo rm -rf -- ${path}`;
 }
 
 function ageOf(changedAt: string, now: string): string {

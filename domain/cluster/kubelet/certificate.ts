@@ -3,7 +3,7 @@ import { isOwnSubject } from './identity.ts';
 import { clientCertificatePath } from './names.ts';
 
 /** The fault in the client certificate file, regardless of its subject. */
-export function clientFileFault(kubelet: KubeletEvidence): ClientFileFault | undefined {
+export function clientFileFault(kubelet: KubeletEvidence) {
   const { clientCertificate: certificate, nodeTime } = kubelet;
   if (certificate.state === 'dangling') return 'missing (dangling symlink)';
   if (certificate.state !== 'present') return certificate.state;
@@ -12,13 +12,7 @@ export function clientFileFault(kubelet: KubeletEvidence): ClientFileFault | und
   return isRejected(kubelet) ? 'rejected by the API server' : undefined;
 }
 
-type ClientFileFault =
-  | 'missing'
-  | 'missing (dangling symlink)'
-  | 'corrupt'
-  | 'a regular file instead of a symlink'
-  | 'expired'
-  | 'rejected by the API server';
+type ClientFileFault = NonNullable<ReturnType<typeof clientFileFault>>;
 
 /** The kubelet cannot recover from these faults: it exits, cannot store a renewal, or keeps using the file. */
 export function needsReplacement(fault: ClientFileFault): boolean {

@@ -6,31 +6,30 @@ import { bootstrapPath, clientCertificatePath } from './names.ts';
 /** The evidence about one master's kubelet, one fact per line. */
 export function kubeletFacts(master: MasterObservation): Evidence[] {
   const { node, kubelet, mirrorPods } = master;
-  const facts: Evidence[] = [
-    factOf(node, `Node ${master.name}`, ({ ready, readyReason, readyMessage, leaseRenewedAt }) => {
+  const nodeFact = factOf(
+    node,
+    `Node ${master.name}`,
+    ({ ready, readyReason, readyMessage, leaseRenewedAt }) => {
       const why = [readyReason, readyMessage].filter((part) => part !== '').join(': ');
       return `Ready=${ready}${why === '' ? '' : ` (${why})`}, Lease renewed ${leaseRenewedAt ?? 'never'}`;
-    }),
-  ];
-  if (!kubelet.known)
-    return [...facts, factOf(kubelet, `kubelet on ${master.name}`, () => ''), ...gatheredLog(master)];
-  facts.push(...nodeFacts(kubelet.value).map((fact) => ({ fact, source: kubelet.source })));
-  facts.push(
-    factOf(mirrorPods, 'mirror pods', (pods) => {
-      const gaps = mirrorGaps(kubelet.value, pods);
-      return gaps.length === 0 ? 'one for every manifest' : gaps.join('; ');
-    }),
+    },
   );
-  return facts;
+  if (!kubelet.known)
+    return [nodeFact, factOf(kubelet, `kubelet on ${master.name}`, () => ''), ...gatheredLog(master)];
+  const podsFact = factOf(
+    mirrorPods,
+    'mirror pods',
+    (pods) => mirrorGaps(kubelet.value, pods).join('; ') || 'one for every manifest',
+  );
+  return [nodeFact, ...evidenceFrom(kubelet.source, nodeFacts(kubelet.value)), podsFact];
 }
 
 function gatheredLog({ kubeletLog }: MasterObservation): Evidence[] {
-  if (!kubeletLog?.known) return [];
-  const { journal, apiFaults } = kubeletLog.value;
-  return evidenceFrom(
-    kubeletLog.source,
-    [journalFact(journal), apiFact(apiFaults)].filter((fact) => fact !== ''),
-  );
+  return kubeletLog?.known ? evidenceFrom(kubeletLog.source, logFacts(kubeletLog.value)) : [];
+}
+
+function logFacts({ journal, apiFaults }: Pick<KubeletEvidence, 'journal' | 'apiFaults'>): string[] {
+  return [journalFact(journal), apiFact(apiFaults)].filter((fact) => fact !== '');
 }
 
 function nodeFacts(kubelet: KubeletEvidence): string[] {
@@ -41,8 +40,7 @@ function nodeFacts(kubelet: KubeletEvidence): string[] {
     `bootstrap credential ${bootstrapPath}: ${bootstrapFact(kubelet)}`,
     healthz === undefined || healthz === 'answers' ? '' : `health port 10248: ${healthz}`,
     runtime === 'silent' ? 'the container runtime is unresponsive' : '',
-    journalFact(kubelet.journal),
-    apiFact(kubelet.apiFaults),
+    ...logFacts(kubelet),
   ].filter((fact) => fact !== '');
 }
 

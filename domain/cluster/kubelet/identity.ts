@@ -1,4 +1,4 @@
-import type { ClientCertificate } from '../observation.ts';
+import type { CertificateFacts } from '../observation.ts';
 import { nodeCommonName, nodesOrganization } from './names.ts';
 
 /** A kubelet renews its Lease every 10 s. After 40 s without a renewal, the node controller marks the Node Unknown. */
@@ -18,10 +18,7 @@ export const mastersGroup = 'system:masters';
 
 /** Requires exactly one organization: adding `system:masters` would make the subject cluster-admin. */
 export function isOwnSubject(
-  {
-    commonName,
-    organizations,
-  }: Pick<Extract<ClientCertificate, { state: 'present' }>, 'commonName' | 'organizations'>,
+  { commonName, organizations }: Pick<CertificateFacts, 'commonName' | 'organizations'>,
   node: string,
 ): boolean {
   return (

@@ -49,18 +49,11 @@ export function runFacts(run: RunOnNode): string[] {
   const { runId, hasDirectory, concluded, restarts, quarantined, halfWritten } = run;
   const directory = backupDirectory(runId);
   const state = concluded === undefined ? 'no outcome recorded' : `recorded outcome "${concluded}"`;
-  const more = [
-    restarts === 0
-      ? 'the run did not restart the kubelet'
-      : `the run restarted the kubelet ${times(restarts)}`,
-    ...(quarantined === 0 ? [] : [`${quarantined} files are quarantined in ${directory}/quarantine`]),
-  ];
+  const times = restarts === 1 ? 'once' : `${restarts} times`;
+  const restarted = restarts === 0 ? 'did not restart the kubelet' : `restarted the kubelet ${times}`;
+  const files = quarantined === 0 ? '' : `; ${quarantined} files are quarantined in ${directory}/quarantine`;
   return [
-    ...(hasDirectory ? [`${directory}: ${state}; ${more.join('; ')}`] : []),
+    ...(hasDirectory ? [`${directory}: ${state}; the run ${restarted}${files}`] : []),
     ...halfWritten.map((path) => `${path}: partially written by run ${runId}`),
   ];
-}
-
-function times(count: number): string {
-  return count === 1 ? 'once' : `${count} times`;
 }

@@ -1,7 +1,7 @@
-import type { Kubeconfig } from '../../cluster/kubelet-evidence.ts';
+import type { ClusterEntry, Kubeconfig } from '../../cluster/kubelet-evidence.ts';
 import { mastersGroup } from '../../cluster/kubelet/identity.ts';
 import { bootstrapPath, kubeconfigPath } from '../../cluster/kubelet/names.ts';
-import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import type { Situation } from './masters.ts';
@@ -11,12 +11,6 @@ export interface Endpoint {
   server: string;
   caSha256: string;
   source: string;
-}
-
-interface ClusterEntry {
-  server: string;
-  caSha256: string;
-  tlsServerName?: string;
 }
 
 type EndpointInput = Pick<Situation, 'observation' | 'target'>;
@@ -77,7 +71,7 @@ function willBeRegenerated({ target }: EndpointInput): boolean {
   return kubeconfig.state === 'present' && (kubeconfig.embeddedOrganizations ?? []).includes(mastersGroup);
 }
 
-function serversOfOthers({ observation, target }: { observation: Observation; target: MasterObservation }) {
+function serversOfOthers({ observation, target }: EndpointInput) {
   return observation.masters
     .filter((master) => master.name !== target.name && master.kubelet.known)
     .filter((master) => !willBeRegenerated({ observation, target: master }))

@@ -2,7 +2,7 @@ import { healthFact } from '../../cluster/health-fact.ts';
 import type { Classification } from '../../cluster/kubelet/classification/classes.ts';
 import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
-import { factOf, valueOf } from '../../cluster/reading.ts';
+import { evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import { remediatorName } from '../remediators/pausing.ts';
 
@@ -165,7 +165,7 @@ export function checkManifests({ target }: Pick<Situation, 'target'>): CheckResu
   return preflightFailure(
     'ManifestChanged',
     `static pods on ${name} differ from their manifests, and a recovered kubelet would stop or replace them immediately`,
-    facts.map((fact) => ({ fact, source: kubelet.source })),
+    evidenceFrom(kubelet.source, facts),
   );
 }
 

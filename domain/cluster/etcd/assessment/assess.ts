@@ -20,7 +20,7 @@ export interface Assessment {
 }
 
 export function assess(observation: EtcdObservation): Assessment {
-  const { masters, operator } = observation;
+  const { masters, operator, before, at } = observation;
   const clusterView = clusterViewOf(observation);
   const memberStates = memberStatesOf(masters, clusterView);
   const broken = memberStates.filter(({ state }) => ['bad', 'absent', 'unmatched'].includes(state));
@@ -29,23 +29,15 @@ export function assess(observation: EtcdObservation): Assessment {
   const fault = isOne ? faultOf(only, clusterView, observation) : undefined;
   const names = masters.map(({ name }) => name);
   const rollOut = operator.known ? rolloutOf(operator.value, names) : undefined;
-  const sighting = sightingIn(observation, memberStates, { fault, rollOut });
+  const seen = fault ? faultKey(fault) : joiningIn(memberStates);
+  const sighting =
+    seen === undefined ? undefined : nextSighting(before, { fault: seen, rollOut: positionOf(rollOut), at });
   return { observation, clusterView, memberStates, broken, fault, rollOut, sighting };
 }
 
 /** Passed to the next observation as `before`. Undefined if no fault was seen. */
 export function sightingOf(observation: EtcdObservation): Sighting | undefined {
   return assess(observation).sighting;
-}
-
-function sightingIn(
-  { before, at }: EtcdObservation,
-  memberStates: MemberState[],
-  { fault, rollOut }: { fault: Fault | undefined; rollOut: Rollout | undefined },
-): Sighting | undefined {
-  const seen = fault ? faultKey(fault) : joiningIn(memberStates);
-  if (seen === undefined) return undefined;
-  return nextSighting(before, { fault: seen, rollOut: positionOf(rollOut), at });
 }
 
 /**

@@ -21,11 +21,11 @@ export interface ClusterView {
 export function clusterViewOf({ masters }: Pick<EtcdObservation, 'masters'>): ClusterView {
   const survivors = masters.flatMap((master) => survivorIn(master) ?? []);
   const [first] = survivors;
-  const members = first ? (valueOf(first.master.view.members) ?? []) : [];
+  const members = valueOf(first?.master.view.members) ?? [];
   const disagreement = disagreementAmong(survivors);
   return {
     survivors,
-    clusterId: first ? (valueOf(first.master.view.self)?.clusterId ?? '') : '',
+    clusterId: valueOf(first?.master.view.self)?.clusterId ?? '',
     members,
     voters: members.filter((member) => !member.learner && hasStarted(member)),
     ...(disagreement === undefined ? {} : { disagreement }),

@@ -17,6 +17,7 @@ import {
   manifestSignals,
   podSignals,
   type Signal,
+  unreadySignals,
 } from './signals.ts';
 
 /**
@@ -57,17 +58,16 @@ export interface Fault {
 
 /** Diagnoses the only master whose member is unhealthy or absent. */
 export function faultOf(state: MemberState, clusterView: ClusterView, observation: EtcdObservation): Fault {
-  const etcd = etcdSignals(state, clusterView);
-  const found = { ...causeOf(state, observation), ...addressOf(state, observation) };
-  const { member } = state;
-  const address = found.cause === 'address-changed' ? found.address : undefined;
+  const { cause, signals } = causeOf(state, observation);
+  const { master, member } = state;
+  const address = cause === 'address-changed' ? addressChangeOf(state, observation) : undefined;
   return {
-    node: state.master.name,
-    cause: found.cause,
-    ...(member === undefined ? {} : { member }),
-    ...(address === undefined ? {} : { address }),
-    signals: [...etcd, ...found.signals],
-    sentence: describeFault(state, found.cause, address),
+    node: master.name,
+    cause,
+    ...(member && { member }),
+    ...(address && { address }),
+    signals: [...etcdSignals(state, clusterView), ...signals],
+    sentence: describeFault(state, cause, address),
   };
 }
 
@@ -76,10 +76,7 @@ export function countOrigins({ signals }: Fault): number {
   return new Set(signals.map(({ origin }) => origin)).size;
 }
 
-interface Explanation {
-  cause: Cause;
-  signals: Signal[];
-}
+type Explanation = Pick<Fault, 'cause' | 'signals'>;
 
 function causeOf(state: MemberState, observation: EtcdObservation): Explanation {
   // Checked first because it explains other faults: after an address change, the certificates are stale too.
@@ -87,23 +84,14 @@ function causeOf(state: MemberState, observation: EtcdObservation): Explanation 
   if (address.length > 0) return { cause: 'address-changed', signals: address };
   const disk = hostSignals(state);
   if (disk.length > 0) return { cause: 'host', signals: disk };
-  return state.state === 'absent' ? absentCause(state) : ownCause(state, observation);
-}
-
-/** The member was already removed, and old data alone is not a fault. */
-function absentCause(state: MemberState): Explanation {
-  const corrupt = dataCorruptSignals(state);
-  return {
-    cause: 'not-rejoined',
-    signals: [...corrupt, ...podSignals(state.master), ...unreadyPod(state)],
-  };
-}
-
-function unreadyPod({ master }: MemberState): Signal[] {
-  const pod = valueOf(master.pod);
-  const etcd = pod?.state === 'present' ? pod.containers.find(({ name }) => name === 'etcd') : undefined;
-  if (!etcd || etcd.ready) return [];
-  return [{ origin: 'pod status', fact: `etcd on ${master.name} is not ready`, source: master.pod.source }];
+  if (state.state !== 'absent') return ownCause(state, observation);
+  // The member was already removed, and old data alone is not a fault.
+  const signals = [
+    ...dataCorruptSignals(state),
+    ...podSignals(state.master),
+    ...unreadySignals(state.master),
+  ];
+  return { cause: 'not-rejoined', signals };
 }
 
 function ownCause(state: MemberState, observation: EtcdObservation): Explanation {
@@ -115,45 +103,36 @@ function ownCause(state: MemberState, observation: EtcdObservation): Explanation
     { cause: 'certificate' as const, signals: certificateSignals(state, observation) },
     { cause: 'manifest' as const, signals: manifestSignals(state) },
   ].filter(({ signals }) => signals.length > 0);
+  const all = [...pod, ...explanations.flatMap(({ signals }) => signals)];
   const isGone = valueOf(master.pod)?.state === 'absent';
   // A pod that just restarted has not failed permanently, whatever its earlier logs show.
-  if (!isCrashLooping(master) && !isGone) {
-    const early = hasFailed(master) ? explanations.flatMap(({ signals }) => signals) : [];
-    return { cause: 'transient', signals: [...pod, ...early] };
-  }
+  if (!isCrashLooping(master) && !isGone)
+    return { cause: 'transient', signals: hasFailed(master) ? all : pod };
   if (!master.host.known) return { cause: 'unseen', signals: pod };
   const [only, ...more] = explanations;
-  if (!only || more.length > 0) {
-    return { cause: 'unexplained', signals: [...pod, ...explanations.flatMap(({ signals }) => signals)] };
-  }
-  return { cause: only.cause, signals: [...pod, ...only.signals] };
+  return { cause: only && more.length === 0 ? only.cause : 'unexplained', signals: all };
 }
 
-function addressOf(state: MemberState, { masters }: EtcdObservation): Pick<Fault, 'address'> {
+function addressChangeOf(state: MemberState, { masters }: EtcdObservation): Fault['address'] {
   const { master, member, orphaned } = state;
-  const addresses = valueOf(master.node)?.internalIps ?? [];
   const listed = orphaned && member ? hostsOf(member.peerUrls) : [];
   const [from] = [...listed, ...specMismatches(master, masters).map(({ address }) => address)];
-  const to = from === undefined ? undefined : replacementAddress(from, addresses);
-  return from === undefined || to === undefined ? {} : { address: { from, to } };
+  if (from === undefined) return undefined;
+  const to = replacementAddress(from, valueOf(master.node)?.internalIps ?? []);
+  return to === undefined ? undefined : { from, to };
 }
 
 function describeFault({ master, member }: MemberState, cause: Cause, address: Fault['address']): string {
+  const change =
+    cause === 'address-changed' ? ` from ${address?.from ?? 'unknown'} to ${address?.to ?? 'unknown'}` : '';
   const listed = member
-    ? `member ${member.id} (${member.peerUrls.join(', ')})`
-    : 'its member has already been removed';
-  const causeText = describeCause(master.name, cause, address);
-  return sentenceCase(member ? `${causeText}: ${listed}` : `${causeText}, and ${listed}`);
+    ? `: member ${member.id} (${member.peerUrls.join(', ')})`
+    : ', and its member has already been removed';
+  return sentenceCase(`${causeMessages[cause].replace('NODE', () => master.name)}${change}${listed}`);
 }
 
-function describeCause(node: string, cause: Cause, address: Fault['address']): string {
-  if (cause === 'address-changed') {
-    return `the address of ${node} changed from ${address?.from ?? 'unknown'} to ${address?.to ?? 'unknown'}`;
-  }
-  return causeMessages[cause].replace('NODE', () => node);
-}
-
-const causeMessages: Record<Exclude<Cause, 'address-changed'>, string> = {
+const causeMessages: Record<Cause, string> = {
+  'address-changed': 'the address of NODE changed',
   'data-lost': 'etcd on NODE has lost its data',
   'data-corrupt': 'etcd data on NODE is corrupt',
   certificate: 'etcd on NODE is failing because of its certificates',

@@ -3,27 +3,10 @@ import { specAddresses } from '../mismatch.ts';
 import type { EtcdMaster, EtcdMember } from '../observation.ts';
 import { type ClusterView, hasStarted, healthOf, membersAt, membersWithoutMaster } from './cluster-view.ts';
 
-/**
- * The state of one master's member.
- *
- * - `absent`: the master has no member, at its current or old addresses.
- * - `joining`: the member is a learner or has not started.
- * - `unmatched`: some members have no master, and this master's member cannot be identified.
- * - `several`: more than one member uses the master's addresses.
- * - `mixed`: the survivors disagree.
- * - `unknown`: not enough could be read.
- */
-export type MemberStateName =
-  | 'healthy'
-  | 'bad'
-  | 'absent'
-  | 'joining'
-  | 'unmatched'
-  | 'several'
-  | 'mixed'
-  | 'unknown';
+/** The state of one master's member. An `absent` member is missing at both the current and the old addresses. */
+export type MemberStateName = keyof typeof memberStateText;
 
-export const memberStateText: Record<MemberStateName, string> = {
+export const memberStateText = {
   healthy: 'healthy',
   bad: 'unreachable from every surviving member',
   absent: 'no member',

@@ -1,4 +1,4 @@
-import { type Evidence, valueOf } from '../../reading.ts';
+import { type Evidence, type Reading, valueOf } from '../../reading.ts';
 import { hostsOf, includesHost } from '../addresses.ts';
 import { certificateFaults } from '../certificates.ts';
 import { specMismatches } from '../mismatch.ts';
@@ -42,10 +42,7 @@ export function addressSignals(
   const machine = valueOf(master.machine);
   const old =
     orphaned && member ? hostsOf(member.peerUrls) : [...new Set(relevant.map(({ address }) => address))];
-  if (
-    machine?.state === 'present' &&
-    !machine.addresses.some((one) => old.some((host) => includesHost([one], host)))
-  ) {
+  if (machine?.state === 'present' && !old.some((host) => includesHost(machine.addresses, host))) {
     const fact = `Machine ${machine.name} has ${machine.addresses.join(', ')}, not ${old.join(', ')}`;
     signals.push({ origin: 'machine', fact, source: master.machine.source });
   }
@@ -56,17 +53,14 @@ export function addressSignals(
 type OnNode = { master: Pick<EtcdMaster, 'name' | 'host'> };
 
 export function dataLostSignals({ master }: OnNode): Signal[] {
-  const host = valueOf(master.host);
-  const signals = logSignals(master, ['dataDestroyed']);
-  if (!host || host.data.state === 'present') return signals;
-  const fact = `/var/lib/etcd/member on ${master.name} is ${host.data.state}`;
-  return [...signals, { origin: 'files', fact, source: master.host.source }];
+  const state = valueOf(master.host)?.data.state ?? 'present';
+  const facts = state === 'present' ? [] : [`/var/lib/etcd/member on ${master.name} is ${state}`];
+  return [...logSignals(master, ['dataDestroyed']), ...signalsFrom('files', master.host, facts)];
 }
 
 export function dataCorruptSignals({ master }: OnNode): Signal[] {
   const faults = valueOf(master.host)?.data.faults ?? [];
-  const files = faults.map((fact): Signal => ({ origin: 'files', fact, source: master.host.source }));
-  return [...logSignals(master, ['dataCorrupt']), ...files];
+  return [...logSignals(master, ['dataCorrupt']), ...signalsFrom('files', master.host, faults)];
 }
 
 export function certificateSignals({ master }: MemberState, { at }: EtcdObservation): Signal[] {
@@ -77,9 +71,8 @@ export function certificateSignals({ master }: MemberState, { at }: EtcdObservat
     const fact = `the member certificate on ${master.name} is ${state} (${files.detail})`;
     signals.push({ origin: 'files', fact, source: master.host.source });
   }
-  const faults = certificateFaults(master, at);
-  const { source } = master.certificates;
-  return [...signals, ...faults.map(({ fact }): Signal => ({ origin: 'secrets', fact, source }))];
+  const faults = certificateFaults(master, at).map(({ fact }) => fact);
+  return [...signals, ...signalsFrom('secrets', master.certificates, faults)];
 }
 
 export function manifestSignals({ master }: MemberState): Signal[] {
@@ -91,37 +84,33 @@ export function manifestSignals({ master }: MemberState): Signal[] {
 
 /** The pod is missing, or its containers keep failing. */
 export function podSignals({ name, pod }: EtcdMaster): Signal[] {
-  const seen = valueOf(pod);
-  if (!seen) return [];
-  const { source } = pod;
-  if (seen.state === 'absent')
-    return [{ origin: 'pod status', fact: `pod etcd-${name} does not exist`, source }];
-  return seen.containers.filter(isFailing).map((container) => ({
-    origin: 'pod status',
-    fact: `${container.name} of pod etcd-${name}: ${describeFailure(container)}`,
-    source,
-  }));
+  if (valueOf(pod)?.state === 'absent')
+    return signalsFrom('pod status', pod, [`pod etcd-${name} does not exist`]);
+  const failing = containersOf(pod).filter(isFailing);
+  const facts = failing.map((one) => `${one.name} of pod etcd-${name}: ${describeFailure(one)}`);
+  return signalsFrom('pod status', pod, facts);
+}
+
+export function unreadySignals({ name, pod }: EtcdMaster): Signal[] {
+  const isUnready = etcdContainerOf(pod)?.ready === false;
+  return isUnready ? signalsFrom('pod status', pod, [`etcd on ${name} is not ready`]) : [];
 }
 
 /** Disk faults, which no change to the member can repair. */
 export function hostSignals({ master }: MemberState): Signal[] {
   const data = valueOf(master.host)?.data;
-  const full = logSignals(master, ['diskFull']);
-  if (!data || data.writable) return full;
-  const fact = `/var/lib/etcd on ${master.name} is not writable`;
-  return [...full, { origin: 'files', fact, source: master.host.source }];
+  const facts = !data || data.writable ? [] : [`/var/lib/etcd on ${master.name} is not writable`];
+  return [...logSignals(master, ['diskFull']), ...signalsFrom('files', master.host, facts)];
+}
+
+function signalsFrom(origin: Signal['origin'], { source }: Reading<unknown>, facts: string[]): Signal[] {
+  return facts.map((fact) => ({ origin, fact, source }));
 }
 
 function logSignals({ name, host }: OnNode['master'], signatures: (keyof EtcdHost['log'])[]): Signal[] {
-  const log = valueOf(host)?.log;
-  if (!log) return [];
-  return signatures
-    .filter((signature) => log[signature] > 0)
-    .map((signature) => ({
-      origin: 'log',
-      fact: `etcd on ${name} logs: ${logMessages[signature]}`,
-      source: host.source,
-    }));
+  const logged = signatures.filter((signature) => host.known && host.value.log[signature] > 0);
+  const facts = logged.map((signature) => `etcd on ${name} logs: ${logMessages[signature]}`);
+  return signalsFrom('log', host, facts);
 }
 
 const logMessages: Record<keyof EtcdHost['log'], string> = {
@@ -139,15 +128,21 @@ const crashLoopRestarts = 3;
 
 /** A pod that just restarted may still become ready. */
 export function isCrashLooping({ pod }: EtcdMaster): boolean {
-  const seen = valueOf(pod);
-  return seen?.state === 'present' && seen.containers.some(isFailing);
+  return containersOf(pod).some(isFailing);
 }
 
 /** The etcd process exited with an error and has not become ready since. */
 export function hasFailed({ pod }: EtcdMaster): boolean {
-  const seen = valueOf(pod);
-  const etcd = seen?.state === 'present' ? seen.containers.find(({ name }) => name === 'etcd') : undefined;
+  const etcd = etcdContainerOf(pod);
   return etcd !== undefined && !etcd.ready && (etcd.lastTermination?.exitCode ?? 0) !== 0;
+}
+
+function containersOf(pod: EtcdMaster['pod']): ContainerState[] {
+  return pod.known && pod.value.state === 'present' ? pod.value.containers : [];
+}
+
+function etcdContainerOf(pod: EtcdMaster['pod']): ContainerState | undefined {
+  return containersOf(pod).find(({ name }) => name === 'etcd');
 }
 
 function isFailing({ state, ready, reason, restarts, lastTermination }: ContainerState): boolean {

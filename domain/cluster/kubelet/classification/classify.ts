@@ -16,25 +16,25 @@ type Assessment = Pick<Classification, 'standing' | 'class' | 'fault' | 'sentenc
 
 export function classify(master: MasterObservation, observation: Observation): Classification {
   const kubelet = valueOf(master.kubelet);
-  const evidence = kubeletFacts(master);
-  if (!kubelet && observation.origin === 'must-gather')
-    return { node: master.name, evidence, ...classifyFromMustGather(master), ruledOut: [] };
-  if (!kubelet) {
-    const how = isReached(master)
-      ? 'is reachable over SSH but could not be inspected'
-      : 'is unreachable over SSH';
-    return { node: master.name, evidence, ...unknownBecause(`${master.name} ${how}`), ruledOut: [] };
-  }
-  const observed = { master, kubelet, observation };
-  const verdict = assess(observed);
-  const isFault = verdict.standing === 'lost' || verdict.standing === 'latent';
-  if (!isFault) return { node: master.name, evidence, ...verdict, ruledOut: [] };
-  return {
+  const observed = kubelet && { master, kubelet, observation };
+  const verdict = observed ? assess(observed) : assessUninspected(master, observation);
+  const found: Classification = {
     node: master.name,
-    evidence: [...evidence, ...consequencesOf(master, observation)],
+    evidence: kubeletFacts(master),
     ...verdict,
-    ruledOut: ruledOut(observed, verdict.class),
+    ruledOut: [],
   };
+  if (!observed || (verdict.standing !== 'lost' && verdict.standing !== 'latent')) return found;
+  const evidence = [...found.evidence, ...consequencesOf(master, observation)];
+  return { ...found, evidence, ruledOut: ruledOut(observed, verdict.class) };
+}
+
+function assessUninspected(master: MasterObservation, { origin }: Observation): Assessment {
+  if (origin === 'must-gather') return classifyFromMustGather(master);
+  const how = isReached(master)
+    ? 'is reachable over SSH but could not be inspected'
+    : 'is unreachable over SSH';
+  return unknownBecause(`${master.name} ${how}`);
 }
 
 /** Whether SSH connected. A failed script did run; a reading without a cause means a network failure. */

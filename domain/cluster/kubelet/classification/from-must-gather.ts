@@ -13,7 +13,7 @@ export function classifyFromMustGather({ name, node, kubeletLog }: MasterObserva
   const ready = valueOf(node)?.ready;
   if (ready === undefined || ready === 'True')
     return { standing: 'unknown', sentence: `the kubelet on ${name} was not inspected` };
-  const log = kubeletLog && valueOf(kubeletLog);
+  const log = valueOf(kubeletLog);
   if (log && log.journal.anonymousForbidden + log.journal.csrRejected > 0) {
     const sentence = `the API server does not accept the credential of the kubelet on ${name}`;
     return { standing: 'lost', sentence };
