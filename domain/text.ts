@@ -11,8 +11,7 @@ export const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 /** The start of an untrusted value, quoted and safe to display: one line, no control characters. */
 export function excerpt(value: unknown, length = 40): string {
   const text = typeof value === 'string' ? value.slice(0, 4 * length) : `a ${typeof value}`;
-  const line = text.replaceAll(invisible, ' ');
-  return JSON.stringify(line.length > length ? `${line.slice(0, length - 1)}…` : line);
+  return JSON.stringify(cut(text.replaceAll(invisible, ' '), length));
 }
 
 /** `a`, `a and b`, `a, b and c`. */
@@ -29,6 +28,22 @@ export function shortListOf(names: readonly string[]): string {
 /** Truncates text to `length`, including the ellipsis. */
 export function cut(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, Math.max(0, length - 1))}…`;
+}
+
+/** Fills lines up to `width`. `indent` starts each line after the first. A word is never split. */
+export function wrapWords(
+  [first = '', ...words]: string[],
+  width: number,
+  indent: string,
+  canStartLine: (word: string) => boolean = () => true,
+): string[] {
+  const lines = [first];
+  for (const word of words) {
+    const longer = `${lines.at(-1)} ${word}`;
+    if (longer.length > width && canStartLine(word)) lines.push(`${indent}${word}`);
+    else lines[lines.length - 1] = longer;
+  }
+  return lines;
 }
 
 /** `512 B`, `41 KiB`, `64 MiB`, `8.0 GiB`. */

@@ -1,5 +1,5 @@
 import { fieldsOf, timeOf } from '../approvals/input.ts';
-import { code, list, safe } from '../pages/markdown.ts';
+import { code, list, paragraphs, safe } from '../pages/markdown.ts';
 import { excerpt } from '../text.ts';
 import {
   activeTargets,
@@ -30,7 +30,7 @@ export interface OverrideRequest extends Omit<Override, 'id'> {
   lookAgainMs?: number;
 }
 
-export const overrideEndReasons = ['released', 'deadline', 'owner-over', 'cancelled'] as const;
+const overrideEndReasons = ['released', 'deadline', 'owner-over', 'cancelled'] as const;
 
 export type OverrideEndReason = (typeof overrideEndReasons)[number];
 
@@ -112,23 +112,14 @@ export function renderOverride(state: OverrideState): string {
     `Owner: ${code(state.owner.workflow, 200)}, run ${code(state.owner.run, 80)}`,
     `Deadline: ${code(state.deadline)}`,
   ];
-  const errors =
-    end === undefined && lastError !== undefined
-      ? [`The revert has not succeeded yet and is retried indefinitely: ${safe(lastError, 600)}`]
-      : [];
-  const result =
-    end === undefined ? [] : [safe(end.sentence, 600), list(end.evidence.map((one) => safe(one, 400)))];
-  const hint =
-    state.phase === 'watching'
-      ? ['To revert now: **Send a Signal** named `released`, with no input. No approval is required.']
-      : [];
-  return [
+  return paragraphs(
     `## Temporary override on ${safe(state.cluster, 80)}: ${phase[state.phase]}`,
     list(facts),
-    ...errors,
-    ...result,
-    ...hint,
-  ]
-    .filter((part) => part !== '')
-    .join('\n\n');
+    !end &&
+      lastError !== undefined &&
+      `The revert has not succeeded yet and is retried indefinitely: ${safe(lastError, 600)}`,
+    end && paragraphs(safe(end.sentence, 600), list(end.evidence.map((one) => safe(one, 400)))),
+    state.phase === 'watching' &&
+      'To revert now: **Send a Signal** named `released`, with no input. No approval is required.',
+  );
 }

@@ -9,7 +9,8 @@ export function whatChanged(before: Plan, after: Plan): string[] {
     changes.push(`the node changed from ${before.target} to ${after.target}`);
   const steps = new Set([...before.steps, ...after.steps].map((step) => step.id));
   for (const id of steps) changes.push(...stepChanges(id, before, after));
-  changes.push(...parameterChanges(before, after));
+  if (before.runbook === after.runbook)
+    changes.push(...(runbookNamed(after.runbook)?.changedParameters?.(before, after) ?? []));
   if (changes.length === 0) changes.push('the wording of the plan changed, but not its steps');
   return changes;
 }
@@ -24,11 +25,6 @@ function stepChanges(id: string, before: Plan, after: Plan): string[] {
   const differing = newStep.changes.find((change, index) => !isSame(change, old.changes[index]));
   if (differing) return [`step ${id} changed for ${differing.what} (currently ${differing.from})`];
   return isSame(old, newStep) ? [] : [`step ${id} has a different description`];
-}
-
-function parameterChanges(before: Plan, after: Plan): string[] {
-  if (before.runbook !== after.runbook) return [];
-  return runbookNamed(after.runbook)?.changedParameters?.(before, after) ?? [];
 }
 
 function isSame(left: unknown, right: unknown): boolean {
@@ -59,59 +55,43 @@ function linesOf({ plan, digest }: DisplayedPlan): string[] {
 
 /** Diffs by longest common subsequence. */
 function diffLines(before: string[], after: string[]): string[] {
-  const common = commonLengths(before, after);
+  // For each pair of positions, the number of lines that the remainders of both plans have in common.
+  const table = before.map((): number[] => []);
+  const common = (old: number, next: number) => table[old]?.[next] ?? 0;
+  for (let old = before.length - 1; old >= 0; old--) {
+    for (let next = after.length - 1; next >= 0; next--) {
+      table[old]![next] =
+        before[old] === after[next]
+          ? common(old + 1, next + 1) + 1
+          : Math.max(common(old + 1, next), common(old, next + 1));
+    }
+  }
   const lines: string[] = [];
-  let [old, newStep] = [0, 0];
-  while (old < before.length || newStep < after.length) {
-    if (old < before.length && before[old] === after[newStep]) {
-      lines.push(`  ${before[old]}`);
-      old += 1;
-      newStep += 1;
-    } else if (
-      newStep >= after.length ||
-      (old < before.length && at(common, old + 1, newStep) >= at(common, old, newStep + 1))
-    ) {
+  let [old, next] = [0, 0];
+  while (old < before.length || next < after.length) {
+    if (before[old] === after[next]) {
+      lines.push(`  ${before[old++]}`);
+      next += 1;
+    } else if (old < before.length && common(old + 1, next) >= common(old, next + 1)) {
       lines.push(`- ${before[old++]}`);
     } else {
-      lines.push(`+ ${after[newStep++]}`);
+      lines.push(`+ ${after[next++]}`);
     }
   }
   return lines;
 }
 
-/** For each pair of positions, the number of lines that the remainders of both plans have in common. */
-function commonLengths(before: string[], after: string[]): number[][] {
-  const lengths = Array.from({ length: before.length + 1 }, () => Array<number>(after.length + 1).fill(0));
-  for (let old = before.length - 1; old >= 0; old--) {
-    for (let newStep = after.length - 1; newStep >= 0; newStep--) {
-      lengths[old]![newStep] =
-        before[old] === after[newStep]
-          ? at(lengths, old + 1, newStep + 1) + 1
-          : Math.max(at(lengths, old + 1, newStep), at(lengths, old, newStep + 1));
-    }
-  }
-  return lengths;
-}
-
-function at(table: number[][], row: number, column: number): number {
-  return table[row]?.[column] ?? 0;
-}
-
 function collapseUnchanged(lines: string[]): string[] {
-  const isNear = (index: number) =>
+  const isShown = lines.map((_, index) =>
     lines
       .slice(Math.max(0, index - contextLines), index + contextLines + 1)
-      .some((line) => !line.startsWith('  '));
-  const kept: string[] = [];
-  let left = 0;
-  for (const [index, line] of [...lines.entries(), [lines.length, undefined] as const]) {
-    if (line !== undefined && !isNear(index)) {
-      left += 1;
-      continue;
-    }
-    if (left > 0) kept.push(`  … ${left} unchanged ${left === 1 ? 'line' : 'lines'}`);
-    left = 0;
-    if (line !== undefined) kept.push(line);
-  }
-  return kept;
+      .some((line) => !line.startsWith('  ')),
+  );
+  return lines.flatMap((line, index) => {
+    if (isShown[index]) return [line];
+    // The last line of a hidden section stands for the whole section.
+    if (isShown[index + 1] === false) return [];
+    const hidden = index - isShown.lastIndexOf(true, index);
+    return [`  … ${hidden} unchanged ${hidden === 1 ? 'line' : 'lines'}`];
+  });
 }

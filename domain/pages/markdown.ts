@@ -1,4 +1,4 @@
-import { formatDuration } from '../text.ts';
+import { formatDuration, invisible } from '../text.ts';
 
 /**
  * Helpers for embedding untrusted cluster text in Markdown. A log line, reason or name can contain anything, such as a
@@ -10,7 +10,7 @@ export function plain(text: string, length = 400): string {
   const line = text
     .slice(0, 4 * length)
     .replaceAll(ansi, '')
-    .replaceAll(unprintable, ' ')
+    .replaceAll(invisible, ' ')
     .replaceAll(/\s+/g, ' ')
     .trim()
     .toWellFormed();
@@ -42,11 +42,7 @@ export function block(text: string, language = ''): string {
 
 /** Cells must already be escaped. */
 export function table(head: string[], rows: string[][]): string {
-  return [head, head.map(() => '---'), ...rows].map(row).join('\n');
-}
-
-function row(cells: string[]): string {
-  return `| ${cells.join(' | ')} |`;
+  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
 export function list(items: string[]): string {
@@ -73,7 +69,6 @@ export function duration(milliseconds: number): string {
 
 // eslint-disable-next-line no-control-regex
 const ansi = /\u001B(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001B]*(?:\u0007|\u001B\\)?|.)?/g;
-const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** Escapes a heading or list marker at the start of a line. */
 function leading(match: string): string {

@@ -3,13 +3,13 @@ import type { VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
 import type { ApprovalMode } from '../run/policy.ts';
 import type { Drift, RecoveryPause, RunState } from '../run/run.ts';
-import { clock, code, paragraphs, safe, table } from './markdown.ts';
+import { block, clock, code, paragraphs, safe, table } from './markdown.ts';
 
 export function signerText(proof: VerifiedSigner | undefined): string {
   return proof ? `key ${code(proof.key, 80)}` : 'unverified name';
 }
 
-/** `most`: maximum lengths of the fact and the source, for pages with a size limit. */
+/** `maxLengths` is for pages with a size limit. */
 export function evidenceTable(
   evidence: Evidence[],
   maxLengths: { fact?: number; source?: number } = {},
@@ -41,7 +41,7 @@ export function driftBlock({ lines: all }: Drift, lines = all.length): string {
   const shown = all.slice(0, lines);
   if (all.length > lines) shown.push(`  … ${all.length - lines} more lines in the report`);
   // A plan contains text from the cluster, which must not be able to close the code block.
-  return `\`\`\`diff\n${shown.join('\n').replaceAll('`', "'")}\n\`\`\``;
+  return block(shown.join('\n').replaceAll('`', "'"), 'diff');
 }
 
 export function pausedText({ by, since, reason, proof, assumed }: RecoveryPause): string {

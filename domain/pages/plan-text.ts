@@ -1,9 +1,16 @@
 import type { Change, Plan, PlanStep } from '../run/plan.ts';
+import { wrapWords } from '../text.ts';
 import { code, list, plain, safe, table } from './markdown.ts';
+import { headingOf } from './summaries.ts';
 
 /** Renders everything that an approval covers, for a terminal, at most 100 columns wide. */
 export function renderPlan(plan: Plan, digest: string): string {
-  const head = [`${plan.runbook} ${targetText(plan)}`, ...wrapped(`Reason: ${plan.because}`), ''];
+  const heading = headingOf({
+    runbook: plan.runbook,
+    cluster: plain(plan.cluster),
+    node: plain(plan.target),
+  });
+  const head = [heading, ...wrapped(`Reason: ${plan.because}`), ''];
   const steps = plan.steps.flatMap((step, index) => [...stepLines(step, index + 1), '']);
   return [
     ...head,
@@ -15,11 +22,6 @@ export function renderPlan(plan: Plan, digest: string): string {
     '',
     `Digest ${digest}`,
   ].join('\n');
-}
-
-function targetText({ target, cluster }: Plan): string {
-  const whole = plain(cluster);
-  return target === cluster ? `of ${whole}` : `for ${plain(target)} in ${whole}`;
 }
 
 /** The steps as a Markdown table. Uses no HTML, not even line breaks, because the Web UI strips it. */
@@ -94,15 +96,6 @@ const columns = 100;
 
 /** Wraps only at spaces, because a split hash or path cannot be compared or pasted. */
 function wrapped(text: string, indent = '  ', first = ''): string[] {
-  const lines: string[] = [];
-  let line = first;
-  for (const word of plain(text, 2_000).split(' ')) {
-    const begun = line !== first && line !== indent;
-    if (begun && line.length + 1 + word.length > columns) {
-      lines.push(line);
-      line = indent;
-    }
-    line += line === first || line === indent ? word : ` ${word}`;
-  }
-  return [...lines, line];
+  const [start, ...words] = plain(text, 2_000).split(' ');
+  return wrapWords([`${first}${start}`, ...words], columns, indent);
 }

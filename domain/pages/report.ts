@@ -1,6 +1,7 @@
 import type { ApprovalRequest } from '../approvals/approval.ts';
-import { changesBeforeReset } from '../run/run-effects.ts';
+import { changesBeforeReset, readOnlyStepIds } from '../run/run-effects.ts';
 import type { RunState, TimelineEntry } from '../run/run.ts';
+import { wrapWords } from '../text.ts';
 import { labelOf } from './labels.ts';
 import { code, duration, list, paragraphs, safe, span, table } from './markdown.ts';
 import { driftBlock, evidenceTable, modeSentence, pausedText, responsesTable } from './parts.ts';
@@ -35,18 +36,8 @@ function summary(state: RunState): string {
 
 /** Wraps text for a terminal, without starting a line with a Markdown list or heading marker. */
 function wrapLine(text: string): string {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    const isMark = /^([-+#=]+|\d+[.)])$/.test(word);
-    if (line !== '' && !isMark && line.length + 1 + word.length > 80) {
-      lines.push(line);
-      line = text.startsWith('- ') ? `  ${word}` : word;
-    } else {
-      line = line === '' ? word : `${line} ${word}`;
-    }
-  }
-  return [...lines, line].join('\n');
+  const indent = text.startsWith('- ') ? '  ' : '';
+  return wrapWords(text.split(' '), 80, indent, (word) => !/^([-+#=]+|\d+[.)])$/.test(word)).join('\n');
 }
 
 /** Warnings for readers who read only the summary. */
@@ -60,13 +51,9 @@ function warnings({ outcome, paused, actedBefore }: RunState): (string | false |
 
 function facts(state: RunState): string {
   const { outcome } = state;
+  const reason = outcome?.reason ? `, ${code(outcome.reason)}` : '';
   const rows = [
-    [
-      'outcome',
-      outcome
-        ? [labelOf(outcome.status), ...(outcome.reason ? [code(outcome.reason)] : [])].join(', ')
-        : state.phase,
-    ],
+    ['outcome', outcome ? `${labelOf(outcome.status)}${reason}` : state.phase],
     ...(state.node === undefined ? [] : [['node', safe(state.node)]]),
     ['requested by', safe(state.requester)],
     ['started', safe(state.startedAt)],
@@ -79,8 +66,7 @@ function facts(state: RunState): string {
   return paragraphs('## Run', table(['', ''], rows));
 }
 
-function found(state: RunState): string {
-  const { verdict } = state;
+function found({ verdict }: RunState): string {
   if (!verdict) return '';
   return paragraphs('## Findings', safe(verdict.because, 1_000), evidenceTable(verdict.evidence));
 }
@@ -137,13 +123,11 @@ function done(state: RunState): string {
 
 function phaseTimes(state: RunState): string {
   const first = state.steps.find((step) => step.startedAt !== undefined)?.startedAt;
-  const readOnlyIds =
-    state.plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
-  const stepsMs = tookMs(state.steps);
+  const readOnlyIds = readOnlyStepIds(state);
   const readOnlyMs = tookMs(state.steps.filter(({ id }) => readOnlyIds.includes(id)));
   const parts = [
     ['before the first step (observing and waiting for approval)', span(state.startedAt, first)],
-    ['in steps', duration(stepsMs)],
+    ['in steps', duration(tookMs(state.steps))],
     ['in total', span(state.startedAt, state.outcome?.endedAt)],
     ['in read-only steps', readOnlyMs > 0 ? duration(readOnlyMs) : ''],
   ].filter(([, took]) => took !== '');

@@ -9,8 +9,6 @@ import { briefOf, phases } from './run-summary.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
 import { shellWord, waitingSections } from './waiting.ts';
 
-export { renderPlan } from './plan-text.ts';
-
 /**
  * Renders a run for "Current details" in the Temporal Web UI: what happened, what it is waiting for, and what to send.
  * Required actions come first; sections that exceed the size limit are dropped from the end.
@@ -144,19 +142,10 @@ function joinWithinLimit(sections: string[]): string {
   const kept: string[] = [];
   let size = 0;
   for (const section of sections.filter((one) => one !== '')) {
-    size += bytesOf(section) + 2;
+    size += new TextEncoder().encode(section).length + 2;
     if (size > limit)
       return [...kept, '_Truncated. For the rest, use `cpr watch` or the `state` query._'].join('\n\n');
     kept.push(section);
   }
   return kept.join('\n\n');
-}
-
-function bytesOf(text: string): number {
-  let bytes = 0;
-  for (const character of text) {
-    const point = character.codePointAt(0) ?? 0;
-    bytes += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
-  }
-  return bytes;
 }

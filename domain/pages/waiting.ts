@@ -2,7 +2,7 @@ import { type ApprovalRequest, missingApprovals } from '../approvals/approval.ts
 import { mustSign, payloadFor } from '../approvals/validate-command.ts';
 import { approvalPayload } from '../approvals/validate-response.ts';
 import { changesBeforeReset } from '../run/run-effects.ts';
-import type { BlockedStep, Drift, RunState } from '../run/run.ts';
+import type { BlockedStep, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, responsesTable } from './parts.ts';
 
@@ -96,7 +96,7 @@ function signedChoices(state: RunState, { choices }: BlockedStep): string[] {
 
 /** Shows a diff, so that readers of the previous plan do not have to reread the whole plan. */
 function drift({ drifts, gate: open, phase }: RunState): string {
-  const last: Drift | undefined = drifts?.at(-1);
+  const last = drifts?.at(-1);
   if (!last || !open || phase !== 'waiting-for-approval') return '';
   return paragraphs(
     `### Changes since approval request ${code(last.gate)}`,

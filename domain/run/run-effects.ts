@@ -39,14 +39,15 @@ function describeStepEffects(state: RunState): string[] {
 }
 
 /** IDs of the steps that may have changed something. */
-export function stepEffectsOf({ steps, plan }: RunState): Record<'done' | 'failed' | 'undone', string[]> {
-  const readOnly = plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
-  const mutating = steps.filter((step) => stepMayHaveChanges(step) && !readOnly.includes(step.id));
-  const idsOf = (is: (state: StepState['state']) => boolean) =>
-    mutating.filter(({ state }) => is(state)).map(({ id }) => id);
-  return {
-    done: idsOf((state) => state === 'done'),
-    failed: idsOf((state) => state !== 'done' && state !== 'undone'),
-    undone: idsOf((state) => state === 'undone'),
-  };
+export function stepEffectsOf(run: RunState): Record<'done' | 'failed' | 'undone', string[]> {
+  const readOnly = readOnlyStepIds(run);
+  const effects: ReturnType<typeof stepEffectsOf> = { done: [], failed: [], undone: [] };
+  for (const { id, state } of run.steps.filter(stepMayHaveChanges)) {
+    if (!readOnly.includes(id)) effects[state === 'done' || state === 'undone' ? state : 'failed'].push(id);
+  }
+  return effects;
+}
+
+export function readOnlyStepIds({ plan }: RunState): string[] {
+  return plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
 }
