@@ -20,10 +20,9 @@ export function readOverrideRecord(object: unknown): OverrideRecord | 'none' | '
   const text = rawAnnotation(object);
   if (text === undefined) return 'none';
   const fields = fieldsOf(tryParseJson(text));
-  const owner = fieldsOf(fields?.['owner']);
   const before = parsePreviousState(fields?.['before']);
   const { target, id, deadline } = fields ?? {};
-  const { workflow, run } = owner ?? {};
+  const { workflow, run } = fieldsOf(fields?.['owner']) ?? {};
   if (!isOverrideTarget(target) || before === undefined || !isText(id) || !isText(deadline))
     return 'unreadable';
   if (!isText(workflow) || !isText(run)) return 'unreadable';
@@ -51,11 +50,27 @@ function tryParseJson(text: unknown): unknown {
 export const overrideAnnotation = 'control-plane-recovery/lease';
 export const annotationPath = pointer(['metadata', 'annotations', overrideAnnotation]);
 
-/** The patch operation that adds the annotation without writing any others. */
-export function addAnnotation(object: unknown, text: string): { op: 'add'; path: string; value: unknown } {
+/** RFC 6902. The API server applies a patch atomically, so a failed `test` prevents the change. */
+export type JsonPatch = { op: 'test' | 'add' | 'remove' | 'replace'; path: string; value?: unknown }[];
+
+/** The patch operation that adds an annotation without writing any others. */
+export function addAnnotation(object: unknown, name: string, text: string): JsonPatch[number] {
   return fieldsOf(valueAt(object, ['metadata', 'annotations'])) === undefined
-    ? { op: 'add', path: '/metadata/annotations', value: { [overrideAnnotation]: text } }
-    : { op: 'add', path: annotationPath, value: text };
+    ? { op: 'add', path: '/metadata/annotations', value: { [name]: text } }
+    : { op: 'add', path: pointer(['metadata', 'annotations', name]), value: text };
+}
+
+export function testResourceVersion(object: unknown): JsonPatch[number] {
+  return { op: 'test', path: '/metadata/resourceVersion', value: versionOf(object) };
+}
+
+/** Removes a field only if it still has this value. */
+export function removalPatch(field: readonly string[], value: unknown): JsonPatch {
+  const path = pointer(field);
+  return [
+    { op: 'test', path, value },
+    { op: 'remove', path },
+  ];
 }
 
 export function rawAnnotation(object: unknown): unknown {
@@ -64,8 +79,7 @@ export function rawAnnotation(object: unknown): unknown {
 
 export function hasOverrideValue(parent: unknown, { target }: Pick<Override, 'target'>): boolean {
   const { key, value } = overrideTargets[target];
-  const holder = fieldsOf(parent);
-  return holder !== undefined && Object.hasOwn(holder, key) && holder[key] === value;
+  return valueAt(parent, [key]) === value;
 }
 
 /** Shows only the override key's value: other values must not end up in a workflow history. */

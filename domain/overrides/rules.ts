@@ -6,18 +6,21 @@ import {
   describeAnnotation,
   describeCurrentValue,
   hasOverrideValue,
+  type JsonPatch,
+  overrideAnnotation,
   pointer,
   type PreviousState,
   rawAnnotation,
   readOverrideRecord,
+  removalPatch,
   serializeRecord,
+  testResourceVersion,
   valueAt,
   versionOf,
 } from './annotation.ts';
 import { type Override, type OverrideTarget, type OverrideTargetName, overrideTargets } from './override.ts';
 
-/** RFC 6902. The API server applies a patch atomically, so a failed `test` prevents the change. */
-export type JsonPatch = { op: 'test' | 'add' | 'remove' | 'replace'; path: string; value?: unknown }[];
+export type { JsonPatch };
 
 export type SetDecision =
   | { may: 'set'; patch: JsonPatch }
@@ -64,9 +67,9 @@ function setPatch(object: unknown, lease: Override): JsonPatch {
   return [
     // Testing values is not enough: they match again after a revert, so a delayed attempt would set the override a
     // second time. A resourceVersion never repeats.
-    { op: 'test', path: '/metadata/resourceVersion', value: versionOf(object) },
+    testResourceVersion(object),
     ...add,
-    addAnnotation(object, serializeRecord({ ...lease, before })),
+    addAnnotation(object, overrideAnnotation, serializeRecord({ ...lease, before })),
   ];
 }
 
@@ -85,7 +88,8 @@ export type RevertDecision =
 export function decideRevert(object: unknown, lease: Override): RevertDecision {
   const { parent: path, key } = targetOf(lease);
   const parent = valueAt(object, path);
-  const keyRemains = fieldsOf(parent) !== undefined && Object.hasOwn(fieldsOf(parent)!, key);
+  const holder = fieldsOf(parent);
+  const keyRemains = holder !== undefined && Object.hasOwn(holder, key);
   const record = readOverrideRecord(object);
   if (record === 'none' && !keyRemains)
     return { is: 'gone', sentence: `${key} is not set, and no override is recorded` };
@@ -94,17 +98,14 @@ export function decideRevert(object: unknown, lease: Override): RevertDecision {
     return { is: 'foreign', keyRemains, evidence };
   const text = { op: 'test' as const, path: annotationPath, value: rawAnnotation(object) };
   if (!keyRemains) {
-    const version = { op: 'test' as const, path: '/metadata/resourceVersion', value: versionOf(object) };
-    const patch: JsonPatch = [version, text, { op: 'remove', path: annotationPath }];
-    return {
-      is: 'foreign',
-      keyRemains,
-      evidence: [...evidence, ...describeEmptyField(parent, record.before)],
-      patch,
-    };
+    const patch: JsonPatch = [testResourceVersion(object), text, { op: 'remove', path: annotationPath }];
+    // The key was removed externally. The empty field blocks upgrades, but cpr no longer owns it, so it is reported.
+    if (holder && Object.keys(holder).length === 0 && record.before === 'absent')
+      evidence.push('an empty field remains that did not exist before the override');
+    return { is: 'foreign', keyRemains, evidence, patch };
   }
   if (!hasOverrideValue(parent, lease)) return { is: 'foreign', keyRemains, evidence };
-  const { patch, sentence } = revertPatch(fieldsOf(parent)!, record.before, lease);
+  const { patch, sentence } = revertPatch(holder, record.before, lease);
   return { is: 'ours', patch: [text, ...patch, { op: 'remove', path: annotationPath }], sentence };
 }
 
@@ -116,13 +117,9 @@ function revertPatch(
 ): { patch: JsonPatch; sentence: string } {
   const { parent: path, key, value } = targetOf(lease);
   const field = pointer(path);
-  const keyPath = pointer([...path, key]);
   const others = Object.keys(parent).filter((name) => name !== key);
   if (others.length > 0) {
-    const patch: JsonPatch = [
-      { op: 'test', path: keyPath, value },
-      { op: 'remove', path: keyPath },
-    ];
+    const patch = removalPatch([...path, key], value);
     return { patch, sentence: `${key} is removed; ${others.join(', ')} left unchanged` };
   }
   const alone = { op: 'test' as const, path: field, value: { [key]: value } };
@@ -131,18 +128,7 @@ function revertPatch(
     return { patch: [alone, { op: 'replace', path: field, value: before.value }], sentence };
   }
   // Never leave `{}` behind: the operator would still block upgrades.
-  return {
-    patch: [alone, { op: 'remove', path: field }],
-    sentence: `${key} is removed, along with ${field}`,
-  };
-}
-
-/** The key was removed externally. The empty field blocks upgrades, but cpr no longer owns it, so it is reported. */
-function describeEmptyField(parent: unknown, before: PreviousState): string[] {
-  const isEmpty = fieldsOf(parent) !== undefined && Object.keys(fieldsOf(parent)!).length === 0;
-  return isEmpty && before === 'absent'
-    ? ['an empty field remains that did not exist before the override']
-    : [];
+  return { patch: removalPatch(path, alone.value), sentence: `${key} is removed, along with ${field}` };
 }
 
 export type OverrideReading =

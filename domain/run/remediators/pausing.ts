@@ -1,6 +1,12 @@
 import type { PlannedRemediator, Remediator } from '../../cluster/platform-view.ts';
-import { pointer, valueAt, versionOf } from '../../overrides/annotation.ts';
-import type { JsonPatch } from '../../overrides/rules.ts';
+import {
+  addAnnotation,
+  type JsonPatch,
+  pointer,
+  removalPatch,
+  testResourceVersion,
+  valueAt,
+} from '../../overrides/annotation.ts';
 import { remediatedBy } from './in-progress.ts';
 
 /** How each kind of remediator is paused. All decisions are based on the object as it was read. */
@@ -55,11 +61,7 @@ export function pausesIn(
 export function remediatorsToPause(remediators: readonly Remediator[] = []): PlannedRemediator[] {
   return remediators
     .filter(({ coversMasters, paused, pausedBy }) => coversMasters && (!paused || pausedBy !== undefined))
-    .map(toParameter);
-}
-
-function toParameter({ kind, namespace, name, pausedBy }: Remediator): PlannedRemediator {
-  return { kind, namespace, name, ...(pausedBy === undefined ? {} : { pausedBy }) };
+    .map(({ kind, namespace, name, pausedBy }) => ({ kind, namespace, name, ...(pausedBy && { pausedBy }) }));
 }
 
 export function remediatorName({ kind, namespace, name }: Omit<PlannedRemediator, 'pausedBy'>): string {
@@ -102,11 +104,7 @@ export function decidePause(
   const found = annotationIn(object);
   if (found === ownEntry) return { is: 'so' };
   if (found !== undefined && !isFromFinishedRun(found)) return { is: 'theirs', by: found };
-  const add =
-    valueAt(object, annotations) === undefined
-      ? { op: 'add' as const, path: pointer(annotations), value: { [annotation]: ownEntry } }
-      : { op: 'add' as const, path: pointer([...annotations, annotation]), value: ownEntry };
-  return { is: 'open', patch: [testResourceVersion(object), add] };
+  return { is: 'open', patch: [testResourceVersion(object), addAnnotation(object, annotation, ownEntry)] };
 }
 
 /** Removes only what this run wrote. */
@@ -117,26 +115,14 @@ export function decideResume(kind: Kind, object: unknown, runId: string): PauseD
     const at = list.indexOf(ownEntry);
     if (at < 0) return { is: 'so' };
     // An empty list would have the same effect, but the run must leave nothing behind in the object.
-    if (list.length === 1)
-      return { is: 'open', patch: [testResourceVersion(object), ...removalPatch(requests, list)] };
-    const path = `${pointer(requests)}/${at}`;
-    return {
-      is: 'open',
-      patch: [testResourceVersion(object), { op: 'test', path, value: ownEntry }, { op: 'remove', path }],
-    };
+    const removal =
+      list.length === 1 ? removalPatch(requests, list) : removalPatch([...requests, String(at)], ownEntry);
+    return { is: 'open', patch: [testResourceVersion(object), ...removal] };
   }
   const found = annotationIn(object);
   if (found === undefined) return { is: 'so' };
   if (found !== ownEntry) return { is: 'theirs', by: found };
   return { is: 'open', patch: removalPatch([...annotations, annotation], ownEntry) };
-}
-
-function removalPatch(field: string[], value: unknown): JsonPatch {
-  const path = pointer(field);
-  return [
-    { op: 'test', path, value },
-    { op: 'remove', path },
-  ];
 }
 
 function entriesIn(kind: Kind, object: unknown): unknown[] {
@@ -153,8 +139,4 @@ function annotationIn(object: unknown): string | undefined {
 function requestsIn(object: unknown): unknown[] {
   const list = valueAt(object, requests);
   return Array.isArray(list) ? list : [];
-}
-
-function testResourceVersion(object: unknown): JsonPatch[number] {
-  return { op: 'test', path: '/metadata/resourceVersion', value: versionOf(object) };
 }

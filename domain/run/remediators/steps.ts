@@ -10,7 +10,7 @@ interface PausingPlanInput {
 
 interface PausingContext {
   plan: { cluster: string; pins: PausingPlanInput['pins'] };
-  activities: { [Name in keyof RemediatorActivities]: RemediatorActivities[Name] };
+  activities: RemediatorActivities;
 }
 
 /** Runbook-specific plan text, which becomes part of approved plans. */
