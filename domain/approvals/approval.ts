@@ -1,19 +1,17 @@
 import { type Plan, type Risk, riskOf } from '../run/plan.ts';
 import type { ApprovalMode, Policy } from '../run/policy.ts';
 import { sameName } from './input.ts';
-import type { SignedFields, Subject, VerifiedSigner } from './signed-fields.ts';
+import type { AuthoredMessage, Subject, VerifiedSigner } from './signed-fields.ts';
 
 /**
  * A person's response to an approval request. The payload is the same for signals and updates, sent from the
  * Web UI, the `temporal` CLI or `cpr`.
  */
-export interface ApprovalResponse extends Partial<SignedFields> {
+export interface ApprovalResponse extends AuthoredMessage {
   gate: string;
   nonce: string;
   /** `withdraw` retracts this person's approval. It is accepted until the first change starts. */
   decision: 'approve' | 'reject' | 'withdraw';
-  by: string;
-  reason: string;
 }
 
 /** An accepted response. */

@@ -1,27 +1,19 @@
 import type { ApprovalMode } from '../run/policy.ts';
 import type { RecoveryPause, RefusedMessage } from '../run/run.ts';
-import type { SignedFields, VerifiedSigner } from './signed-fields.ts';
+import { fieldsOf } from './input.ts';
+import type { AuthoredMessage, VerifiedSigner } from './signed-fields.ts';
 
 /**
  * Pauses recoveries on one cluster: while paused, no run starts another change there. The pause is a separate workflow
  * (`Brake`), so it can exist before a run and outlives runs and workers. Temporal's workflow description records who
  * paused and why, so reading it needs no worker.
  */
-export interface PauseRequest extends Partial<SignedFields> {
+export interface PauseRequest extends AuthoredMessage {
   cluster: string;
-  by: string;
-  reason: string;
-  /** Chosen by the signer. A resume request carries the pause's nonce instead. */
-  nonce?: string;
 }
 
 /** Ends a pause. */
-export interface ResumeRequest extends Partial<SignedFields> {
-  /** The nonce from the pause's state. Required in signed requests. */
-  nonce?: string;
-  by: string;
-  reason: string;
-}
+export type ResumeRequest = AuthoredMessage;
 
 /** The result of the pause workflow and of its `state` query. */
 export interface PauseState {
@@ -105,8 +97,7 @@ function pauseIn(memo: Record<string, unknown> | undefined): RecoveryPause | und
 }
 
 function signerIn(value: unknown): VerifiedSigner | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  const { principal, key } = value as Record<string, unknown>;
+  const { principal, key } = fieldsOf(value) ?? {};
   return typeof principal === 'string' && typeof key === 'string' ? { principal, key } : undefined;
 }
 

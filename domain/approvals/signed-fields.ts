@@ -36,6 +36,14 @@ export interface SignedFields extends Omit<Subject, 'nonce'> {
   signature: string;
 }
 
+/** The fields of every message that a person sends to a run or a pause workflow. */
+export interface AuthoredMessage extends Partial<SignedFields> {
+  /** The nonce of the subject; for a pause, the signer chooses it. Required whenever a signature is. */
+  nonce?: string;
+  by: string;
+  reason: string;
+}
+
 /** Who signed a statement, according to the cluster's allowed-signers file. */
 export interface VerifiedSigner {
   principal: string;

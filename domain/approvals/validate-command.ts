@@ -39,11 +39,6 @@ export function payloadFor(state: RunState, intent: Command): string {
     : 'This run is not waiting for this command.';
 }
 
-function expectedFor(state: RunState, intent: Command): string {
-  const subject = subjectOf(state, intent.kind);
-  return subject && mustSign(state, intent) ? howToSign(subject) : payloadFor(state, intent);
-}
-
 /** In signed mode, only a retry needs no signature, because it repeats an action that is already approved. */
 export function mustSign({ approvals }: RunState, intent: Command): boolean {
   return approvals === 'signed' && !(intent.kind === 'resolveStep' && intent.action === 'retry');
@@ -64,40 +59,29 @@ export function validateResolve(
   const { blocked } = state;
   if (!blocked)
     return { refused: 'NothingBlocked', sentence: 'No step is blocked.', expected: 'Nothing to resolve.' };
-  const action = actionIn(fieldsOf(input));
-  const intent = { kind: 'resolveStep', action: action ?? 'retry' } as const;
-  const refusal = resolveRefusal(input, state, blocked, now);
-  if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: expectedFor(state, intent) };
-  const { by, reason } = input as Record<string, unknown>;
-  return {
-    counts: { stepId: blocked.stepId, action: intent.action, by: textOf(by), reason: textOf(reason) },
-  };
-}
-
-function resolveRefusal(input: unknown, state: RunState, blocked: BlockedStep, now: string): Refusal {
   const fields = fieldsOf(input);
-  const action = actionIn(fields);
-  return refusalOf(fields, state, { kind: 'resolveStep', action: action ?? 'retry' }, now, () => {
-    const { stepId, since, choices } = blocked;
-    if (textOf(fields?.stepId) !== stepId)
-      return ['WrongStep', `The blocked step is ${stepId}, not ${excerpt(fields?.stepId)}.`];
-    // A duplicate retry must not apply to the new failure that the first retry may have caused.
-    if (fields?.since !== undefined && textOf(fields.since) !== since)
-      return [
-        'WrongStep',
-        `This decision refers to an earlier failure of ${stepId}, which failed again at ${since}. Review the new failure first.`,
-      ];
-    return action
-      ? choiceRefusal(action, blocked)
-      : ['UnknownAction', `The action must be ${choices.join(' or ')}, not ${excerpt(fields?.action)}.`];
-  });
+  const action = (['retry', 'skip', 'abort'] as const).find((known) => known === fields?.action);
+  const intent = { kind: 'resolveStep', action: action ?? 'retry' } as const;
+  const result = validateCommand(fields, state, intent, now, () => resolveRefusal(fields, action, blocked));
+  if ('refused' in result) return result;
+  return { counts: { stepId: blocked.stepId, action: intent.action, ...result.counts } };
 }
 
-function actionIn(fields: Record<string, unknown> | undefined): ResolveAction | undefined {
-  return (['retry', 'skip', 'abort'] as const).find((action) => action === fields?.action);
-}
-
-function choiceRefusal(action: ResolveAction, { choices, stepId, advice }: BlockedStep): Refusal {
+function resolveRefusal(
+  fields: Record<string, unknown> | undefined,
+  action: ResolveAction | undefined,
+  { stepId, since, choices, advice }: BlockedStep,
+): Refusal {
+  if (textOf(fields?.stepId) !== stepId)
+    return ['WrongStep', `The blocked step is ${stepId}, not ${excerpt(fields?.stepId)}.`];
+  // A duplicate retry must not apply to the new failure that the first retry may have caused.
+  if (fields?.since !== undefined && textOf(fields.since) !== since)
+    return [
+      'WrongStep',
+      `This decision refers to an earlier failure of ${stepId}, which failed again at ${since}. Review the new failure first.`,
+    ];
+  if (!action)
+    return ['UnknownAction', `The action must be ${choices.join(' or ')}, not ${excerpt(fields?.action)}.`];
   if (choices.includes(action)) return undefined;
   if (action === 'skip') return ['NotSkippable', `The plan does not allow skipping ${stepId}. ${advice}`];
   return ['PastPointOfNoReturn', advice];
@@ -115,7 +99,7 @@ export function validateAbort(
     const expected = state.blocked ? resolvePayload(state.blocked) : 'The run can no longer be aborted.';
     return { refused: 'PastPointOfNoReturn', sentence: insteadOfAbort(state), expected };
   }
-  return validateStop(input, state, 'abort', now);
+  return validateCommand(fieldsOf(input), state, { kind: 'abort' }, now);
 }
 
 /** Frees the cluster's lock for another run. Only a run that has made no changes can be superseded. */
@@ -135,31 +119,21 @@ export function validateSupersede(
       expected: 'Abort the run instead, or wait for it to finish.',
     };
   }
-  return validateStop(input, state, 'supersede', now);
+  return validateCommand(fieldsOf(input), state, { kind: 'supersede' }, now);
 }
 
-function validateStop(
-  input: unknown,
-  state: RunState,
-  kind: 'abort' | 'supersede',
-  now: string,
-): Validation<AbortRequest, CommandRefusal> {
-  const fields = fieldsOf(input);
-  const refusal = refusalOf(fields, state, { kind }, now);
-  if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: expectedFor(state, { kind }) };
-  return { counts: { by: textOf(fields?.by), reason: textOf(fields?.reason) } };
-}
-
-function refusalOf(
+function validateCommand(
   fields: Record<string, unknown> | undefined,
   state: RunState,
   intent: Command,
   now: string,
   ownRefusal: () => Refusal = () => undefined,
-): Refusal {
-  return statementRefusal(fields, {
-    subject: subjectOf(state, intent.kind),
-    signed: mustSign(state, intent),
+): Validation<AbortRequest, CommandRefusal> {
+  const subject = subjectOf(state, intent.kind);
+  const signed = mustSign(state, intent);
+  const refusal = statementRefusal(fields, {
+    subject,
+    signed,
     own: intent.kind === 'resolveStep' ? ['stepId', 'action'] : [],
     optional: intent.kind === 'resolveStep' ? ['since'] : [],
     malformed: 'MalformedCommand',
@@ -167,4 +141,7 @@ function refusalOf(
     ownRefusal,
     now,
   });
+  if (!refusal) return { counts: { by: textOf(fields?.by), reason: textOf(fields?.reason) } };
+  const expected = subject && signed ? howToSign(subject) : payloadFor(state, intent);
+  return { refused: refusal[0], sentence: refusal[1], expected };
 }

@@ -2,7 +2,7 @@ import { fieldsOf, pasteable, textOf, timeOf, type Validation } from './input.ts
 import { type PauseRequest, type PauseState, pauseValidityMs, type ResumeRequest } from './pause.ts';
 import type { PauseRefusal } from './refusals.ts';
 import type { Subject } from './signed-fields.ts';
-import { type Refused, signedFieldNames, statementRefusal } from './statement-checks.ts';
+import { blanks, type Refused, signedFieldNames, statementRefusal } from './statement-checks.ts';
 
 type Refusal = Refused<PauseRefusal> | undefined;
 
@@ -10,11 +10,11 @@ const names = { malformed: 'MalformedCommand', expired: 'CommandExpired' } as co
 
 /** An input template for starting a `Brake` workflow, with placeholders for the user to fill in. */
 export function pausePayload(cluster: string): string {
-  return pasteable({ cluster, by: '<your name>', reason: '<why>' });
+  return pasteable({ cluster, by: blanks.by, reason: blanks.reason });
 }
 
 /** An input template for `release`, with the same placeholders. */
-export const releasePayload = pasteable({ by: '<your name>', reason: '<why>' });
+export const releasePayload = pasteable({ by: blanks.by, reason: blanks.reason });
 
 /** Validates only the format; never throws. An unsigned pause never expires, as it may have waited for a worker. */
 export function validatePause(input: unknown): Validation<PauseRequest, PauseRefusal> {

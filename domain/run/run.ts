@@ -1,5 +1,5 @@
 import type { ApprovalRequest, RecordedResponse } from '../approvals/approval.ts';
-import type { SignedFields, VerifiedSigner } from '../approvals/signed-fields.ts';
+import type { AuthoredMessage, VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy.ts';
@@ -129,24 +129,15 @@ export interface BlockedStep {
 
 export type ResolveAction = 'retry' | 'skip' | 'abort';
 
-export interface ResolveStep extends Partial<SignedFields> {
+export interface ResolveStep extends AuthoredMessage {
   stepId: string;
   /** The `since` of the failure being resolved, so that a duplicate message cannot resolve the next failure. */
   since?: string;
-  /** The blocked step's nonce. Required whenever a signature is. */
-  nonce?: string;
   action: ResolveAction;
-  by: string;
-  reason: string;
 }
 
 /** Stops the run and rolls back. As `supersede`, ends a run that has made no changes, to release the cluster lock. */
-export interface AbortRequest extends Partial<SignedFields> {
-  /** The run's nonce. Required whenever a signature is. */
-  nonce?: string;
-  by: string;
-  reason: string;
-}
+export type AbortRequest = AuthoredMessage;
 
 export interface RefusedMessage {
   at: string;
