@@ -12,7 +12,6 @@ export interface PauseRequest extends AuthoredMessage {
   cluster: string;
 }
 
-/** Ends a pause. */
 export type ResumeRequest = AuthoredMessage;
 
 /** The result of the pause workflow and of its `state` query. */

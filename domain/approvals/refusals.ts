@@ -59,7 +59,6 @@ export type PauseRefusal =
   | 'BrakeReleased'
   | 'ValidTooLong';
 
-/** Reasons why a signature is invalid. */
 export const signatureRefusals = [
   /** The signature does not cover exactly these fields. */
   'BadSignature',

@@ -16,13 +16,14 @@ export interface Attempts {
 
 /** Counts an attempt at `at` (epoch ms). Returns why the signature must not be checked, or undefined to check it. */
 export function spendAttempt(attempts: Attempts, kind: MessageKind, at: number): string | undefined {
-  const { atOnce, oneMoreEveryMs } = attemptLimits;
+  const { atOnce, oneMoreEveryMs, votes, ofAnotherKind } = attemptLimits;
+  const total = kind === 'vote' ? votes : ofAnotherKind;
   const budget = (attempts.budgets[kind] ??= { spent: 0, left: atOnce, at });
   const gained = Math.max(0, Math.floor((at - budget.at) / oneMoreEveryMs));
   budget.left = Math.min(atOnce, budget.left + gained);
   budget.at = budget.left === atOnce ? at : budget.at + gained * oneMoreEveryMs;
-  if (budget.spent >= totalFor(kind))
-    return `This run has reached its limit of ${totalFor(kind)} signature checks for this kind of message. ${adviceAtLimit[kind]}`;
+  if (budget.spent >= total)
+    return `This run has reached its limit of ${total} signature checks for this kind of message. ${adviceAtLimit[kind]}`;
   if (budget.left === 0) {
     const next = new Date(budget.at + oneMoreEveryMs).toISOString();
     return `${atOnce} signatures were checked in a short time, which is the rate limit. Send the message again at ${next} or later.`;
@@ -30,10 +31,6 @@ export function spendAttempt(attempts: Attempts, kind: MessageKind, at: number):
   budget.left -= 1;
   budget.spent += 1;
   return undefined;
-}
-
-function totalFor(kind: MessageKind): number {
-  return kind === 'vote' ? attemptLimits.votes : attemptLimits.ofAnotherKind;
 }
 
 const startAgain = 'find out who is sending the messages, and start again.';

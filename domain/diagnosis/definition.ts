@@ -83,7 +83,6 @@ export function occurrencesOf(find: FindingDefinition['find'], context: Diagnosi
   return [find(context) ?? []].flat();
 }
 
-/** Applies a check to each master. */
 export function onEachMaster(
   find: (observed: ObservedMaster, context: DiagnosisContext) => Occurrence | undefined,
 ): (context: DiagnosisContext) => Occurrence[] {

@@ -15,7 +15,6 @@ export function serializeRecord({ target, id, owner, deadline, before }: Overrid
   return JSON.stringify({ target, id, owner: { workflow, run }, deadline, before });
 }
 
-/** Parses the override recorded in an object's annotation. */
 export function readOverrideRecord(object: unknown): OverrideRecord | 'none' | 'unreadable' {
   const text = rawAnnotation(object);
   if (text === undefined) return 'none';

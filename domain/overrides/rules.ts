@@ -18,7 +18,7 @@ import {
   valueAt,
   versionOf,
 } from './annotation.ts';
-import { type Override, type OverrideTarget, type OverrideTargetName, overrideTargets } from './override.ts';
+import { type Override, type OverrideTargetName, overrideTargets } from './override.ts';
 
 export type { JsonPatch };
 
@@ -31,7 +31,7 @@ export type SetDecision =
 
 /** Whether the override's key can be set on this object, and with which patch. */
 export function decideSet(object: unknown, lease: Override): SetDecision {
-  const parent = valueAt(object, targetOf(lease).parent);
+  const parent = valueAt(object, overrideTargets[lease.target].parent);
   if (isRecorded(object, lease) && hasOverrideValue(parent, lease)) return { may: 'held' };
   const evidence = findConflicts(object, parent, lease);
   return evidence.length > 0 ? { may: 'foreign', evidence } : { may: 'set', patch: setPatch(object, lease) };
@@ -39,7 +39,7 @@ export function decideSet(object: unknown, lease: Override): SetDecision {
 
 /** Finds another override's annotation, an externally set key, or an unexpected object shape. */
 function findConflicts(object: unknown, parent: unknown, lease: Override): string[] {
-  const { parent: path, key } = targetOf(lease);
+  const { parent: path, key } = overrideTargets[lease.target];
   const holder = fieldsOf(parent);
   if (readOverrideRecord(object) !== 'none')
     return [describeAnnotation(object), describeCurrentValue(parent, lease)];
@@ -53,7 +53,7 @@ function findConflicts(object: unknown, parent: unknown, lease: Override): strin
 }
 
 function setPatch(object: unknown, lease: Override): JsonPatch {
-  const { parent: path, key, value } = targetOf(lease);
+  const { parent: path, key, value } = overrideTargets[lease.target];
   const parent = valueAt(object, path);
   const holder = fieldsOf(parent);
   const before: PreviousState = parent === undefined ? 'absent' : { value: holder ?? null };
@@ -86,7 +86,7 @@ export type RevertDecision =
 
 /** Determines how to revert the override without changing values that others wrote. */
 export function decideRevert(object: unknown, lease: Override): RevertDecision {
-  const { parent: path, key } = targetOf(lease);
+  const { parent: path, key } = overrideTargets[lease.target];
   const parent = valueAt(object, path);
   const holder = fieldsOf(parent);
   const keyRemains = holder !== undefined && Object.hasOwn(holder, key);
@@ -115,7 +115,7 @@ function revertPatch(
   before: PreviousState,
   lease: Override,
 ): { patch: JsonPatch; sentence: string } {
-  const { parent: path, key, value } = targetOf(lease);
+  const { parent: path, key, value } = overrideTargets[lease.target];
   const field = pointer(path);
   const others = Object.keys(parent).filter((name) => name !== key);
   if (others.length > 0) {
@@ -151,8 +151,4 @@ export function readOverrideIn(object: unknown, target: OverrideTargetName): Ove
   }
   const evidence = [describeCurrentValue(parent, { target }), describeAnnotation(object)];
   return { state: 'foreign', evidence, ...(record === 'none' ? {} : { noted: true }) };
-}
-
-function targetOf({ target }: Override): OverrideTarget {
-  return overrideTargets[target];
 }

@@ -73,7 +73,6 @@ function shortPlan({ phase, plan: proposed }: RunState): string {
   return paragraphs(lines.join('\n'), left > 0 && `and ${left} more (see below).`);
 }
 
-/** The evidence that justifies the plan. */
 function evidenceSection({ phase, verdict }: RunState): string {
   if (phase !== 'waiting-for-approval' || !verdict || verdict.evidence.length === 0) return '';
   const shown = verdict.evidence.slice(0, 16);

@@ -6,7 +6,6 @@ import type { ApprovalMode } from './policy.ts';
 import type { RestoreChoices } from './restore-choices.ts';
 import type { Verdict } from './verdict.ts';
 
-/** A request to start a recovery. */
 export interface RecoveryRequest {
   cluster: string;
   /** The node to recover. Defaults to the only affected node; if several are affected, the run refuses. */

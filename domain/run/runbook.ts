@@ -60,7 +60,6 @@ export interface PlanResult {
   handOver?: string;
 }
 
-/** The input to a runbook's decision. */
 export interface DecisionInput<Observed = Observation, Limits = Policy> {
   observation: Observed;
   /** The runbook's detailed observation, if it has one. */

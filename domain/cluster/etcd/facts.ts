@@ -2,7 +2,6 @@ import { type Evidence, factOf, type Reading, valueOf } from '../reading.ts';
 import { type MemberState, memberStateText } from './assessment/member-state.ts';
 import type { EtcdMaster, EtcdObservation } from './observation.ts';
 
-/** The state of each master's member, one line each. */
 export function memberStateFacts(memberStates: MemberState[]): Evidence[] {
   return memberStates.map(({ master, state, member }) => ({
     fact: `${master.name} (${valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown'}): ${memberStateText[state]}${member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : ''}`,

@@ -43,7 +43,6 @@ export function operatorKind(
   };
 }
 
-/** Whether this release is newer than any whose operator source was reviewed. */
 export function isUnreviewedRelease(version: string): boolean {
   return releaseOf(version) > newestReviewed;
 }

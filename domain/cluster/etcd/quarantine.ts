@@ -20,7 +20,6 @@ export function quarantineDirectory(
   return `/var/lib/etcd${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
 }
 
-/** Groups the nodes by quarantine directory. */
 export function quarantinesOn(
   pins: QuarantineParameters,
   nodes: string[],

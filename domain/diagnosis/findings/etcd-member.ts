@@ -82,7 +82,6 @@ function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: stri
   ];
 }
 
-/** Describes how many more member failures the cluster can tolerate. */
 function describeFaultTolerance(statuses: MemberState[]): string {
   const healthy = statuses.filter(({ state }) => state === 'healthy').length;
   const left = toleranceOf(statuses.length, healthy);

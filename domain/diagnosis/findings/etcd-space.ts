@@ -7,7 +7,6 @@ import { healthyComponents } from '../impact.ts';
 import { etcdOutages } from '../possible-causes.ts';
 import { alarmsOf, sizeFacts } from './members.ts';
 
-/** Findings about the etcd quota and disk. */
 export const etcdSpaceFindings = {
   /** Reads succeed and writes fail, so `readyz` passes and Nodes stay Ready: their status cannot be updated. */
   EtcdOutOfSpace: {

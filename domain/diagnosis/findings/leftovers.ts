@@ -2,10 +2,16 @@ import { vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
 import { describeRetainedData } from '../../cluster/etcd/retained-data.ts';
 import { runFacts } from '../../cluster/kubelet/leftovers.ts';
 import { bootstrapPath } from '../../cluster/kubelet/names.ts';
-import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeOverride, findLeftoverOverrides } from '../../overrides/leftovers.ts';
 import { describePause, findLeftoverPauses } from '../../run/remediators/leftovers.ts';
-import { type FindingDefinition, type Occurrence, occurrencesOf, onEachMaster } from '../definition.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  type Occurrence,
+  occurrencesOf,
+  onEachMaster,
+} from '../definition.ts';
 
 /** Findings about leftovers from terminated runs. */
 export const leftoverFindings = {
@@ -122,18 +128,12 @@ export const leftoverFindings = {
 
 /** If the open runs are unknown, apparent leftovers may belong to a run that is still open. */
 function leftBehind(find: FindingDefinition['find']): FindingDefinition['find'] {
-  return (context) => {
-    const { open } = context;
-    const found = occurrencesOf(find, context);
-    if (open.known) return found;
-    const caveat = {
-      fact: `could not determine whether the run is still open: ${open.why}`,
-      source: open.source,
-    };
-    return found.map((one) => downgrade(one, caveat));
-  };
+  return (context) => occurrencesOf(find, context).map((found) => downgradeIfUncertain(found, context.open));
 }
 
-function downgrade({ remedy: _, ...found }: Occurrence, caveat: Evidence): Occurrence {
-  return { ...found, severity: 'info', evidence: [...found.evidence, caveat] };
+function downgradeIfUncertain(found: Occurrence, open: DiagnosisContext['open']): Occurrence {
+  if (open.known) return found;
+  const { remedy: _, ...rest } = found;
+  const fact = `could not determine whether the run is still open: ${open.why}`;
+  return { ...rest, severity: 'info', evidence: [...found.evidence, { fact, source: open.source }] };
 }

@@ -45,8 +45,7 @@ export const podFindings = {
 } satisfies Record<string, FindingDefinition>;
 
 function failing({ master }: ObservedMaster, fault: FailingPod['fault']): FailingPod[] {
-  const log = valueOf(master.kubeletLog);
-  return (log?.failingPods ?? []).filter((pod) => pod.fault === fault);
+  return (valueOf(master.kubeletLog)?.failingPods ?? []).filter((pod) => pod.fault === fault);
 }
 
 function evidenceOf(observed: ObservedMaster, fault: FailingPod['fault']): Occurrence['evidence'] {

@@ -1,5 +1,4 @@
 import type { Message, NotifierKind } from '../notification.ts';
-import { forJsonWebhook } from './json.ts';
 import { forPagerDuty } from './pagerduty.ts';
 import { forSlack } from './slack.ts';
 import { forTeams } from './teams.ts';
@@ -12,3 +11,9 @@ export const payloadBuilders: Record<NotifierKind, (message: Message, secret: st
     pagerduty: forPagerDuty,
     json: forJsonWebhook,
   };
+
+/** A flat object with the fields listed in docs/notifications.md. External programs depend on them. */
+function forJsonWebhook({ run, ...message }: Message): object {
+  const { runbook, workflowId, runId, status } = run ?? {};
+  return { ...message, runbook, workflow: workflowId, run: runId, status };
+}

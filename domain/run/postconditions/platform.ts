@@ -1,5 +1,5 @@
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import type { ClusterOperator, StaticPodOperator } from '../../cluster/platform-view.ts';
+import type { ClusterOperator, OperatorPods, StaticPodOperator } from '../../cluster/platform-view.ts';
 import { existing, type Reading, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import {
@@ -24,7 +24,7 @@ export function verifyPlatformOperators(
   const master = masters.find(({ name }) => name === node);
   return evaluatePostconditions([
     ...(master
-      ? podPostconditions(master.operatorPods)
+      ? applicable(master.operatorPods, 'the guard and installer pods', podPostconditions)
       : [unreadable('the node', `${node} was not inspected`)]),
     ...applicable(platform.operators, 'the static-pod operators', (operators) =>
       operators.flatMap((operator) => operatorPostconditions(operator, node)),
@@ -99,18 +99,12 @@ function applicable<T>(
   return reading.value === 'none' ? [] : judge(reading.value);
 }
 
-function podPostconditions(reading: Observation['masters'][number]['operatorPods']): Postcondition[] {
-  if (!reading.known) return [unreadable('the guard and installer pods', reading.why)];
-  const { guards, unacknowledged } = reading.value;
+function podPostconditions({ guards, unacknowledged }: OperatorPods): Postcondition[] {
+  const unready = guards.filter(({ ready }) => !ready).map(({ name }) => name);
+  const waiting = unacknowledged.map(({ name, createdAt }) => `${name} since ${createdAt}`);
   return [
-    claim(
-      'every guard pod on the node is ready',
-      guards.filter(({ ready }) => !ready).map(({ name }) => name),
-    ),
-    claim(
-      'no installer pod on the node is waiting for the kubelet',
-      unacknowledged.map(({ name, createdAt }) => `${name} since ${createdAt}`),
-    ),
+    claim('every guard pod on the node is ready', unready),
+    claim('no installer pod on the node is waiting for the kubelet', waiting),
   ];
 }
 

@@ -1,12 +1,6 @@
+import { fieldsOf } from '../../approvals/input.ts';
 import type { Remediator } from '../../cluster/platform-view.ts';
 import { valueAt } from '../../overrides/annotation.ts';
-
-interface UnhealthyNode {
-  name?: unknown;
-  remediations?: unknown;
-  /** When set, the remediation is being withdrawn. */
-  conditionsHealthyTimestamp?: unknown;
-}
 
 /**
  * The nodes that a NodeHealthCheck has started to remediate: a list or, in older operators, a map keyed by name. A
@@ -15,13 +9,14 @@ interface UnhealthyNode {
 export function remediatedBy(kind: Remediator['kind'], object: unknown): string[] {
   if (kind !== 'NodeHealthCheck') return [];
   const listed = valueAt(object, ['status', 'unhealthyNodes']);
-  const nodes = Array.isArray(listed) ? (listed as (UnhealthyNode | null)[]) : [];
+  const started = Array.isArray(listed) ? listed.filter(hasStarted) : [];
   const older = valueAt(object, ['status', 'inFlightRemediations']);
-  return [...nodes.filter(hasStarted).map((node) => node?.name), ...Object.keys(older ?? {})].filter(isName);
+  return [...started.map((node) => valueAt(node, ['name'])), ...Object.keys(older ?? {})].filter(isName);
 }
 
-function hasStarted(node: UnhealthyNode | null): boolean {
-  const { remediations, conditionsHealthyTimestamp } = node ?? {};
+/** Once `conditionsHealthyTimestamp` is set, the remediation is being withdrawn. */
+function hasStarted(node: unknown): boolean {
+  const { remediations, conditionsHealthyTimestamp } = fieldsOf(node) ?? {};
   return Array.isArray(remediations) && remediations.length > 0 && conditionsHealthyTimestamp === undefined;
 }
 

@@ -61,7 +61,11 @@ export function pausesIn(
 export function remediatorsToPause(remediators: readonly Remediator[] = []): PlannedRemediator[] {
   return remediators
     .filter(({ coversMasters, paused, pausedBy }) => coversMasters && (!paused || pausedBy !== undefined))
-    .map(({ kind, namespace, name, pausedBy }) => ({ kind, namespace, name, ...(pausedBy && { pausedBy }) }));
+    .map(toParameter);
+}
+
+function toParameter({ kind, namespace, name, pausedBy }: Remediator): PlannedRemediator {
+  return { kind, namespace, name, ...(pausedBy === undefined ? {} : { pausedBy }) };
 }
 
 export function remediatorName({ kind, namespace, name }: Omit<PlannedRemediator, 'pausedBy'>): string {

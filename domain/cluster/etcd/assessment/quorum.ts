@@ -12,7 +12,6 @@ export interface VoterCount {
   healthy: number;
 }
 
-/** Describes how a change affects quorum, before and after. */
 export function describeQuorumImpact(now: VoterCount, change: 'remove' | 'removed' | 'keep'): string[] {
   const lines = [`Now: ${describeVoterCount(now)}`];
   if (change === 'remove') {

@@ -75,7 +75,6 @@ function healthyHost(observed: ObservedKubelet): string | undefined {
     : undefined;
 }
 
-/** The node's disk is writable and the API server responded to it. */
 export function isHostHealthy({ kubelet, observation }: ObservedKubelet): boolean {
   const responded = kubelet.bootstrap.accepted !== 'unknown' || kubelet.identity.accepted !== 'unknown';
   return responded && kubelet.disk.writable && valueOf(observation.api) !== undefined;
