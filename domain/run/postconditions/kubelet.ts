@@ -35,6 +35,7 @@ export function runningPostconditions(
   { kubelet: { unit, nodeTime }, node }: Pick<VerificationObservation, 'kubelet' | 'node'>,
   { since }: RestartInfo,
 ): Postcondition[] {
+  const status = node.readyReason === '' ? node.ready : `${node.ready} (${node.readyReason})`;
   return [
     {
       claim: 'the kubelet is running',
@@ -49,10 +50,7 @@ export function runningPostconditions(
         ? undefined
         : `last renewed ${node.leaseRenewedAt ?? 'never'}`,
     },
-    {
-      claim: 'the Node is Ready',
-      fault: node.ready === 'True' ? undefined : `${node.ready} (${node.readyReason})`,
-    },
+    { claim: 'the Node is Ready', fault: node.ready === 'True' ? undefined : status },
   ];
 }
 
