@@ -9,7 +9,7 @@ export function unhealthy(
   what: string,
   severityOf: (master: MasterObservation, context: DiagnosisContext) => Occurrence['severity'] = () =>
     'critical',
-) {
+): (context: DiagnosisContext) => Occurrence[] {
   return onEachMaster(({ master }, context) => {
     const reading = master[part];
     // A master that could not be inspected is a separate finding.

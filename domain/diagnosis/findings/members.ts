@@ -1,4 +1,3 @@
-import type { FaultKind } from '../../cluster/etcd/assessment/fault.ts';
 import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
 import { dataCorruptSignals, dataLostSignals } from '../../cluster/etcd/assessment/signals.ts';
 import type { EtcdAlarm, EtcdObservation, MemberStatus } from '../../cluster/etcd/observation.ts';
@@ -101,14 +100,18 @@ export function lacksLeader({ view }: ObservedMember): boolean {
 }
 
 /** A data fault shown by the member's log and files. Healthy members are skipped. */
-export function dataFaultOf({ name, health, host }: ObservedMember) {
+export function dataFaultOf({ name, health, host }: ObservedMember): DataFault | undefined {
   if (!host || valueOf(health)?.healthy) return undefined;
   const master = { name, host };
   const [lost, corrupt] = [dataLostSignals({ master }), dataCorruptSignals({ master })];
   const evidence = [...lost, ...corrupt].map(({ fact, source }) => ({ fact, source }));
   if (evidence.length === 0) return undefined;
-  const cause: FaultKind = lost.length > 0 ? 'data-lost' : 'data-corrupt';
-  return { cause, evidence };
+  return { cause: lost.length > 0 ? 'data-lost' : 'data-corrupt', evidence };
+}
+
+interface DataFault {
+  cause: 'data-lost' | 'data-corrupt';
+  evidence: Evidence[];
 }
 
 /**
