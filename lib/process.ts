@@ -108,6 +108,15 @@ export function killGroup(pid: number | undefined, signal: NodeJS.Signals = 'SIG
   }
 }
 
+/** A process of another user counts as alive. */
+export function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ESRCH';
+  }
+}
+
 function asError(reason: unknown): Error {
   return reason instanceof Error ? reason : new Error('aborted');
 }

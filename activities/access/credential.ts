@@ -26,9 +26,7 @@ export async function checkCredential({ name, api }: ClusterConnection): Promise
 /** An unreadable file is reported by the API check. */
 function certificateValidity({ kubeconfig, context }: ClusterConnection['api']): Validity | undefined {
   try {
-    const config = loadKubeconfig(kubeconfig);
-    if (context !== undefined) config.setCurrentContext(context);
-    const { certData, certFile } = config.getCurrentUser() ?? {};
+    const { certData, certFile } = loadKubeconfig(kubeconfig, context).getCurrentUser() ?? {};
     const pem = certData ? Buffer.from(certData, 'base64') : certFile && readFileSync(certFile);
     if (!pem) return undefined;
     const { validFromDate, validToDate } = new X509Certificate(pem);

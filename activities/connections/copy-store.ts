@@ -1,4 +1,4 @@
-import { type FileHandle, lstat, open, readdir, readFile, rm } from 'node:fs/promises';
+import { lstat, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   copyName,
@@ -65,7 +65,7 @@ export async function newCopy(
   const prefix = join(directory, partPrefix(key));
   const file = await stageFile(partPath(prefix), 0o600);
   return {
-    write: (bytes) => writeAll(file.handle, bytes),
+    write: (bytes) => file.handle.appendFile(bytes),
     async finish(record) {
       // The record must never describe data that is not on disk.
       await file.handle.sync();
@@ -101,8 +101,4 @@ async function removeUnfinished(directory: string, key: Pick<CopyRecord, 'cluste
   const names = await readdir(directory);
   const old = names.filter((name) => name.startsWith(`${partPrefix(key)}.`) && name.endsWith('.part'));
   await Promise.all(old.map((name) => rm(join(directory, name), { force: true })));
-}
-
-export async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at)).bytesWritten;
 }

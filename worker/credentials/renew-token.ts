@@ -1,8 +1,12 @@
 import { type FileHandle, readFile, realpath, stat } from 'node:fs/promises';
 import { canI } from '../../activities/cluster/read-permissions.ts';
-import { createBudget } from '../../activities/connections/api/budget.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
-import { type EmbeddedToken, readJwt, tokenIn } from '../../activities/connections/api/own-token.ts';
+import {
+  type EmbeddedToken,
+  readEmbeddedToken,
+  readJwt,
+  tokenIn,
+} from '../../activities/connections/api/own-token.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
 import { isDueForRenewal, type OwnToken } from '../../domain/cluster/own-token.ts';
@@ -18,22 +22,19 @@ const ABANDONED_MS = 10 * 60_000;
  * the token now in the file, or undefined if the file has no renewable token.
  */
 export async function renewToken(
-  { kubeconfig, context }: ClusterConnection['api'],
+  api: ClusterConnection['api'],
   signal: AbortSignal,
 ): Promise<{ token: OwnToken; renewed: boolean } | undefined> {
-  const seen = await readFile(kubeconfig).then(
-    (bytes) => tokenIn(bytes, context),
-    () => undefined,
-  );
+  const seen = await readEmbeddedToken(api);
   if (!seen || seen.boundTo !== undefined) return undefined;
   const needsRenewal = isDueForRenewal(seen, new Date().toISOString());
-  const path = await realpath(kubeconfig);
+  const path = await realpath(api.kubeconfig);
   // Create the file first, so that no token is issued if disk space or permissions are missing.
   // It also locks out other workers that share the kubeconfig.
   await using file = needsRenewal ? await claimFile(`${path}.renewing`, 0o600, ABANDONED_MS) : undefined;
   if (!file) return { token: seen, renewed: false };
   await takeOwnership(file.handle, path);
-  const fresh = await replaceToken({ path, context, signal }, seen, file);
+  const fresh = await replaceToken({ path, context: api.context, signal }, seen, file);
   return { token: fresh ?? seen, renewed: fresh !== undefined };
 }
 
@@ -101,11 +102,6 @@ async function withApi<T>(
   { path: kubeconfig, context, signal }: KubeconfigTarget,
   work: (api: Kubernetes) => Promise<T>,
 ): Promise<T> {
-  const named = context === undefined ? {} : { context };
-  const api = await connectKubernetes({ kubeconfig, ...named, signal, budget: createBudget() });
-  try {
-    return await work(api);
-  } finally {
-    api.close();
-  }
+  using api = await connectKubernetes({ kubeconfig, context, signal });
+  return await work(api);
 }

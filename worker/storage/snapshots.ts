@@ -4,7 +4,7 @@ import { link, open, readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { ReadableStream as NodeReadableStream } from 'node:stream/web';
 import { Decrypter } from 'age-encryption';
-import { digestOf, listCopies, type StoredCopy, writeAll } from '../../activities/connections/copy-store.ts';
+import { digestOf, listCopies, type StoredCopy } from '../../activities/connections/copy-store.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { stageFile } from '../../lib/atomic-file.ts';
 
@@ -44,7 +44,7 @@ export async function checkCopy(copy: StoredCopy, identities: string[] = []): Pr
  */
 export async function decryptCopy(copy: StoredCopy, identities: string[], to: string): Promise<void> {
   await using file = await stageFile(`${to}.part`, 0o600);
-  const faults = await decrypt(copy, identities, (bytes) => writeAll(file.handle, bytes));
+  const faults = await decrypt(copy, identities, (bytes) => file.handle.appendFile(bytes));
   if (faults.length > 0) throw new Error(faults.join('; '));
   await file.handle.sync();
   // Unlike a rename, a link never overwrites `to`.
@@ -115,11 +115,7 @@ function createTrailerCheck(): { update(chunk: Uint8Array): void; matches(): boo
 }
 
 async function headOf(path: string): Promise<string> {
-  const file = await open(path, 'r');
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(64), 0, 64, 0);
-    return buffer.toString('latin1', 0, bytesRead);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r');
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(64), 0, 64, 0);
+  return buffer.toString('latin1', 0, bytesRead);
 }

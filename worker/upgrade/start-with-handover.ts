@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { Client } from '@temporalio/client';
+import { isAlive } from '../../lib/process.ts';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { runbookQueue } from '../../workflows/messages.ts';
 import type { Logger } from '../logger.ts';
@@ -120,13 +121,7 @@ function wasOnThisHost(identity: string): boolean {
   const [, host, pid] = /^cpr-worker\/([^/]+)\/(\d+)/.exec(identity) ?? [];
   if (host !== hostname()) return false;
   // A restarted container reuses the PID.
-  if (Number(pid) === process.pid) return true;
-  try {
-    process.kill(Number(pid), 0);
-    return false;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
-  }
+  return Number(pid) === process.pid || !isAlive(Number(pid));
 }
 
 function otherVersionWarning(stuck: readonly OpenRun[], others: readonly string[]): string {

@@ -1,6 +1,5 @@
 import type { ClusterConnection } from '../cluster.ts';
 import type { NodeTransport } from '../node/transport.ts';
-import { createBudget } from './budget.ts';
 import type { FallbackRoute } from './failover.ts';
 import { connectKubernetes, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
 
@@ -25,19 +24,10 @@ export async function withApi<T>(
     signal?: AbortSignal | undefined;
   },
   work: (api: Kubernetes) => Promise<T>,
-  options: Omit<Partial<ConnectOptions>, 'signal'> = {},
+  options: Omit<ConnectOptions, 'signal'> = {},
 ): Promise<T> {
-  const { cluster, transport, signal } = access;
-  const api = await connectTo(cluster, transport, {
-    budget: createBudget(),
-    ...(signal && { signal }),
-    ...options,
-  });
-  try {
-    return await work(api);
-  } finally {
-    api.close();
-  }
+  using api = await connectTo(access.cluster, access.transport, { signal: access.signal, ...options });
+  return await work(api);
 }
 
 /**
@@ -48,7 +38,7 @@ export function connectTo(
   cluster: ClusterConnection,
   { dial }: Pick<NodeTransport, 'dial'>,
   options: ConnectOptions,
-): Promise<Kubernetes> {
+): Promise<Kubernetes & Disposable> {
   if (!dial) return connectKubernetes({ ...cluster.api, ...options });
   const masters = Object.keys(cluster.masters).map((name) => ({ name, dial: () => dial(name, API_PORT) }));
   return connectKubernetes({ ...cluster.api, ...options, masters, memory: routeCacheFor(cluster) });

@@ -2,6 +2,7 @@ import { sleep } from '../../../lib/wait.ts';
 import { messageOf } from '../../failure.ts';
 import { redact } from '../../redact.ts';
 import { BudgetExceeded } from './budget.ts';
+import { fieldsIn } from './kubernetes-errors.ts';
 import type { ApiRoute } from './route.ts';
 import { anyMediaType, type ApiCall, type ApiResponse, type CallLimits, sendCall } from './send-call.ts';
 
@@ -161,12 +162,7 @@ function isFromProxy({ status, text }: ApiResponse, { accept }: ApiCall): boolea
   if (status >= 300 && status < 500) return false;
   // Avoid parsing large lists twice.
   if (status < 300) return accept !== anyMediaType && !text.trimStart().startsWith('{');
-  try {
-    const { kind } = JSON.parse(text) as { kind?: unknown };
-    return kind !== 'Status';
-  } catch {
-    return true;
-  }
+  return fieldsIn(text)['kind'] !== 'Status';
 }
 
 function nameOf({ master, address }: ApiRoute): string {

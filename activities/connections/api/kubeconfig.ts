@@ -20,10 +20,13 @@ export interface ApiTarget {
 }
 
 /** Also accepts UTF-16, which `oc config view --raw > file` writes in PowerShell. */
-export function loadKubeconfig(path: string): KubeConfig {
+export function loadKubeconfig(path: string, context?: string): KubeConfig {
   const config = new KubeConfig();
   config.loadFromString(decodeTextFile(readFileSync(path)));
   config.makePathsAbsolute(dirname(path));
+  if (context === undefined) return config;
+  if (!config.getContextObject(context)) throw new Error(`context ${context} not found`);
+  config.setCurrentContext(context);
   return config;
 }
 
@@ -36,11 +39,7 @@ export async function readKubeconfig(
   { context, keep = false }: { context?: string | undefined; keep?: boolean | undefined } = {},
 ): Promise<ApiTarget> {
   try {
-    const config = loadKubeconfig(kubeconfig);
-    if (context !== undefined) {
-      if (!config.getContextObject(context)) throw new Error(`context ${context} not found`);
-      config.setCurrentContext(context);
-    }
+    const config = loadKubeconfig(kubeconfig, context);
     const cluster = config.getCurrentCluster();
     const server = cluster?.server;
     if (!server) throw new Error('the current context has no cluster');

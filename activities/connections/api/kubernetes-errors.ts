@@ -1,3 +1,4 @@
+import { fieldsOf } from '../../../domain/approvals/input.ts';
 import { failure, messageOf } from '../../failure.ts';
 
 /** The object is missing or changed since it was read. Callers handle both, so neither escapes an activity. */
@@ -9,7 +10,8 @@ export interface ApiStatusError extends Error {
 
 /** Converts an API server error response to an error. */
 export function errorFromStatus(what: string, status: number, text: string): Error {
-  const description = `${what}: ${status} ${statusMessage(text)}`;
+  const { message } = fieldsIn(text);
+  const description = `${what}: ${status} ${typeof message === 'string' ? message : text.slice(0, 200)}`;
   if (status === 401 || status === 403) return failure('ApiForbidden', description);
   if (status === 422 && isPatchConflict(text))
     return Object.assign(new Error(messageOf(description)), { status: 409 });
@@ -44,30 +46,21 @@ export function isConnectionReset(error: unknown): boolean {
  * "Invalid" without causes; for an invalid object it lists the causes.
  */
 function isPatchConflict(text: string): boolean {
-  try {
-    const { reason, details } = JSON.parse(text) as { reason?: unknown; details?: { causes?: unknown } };
-    return reason === 'Invalid' && details?.causes === undefined;
-  } catch {
-    return false;
-  }
+  const { reason, details } = fieldsIn(text);
+  return reason === 'Invalid' && fieldsOf(details)?.['causes'] === undefined;
 }
 
 function namesObject(text: string): boolean {
-  try {
-    const { reason, details } = JSON.parse(text) as { reason?: unknown; details?: { name?: unknown } };
-    return reason === 'NotFound' && typeof details?.name === 'string' && details.name !== '';
-  } catch {
-    return false;
-  }
+  const { reason, details } = fieldsIn(text);
+  const name = fieldsOf(details)?.['name'];
+  return reason === 'NotFound' && typeof name === 'string' && name !== '';
 }
 
-/** The message of a Status object, or else the start of the response body. */
-function statusMessage(text: string): string {
+/** The fields of the Status object in an error response. A proxy's error page has none. */
+export function fieldsIn(text: string): Record<string, unknown> {
   try {
-    const { message } = JSON.parse(text) as { message?: unknown };
-    if (typeof message === 'string') return message;
+    return fieldsOf(JSON.parse(text)) ?? {};
   } catch {
-    // A proxy's error page.
+    return {};
   }
-  return text.slice(0, 200);
 }

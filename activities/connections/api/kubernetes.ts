@@ -1,5 +1,5 @@
 import { failure } from '../../failure.ts';
-import type { Budget } from './budget.ts';
+import { type Budget, createBudget } from './budget.ts';
 import { createFailover, type FallbackRoute, reasonOf } from './failover.ts';
 import { type ApiTarget, readKubeconfig } from './kubeconfig.ts';
 import { errorFromStatus } from './kubernetes-errors.ts';
@@ -43,12 +43,12 @@ export interface Kubernetes {
 
 export interface KubernetesOptions {
   kubeconfig: string;
-  context?: string;
-  budget: Budget;
+  context?: string | undefined;
+  budget?: Budget;
   /** Lets the next observation reuse the connections. Not for writes, because a lost write is not resent. */
   keep?: boolean;
   /** Aborts all open calls. */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /** Per call. */
   timeoutMs?: number;
   /** Fallbacks, tried in this order if the endpoint does not respond. */
@@ -59,22 +59,14 @@ export interface KubernetesOptions {
 
 const CALL_TIMEOUT_MS = 5000;
 
-export async function connectKubernetes(options: KubernetesOptions): Promise<Kubernetes> {
-  const { budget, signal, timeoutMs = CALL_TIMEOUT_MS, memory } = options;
+export async function connectKubernetes(options: KubernetesOptions): Promise<Kubernetes & Disposable> {
+  const { budget = createBudget(), signal, timeoutMs = CALL_TIMEOUT_MS, memory } = options;
   const target = await readKubeconfig(options.kubeconfig, options);
   const limits = { budget, timeoutMs, signal };
   const failover = createFailover(routesTo(target, options.masters), limits, memory?.recall(), memory?.note);
   let offset = 0;
-  async function call<T>(
-    method: string,
-    path: string,
-    body?: unknown,
-    {
-      changes = method !== 'GET',
-      ...form
-    }: Partial<Pick<ApiCall, 'changes' | 'accept' | 'contentType'>> = {},
-  ): Promise<T> {
-    const text = await sendForText({ method, path, body, changes, ...form });
+  async function call<T>(method: string, path: string, body?: unknown, form?: Partial<ApiCall>): Promise<T> {
+    const text = await sendForText({ method, path, body, changes: method !== 'GET', ...form });
     return parseJson(text, nameOf(method, path)) as T;
   }
 
@@ -115,6 +107,7 @@ export async function connectKubernetes(options: KubernetesOptions): Promise<Kub
     delete: (path, body) => call('DELETE', path, body),
     clockOffsetMs: () => offset,
     close: () => failover.close(),
+    [Symbol.dispose]: () => failover.close(),
   };
 }
 

@@ -13,13 +13,14 @@ export interface EmbeddedToken extends OwnToken {
 }
 
 /** Undefined if the credential is managed externally or never expires, or if the file is unreadable. */
-export async function readOwnToken({
-  kubeconfig,
-  context,
-}: ClusterConnection['api']): Promise<OwnToken | undefined> {
-  const bytes = await readFile(kubeconfig).catch(() => undefined);
-  const token = bytes && tokenIn(bytes, context);
+export async function readOwnToken(api: ClusterConnection['api']): Promise<OwnToken | undefined> {
+  const token = await readEmbeddedToken(api);
   return token && { account: token.account, from: token.from, until: token.until };
+}
+
+export async function readEmbeddedToken(api: ClusterConnection['api']): Promise<EmbeddedToken | undefined> {
+  const bytes = await readFile(api.kubeconfig).catch(() => undefined);
+  return bytes && tokenIn(bytes, api.context);
 }
 
 interface Kubeconfig {

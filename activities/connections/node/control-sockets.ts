@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isAlive } from '../../../lib/process.ts';
 
 /** A Unix socket path is limited to 107 bytes, and ssh adds 17 for a temporary name. */
 const HASH_CHARACTERS = 24;
@@ -115,14 +116,5 @@ function sweep(parent: string): void {
     } catch {
       // It belongs to another user.
     }
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }

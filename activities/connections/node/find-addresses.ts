@@ -11,7 +11,6 @@ export type FindAddresses = (node: string, signal?: AbortSignal) => Promise<stri
 
 /** Each address costs a connection attempt. */
 const MAX_ADDRESSES = 3;
-const CALL_TIMEOUT_MS = 5000;
 /** Four calls are needed. The rest allow failover through one of three masters if the endpoint is also down. */
 const limits = { apiCalls: 30, bytes: 8 * 1024 * 1024 };
 
@@ -31,7 +30,7 @@ export function findAddressesInCluster(
           const own = machines.filter((machine) => machine.status?.nodeRef?.name === node);
           return [status, ...own.map((machine) => machine.status)].flatMap((one) => one?.addresses ?? []);
         },
-        { budget: createBudget(limits), timeoutMs: CALL_TIMEOUT_MS },
+        { budget: createBudget(limits) },
       );
       // The API accepts any text as an address, and ssh passes it to a shell if a ProxyCommand is configured.
       const internal = addresses.flatMap(({ type, address = '' }) =>

@@ -14,13 +14,8 @@ export async function withoutHostKey(
     runBounded(argv, '', { timeoutMs: 10_000, stdoutBytes: 100_000, signal });
   // Worker nodes use the SSH settings of the first master.
   const [master = ''] = Object.keys(masters);
-  const { code, stdout, stderr } = await run(
-    'ssh',
-    '-G',
-    ...(ssh.config ? ['-F', ssh.config] : []),
-    '--',
-    master,
-  );
+  const config = ssh.config ? ['-F', ssh.config] : [];
+  const { code, stdout, stderr } = await run('ssh', '-G', ...config, '--', master);
   if (code !== 0) throw new Error(`ssh -G failed: ${lastLine(stderr)}`);
   if (/^knownhostscommand /m.test(stdout)) return [];
   // ssh prints the paths unquoted, and one may contain spaces.

@@ -52,7 +52,17 @@ export async function sendToMaster(
   const deadline = Date.now() + limits.timeoutMs;
   const attempt = async (address: string) => {
     const timeoutMs = Math.max(deadline - Date.now(), 1);
-    const { end, begun } = await sendAndWatch(address, { ...limits, timeoutMs }, sendTo);
+    const { take } = limits;
+    let taken = false;
+    const watched = take && {
+      take: (chunk: Buffer) => {
+        taken = true;
+        return take(chunk);
+      },
+    };
+    const end = await sendTo(address, { ...limits, timeoutMs, ...watched });
+    // A script prints its start marker before it does anything else.
+    const begun = taken || /^@@cpr-begin /m.test(end.stdout);
     const isThere = begun && !isOtherMachine(end);
     const isElsewhere = !isThere && (begun || hasNoResponse(end));
     if (isThere || isElsewhere) addresses.note(node, address, isThere);
@@ -74,24 +84,6 @@ export async function sendToMaster(
 function reasonOf(end: CommandResult): string {
   if (isOtherMachine(end)) return 'a different machine responded';
   return lastLine(end.stderr) || (end.cut ?? 'no response');
-}
-
-/** A script prints its start marker before it does anything else. */
-async function sendAndWatch(
-  address: string,
-  limits: CommandLimits,
-  sendTo: SendTo,
-): Promise<{ end: CommandResult; begun: boolean }> {
-  const { take } = limits;
-  let taken = false;
-  const watched = take && {
-    take: (chunk: Buffer) => {
-      taken = true;
-      return take(chunk);
-    },
-  };
-  const end = await sendTo(address, { ...limits, ...watched });
-  return { end, begun: taken || /^@@cpr-begin /m.test(end.stdout) };
 }
 
 /** 255 is the exit code of ssh itself. Any other code, such as from a denied sudo, comes from the right machine. */

@@ -7,9 +7,8 @@ export type ScriptResult =
   | { state: 'ended'; verdict: ScriptVerdict; values: Record<string, string> };
 
 /** `busy`: another script holds the node's lock. `unknown`: the script could not determine the state it needs. */
-export type ScriptVerdict = 'ok' | 'failed' | 'precondition' | 'busy' | 'unknown';
-
-const verdicts: readonly string[] = ['ok', 'failed', 'precondition', 'busy', 'unknown'];
+const verdicts = ['ok', 'failed', 'precondition', 'busy', 'unknown'] as const;
+export type ScriptVerdict = (typeof verdicts)[number];
 
 export interface Marker {
   runId: string;
@@ -25,16 +24,15 @@ export interface Marker {
 export function readResult(output: string, marker: Marker): ScriptResult {
   const call = `${marker.runId} ${marker.step} ${marker.nonce}`;
   const lines = output.split('\n').map((line) => line.replace(/\r$/, ''));
-  const ended = lines.filter((line) => line.startsWith(`@@cpr-result ${call} `));
-  if (ended.length === 0) {
+  const prefix = `@@cpr-result ${call} `;
+  const [first, duplicate] = lines.filter((line) => line.startsWith(prefix));
+  if (first === undefined)
     return { state: lines.includes(`@@cpr-begin ${call}`) ? 'unfinished' : 'not-begun' };
-  }
-  const [verdict = '', encoded = '', ...more] = (ended[0] ?? '')
-    .slice(`@@cpr-result ${call} `.length)
-    .split(' ');
+  const [written, encoded = '', ...more] = first.slice(prefix.length).split(' ');
+  const verdict = verdicts.find((known) => known === written);
   const values = readValues(encoded);
   // A duplicate or malformed result counts as no result.
-  if (ended.length > 1 || more.length > 0 || !isVerdict(verdict) || values === undefined) {
+  if (duplicate !== undefined || more.length > 0 || verdict === undefined || values === undefined) {
     return { state: 'unfinished' };
   }
   return { state: 'ended', verdict, values };
@@ -52,8 +50,4 @@ function readValues(encoded: string): Record<string, string> | undefined {
     values[key] = pair.slice(at + 1);
   }
   return values;
-}
-
-function isVerdict(text: string): text is ScriptVerdict {
-  return verdicts.includes(text);
 }

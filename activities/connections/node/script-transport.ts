@@ -46,7 +46,7 @@ export function createScriptTransport(
       timeoutMs: call.timeoutMs ?? SCRIPT_TIMEOUT_MS,
       silentMs: START_TIMEOUT_MS,
       ...output,
-      ...(call.signal ? { signal: call.signal } : {}),
+      signal: call.signal,
     }).catch((error: Error) => {
       call.signal?.throwIfAborted();
       // For a stream, this is the consumer's error.
@@ -57,12 +57,8 @@ export function createScriptTransport(
   return {
     async run(call) {
       const marker = markerFor(cluster, call);
-      return valuesOrThrow(
-        await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES }),
-        marker,
-        call.node,
-        by,
-      );
+      const end = await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES });
+      return valuesOrThrow(end, marker, call.node, by);
     },
     async stream(call) {
       const marker = markerFor(cluster, call);

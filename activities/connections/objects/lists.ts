@@ -1,6 +1,6 @@
 import { failure } from '../../failure.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
-import type { ObjectMeta } from './objects.ts';
+import type { ObjectList, ObjectMeta } from './objects.ts';
 
 /** Lists objects, either in full or as table rows. */
 
@@ -17,15 +17,17 @@ export interface ListQuery {
   resourceVersion?: '0';
 }
 
-interface Page<T> {
-  metadata?: { continue?: string };
-  items?: T[];
+/** One page of a list: full objects or table rows. */
+interface Page<T> extends ObjectList<T> {
+  columnDefinitions?: { name?: string }[];
+  rows?: { cells?: unknown[]; object?: { metadata?: ObjectMeta } }[];
 }
 
 /** Returns all pages or throws, because objects on a missing page would appear deleted. */
 export async function listAll<T>(api: Kubernetes, path: string, query: ListQuery, max: number): Promise<T[]> {
-  const pages = await allPages<Page<T>>(api, path, { query, max });
-  return pages.flatMap(({ items = [] }) => items);
+  const pages: T[][] = [];
+  for await (const items of pagesOf<T>(api, path, query, max)) pages.push(items);
+  return pages.flat();
 }
 
 /** Yields one page at a time, for lists too large to hold in memory. */
@@ -35,7 +37,7 @@ export async function* pagesOf<T>(
   query: ListQuery,
   max: number,
 ): AsyncGenerator<T[]> {
-  for await (const { items = [] } of eachPage<Page<T>>(api, path, { query, max })) yield items;
+  for await (const { items = [] } of eachPage<T>(api, path, query, max)) yield items;
 }
 
 /** One row of `kubectl get -o wide`, keyed by lowercase column name. Empty cells are undefined. */
@@ -52,11 +54,6 @@ export interface TableView<T> {
   withMetadata?: true;
 }
 
-interface TablePage<T> extends Page<T> {
-  columnDefinitions?: { name?: string }[];
-  rows?: { cells?: unknown[]; object?: { metadata?: ObjectMeta } }[];
-}
-
 /** Requests a table, with full objects as the fallback. */
 const asTable = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 /** Beyond this many, abnormal objects keep only their row data, so that no fault makes an observation huge. */
@@ -71,7 +68,8 @@ export async function listAsTable<T extends { metadata?: ObjectMeta }>(
   max: number,
 ): Promise<T[]> {
   const shown = { ...query, includeObject: view.withMetadata ? 'Metadata' : 'None' };
-  const pages = await allPages<TablePage<T>>(api, path, { query: shown, max, accept: asTable });
+  const pages: Page<T>[] = [];
+  for await (const page of eachPage<T>(api, path, shown, max, asTable)) pages.push(page);
   const objects = pages.map((page) => page.items ?? objectsIn(page, view));
   if (objects.some((of) => of === undefined)) return listAll(api, path, query, max);
   const all = objects.flatMap((of) => of ?? []);
@@ -87,17 +85,14 @@ export async function listAsTable<T extends { metadata?: ObjectMeta }>(
 
 /** Reads one object as a table row, or in full if it is abnormal. */
 export async function readAsTable<T>(api: Kubernetes, path: string, view: TableView<T>): Promise<T> {
-  const response = await api.get<TablePage<T>>(path, { includeObject: 'None' }, asTable);
+  const response = await api.get<Page<T>>(path, { includeObject: 'None' }, asTable);
   if (response.columnDefinitions === undefined) return response as T;
   const [object] = objectsIn(response, view) ?? [];
   return object !== undefined && view.isRowSufficient(object) ? object : api.get<T>(path);
 }
 
 /** Undefined when the table lacks a column. */
-function objectsIn<T>(
-  { columnDefinitions = [], rows = [] }: TablePage<T>,
-  view: TableView<T>,
-): T[] | undefined {
+function objectsIn<T>({ columnDefinitions = [], rows = [] }: Page<T>, view: TableView<T>): T[] | undefined {
   const names = columnDefinitions.map(({ name = '' }) => name.toLowerCase());
   if (!view.columns.every((column) => names.includes(column))) return undefined;
   return rows.map(({ cells = [], object }) => {
@@ -122,34 +117,18 @@ async function readFull<T extends { metadata?: ObjectMeta }>(
   return found;
 }
 
-async function allPages<P extends AnyPage>(
+async function* eachPage<T>(
   api: Kubernetes,
   path: string,
-  request: PageRequest,
-): Promise<P[]> {
-  const pages: P[] = [];
-  for await (const page of eachPage<P>(api, path, request)) pages.push(page);
-  return pages;
-}
-
-type AnyPage = Page<unknown> & { rows?: unknown[] };
-
-interface PageRequest {
-  query: object;
-  max: number;
-  accept?: string;
-}
-
-async function* eachPage<P extends AnyPage>(
-  api: Kubernetes,
-  path: string,
-  { query, max, accept }: PageRequest,
-): AsyncGenerator<P> {
+  query: object,
+  max: number,
+  accept?: string,
+): AsyncGenerator<Page<T>> {
   let count = 0;
   let next = '';
   do {
     const more = next === '' ? {} : { continue: next };
-    const page: P = await api.get<P>(path, { ...query, limit: String(PAGE), ...more }, accept);
+    const page: Page<T> = await api.get(path, { ...query, limit: String(PAGE), ...more }, accept);
     count += (page.items ?? page.rows ?? []).length;
     if (count > max) throw failure('ApiUnreachable', `GET ${path}: more than ${max} objects`);
     yield page;

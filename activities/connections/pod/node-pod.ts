@@ -1,8 +1,8 @@
 import { poll } from '../../../lib/wait.ts';
 import { failure } from '../../failure.ts';
-import { isNotFound } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import type { ObjectList, PodObject } from '../objects/objects.ts';
+import { orUndefined } from '../objects/reads.ts';
 
 /** Reserved for these pods: exec permission here is root on every master (see deploy/rbac/pod-lane/). */
 export const nodePodNamespace = 'control-plane-recovery-nodes';
@@ -52,9 +52,7 @@ function describe({ phase = 'no phase', reason = '', message = '' }: NodePod['st
 }
 
 export async function removeNodePod(api: Kubernetes, name: string): Promise<void> {
-  await api.delete(`${podsPath}/${name}`, { gracePeriodSeconds: 0 }).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  });
+  await orUndefined(api.delete(`${podsPath}/${name}`, { gracePeriodSeconds: 0 }));
 }
 
 /** Removes pods that killed workers left on this master. A pod that is still running may belong to another worker. */

@@ -34,47 +34,7 @@ export async function execBounded(
   limits: CommandLimits,
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();
-  const session = createSession(limits);
-  const { namespace, pod, container, command } = target;
-  // Only the newest exec protocol can close stdin, but the script exits without that.
-  const stdin = new PassThrough();
-  stdin.write(input);
   const exec = new Exec(configOf(target));
-  const [stdout, stderr] = [
-    sink((chunk) => session.takeOutput(chunk)),
-    sink((chunk) => session.takeError(chunk)),
-  ];
-  exec
-    .exec(namespace, pod, container, [...command], stdout, stderr, stdin, false, (status) =>
-      session.end(status),
-    )
-    .then(
-      (socket) => session.begin(socket as Socket),
-      (error: unknown) => session.disconnect(reasonOf(error)),
-    );
-  return await session.ended.finally(() => stdin.destroy());
-}
-
-function sink(take: (chunk: Buffer) => void): Writable {
-  return new Writable({
-    write(chunk: Buffer, _encoding, done) {
-      take(chunk);
-      done();
-    },
-  });
-}
-
-interface ExecSession {
-  ended: Promise<CommandResult>;
-  begin(socket: Socket): void;
-  takeOutput(chunk: Buffer): void;
-  takeError(chunk: Buffer): void;
-  /** Called with the API server's final status. */
-  end(status: V1Status): void;
-  disconnect(why: string): void;
-}
-
-function createSession(limits: CommandLimits): ExecSession {
   const { promise: ended, resolve, reject } = Promise.withResolvers<CommandResult>();
   const output: Buffer[] = [];
   let socket: Socket | undefined;
@@ -97,9 +57,11 @@ function createSession(limits: CommandLimits): ExecSession {
   const watcher = watchLimits({ ...limits, stderrLength: STDERR_LENGTH }, (cut) =>
     cut === undefined ? fail(limits.signal?.reason) : endWith(undefined, { cut }),
   );
+  const endAfterOutput = (code: number, why: string) => void queue.then(() => endWith(code, { why }), fail);
 
   /** Delivers chunks in order, and pauses the socket while the consumer runs. */
   function take(data: Buffer): void {
+    if (!watcher.admit(data) || data.length === 0) return;
     const { take: consumer } = limits;
     if (!consumer) return void output.push(data);
     socket?.pause();
@@ -107,32 +69,40 @@ function createSession(limits: CommandLimits): ExecSession {
     queue.then(() => socket?.resume(), fail);
   }
 
-  return {
-    ended,
-    begin(opened) {
-      socket = opened;
-      opened.addEventListener(
-        'close',
-        () =>
-          void queue.then(
-            () => endWith(NO_CONNECTION, { why: '\nthe connection to the pod was lost' }),
-            fail,
-          ),
-      );
-      // An error is always followed by a close event.
-      opened.addEventListener('error', () => {});
-      if (isFinished) opened.close();
+  function begin(opened: Socket): void {
+    socket = opened;
+    opened.addEventListener('close', () =>
+      endAfterOutput(NO_CONNECTION, '\nthe connection to the pod was lost'),
+    );
+    // An error is always followed by a close event.
+    opened.addEventListener('error', () => {});
+    if (isFinished) opened.close();
+  }
+
+  function onStatus(status: V1Status): void {
+    const { code, why } = exitOf(status);
+    endAfterOutput(code, why);
+  }
+
+  const { namespace, pod, container, command } = target;
+  // Only the newest exec protocol can close stdin, but the script exits without that.
+  const stdin = new PassThrough();
+  stdin.write(input);
+  const stderr = sink((chunk) => watcher.addStderr(chunk));
+  exec.exec(namespace, pod, container, [...command], sink(take), stderr, stdin, false, onStatus).then(
+    (opened) => begin(opened as Socket),
+    (error: unknown) => endWith(NO_CONNECTION, { why: reasonOf(error) }),
+  );
+  return await ended.finally(() => stdin.destroy());
+}
+
+function sink(take: (chunk: Buffer) => void): Writable {
+  return new Writable({
+    write(chunk: Buffer, _encoding, done) {
+      take(chunk);
+      done();
     },
-    takeOutput(chunk) {
-      if (watcher.admit(chunk) && chunk.length > 0) take(chunk);
-    },
-    takeError: (chunk) => watcher.addStderr(chunk),
-    end(status) {
-      const { code, why } = exitOf(status);
-      void queue.then(() => endWith(code, { why }), fail);
-    },
-    disconnect: (why) => endWith(NO_CONNECTION, { why }),
-  };
+  });
 }
 
 /** An exit code, or the reason why there is none. */
@@ -145,8 +115,7 @@ function exitOf({ status, message, details }: V1Status): { code: number; why: st
 }
 
 function configOf({ kubeconfig, context, through }: ExecTarget): KubeConfig {
-  const config = loadKubeconfig(kubeconfig);
-  if (context !== undefined) config.setCurrentContext(context);
+  const config = loadKubeconfig(kubeconfig, context);
   const current = config.getCurrentCluster();
   if (!through || !current) return config;
   const clusters = config.clusters.map((one) => (one.name === current.name ? { ...one, ...through } : one));
