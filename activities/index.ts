@@ -28,7 +28,7 @@ export function createClusterActivities(
   inventory: InventoryLookup,
   transportOf: ClusterRegistry['transportOf'] = transportTo,
 ) {
-  const registry = { inventory, transportOf: transportOf };
+  const registry = { inventory, transportOf };
   return {
     ...createObserveActivities(registry),
     ...createEtcdActivities(registry),

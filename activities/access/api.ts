@@ -1,4 +1,5 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
+import { readUserInfo } from '../cluster/read-permissions.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { isFailure, messageOf } from '../failure.ts';
@@ -15,28 +16,19 @@ export async function checkApi(access: ClusterAccess): Promise<Check[]> {
   const limited = { ...access, signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) };
   const credential = await checkCredential(cluster);
   try {
-    const checks = await withApi(limited, async (api) => [
+    return await withApi(limited, async (api) => [
       await checkIdentity(api, cluster.name),
+      ...credential,
       ...(await checkPermissions(api, cluster)),
     ]);
-    const [identity, ...permissions] = checks;
-    return [identity!, ...credential, ...permissions];
   } catch (error) {
     signal.throwIfAborted();
     return [refusal(error, cluster.name), ...credential];
   }
 }
 
-interface Review {
-  status?: { userInfo?: { username?: string; groups?: string[] } };
-}
-
 async function checkIdentity(api: Kubernetes, cluster: string): Promise<Check> {
-  const { status } = await api.review<Review>('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
-    apiVersion: 'authentication.k8s.io/v1',
-    kind: 'SelfSubjectReview',
-  });
-  const { username = '', groups = [] } = status?.userInfo ?? {};
+  const { username = '', groups = [] } = await readUserInfo(api);
   const user = verbatim(username, 120);
   if (groups.includes('system:masters'))
     return warning(

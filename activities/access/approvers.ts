@@ -64,17 +64,15 @@ async function checkSigners(
   votes: ClusterConnection['policy']['votes'],
 ): Promise<Check> {
   const name = 'approvers';
-  for (const file of [allowedSigners, ...(revoked === undefined ? [] : [revoked])]) {
-    const read = await readProtectedFile(file);
-    if ('unusable' in read)
-      return wrong(
-        name,
-        `Signed approvals cannot be verified: ${file} ${read.unusable}`,
-        'Fix the file on the worker.',
-      );
-  }
+  const unusable = (file: string, why: string) =>
+    wrong(name, `Signed approvals cannot be verified: ${file} ${why}`, 'Fix the file on the worker.');
   const read = await readProtectedFile(allowedSigners);
-  const names = 'text' in read ? namesIn(decodeTextFile(read.text)) : [];
+  if ('unusable' in read) return unusable(allowedSigners, read.unusable);
+  if (revoked !== undefined) {
+    const list = await readProtectedFile(revoked);
+    if ('unusable' in list) return unusable(revoked, list.unusable);
+  }
+  const names = namesIn(decodeTextFile(read.text));
   // A CA can issue certificates to any number of people.
   if (names === 'any') return good(name, 'Approvers: anyone with a certificate from your CA');
   const people = `${names.length} ${names.length === 1 ? 'person' : 'people'}`;

@@ -1,10 +1,10 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { canI } from '../cluster/read-permissions.ts';
+import { canI, type ResourceAttributes } from '../cluster/read-permissions.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import { readRemediators } from '../platform/observe-platform.ts';
-import { grantedPermissions, type Permission } from './granted-permissions.ts';
-import { ownNamesOf } from './own-names.ts';
+import { readManifests } from './manifests.ts';
+import { type Manifest, ownNamesOf, type Rule } from './own-names.ts';
 
 /** The effect of each optional manifest being absent. Every recovery needs all other manifests. */
 const optionalManifests: Record<string, string> = {
@@ -15,7 +15,15 @@ const optionalManifests: Record<string, string> = {
   '40-etcd-observe.yaml': 'EtcdRecovery cannot create a plan',
   '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates or pause health checks',
 };
+/** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */
+const readOnlyManifests = /^(05-|10-|15-|40-|pod-lane\/)/;
 const MAX_SHOWN = 3;
+
+interface Permission {
+  /** The file in deploy/rbac/ that grants the permission. */
+  file: string;
+  attributes: ResourceAttributes;
+}
 
 /** Compares the worker's actual permissions with those in deploy/rbac/. Access reviews create no objects. */
 export async function checkPermissions(api: Kubernetes, cluster: ClusterConnection): Promise<Check[]> {
@@ -25,10 +33,10 @@ export async function checkPermissions(api: Kubernetes, cluster: ClusterConnecti
     masters,
     remediators.filter(({ coversMasters }) => coversMasters),
   );
-  const permissions = grantedPermissions(own, {
-    pods: cluster.nodeAccess === 'pod',
-    acts: cluster.policy.approvals !== 'none',
-  });
+  const manifests = readManifests(own, { pods: cluster.nodeAccess === 'pod' });
+  const permissions = [...manifests]
+    .filter(([file]) => cluster.policy.approvals !== 'none' || readOnlyManifests.test(file))
+    .flatMap(([file, objects]) => objects.flatMap((manifest) => permissionsOf(manifest, file)));
   const allowed = await Promise.all(permissions.map(({ attributes }) => canI(api, attributes)));
   const missing = Map.groupBy(
     permissions.filter((_, index) => !allowed[index]),
@@ -55,4 +63,24 @@ function describePermission({ attributes }: Permission): string {
   const { verb, resource, subresource, name, namespace } = attributes;
   const what = [resource, subresource, name].filter(Boolean).join('/');
   return `${verb} ${what}${namespace === undefined ? '' : ` in ${namespace}`}`;
+}
+
+function permissionsOf({ metadata: { namespace }, rules = [] }: Manifest, file: string): Permission[] {
+  const scope = namespace === undefined ? {} : { namespace };
+  return rules.flatMap((rule) =>
+    objectsOf(rule).flatMap((object) =>
+      rule.verbs.map((verb) => ({ file, attributes: Object.assign({ verb }, scope, object) })),
+    ),
+  );
+}
+
+/** One entry per resource type, or per object if the rule has `resourceNames`. */
+function objectsOf({ apiGroups, resources, resourceNames }: Rule) {
+  return apiGroups.flatMap((group) =>
+    resources.flatMap((written) => {
+      const [resource = '', subresource] = written.split('/');
+      const kind = { group, resource, ...(subresource === undefined ? {} : { subresource }) };
+      return resourceNames?.map((name) => Object.assign({ name }, kind)) ?? [kind];
+    }),
+  );
 }

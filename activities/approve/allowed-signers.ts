@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 
 /** `unusable` completes a sentence that starts with the file name. */
 export type FileText = { text: Buffer } | { unusable: string };
@@ -11,14 +11,9 @@ const MAX_BYTES = 1024 * 1024;
  * anyone on the host could add themselves as an approver.
  */
 export async function readProtectedFile(path: string): Promise<FileText> {
-  let file: FileHandle;
   try {
     // Without O_NONBLOCK, opening a FIFO would hang.
-    file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  } catch (error) {
-    return { unusable: `cannot be read: ${readFault(error)}` };
-  }
-  try {
+    await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const { mode, size } = await file.stat();
     if ((mode & constants.S_IFMT) === constants.S_IFDIR) return { unusable: 'is a directory' };
     if ((mode & constants.S_IFMT) !== constants.S_IFREG) return { unusable: 'is not a regular file' };
@@ -28,8 +23,6 @@ export async function readProtectedFile(path: string): Promise<FileText> {
     return { text: await file.readFile() };
   } catch (error) {
     return { unusable: `cannot be read: ${readFault(error)}` };
-  } finally {
-    await file.close();
   }
 }
 

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { signatureNamespace } from '../../domain/approvals/signed-fields.ts';
@@ -26,23 +26,19 @@ export async function withSignatureFiles<T>(
   texts: SignatureTexts,
   work: (files: SignatureFiles) => Promise<T>,
 ): Promise<T> {
-  const directory = await mkdtemp(join(tmpdir(), 'cpr-verify-'));
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'cpr-verify-'));
   const put = async (name: string, content: string | Buffer) => {
-    const path = join(directory, name);
+    const path = join(directory.path, name);
     await writeFile(path, content, { mode: 0o600, flag: 'wx' });
     return path;
   };
-  try {
-    const files: SignatureFiles = {
-      proving: await put('proving', texts.proving),
-      all: await put('all', texts.all),
-      signature: await put('signature', texts.signature),
-    };
-    if (texts.revoked) files.revoked = await put('revoked', texts.revoked);
-    return await work(files);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const files: SignatureFiles = {
+    proving: await put('proving', texts.proving),
+    all: await put('all', texts.all),
+    signature: await put('signature', texts.signature),
+  };
+  if (texts.revoked) files.revoked = await put('revoked', texts.revoked);
+  return await work(files);
 }
 
 export interface SignedText {
@@ -98,13 +94,10 @@ async function keygen(args: string[], input: string, signal: AbortSignal): Promi
     signal,
   });
   if (result.cut !== undefined) throw new Error(`ssh-keygen was stopped: ${result.cut}`);
-  if (isTooOld(result)) throw new Error(tooOld);
+  // RHEL 8 ships OpenSSH 8.0, which does not support signatures and prints its usage instead.
+  if (result.code !== 0 && /unknown option -- Y|^usage: ssh-keygen/m.test(result.stderr))
+    throw new Error(tooOld);
   return result;
-}
-
-/** RHEL 8 ships OpenSSH 8.0, which does not support signatures and prints its usage instead. */
-function isTooOld({ code, stderr }: CommandResult): boolean {
-  return code !== 0 && /unknown option -- Y|^usage: ssh-keygen/m.test(stderr);
 }
 
 const tooOld =

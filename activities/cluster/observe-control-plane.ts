@@ -2,6 +2,7 @@ import type { MasterObservation, Observation, OverridableSetting } from '../../d
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { activeTargets, isOverrideTarget, overrideTargets } from '../../domain/overrides/override.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
@@ -23,7 +24,6 @@ import {
   readUnlessBrief,
   withReadCache,
 } from './api-session.ts';
-import { isHealthy } from './is-healthy.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
 import { parseBootstrapSecret, parseMirrorPods, parseOperatorPods, parseSigner } from './parse-objects.ts';
 import { readCsrs } from './read-csrs.ts';
@@ -77,23 +77,17 @@ export async function observeControlPlane(
       return [name, readingOf(observed, `ssh ${name}: observe-kubelet.sh`)] as const;
     }),
   );
+  const context = { cluster, at, budget, nodes, ownToken };
   try {
     if (briefIfWell) {
-      const brief = await observe({
-        cluster,
-        at,
-        budget,
-        nodes,
-        ownToken,
-        api: { ...session, isBrief: true },
-      });
+      const brief = await observe({ ...context, api: { ...session, isBrief: true } });
       signal.throwIfAborted();
       if (isHealthy(brief)) return brief;
       // Retry the reads that the budget cut off.
       if (brief.cost.cutShort !== undefined) session = newSession();
       budget.allow(limits.whole);
     }
-    const full = await observe({ cluster, at, budget, nodes, ownToken, api: session });
+    const full = await observe({ ...context, api: session });
     signal.throwIfAborted();
     return full;
   } finally {
@@ -216,4 +210,17 @@ async function readSecret(api: Kubernetes) {
   const secret = await reads.readBootstrapSecret(api);
   if (!secret) throw new Error('secret not found');
   return parseBootstrapSecret(secret);
+}
+
+/**
+ * Whether a brief observation is sufficient, judged by the diagnosis rules. Changes made by an open run count as
+ * findings here, because only Temporal has a record of the run, and so trigger a full observation. A full observation
+ * would add nothing about cpr's own token.
+ */
+function isHealthy(observation: Observation): boolean {
+  if (observation.cost.cutShort !== undefined) return false;
+  const nothingOpen = known({ runs: [], leaseWatched: false }, 'not checked');
+  return diagnose(observation, nothingOpen).every(
+    ({ severity, code }) => severity === 'info' || code === 'OwnTokenEnding',
+  );
 }

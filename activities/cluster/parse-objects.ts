@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import type { OperatorCondition } from '../../domain/cluster/etcd/operator.ts';
 import { clientSigner, servingSigner } from '../../domain/cluster/kubelet/names.ts';
 import type {
   BootstrapSecret,
@@ -29,27 +30,16 @@ const arbiterLabel = 'node-role.kubernetes.io/arbiter';
 
 export function parseNode({ metadata = {}, status }: NodeObject, lease?: LeaseObject): NodeStatus {
   const renewed = lease?.spec?.renewTime;
+  const ready = parseCondition(conditionOf(status?.conditions, 'Ready') ?? {}, 300);
   return {
     uid: metadata.uid ?? '',
     isMaster: masterLabels.some((label) => label in (metadata.labels ?? {})),
     ...(arbiterLabel in (metadata.labels ?? {}) ? { isArbiter: true } : {}),
-    ...readinessOf(conditionOf(status?.conditions, 'Ready') ?? {}),
-    ...(renewed === undefined ? {} : { leaseRenewedAt: iso(renewed) ?? redact(renewed, 40) }),
-  };
-}
-
-function readinessOf({
-  status,
-  reason = '',
-  message = '',
-  lastTransitionTime = '',
-}: Condition): Pick<NodeStatus, 'ready' | 'readySince' | 'readyReason' | 'readyMessage'> {
-  const since = iso(lastTransitionTime);
-  return {
-    ...(since === undefined ? {} : { readySince: since }),
-    ready: status === 'True' || status === 'False' ? status : 'Unknown',
-    readyReason: redact(reason, 100),
-    readyMessage: redact(message, 300),
+    ...(ready.since === '' ? {} : { readySince: ready.since }),
+    ready: ready.status,
+    readyReason: ready.reason,
+    readyMessage: ready.message,
+    ...(renewed === undefined ? {} : { leaseRenewedAt: timeOf(renewed) || redact(renewed, 40) }),
   };
 }
 
@@ -118,7 +108,7 @@ export function parseOperatorPods(pods: PodObject[], node: string): OperatorPods
       .map(({ pod, namespace, name }) => ({
         namespace,
         name,
-        createdAt: iso(pod.metadata?.creationTimestamp ?? '') ?? '',
+        createdAt: timeOf(pod.metadata?.creationTimestamp),
       })),
   };
 }
@@ -143,7 +133,7 @@ export function parseSigner(lease: LeaseObject, nowMs: number): Signer {
   const renewedMs = Date.parse(renewTime);
   return {
     leaseHolder: redact(holderIdentity, 200),
-    leaseRenewedAt: iso(renewTime) ?? '',
+    leaseRenewedAt: timeOf(renewTime),
     leaseDurationSeconds,
     alive: holderIdentity !== '' && nowMs - renewedMs < leaseDurationSeconds * 1000 + 10_000,
   };
@@ -213,6 +203,17 @@ export function parseBootstrapSecret(secret: SecretObject): BootstrapSecret {
   };
 }
 
+export function parseCondition(condition: Condition, messageLength: number): OperatorCondition {
+  const { type = '', status, reason = '', message = '', lastTransitionTime } = condition;
+  return {
+    type: redact(type, 100),
+    status: status === 'True' || status === 'False' ? status : 'Unknown',
+    reason: redact(reason, 100),
+    message: redact(message, messageLength),
+    since: timeOf(lastTransitionTime),
+  };
+}
+
 export function conditionOf(conditions: Condition[] | undefined, type: string): Condition | undefined {
   return conditions?.find((condition) => condition.type === type);
 }
@@ -222,8 +223,8 @@ function newest(times: (string | undefined)[]): string | undefined {
   return parsed.length === 0 ? undefined : new Date(Math.max(...parsed)).toISOString();
 }
 
-/** Kubernetes writes microseconds. */
-function iso(time: string): string | undefined {
-  const ms = Date.parse(time);
-  return Number.isNaN(ms) ? undefined : new Date(ms).toISOString();
+/** ISO 8601 with milliseconds (Kubernetes writes microseconds), or empty for an invalid time. */
+export function timeOf(written: string | null | undefined): string {
+  const ms = Date.parse(written ?? '');
+  return Number.isNaN(ms) ? '' : new Date(ms).toISOString();
 }

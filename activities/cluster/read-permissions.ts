@@ -34,12 +34,17 @@ export async function readPermissions(api: Kubernetes): Promise<Permissions> {
   return { username, mintBootstrapToken: mint, fileRequests: file, approveRequests: approve && sign };
 }
 
-async function readUsername(api: Kubernetes): Promise<string> {
-  const { status } = await api.review<{ status?: { userInfo?: { username?: string } } }>(
+/** The identity that the API server assigns to cpr's credential. */
+export async function readUserInfo(api: Kubernetes): Promise<{ username?: string; groups?: string[] }> {
+  const { status } = await api.review<{ status?: { userInfo?: { username?: string; groups?: string[] } } }>(
     '/apis/authentication.k8s.io/v1/selfsubjectreviews',
     { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' },
   );
-  const username = status?.userInfo?.username ?? '';
+  return status?.userInfo ?? {};
+}
+
+async function readUsername(api: Kubernetes): Promise<string> {
+  const username = (await readUserInfo(api)).username ?? '';
   if (username === '') throw failure('ApiUnreachable', 'SelfSubjectReview: the response has no username');
   return verbatim(username);
 }

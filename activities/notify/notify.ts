@@ -79,9 +79,8 @@ async function deliver(
   const response = await post(destination.url, body, limit, env).catch((error: unknown) => {
     throw failure('NotifierUnreachable', describeNetworkError(error, limitMs));
   });
-  const { status, responseBody, retryAfter } = response;
-  if (status >= 200 && status < 300) return true;
-  throw refusal({ status, responseBody: withoutSecret(responseBody, destination) }, notifier, retryAfter);
+  if (response.status >= 200 && response.status < 300) return true;
+  throw refusal({ ...response, responseBody: withoutSecret(response.responseBody, destination) }, notifier);
 }
 
 /** Uses only the error code, because the message contains the host and sometimes the entire URL. */
@@ -92,11 +91,7 @@ function describeNetworkError(error: unknown, limitMs: number): string {
   return `cannot connect from the worker's host (${typeof code === 'string' ? code : 'unknown error'})`;
 }
 
-function refusal(
-  { status, responseBody }: PostResponse,
-  { file }: Notifier,
-  retryAfter?: string,
-): ApplicationFailure {
+function refusal({ status, responseBody, retryAfter }: PostResponse, { file }: Notifier): ApplicationFailure {
   const summary = `the service returned HTTP ${status}${responseBody === '' ? '' : `: ${responseBody}`}`;
   if (status >= 500 || status === 408 || status === 429) {
     const nextRetryDelay = delayOf(retryAfter);

@@ -4,7 +4,7 @@ import https from 'node:https';
 export interface PostResponse {
   status: number;
   /** The raw `Retry-After` header. */
-  retryAfter?: string;
+  retryAfter: string | undefined;
   /** The start of the body. Empty on success. */
   responseBody: string;
 }
@@ -35,11 +35,10 @@ export async function post(
   call.on('error', reject).end(text);
   try {
     const response = await promise;
-    const { statusCode: status = 0, headers: responseHeaders } = response;
-    const retryAfter = responseHeaders['retry-after'];
+    const status = response.statusCode ?? 0;
     const isAccepted = status >= 200 && status < 300;
     const responseBody = isAccepted ? '' : await readBodyStart(response);
-    return { status, responseBody, ...(retryAfter === undefined ? {} : { retryAfter }) };
+    return { status, responseBody, retryAfter: response.headers['retry-after'] };
   } finally {
     call.destroy();
     agent.destroy();

@@ -4,7 +4,6 @@ import type {
   Remediator,
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
-import type { Reading } from '../../domain/cluster/reading.ts';
 import { type ApiSession, read, readUnlessBrief } from '../cluster/api-session.ts';
 import { isNotFound, isObjectGone } from '../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
@@ -22,33 +21,24 @@ const operators = {
 
 /** Reads what OpenShift's operators report about the masters. Plain Kubernetes returns 404 for each request. */
 export async function readPlatform(session: ApiSession, masters: string[]): Promise<PlatformView> {
+  const readKind = <T, U>(source: string, load: (api: Kubernetes) => Promise<T>, parse: (value: T) => U) =>
+    read(
+      session,
+      source,
+      ifKindExists((api) => load(api).then(parse)),
+    );
   const [staticPods, clusterOperators, version, pools, hosts, metal3, remediators] = await Promise.all([
     readUnlessBrief(session, 'GET operator.openshift.io/v1 …/cluster', ifKindExists(readOperators)),
-    readEach(session, 'GET clusteroperators', platform.listClusterOperators, (all) =>
-      all.map(parseClusterOperator),
-    ),
-    readEach(session, 'GET clusterversions/version', platform.readClusterVersionAsTable, parseClusterVersion),
-    readEach(session, 'GET machineconfigpools', platform.listPoolsAsTable, (all) => all.map(parsePool)),
-    readEach(session, 'GET baremetalhosts in openshift-machine-api', platform.listHosts, parseHosts),
+    readKind('GET clusteroperators', platform.listClusterOperators, (all) => all.map(parseClusterOperator)),
+    readKind('GET clusterversions/version', platform.readClusterVersionAsTable, parseClusterVersion),
+    readKind('GET machineconfigpools', platform.listPoolsAsTable, (all) => all.map(parsePool)),
+    readKind('GET baremetalhosts in openshift-machine-api', platform.listHosts, parseHosts),
     readUnlessBrief(session, 'GET deployments/metal3 in openshift-machine-api', readMetal3),
     read(session, 'GET machinehealthchecks, nodehealthchecks', (api) =>
       readRemediators(api, session.isBrief ? [] : masters),
     ),
   ]);
   return { operators: staticPods, clusterOperators, metal3, remediators, version, pools, hosts };
-}
-
-function readEach<T, U>(
-  session: ApiSession,
-  source: string,
-  load: (api: Kubernetes) => Promise<T>,
-  parse: (value: T) => U,
-): Promise<Reading<U | 'none'>> {
-  return read(
-    session,
-    source,
-    ifKindExists(async (api) => parse(await load(api))),
-  );
 }
 
 /** Returns `none` if the cluster does not have this kind. A missing object of an existing kind is an error. */

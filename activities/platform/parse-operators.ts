@@ -4,8 +4,8 @@ import type {
   Metal3,
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
-import { conditionOf } from '../cluster/parse-objects.ts';
-import type { Condition, PodObject } from '../connections/objects/objects.ts';
+import { conditionOf, timeOf } from '../cluster/parse-objects.ts';
+import type { PodObject } from '../connections/objects/objects.ts';
 import type {
   BareMetalHostObject,
   ClusterOperatorObject,
@@ -14,7 +14,7 @@ import type {
 } from '../connections/objects/platform-objects.ts';
 import { isHostSettled } from '../connections/objects/table-views.ts';
 import { redact, verbatim } from '../redact.ts';
-import { parseConditions, parseNodeStatuses, timeOf } from './parse-platform.ts';
+import { parseConditions, parseNodeStatuses } from './parse-platform.ts';
 
 /** Converts OpenShift operator objects to domain types. */
 
@@ -41,24 +41,14 @@ export function parseClusterOperator({ metadata = {}, status = {} }: ClusterOper
   const isWrong = (type: keyof typeof settled) =>
     conditionOf(status.conditions, type)?.status !== settled[type];
   const wrong = (['Available', 'Degraded', 'Progressing'] as const).find(isWrong);
+  const condition = wrong && conditionOf(status.conditions, wrong);
+  const since = timeOf(condition?.lastTransitionTime);
   return {
     name: verbatim(metadata.name ?? ''),
     available: !isWrong('Available'),
     progressing: isWrong('Progressing'),
     degraded: isWrong('Degraded'),
-    ...(wrong === undefined
-      ? { message: '' }
-      : conditionDetails(conditionOf(status.conditions, wrong), wrong)),
-  };
-}
-
-function conditionDetails(
-  condition: Condition | undefined,
-  type: string,
-): Pick<ClusterOperator, 'message' | 'since'> {
-  const since = timeOf(condition?.lastTransitionTime);
-  return {
-    message: redact(condition?.message ?? `the condition ${type} is missing`, 500),
+    message: wrong ? redact(condition?.message ?? `the condition ${wrong} is missing`, 500) : '',
     ...(since === '' ? {} : { since }),
   };
 }
@@ -84,7 +74,7 @@ export function parseHosts(hosts: BareMetalHostObject[]): BareMetalHost[] {
 
 function parseHost({ metadata = {}, status = {} }: BareMetalHostObject): BareMetalHost {
   const open = Object.values(status.operationHistory ?? {}).filter((work) => work?.start && !work.end);
-  const starts = open.map((work) => timeOf(work?.start ?? undefined)).toSorted();
+  const starts = open.map((work) => timeOf(work?.start)).toSorted();
   const since = starts.at(-1) ?? '';
   return {
     name: verbatim(metadata.name ?? '', 253),

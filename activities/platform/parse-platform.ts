@@ -9,7 +9,7 @@ import type {
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { pausesIn } from '../../domain/run/remediators/pausing.ts';
-import { conditionOf } from '../cluster/parse-objects.ts';
+import { conditionOf, parseCondition, timeOf } from '../cluster/parse-objects.ts';
 import type { Condition } from '../connections/objects/objects.ts';
 import type {
   ClusterVersionObject,
@@ -59,13 +59,7 @@ function revision(written: number | undefined): number {
 }
 
 export function parseConditions(conditions: Condition[] = []): OperatorCondition[] {
-  return conditions.map(({ type = '', status, reason = '', message = '', lastTransitionTime }) => ({
-    type: redact(type, 100),
-    status: status === 'True' || status === 'False' ? status : 'Unknown',
-    reason: redact(reason, 100),
-    message: redact(message, 600),
-    since: timeOf(lastTransitionTime),
-  }));
+  return conditions.map((condition) => parseCondition(condition, 600));
 }
 
 export function parseClusterVersion({ status = {} }: ClusterVersionObject): ClusterVersion {
@@ -129,12 +123,8 @@ function remediator(
   labels: Record<string, string>[] | undefined,
 ): Remediator {
   const name = verbatim(object.metadata?.name ?? '', 253);
-  const coversMasters = covers(object.spec?.selector, labels);
+  const coversMasters = !labels || labels.some((ofMaster) => selects(object.spec?.selector, ofMaster));
   return { kind, namespace, name, coversMasters, ...pausesIn(kind, object) };
-}
-
-function covers(selector: LabelSelector | undefined, all: Record<string, string>[] | undefined): boolean {
-  return !all || all.some((labels) => selects(selector, labels));
 }
 
 /** Selects as the API server does: an empty selector matches everything. An unknown operator counts as a match. */
@@ -152,10 +142,4 @@ function selects(
       return operator !== 'NotIn' || value === undefined || !values.includes(value);
     })
   );
-}
-
-/** ISO 8601, or empty for an invalid time. */
-export function timeOf(written: string | undefined): string {
-  const ms = Date.parse(written ?? '');
-  return Number.isNaN(ms) ? '' : new Date(ms).toISOString();
 }

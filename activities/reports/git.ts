@@ -32,7 +32,7 @@ const settings = [
 /** The Git repository that contains a directory. */
 export interface Repository {
   /** Writes files and commits only those, while excluding other workers on this host. */
-  commit(write: () => Promise<string[]>, subject: string): Promise<void>;
+  commit(write: () => Promise<string[]>, subject: string): Promise<string[]>;
   /** Pushes the branch to its remote, if there is one, rebasing onto commits that others have pushed. */
   push(): Promise<void>;
 }
@@ -50,13 +50,9 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
   const gitDir = found.trim();
   // Git's own lock is not enough: it does not wait, and is left behind if the host goes down.
   const withLock = async <T>(work: () => Promise<T>) => {
-    const lock = await openLocked(join(gitDir, 'cpr-reports.lock'), signal);
-    try {
-      await abortOwnRebase(git, gitDir);
-      return await work();
-    } finally {
-      lock.close();
-    }
+    using _ = await openLocked(join(gitDir, 'cpr-reports.lock'), signal);
+    await abortOwnRebase(git, gitDir);
+    return await work();
   };
   return {
     commit: (write, subject) =>
@@ -67,6 +63,7 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
         await git.run('add', '--force', '--', ...files);
         const isNew = (await git.try('diff', '--cached', '--quiet', '--', ...files)) === undefined;
         if (isNew) await git.run('commit', '--quiet', '--only', `--message=${subject}`, '--', ...files);
+        return files;
       }),
     async push() {
       const remotes = (await git.run('remote')).split('\n').filter((name) => name !== '');

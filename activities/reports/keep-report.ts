@@ -1,12 +1,12 @@
+import { dirname, join } from 'node:path';
 import { getClient } from '@temporalio/activity';
-import type { ArchivedReport } from '../../domain/run/archived-report.ts';
-import type { Outcome, RunState } from '../../domain/run/run.ts';
+import { type ArchivedReport, archivePath } from '../../domain/run/archived-report.ts';
+import { replaceFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
 import type { ReportActivities } from '../contract.ts';
 import { failure, isFailure, messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 import { openRepository } from './git.ts';
-import { writeReport } from './write-report.ts';
 
 /** Where reports are stored on the worker's host. */
 export interface ReportStorage {
@@ -37,17 +37,12 @@ export function createReportActivities(storage: ReportStorage | undefined): Repo
   };
 }
 
+type RunResult = Pick<ArchivedReport, 'outcome' | 'state' | 'report'>;
+
 /** Waits for the run to finish. The result is fetched here because a report may exceed the activity input limit. */
-async function resultOf(
-  workflow: string,
-  run: string,
-): Promise<Pick<ArchivedReport, 'outcome' | 'state' | 'report'>> {
+async function resultOf(workflow: string, run: string): Promise<RunResult> {
   const handle = getClient().workflow.getHandle(workflow, run, { followRuns: false });
-  const { outcome, state, report } = (await handle.result()) as {
-    outcome: Outcome;
-    state: RunState;
-    report: string;
-  };
+  const { outcome, state, report } = (await handle.result()) as RunResult;
   return { outcome, state, report };
 }
 
@@ -59,12 +54,21 @@ export async function saveReport(
   if (!git) return writeReport(directory, kept);
   await makeDirectory(directory);
   const repository = await openRepository(directory, signal);
-  let files: string[] = [];
   const { runbook, startedAt } = kept.state;
-  await repository.commit(
-    async () => (files = await writeReport(directory, kept)),
-    `${kept.cluster}: ${runbook} of ${startedAt.slice(0, 16).replace('T', ' ')} ${kept.outcome.status}`,
-  );
+  const subject = `${kept.cluster}: ${runbook} of ${startedAt.slice(0, 16).replace('T', ' ')} ${kept.outcome.status}`;
+  const files = await repository.commit(() => writeReport(directory, kept), subject);
   await repository.push();
   return files;
+}
+
+/** Writes the report as Markdown and JSON. Idempotent. Returns the paths relative to `directory`. */
+export async function writeReport(directory: string, kept: ArchivedReport): Promise<string[]> {
+  const path = archivePath(kept);
+  const files = [
+    [`${path}.md`, kept.report],
+    [`${path}.json`, `${JSON.stringify(kept, undefined, 2)}\n`],
+  ] as const;
+  await makeDirectory(dirname(join(directory, path)));
+  for (const [file, text] of files) await replaceFile(join(directory, file), text, { mode: 0o640 });
+  return files.map(([file]) => file);
 }

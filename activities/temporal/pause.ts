@@ -19,16 +19,12 @@ export async function readBrake({ workflowId }: { workflowId: string }): Promise
   });
 }
 
-export function awaitBrake({
-  workflowId,
-  unlike,
-  forMs,
-}: Parameters<RunHistoryActivities['awaitBrake']>[0]): Promise<PauseReading> {
+export const awaitBrake: RunHistoryActivities['awaitBrake'] = ({ workflowId, unlike, forMs }) => {
   const until = (reading: PauseReading) => hasChanged(reading, unlike);
   return heartbeating((signal) =>
     poll(() => readBrake({ workflowId }), { until, timeoutMs: forMs, everyMs: POLL_MS, signal }),
   );
-}
+};
 
 async function readOnce(workflowId: string): Promise<PauseReading> {
   try {

@@ -2,7 +2,7 @@ import { getClient } from '@temporalio/activity';
 import type { WorkflowClient, WorkflowExecutionInfo } from '@temporalio/client';
 import { asProposal, type ClosedRecovery } from '../../domain/run/damping.ts';
 import type { Outcome, RunState } from '../../domain/run/run.ts';
-import type { RecoveryHistory, RunHistoryActivities } from '../contract.ts';
+import type { RunHistoryActivities } from '../contract.ts';
 import { digestOf } from '../decide/index.ts';
 import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
@@ -11,10 +11,7 @@ const MAX_CLOSED = 10;
 const STATE_MS = 3_000;
 
 /** The latest run is described directly, because Temporal's visibility store may lag by a second. */
-export async function recoveryHistory({
-  workflowId,
-  watchdog,
-}: Parameters<RunHistoryActivities['recoveryHistory']>[0]): Promise<RecoveryHistory> {
+export const recoveryHistory: RunHistoryActivities['recoveryHistory'] = async ({ workflowId, watchdog }) => {
   const { workflow } = getClient();
   const [newest, watching] = await Promise.all([describeRun(workflowId), describeRun(watchdog)]);
   const leaseWatched = watching !== undefined && !hasEnded(watching);
@@ -27,7 +24,7 @@ export async function recoveryHistory({
     startedAt: newest.startTime.toISOString(),
   };
   return { open, closed, leaseWatched };
-}
+};
 
 type Run = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'type' | 'status' | 'startTime'> & {
   closeTime?: Date | undefined;

@@ -8,16 +8,10 @@ import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
 const POLL_MS = 2000;
 
-/** Waits up to `forMs` for the run to finish. If Temporal does not respond, the run does not count as finished. */
-export function awaitRunOver({
-  workflow,
-  run,
-  forMs,
-}: Parameters<RunHistoryActivities['awaitRunOver']>[0]): ReturnType<RunHistoryActivities['awaitRunOver']> {
-  return heartbeating(async (signal) => ({
+export const awaitRunOver: RunHistoryActivities['awaitRunOver'] = ({ workflow, run, forMs }) =>
+  heartbeating(async (signal) => ({
     over: await poll(() => isRunOver(workflow, run), { timeoutMs: forMs, everyMs: POLL_MS, signal }),
   }));
-}
 
 /** A run that continued as new has finished, although its workflow has not. */
 async function isRunOver(workflow: string, run: string): Promise<boolean> {
