@@ -10,6 +10,12 @@ export function didYouMean(written: string, candidates: readonly string[]): stri
   return best.candidate;
 }
 
+/** Completes the error "unknown key; …". */
+export function adviceOnKey(written: string, known: readonly string[]): string {
+  const near = didYouMean(written, known);
+  return near === undefined ? `expected one of ${known.join(', ')}` : `did you mean '${near}'?`;
+}
+
 /** The Levenshtein distance. */
 function distance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);

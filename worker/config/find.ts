@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { exists } from '../../lib/files.ts';
 import { type Inventory, loadInventory } from './inventory.ts';
-import { inventoryError } from './problems.ts';
+import { InventoryError } from './problems.ts';
 
 export interface InventorySearch {
   /** `--config`. */
@@ -31,16 +31,12 @@ export async function findInventoryFile(search: InventorySearch = {}): Promise<s
   for (const place of places) if (await exists(place)) return place;
   const labs = chosenAmong((await search.labInventories?.()) ?? [], env);
   if (labs.length > 1) {
-    throw inventoryError(
-      'clusters.yaml',
-      [],
+    throw new InventoryError(
       `several labs are running; select one with --config or CPR_LAB_NAME: ${labs.join(', ')}`,
     );
   }
   if (labs[0] !== undefined) return labs[0];
-  throw inventoryError(
-    'clusters.yaml',
-    [],
+  throw new InventoryError(
     `no inventory found: neither ${places.join(' nor ')} exists, and no lab is running. Create one with \`cpr setup\`, point to one with --config or CPR_CONFIG, or start a lab with \`cpr lab up\`.`,
   );
 }
@@ -67,5 +63,5 @@ function userInventory(env: NodeJS.ProcessEnv): string {
 
 async function requireFile(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
-  throw inventoryError(file, [], `${file}: there is no such file (set by ${by})`);
+  throw new InventoryError(`${file}: there is no such file (set by ${by})`);
 }

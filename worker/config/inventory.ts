@@ -6,8 +6,7 @@ import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { masters } from '../../simulator/observations/control-plane.ts';
-import { findMangledValues } from './mangled-values.ts';
-import { describeIssues, inventoryError } from './problems.ts';
+import { describeIssues, findMangledValues, InventoryError, inventoryError } from './problems.ts';
 import { inventorySchema, type WrittenCluster } from './schema.ts';
 import { type Site, toSite } from './site.ts';
 
@@ -55,7 +54,7 @@ export function realClusters({ clusters }: Inventory): Record<string, RealCluste
 export async function loadInventory(file: string): Promise<Inventory> {
   const path = resolve(file);
   const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
-    throw inventoryError(file, [], `${file}: cannot be read: ${readFailure(error)}`);
+    throw new InventoryError(`${file}: cannot be read: ${readFailure(error)}`);
   });
   return { file: path, ...parseInventory(decodeTextFile(bytes), { file, baseDir: dirname(path) }) };
 }
@@ -85,12 +84,11 @@ export function parseInventory(
 }
 
 function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: string): ClusterConfig {
-  const { alerts, azure } = written;
-  const approvalSettings = toApprovalSettings(written, baseDir);
+  const { approvers, alerts, azure } = written;
   const common = {
     name,
-    ...approvalSettings,
-    policy: { ...approvalSettings.policy, ...toReportingPolicy(written, site) },
+    ...(approvers && { approvers: toApprovers(approvers, baseDir) }),
+    policy: toPolicy(written, site),
     etcd: toEtcdPolicy(written.policy.etcd),
     ...(alerts && { alerts }),
     ...(azure && { azure }),
@@ -103,9 +101,7 @@ function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: s
 }
 
 /** The schema requires these keys for a real cluster. */
-type ReachableCluster = WrittenCluster & {
-  [Key in 'api' | 'masters']: NonNullable<WrittenCluster[Key]>;
-};
+type ReachableCluster = WrittenCluster & Required<Pick<WrittenCluster, 'api' | 'masters'>>;
 
 function toClusterAccess(
   written: ReachableCluster,
@@ -113,10 +109,7 @@ function toClusterAccess(
 ): Omit<RealCluster, keyof CommonSettings> {
   const { api, ssh = { user: 'core' }, snapshots, nodeAccess, nodePod } = written;
   return {
-    api: {
-      kubeconfig: resolve(baseDir, api.kubeconfig),
-      ...(api.context === undefined ? {} : { context: api.context }),
-    },
+    api: { ...api, kubeconfig: resolve(baseDir, api.kubeconfig) },
     ssh: { user: ssh.user, ...(ssh.config === undefined ? {} : { config: resolve(baseDir, ssh.config) }) },
     ...(nodeAccess === 'pod' && { nodeAccess }),
     ...(nodePod && { nodePod }),
@@ -125,31 +118,19 @@ function toClusterAccess(
   };
 }
 
-function toApprovalSettings(
-  { approvals, approvers, policy }: WrittenCluster,
-  baseDir: string,
-): Pick<CommonSettings, 'approvers' | 'policy'> {
+function toPolicy({ approvals, policy, notify }: WrittenCluster, site: Site): Policy {
+  const notifiers = notify ?? Object.keys(site.notify ?? {});
   return {
-    ...(approvers === undefined ? {} : { approvers: toApprovers(approvers, baseDir) }),
-    policy: {
-      approvals: approvals ?? 'none',
-      gateDeadlineMs: policy.gateDeadline,
-      remindEveryMs: policy.remindEvery,
-      reobserveEveryMs: policy.reobserveEvery,
-      soakMs: policy.soak,
-      dampingMs: policy.damping,
-      votes: policy.votes,
-    },
+    approvals: approvals ?? 'none',
+    gateDeadlineMs: policy.gateDeadline,
+    remindEveryMs: policy.remindEvery,
+    reobserveEveryMs: policy.reobserveEvery,
+    soakMs: policy.soak,
+    dampingMs: policy.damping,
+    votes: policy.votes,
+    ...(notifiers.length > 0 && { notify: notifiers }),
+    ...(site.reports && { keepReports: true }),
   };
-}
-
-/** Which notifiers a run uses, and whether its report is archived. */
-function toReportingPolicy(
-  { notify }: WrittenCluster,
-  { notify: all = {}, reports }: Site,
-): Pick<Policy, 'notify' | 'keepReports'> {
-  const names = notify ?? Object.keys(all);
-  return { ...(names.length > 0 && { notify: names }), ...(reports && { keepReports: true }) };
 }
 
 function toEtcdPolicy(written: WrittenCluster['policy']['etcd']): EtcdPolicy {
@@ -165,10 +146,7 @@ function toEtcdPolicy(written: WrittenCluster['policy']['etcd']): EtcdPolicy {
   };
 }
 
-function toApprovers(
-  { allowedSigners, revoked }: NonNullable<WrittenCluster['approvers']>,
-  baseDir: string,
-): Approvers {
+function toApprovers({ allowedSigners, revoked }: Approvers, baseDir: string): Approvers {
   return {
     allowedSigners: resolve(baseDir, allowedSigners),
     ...(revoked === undefined ? {} : { revoked: resolve(baseDir, revoked) }),

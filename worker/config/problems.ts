@@ -1,6 +1,7 @@
-import { type Document, isMap, isScalar, type LineCounter } from 'yaml';
+import { type Document, isMap, isScalar, type LineCounter, visit } from 'yaml';
 import type { z } from 'zod';
-import { didYouMean } from './did-you-mean.ts';
+import { curlyQuote } from '../../domain/text-file.ts';
+import { adviceOnKey } from './did-you-mean.ts';
 import { keysAt } from './schema-keys.ts';
 import { inventorySchema } from './schema.ts';
 
@@ -13,26 +14,20 @@ export interface Problem {
   sentence: string;
 }
 
-/** `problems` is empty when the file could not be read. */
-export interface InventoryError extends Error {
-  name: 'InventoryError';
-  file: string;
-  problems: Problem[];
+export class InventoryError extends Error {
+  override name = 'InventoryError';
 }
 
-export function inventoryError(file: string, problems: Problem[], message?: string): InventoryError {
+/** The message has one line per problem. */
+export function inventoryError(file: string, problems: Problem[]): Error {
   const lines = problems.map(
     ({ line, path, sentence }) => `${file}:${line}: ${path}${path && ': '}${sentence}`,
   );
-  return Object.assign(new Error(message ?? lines.join('\n')), {
-    name: 'InventoryError' as const,
-    file,
-    problems,
-  });
+  return new InventoryError(lines.join('\n'));
 }
 
 export function isInventoryError(error: unknown): error is InventoryError {
-  return error instanceof Error && error.name === 'InventoryError';
+  return error instanceof InventoryError;
 }
 
 /** Returns all problems, sorted by line. */
@@ -62,10 +57,10 @@ function describeIssue(issue: z.core.$ZodIssue, document: Document): Described[]
 }
 
 function unknownKey(parent: string[], key: string): Described {
-  const known = keysAt(inventorySchema, parent);
-  const near = didYouMean(key, known);
-  const advice = near === undefined ? `expected one of ${known.join(', ')}` : `did you mean '${near}'?`;
-  return { at: [...parent, key], sentence: `unknown key; ${advice}` };
+  return {
+    at: [...parent, key],
+    sentence: `unknown key; ${adviceOnKey(key, keysAt(inventorySchema, parent))}`,
+  };
 }
 
 function found(document: Document, path: string[]): string {
@@ -93,4 +88,27 @@ function lineOf(document: Document, lines: LineCounter, path: string[]): number 
     node = pair.value;
   }
   return lines.linePos(offset).line || 1;
+}
+
+/** Finds values mangled by an editor (curly quotes, wrong encoding). Such a path would never resolve. */
+export function findMangledValues(document: Document, lines: LineCounter): Problem[] {
+  const problems: Problem[] = [];
+  visit(document, {
+    Scalar: (_, { value, range }, parents) => {
+      const sentence = typeof value === 'string' ? describeMangling(value) : undefined;
+      if (sentence === undefined) return;
+      const keys = parents.flatMap((parent) =>
+        'key' in parent && isScalar(parent.key) ? [String(parent.key.value)] : [],
+      );
+      problems.push({ line: lines.linePos(range?.[0] ?? 0).line, path: keys.join('.'), sentence });
+    },
+  });
+  return problems;
+}
+
+function describeMangling(value: string): string | undefined {
+  const got = `got '${value.slice(0, 24)}'`;
+  if (value.includes('\uFFFD')) return `expected UTF-8, ${got}: save the file as UTF-8`;
+  if (curlyQuote.test(value.charAt(0))) return `expected straight quotes or none, ${got}`;
+  return undefined;
 }

@@ -4,7 +4,15 @@ import { z } from 'zod';
 import { defaultEtcdPolicy, type SnapshotRetention } from '../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import { durationExamples, parseDuration } from './duration.ts';
-import { siteKeys, siteKeysOfCluster, validateReferences } from './site-schema.ts';
+import {
+  directory,
+  file,
+  flag,
+  siteKeys,
+  siteKeysOfCluster,
+  text,
+  validateReferences,
+} from './site-schema.ts';
 
 /**
  * The inventory file schema. A test checks that docs/configuration.md covers every key. Messages state only what was
@@ -23,9 +31,6 @@ const nodeName = z
   .string()
   .max(253, 'expected at most 253 characters')
   .regex(dnsLabels, 'expected the name of the Node object: lowercase letters, digits, dots and dashes');
-
-const text = z.string('expected a string').trim().min(1, 'expected a non-empty string');
-const path = z.string('expected a file path').min(1, 'expected a file path');
 
 function duration({ min, max }: { min: string; max: string }) {
   const [leastMs, mostMs] = [parseDuration(min) ?? 0, parseDuration(max) ?? 0];
@@ -62,7 +67,7 @@ const etcd = z.strictObject({
     .min(1, 'expected at least 1')
     .max(100_000, 'expected at most 100000')
     .default(defaultEtcdPolicy.raftGapAtMost),
-  inPlace: z.boolean('expected true or false').default(defaultEtcdPolicy.inPlace),
+  inPlace: flag.default(defaultEtcdPolicy.inPlace),
 });
 
 const policy = z.strictObject({
@@ -89,18 +94,14 @@ const keep = z.union([z.number(), z.string()], `expected ${keepExamples}`).trans
   return kept ?? { copies: 1 };
 });
 
-const snapshots = z.strictObject({
-  directory: z.string('expected a directory path').min(1, 'expected a directory path'),
-  recipient,
-  keep: keep.prefault(5),
-});
+const snapshots = z.strictObject({ directory, recipient, keep: keep.prefault(5) });
 
-const approvals = z.enum(['open', 'signed'], {
-  error: () =>
-    'expected `open` or `signed` (omit the key to let cpr observe and plan without making changes)',
-});
+const approvals = z.enum(
+  ['open', 'signed'],
+  'expected `open` or `signed` (omit the key to let cpr observe and plan without making changes)',
+);
 
-const approvers = z.strictObject({ allowedSigners: path, revoked: path.optional() });
+const approvers = z.strictObject({ allowedSigners: file, revoked: file.exactOptional() });
 
 const master = z.strictObject({
   address: z
@@ -108,7 +109,7 @@ const master = z.strictObject({
     .refine((written) => isIP(written) !== 0, 'expected an IP address'),
 });
 
-const nodeAccess = z.enum(['ssh', 'pod'], { error: () => 'expected `ssh` or `pod`' });
+const nodeAccess = z.enum(['ssh', 'pod'], 'expected `ssh` or `pod`');
 
 /** Requires a digest because tags are mutable. */
 const nodePod = z.strictObject({
@@ -117,19 +118,21 @@ const nodePod = z.strictObject({
     .regex(/^\S+@sha256:[0-9a-f]{64}$/, 'expected an image with its digest (…@sha256:…)'),
 });
 
-const ssh = z.strictObject({ user: text.default('core'), config: path.optional() });
+const ssh = z.strictObject({ user: text.default('core'), config: file.exactOptional() });
 
 const cluster = z
   .strictObject({
-    simulated: path.optional(),
-    api: z.strictObject({ kubeconfig: path, context: text.optional() }).optional(),
-    ssh: ssh.optional(),
-    nodeAccess: nodeAccess.optional(),
-    nodePod: nodePod.optional(),
-    masters: atLeastOne(z.record(nodeName, master), 'master').superRefine(refuseSharedAddress).optional(),
-    approvals: approvals.optional(),
-    approvers: approvers.optional(),
-    snapshots: snapshots.optional(),
+    simulated: file.exactOptional(),
+    api: z.strictObject({ kubeconfig: file, context: text.exactOptional() }).exactOptional(),
+    ssh: ssh.exactOptional(),
+    nodeAccess: nodeAccess.exactOptional(),
+    nodePod: nodePod.exactOptional(),
+    masters: atLeastOne(z.record(nodeName, master), 'master')
+      .superRefine(refuseSharedAddress)
+      .exactOptional(),
+    approvals: approvals.exactOptional(),
+    approvers: approvers.exactOptional(),
+    snapshots: snapshots.exactOptional(),
     policy: policy.prefault({}),
     ...siteKeysOfCluster,
   })
@@ -152,10 +155,7 @@ function atLeastOne<T extends z.ZodRecord>(record: T, what: string): T {
 }
 
 /** Two names for one address would count one healthy master twice. */
-function refuseSharedAddress(
-  masters: Record<string, { address: string }>,
-  context: z.RefinementCtx<Record<string, { address: string }>>,
-): void {
+function refuseSharedAddress(masters: Record<string, { address: string }>, context: z.RefinementCtx): void {
   const owners = new Map<string, string>();
   for (const [name, { address }] of Object.entries(masters)) {
     const owner = owners.get(address);
@@ -193,10 +193,7 @@ const simulatedPrefix = 'simulated-';
  * The cluster name appears in all output and in its queue, lock and pause IDs, so the prefix keeps a simulated cluster
  * from being mistaken for a real one. A real cluster may also use the prefix.
  */
-function requireSimulatedPrefix(
-  clusters: Record<string, { simulated?: string | undefined }>,
-  context: z.RefinementCtx<Record<string, unknown>>,
-): void {
+function requireSimulatedPrefix(clusters: Record<string, Keys>, context: z.RefinementCtx): void {
   for (const [name, { simulated }] of Object.entries(clusters)) {
     if (simulated === undefined || name.startsWith(simulatedPrefix)) continue;
     const message = `expected a name that starts with \`${simulatedPrefix}\` for a simulated cluster`;
@@ -206,12 +203,9 @@ function requireSimulatedPrefix(
 }
 
 /** Listing approvers without `approvals: signed` would make an unprotected cluster look protected. */
-function requireApproversWhenSigned(
-  written: { approvals?: 'open' | 'signed' | undefined; approvers?: unknown },
-  context: z.RefinementCtx,
-): void {
-  const signed = written.approvals === 'signed';
-  if (signed === (written.approvers !== undefined)) return;
+function requireApproversWhenSigned(written: Keys, context: z.RefinementCtx): void {
+  const signed = written['approvals'] === 'signed';
+  if (signed === (written['approvers'] !== undefined)) return;
   const message = signed
     ? 'expected `allowedSigners: FILE` (`approvals: signed` accepts only the keys in that file)'
     : 'allowed only with `approvals: signed` (signatures are not verified otherwise)';

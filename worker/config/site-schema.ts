@@ -6,9 +6,10 @@ import { notifierKinds } from '../../domain/notifications/notification.ts';
  * report directory.
  */
 
-const text = z.string('expected a string').trim().min(1, 'expected a non-empty string');
-const file = z.string('expected a file path').min(1, 'expected a file path');
-const flag = z.boolean('expected true or false');
+export const text = z.string('expected a string').trim().min(1, 'expected a non-empty string');
+export const file = z.string('expected a file path').min(1, 'expected a file path');
+export const directory = z.string('expected a directory path').min(1, 'expected a directory path');
+export const flag = z.boolean('expected true or false');
 
 const httpUrl = z
   .string('expected a URL that starts with https:// or http://')
@@ -22,15 +23,15 @@ const shortName = z
   .string()
   .regex(/^[a-z0-9][a-z0-9.-]{0,62}$/, 'expected a name of lowercase letters, digits, dots and dashes');
 
-const temporal = z.strictObject({ profile: text.optional(), webUi: httpUrl.optional() });
+const temporal = z.strictObject({ profile: text.exactOptional(), webUi: httpUrl.exactOptional() });
 
 const notifier = z
   .strictObject({
-    slack: file.optional(),
-    teams: file.optional(),
-    pagerduty: file.optional(),
-    json: file.optional(),
-    address: httpUrl.optional(),
+    slack: file.exactOptional(),
+    teams: file.exactOptional(),
+    pagerduty: file.exactOptional(),
+    json: file.exactOptional(),
+    address: httpUrl.exactOptional(),
   })
   .refine((written) => notifierKinds.filter((kind) => written[kind] !== undefined).length === 1, {
     error: `expected exactly one of ${notifierKinds.join(', ')}, set to the file that contains its secret`,
@@ -41,7 +42,7 @@ const notifier = z
   });
 
 const caller = z
-  .strictObject({ token: file.optional(), certificate: text.optional() })
+  .strictObject({ token: file.exactOptional(), certificate: text.exactOptional() })
   .refine((written) => (written.token === undefined) !== (written.certificate === undefined), {
     error: 'expected `token: FILE`, or `certificate: NAME` matching the subject of the client certificate',
   });
@@ -55,7 +56,7 @@ const triggers = z
     listen: listenAddress,
     certificate: file,
     key: file,
-    clientAuthorities: file.optional(),
+    clientAuthorities: file.exactOptional(),
     callers: z.record(shortName, caller).default({}),
     fromThisHost: flag.default(false),
   })
@@ -68,25 +69,22 @@ const triggers = z
     context.addIssue({ code: 'custom', path: ['clientAuthorities'], message });
   });
 
-const reports = z.strictObject({
-  directory: z.string('expected a directory path').min(1, 'expected a directory path'),
-  git: flag.default(false),
-});
+const reports = z.strictObject({ directory, git: flag.default(false) });
 
 export const siteKeys = {
-  temporal: temporal.optional(),
-  notify: z.record(shortName, notifier).optional(),
-  triggers: triggers.optional(),
-  reports: reports.optional(),
+  temporal: temporal.exactOptional(),
+  notify: z.record(shortName, notifier).exactOptional(),
+  triggers: triggers.exactOptional(),
+  reports: reports.exactOptional(),
 };
 
 /** Per-cluster keys that refer to the shared settings. */
 export const siteKeysOfCluster = {
-  notify: z.array(shortName, 'expected a list of names defined under `notify`').optional(),
+  notify: z.array(shortName, 'expected a list of names defined under `notify`').exactOptional(),
   alerts: z
     .record(text, text)
     .refine((labels) => Object.keys(labels).length > 0, 'expected at least one label and value')
-    .optional(),
+    .exactOptional(),
   azure: z
     .strictObject({
       resourceId: z
@@ -97,10 +95,10 @@ export const siteKeysOfCluster = {
         ),
       location: text,
     })
-    .optional(),
+    .exactOptional(),
 };
 
-type WrittenSite = z.output<z.ZodObject<typeof siteKeys>>;
+export type WrittenSite = z.output<z.ZodObject<typeof siteKeys>>;
 type WrittenOfCluster = z.output<z.ZodObject<typeof siteKeysOfCluster>>;
 
 /** Validates cross-references, and values that must be unique across clusters. */

@@ -1,6 +1,6 @@
 import { type ClientConnectConfig, loadClientConnectConfig } from '@temporalio/envconfig';
 import { fieldsOf } from '../../domain/approvals/input.ts';
-import { didYouMean } from './did-you-mean.ts';
+import { adviceOnKey } from './did-you-mean.ts';
 import { findProfile, type ProfileSearch, selectedProfile, type WrittenProfile } from './temporal-file.ts';
 
 export interface TemporalProfile extends ClientConnectConfig {
@@ -118,8 +118,7 @@ function refuseUnknownKeys(name: string, { path, text, settings }: WrittenProfil
   for (const [table, fields, known] of tables) {
     const unknownKey = Object.keys(fields).find((key) => !known.includes(key));
     if (unknownKey === undefined) continue;
-    const near = didYouMean(unknownKey, known);
-    const advice = near === undefined ? `expected one of ${known.join(', ')}` : `did you mean '${near}'?`;
+    const advice = adviceOnKey(unknownKey, known);
     const line = text.split('\n').findIndex((each) => each.trim().startsWith(unknownKey)) + 1;
     throw new Error(`${path}:${line}: unknown key '${unknownKey}' in ${table}; ${advice}`);
   }
@@ -132,18 +131,11 @@ function ignoredIn(
   const isUnchecked = fieldsOf(tls)?.['disable_host_verification'] === true;
   const hasCodec = codec !== undefined || Boolean(env['TEMPORAL_CODEC_ENDPOINT']);
   return [
-    ...(isUnchecked || env['TEMPORAL_TLS_DISABLE_HOST_VERIFICATION'] === 'true' ? [ignored.unchecked] : []),
-    ...(oauth === undefined ? [] : [ignored.oauth]),
-    ...(authority === undefined ? [] : [ignored.authority]),
-    ...(hasCodec ? [ignored.codec] : []),
-  ];
+    (isUnchecked || env['TEMPORAL_TLS_DISABLE_HOST_VERIFICATION'] === 'true') &&
+      'disable_host_verification has no effect: the certificate must be valid for the address or tls.server_name',
+    oauth !== undefined && 'oauth has no effect: the profile needs an api_key or a client certificate',
+    authority !== undefined && 'authority has no effect',
+    hasCodec &&
+      'codec has no effect: runs cannot read the encoded payloads that the `temporal` CLI sends with this profile',
+  ].filter((warning) => warning !== false);
 }
-
-const ignored = {
-  unchecked:
-    'disable_host_verification has no effect: the certificate must be valid for the address or tls.server_name',
-  oauth: 'oauth has no effect: the profile needs an api_key or a client certificate',
-  authority: 'authority has no effect',
-  codec:
-    'codec has no effect: runs cannot read the encoded payloads that the `temporal` CLI sends with this profile',
-};

@@ -1,4 +1,5 @@
-import { access, constants } from 'node:fs/promises';
+import { constants } from 'node:fs/promises';
+import { exists } from '../../lib/files.ts';
 import { type Inventory, realClusters } from './inventory.ts';
 
 /**
@@ -23,9 +24,6 @@ export async function unreadableFiles(inventory: Inventory): Promise<string[]> {
 }
 
 async function unreadable(inventory: Inventory, key: string, file?: string): Promise<string | undefined> {
-  if (file === undefined) return undefined;
-  return access(file, constants.R_OK).then(
-    () => undefined,
-    () => `${inventory.file}: ${key}: ${file} does not exist or cannot be read`,
-  );
+  if (file === undefined || (await exists(file, constants.R_OK))) return undefined;
+  return `${inventory.file}: ${key}: ${file} does not exist or cannot be read`;
 }

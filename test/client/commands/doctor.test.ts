@@ -5,7 +5,7 @@ import { failure } from '../../../client/failure.ts';
 import type { DoctorGateway, Gateway, ScheduleView } from '../../../client/gateway.ts';
 import { version } from '../../../client/installation.ts';
 import { good, wrong } from '../../../domain/check.ts';
-import { inventoryError } from '../../../worker/config/problems.ts';
+import { InventoryError } from '../../../worker/config/problems.ts';
 import { cpr, fakeConsole } from '../support/console.ts';
 import { now } from '../support/states.ts';
 
@@ -107,7 +107,7 @@ Ready.
 
   it('stops at an invalid inventory and lists its problems', async () => {
     const terminal = fakeConsole();
-    const problem = inventoryError('clusters.yaml', [], 'clusters.yaml:3: expected an IP address');
+    const problem = new InventoryError('clusters.yaml:3: expected an IP address');
     const code = await runCommandLine(['doctor'], terminal.io, {
       inventory: () => Promise.reject(problem),
       // The Temporal profile is unknown without a valid inventory.
