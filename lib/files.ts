@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { access, mkdir, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
 /**
@@ -43,4 +44,8 @@ export async function hashFile(path: string, algorithm = 'sha256'): Promise<{ he
   const stream = createReadStream(path);
   await pipeline(stream, hash);
   return { hex: hash.digest('hex'), bytes: stream.bytesRead };
+}
+
+export function cacheDirectory(): string {
+  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
 }

@@ -1,12 +1,6 @@
 import { styleText } from 'node:util';
 
-export interface Style {
-  bold: (text: string) => string;
-  dim: (text: string) => string;
-  red: (text: string) => string;
-  green: (text: string) => string;
-  yellow: (text: string) => string;
-}
+export type Style = Record<'bold' | 'dim' | 'red' | 'green' | 'yellow', (text: string) => string>;
 
 /** The caller decides whether to use color, because only it knows the stream and the user's options. */
 export function styleFor(color: boolean): Style {

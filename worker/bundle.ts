@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import { glob, mkdir, readFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, type Logger } from '@temporalio/worker';
 import { replaceFile } from '../lib/atomic-file.ts';
-import { exists } from '../lib/files.ts';
+import { cacheDirectory, exists } from '../lib/files.ts';
 
 const root = resolve(import.meta.dirname, '..');
 /** Only an installed package has a prebuilt bundle here. */
@@ -18,11 +17,9 @@ export interface WorkflowBundle {
  * Bundles all workflows into one file for workers and replays. The bundle is built once per source revision (2.4 s) and
  * cached, which cuts worker startup from 5.8 s to 0.8 s. That matters after a `kill -9`.
  */
-export async function workflowBundle(
-  options: { directory?: string; logger?: Logger } = {},
-): Promise<WorkflowBundle> {
+export async function workflowBundle(logger: Logger = new DefaultLogger('WARN')): Promise<WorkflowBundle> {
   if (await exists(shipped)) return { codePath: shipped };
-  const { directory = cachedBundles(), logger = new DefaultLogger('WARN') } = options;
+  const directory = join(cacheDirectory(), 'bundles');
   const codePath = join(directory, `workflows-${await sourcesDigest()}.js`);
   if (await exists(codePath)) return { codePath };
   const { code } = await bundleWorkflowCode({
@@ -52,11 +49,6 @@ async function sourcesDigest(): Promise<string> {
     hash.update(`${file}:${text.length}:`).update(text);
   }
   return hash.digest('hex').slice(0, 16);
-}
-
-function cachedBundles(): string {
-  const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
-  return join(cache, 'control-plane-recovery', 'bundles');
 }
 
 if (import.meta.main) console.log((await workflowBundle()).codePath);

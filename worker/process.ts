@@ -1,31 +1,24 @@
 import { Runtime } from '@temporalio/worker';
 import { signatureCheckFault } from '../activities/approve/ssh-keygen.ts';
-import type { Activities } from '../activities/contract.ts';
 import { workflowBundle, type WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';
 import { unreadableFiles } from './config/unreadable-files.ts';
 import { keepTokensRenewed } from './credentials/keep-renewed.ts';
 import { type Logger, temporalLogger } from './logger.ts';
-import { buckets } from './metrics/buckets.ts';
 import { type Endpoint, openEndpoint } from './metrics/endpoint.ts';
+import type { WorkersOptions } from './run-worker.ts';
 import { checkNamespace } from './temporal/check-namespace.ts';
-import { connectToTemporal, type WorkerConnection } from './temporal/connect.ts';
+import { connectToTemporal, type TemporalOptions, type WorkerConnection } from './temporal/connect.ts';
 import { startWithHandover } from './upgrade/start-with-handover.ts';
 import { workerVersion } from './version.ts';
 
-export interface WorkerProcessOptions {
-  inventory: Inventory;
-  activities: Activities;
+export interface WorkerProcessOptions
+  extends
+    Omit<TemporalOptions, 'inventory'>,
+    Pick<WorkersOptions, 'inventory' | 'activities' | 'clusters' | 'shutdownGraceMs'> {
   logger: Logger;
-  /** A profile in `temporal.toml`. Defaults to `TEMPORAL_PROFILE`, then `default`. */
-  profile?: string | undefined;
-  env?: NodeJS.ProcessEnv;
-  /** The address of a dev server without TLS or credentials. Overrides the profile. */
-  address?: string;
-  clusters?: readonly string[] | undefined;
   /** Listen address for `/metrics` and `/healthz`, such as `127.0.0.1:9464`. Disabled if absent. */
   metrics?: string | undefined;
-  shutdownGraceMs?: number;
   /** Defaults to the cached bundle, or one built from source. */
   bundle?: WorkflowBundle;
   /** Called once all queues are served. */
@@ -72,7 +65,7 @@ async function serve(
   const { connection, namespace, address, ignored } = temporal;
   for (const sentence of ignored) logger.warn(`Temporal profile: ${sentence}`);
   for (const sentence of await checkNamespace(temporal, inventory)) logger.warn(sentence);
-  const bundle = options.bundle ?? (await workflowBundle({ logger: temporalLogger(logger) }));
+  const bundle = options.bundle ?? (await workflowBundle(temporalLogger(logger)));
   if (signal.aborted) return;
   const workers = await startWithHandover({ ...options, connection, namespace, bundle });
   const { queues } = workers;
@@ -86,6 +79,12 @@ async function serve(
   void keepTokensRenewed(options);
   await workers.finished;
 }
+
+/** Histogram bucket bounds for workflow metrics, in seconds. The SDK's defaults assume milliseconds. */
+const buckets = {
+  cpr_run_phase_duration_seconds: [1, 5, 15, 60, 300, 900, 3600, 4 * 3600, 12 * 3600, 24 * 3600],
+  cpr_health_check_duration_seconds: [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
+};
 
 /** The SDK's signal handler is disabled because it would stop the workers but not the process. */
 function installRuntime(logger: Logger, metricsAddress: string | undefined): void {

@@ -8,7 +8,7 @@ import type { Inventory } from './config/inventory.ts';
 import { workerError } from './errors.ts';
 import { guardPayloads, guards } from './interceptors/guards.ts';
 import { limitChecks } from './interceptors/limit-checks.ts';
-import { ownIdentity } from './temporal/identity.ts';
+import { ownIdentity } from './temporal/pollers.ts';
 import { workerVersion } from './version.ts';
 
 export interface WorkersOptions {

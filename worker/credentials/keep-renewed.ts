@@ -22,12 +22,8 @@ interface RenewalOptions {
  * Renews this worker's cluster tokens immediately and then about hourly, until the signal aborts. Never throws:
  * failures are logged as warnings, and the health check reports them in time.
  */
-export async function keepTokensRenewed({
-  inventory,
-  clusters,
-  logger,
-  signal,
-}: RenewalOptions): Promise<void> {
+export async function keepTokensRenewed(options: RenewalOptions): Promise<void> {
+  const { inventory, clusters, signal } = options;
   const served = Object.values(realClusters(inventory)).filter(
     ({ name }) => !clusters?.length || clusters.includes(name),
   );
@@ -35,7 +31,7 @@ export async function keepTokensRenewed({
   while (!signal.aborted) {
     const lifetimes: number[] = [];
     for (const cluster of served) {
-      const token = await renewOrWarn(cluster, { logger, signal, warned });
+      const token = await renewOrWarn(cluster, options, warned);
       if (token) lifetimes.push(Date.parse(token.until) - Date.parse(token.from));
     }
     // Frequent enough for the shortest-lived token, with jitter because many workers may start together.
@@ -47,11 +43,8 @@ export async function keepTokensRenewed({
 /** Warns once per error kind until a renewal succeeds. */
 async function renewOrWarn(
   { name, api }: ClusterConnection,
-  {
-    logger,
-    signal,
-    warned,
-  }: Pick<RenewalOptions, 'logger' | 'signal'> & { warned: Map<string, Set<string>> },
+  { logger, signal }: RenewalOptions,
+  warned: Map<string, Set<string>>,
 ): Promise<OwnToken | undefined> {
   try {
     const done = await renewToken(api, signal);

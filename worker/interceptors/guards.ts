@@ -1,6 +1,7 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
 import { removeSecrets } from '../secrets.ts';
+import { intercept } from './intercept.ts';
 import { guardPause } from './pause-guard.ts';
 
 /** Interceptors for a cluster's queue. The first is outermost, so it also redacts errors thrown by the others. */
@@ -10,30 +11,22 @@ export function guards(cluster: string): ActivityInterceptorsFactory[] {
 
 /** Redacts secrets from every activity result and error before they reach Temporal. */
 export function guardPayloads(): ActivityInterceptorsFactory {
-  return () => ({
-    inbound: {
-      async execute(input, next) {
-        try {
-          return withoutSecrets(await next(input));
-        } catch (error) {
-          throw errorWithoutSecrets(error);
-        }
-      },
-    },
+  return intercept(async (input, next) => {
+    try {
+      return withoutSecrets(await next(input));
+    } catch (error) {
+      throw errorWithoutSecrets(error);
+    }
   });
 }
 
 /** A worker may hold credentials for several clusters. A task on one cluster's queue must not touch another. */
 export function guardCluster(cluster: string): ActivityInterceptorsFactory {
-  return () => ({
-    inbound: {
-      execute(input, next) {
-        const requested = requestedCluster(input);
-        if (requested === cluster) return next(input);
-        const message = `this queue serves ${cluster}, but the activity targets ${requested ?? 'no cluster'}`;
-        throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
-      },
-    },
+  return intercept((input, next) => {
+    const requested = requestedCluster(input);
+    if (requested === cluster) return next(input);
+    const message = `this queue serves ${cluster}, but the activity targets ${requested ?? 'no cluster'}`;
+    throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
   });
 }
 

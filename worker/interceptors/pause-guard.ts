@@ -5,6 +5,7 @@ import { heartbeating } from '../../activities/heartbeat.ts';
 import { readBrake } from '../../activities/temporal/pause.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
 import { brakeWorkflowId } from '../../workflows/messages.ts';
+import { intercept } from './intercept.ts';
 import { isBlockedByPause } from './pausable-activities.ts';
 
 /**
@@ -12,17 +13,13 @@ import { isBlockedByPause } from './pausable-activities.ts';
  * interceptor checks again immediately before each attempt.
  */
 export function guardPause(cluster: string): ActivityInterceptorsFactory {
-  return () => ({
-    inbound: {
-      async execute(input, next) {
-        if (!isBlockedByPause(Context.current().info.activityType)) return await next(input);
-        // Temporal may take longer to respond than the activity's heartbeat timeout.
-        await heartbeating(() => refuseWhilePaused(cluster));
-        const { cancellationSignal, cancelled } = Context.current();
-        if (cancellationSignal.aborted) await cancelled;
-        return await next(input);
-      },
-    },
+  return intercept(async (input, next) => {
+    if (!isBlockedByPause(Context.current().info.activityType)) return await next(input);
+    // Temporal may take longer to respond than the activity's heartbeat timeout.
+    await heartbeating(() => refuseWhilePaused(cluster));
+    const { cancellationSignal, cancelled } = Context.current();
+    if (cancellationSignal.aborted) await cancelled;
+    return await next(input);
   });
 }
 

@@ -3,8 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { workerError } from '../errors.ts';
 import { createGauges } from './gauges.ts';
-import { whyNotReady } from './readiness.ts';
-import type { ServingWorker } from './serving-worker.ts';
+import { type ServingWorker, whyNotReady } from './readiness.ts';
 
 export interface Endpoint {
   /** Where the SDK serves its own metrics, which this endpoint includes in its response. */
@@ -59,8 +58,7 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
       worker = serving;
     },
     async close() {
-      const closed = once(server, 'close');
-      server.close();
+      const closed = once(server.close(), 'close');
       server.closeAllConnections();
       await closed;
     },
@@ -103,11 +101,7 @@ async function sdkMetrics(address: string): Promise<string> {
 
 /** The SDK does not report which port it bound, so the port is chosen in advance. */
 async function freePort(): Promise<number> {
-  const server = createTcpServer().listen(0, '127.0.0.1');
+  await using server = createTcpServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  const closed = once(server, 'close');
-  server.close();
-  await closed;
-  return port;
+  return (server.address() as AddressInfo).port;
 }

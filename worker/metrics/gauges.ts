@@ -2,7 +2,7 @@ import { Client } from '@temporalio/client';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { clusterQueue } from '../../workflows/messages.ts';
 import { createCheckResultReader } from './check-results.ts';
-import type { ServingWorker } from './serving-worker.ts';
+import type { ServingWorker } from './readiness.ts';
 import { listWaiting } from './waiting.ts';
 
 const prefix = clusterQueue('');

@@ -1,6 +1,16 @@
-import { ownIdentity } from '../temporal/identity.ts';
-import { isPolling, queueTypes } from '../temporal/pollers.ts';
-import type { ServingWorker } from './serving-worker.ts';
+import type { NativeConnection } from '@temporalio/worker';
+import { isPolling, ownIdentity, queueTypes } from '../temporal/pollers.ts';
+
+/** The worker state that the metrics endpoint needs. */
+export interface ServingWorker {
+  connection: NativeConnection;
+  address: string;
+  namespace: string;
+  version: string;
+  queues: readonly string[];
+  /** Aborted when the worker is stopping. */
+  signal: AbortSignal;
+}
 
 const RESPONSE_TIMEOUT_MS = 3000;
 const grpcPermissionDenied = 7;

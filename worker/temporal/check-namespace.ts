@@ -47,9 +47,10 @@ export async function hasSearchAttributes({
   namespace,
 }: NamespaceConnection): Promise<boolean | undefined> {
   const query = searchAttributeNames.map((name) => `${name} = 'x'`).join(' OR ');
-  const answer = await codeOf(connection.workflowService.countWorkflowExecutions({ namespace, query }));
-  if (answer === undefined) return true;
-  return answer === grpcInvalidArgument ? false : undefined;
+  return await connection.workflowService.countWorkflowExecutions({ namespace, query }).then(
+    () => true,
+    ({ code }: { code?: number }) => (code === grpcInvalidArgument ? false : undefined),
+  );
 }
 
 async function updatesOff(target: NamespaceInfo): Promise<string | undefined> {
@@ -68,11 +69,10 @@ export async function areUpdatesDisabled({ connection, namespace }: NamespaceCon
     waitPolicy: { lifecycleStage: accepted },
     request: { meta: { updateId: 'probe' }, input: { name: 'probe' } },
   };
-  const error: unknown = await connection.workflowService.updateWorkflowExecution(request).then(
-    () => undefined,
-    (thrown: unknown) => thrown,
+  return await connection.workflowService.updateWorkflowExecution(request).then(
+    () => false,
+    (error: unknown) => /UpdateWorkflowExecution .*disabled/.test(String(error)),
   );
-  return /UpdateWorkflowExecution .*disabled/.test(String(error));
 }
 
 type UpdateRequest = Parameters<Service['updateWorkflowExecution']>[0];
@@ -90,11 +90,4 @@ function shortRetentionWarning(
   if (!longest || retentionMs === 0 || retentionMs >= longest.policy.dampingMs) return undefined;
   const [kept, wanted] = [retentionMs, longest.policy.dampingMs].map((ms) => Math.ceil(ms / 3_600_000));
   return `${namespace} deletes closed runs, including the record of declined plans, after ${kept} hours, but \`damping\` for ${longest.name} needs ${wanted} hours. Extend the retention with \`temporal operator namespace update -n ${namespace} --retention ${wanted}h\`.`;
-}
-
-function codeOf(call: Promise<unknown>): Promise<number | undefined> {
-  return call.then(
-    () => undefined,
-    (error: unknown) => (error as { code?: number }).code ?? -1,
-  );
 }

@@ -9,6 +9,7 @@ const defaultAddress = 'localhost:7233';
 const connectTimeoutMs = 10_000;
 
 export interface TemporalOptions {
+  /** A profile in `temporal.toml`. Defaults to `TEMPORAL_PROFILE`, then `default`. */
   profile?: string | undefined;
   env?: NodeJS.ProcessEnv;
   /** Its `temporal.profile` is used unless the user selects another profile. */
@@ -32,16 +33,10 @@ export interface WorkerConnection {
  * fix, because the SDK's errors are hard to read.
  */
 export async function connectToTemporal(options: TemporalOptions): Promise<WorkerConnection> {
-  const {
-    connectionOptions,
-    namespace = 'default',
-    label,
-    cli,
-    ignored: withoutEffect,
-    assumed,
-  } = options.address ? devServer(options.address) : readProfile(options);
+  const profile = options.address ? devServer(options.address) : readProfile(options);
+  const { connectionOptions, namespace = 'default', label, cli, assumed } = profile;
   const address = connectionOptions.address ?? defaultAddress;
-  const ignored = [...(assumed ? [`${assumed}; using ${address}`] : []), ...withoutEffect];
+  const ignored = [...(assumed ? [`${assumed}; using ${address}`] : []), ...profile.ignored];
   const where = [`${address}, namespace ${namespace}, ${label}`, ...ignored].join('; ');
   const connection = await withConnectTimeout(
     NativeConnection.connect({ ...connectionOptions, address }),
@@ -54,8 +49,7 @@ export async function connectToTemporal(options: TemporalOptions): Promise<Worke
   const found = connection.workflowService.describeNamespace({ namespace });
   const { config } = await found.catch(async (error: unknown) => {
     await connection.close();
-    if ((error as { code?: number }).code === grpcNotFound)
-      throw noNamespace(error, where, { namespace, cli });
+    if ((error as { code?: number }).code === grpcNotFound) throw noNamespace(error, where, namespace, cli);
     throw connectFailure(error, where);
   });
   const retentionMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1000;
@@ -81,29 +75,20 @@ function readProfile({ profile, inventory, env = process.env }: TemporalOptions)
 
 /** The SDK would wait for minutes if a firewall drops packets. */
 async function withConnectTimeout<T>(connecting: Promise<T>): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(
-      () => reject(new Error(`no response within ${connectTimeoutMs / 1000} s`)),
-      connectTimeoutMs,
-    );
-  });
-  try {
-    return await Promise.race([connecting, late]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(
+    reject,
+    connectTimeoutMs,
+    new Error(`no response within ${connectTimeoutMs / 1000} s`),
+  );
+  return await Promise.race([connecting, late]).finally(() => clearTimeout(timer));
 }
 
 const grpcNotFound = 5;
 const grpcPermissionDenied = 7;
 const grpcUnauthenticated = 16;
 
-function noNamespace(
-  error: unknown,
-  where: string,
-  { namespace, cli }: { namespace: string; cli: string },
-): Error {
+function noNamespace(error: unknown, where: string, namespace: string, cli: string): Error {
   return workerError(
     'BadConfiguration',
     `The Temporal namespace does not exist (${where}). Fix the profile, or create the namespace with \`${cli} operator namespace create -n ${namespace} --retention 90d\`. Without --retention, closed runs are deleted after three days.`,

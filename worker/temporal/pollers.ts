@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import type { Connection } from '@temporalio/client';
 
 type Service = Connection['workflowService'];
@@ -15,3 +16,6 @@ export const POLLER_TIMEOUT_MS = 75_000;
 export function isPolling({ lastAccessTime }: Poller, timeoutMs = POLLER_TIMEOUT_MS): boolean {
   return Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < timeoutMs;
 }
+
+/** This process's identity in histories and poller lists. The version is appended. */
+export const ownIdentity = `cpr-worker/${hostname()}/${process.pid}`;

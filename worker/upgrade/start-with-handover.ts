@@ -82,11 +82,8 @@ async function awaitHandover(context: HandoverContext, signal: AbortSignal): Pro
   }
 }
 
-async function stuckRuns({
-  client,
-  options: { bundle, logger },
-  codeId,
-}: HandoverContext): Promise<OpenRun[]> {
+async function stuckRuns({ client, options, codeId }: HandoverContext): Promise<OpenRun[]> {
+  const { bundle, logger } = options;
   try {
     const { stuck, unknown } = await replayOpenRuns(client, bundle, codeId);
     for (const sentence of unknown)
