@@ -1,6 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 import type { Context, GlobalOptions, Io } from './context.ts';
-import type { WithContext } from './declare-command.ts';
+import type { RunHandler } from './declare-command.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 import { type CommandFailure, failure, failureFrom } from './failure.ts';
 import type { Gateway } from './gateway.ts';
@@ -22,19 +22,16 @@ export async function runCommandLine(
 ): Promise<ExitCode> {
   let exitCode: ExitCode = exitCodes.done;
   let options: GlobalOptions = { output: detectOutputFormat(argv), color: !argv.includes('--no-color') };
-  const withContext: WithContext =
-    (work) =>
-    async (...given) => {
-      const command = given.at(-1) as Command;
-      options = command.optsWithGlobals<GlobalOptions>();
-      const { context, close } = openContext(io, options, overrides);
-      try {
-        exitCode = await work(context, ...withoutCommand(given));
-      } finally {
-        await close();
-      }
-    };
-  const program = redirectOutput(io, buildProgram(withContext));
+  const run: RunHandler = async (command, handler) => {
+    options = command.optsWithGlobals<GlobalOptions>();
+    const { context, close } = openContext(io, options, overrides);
+    try {
+      exitCode = (await handler(context)) ?? exitCodes.done;
+    } finally {
+      await close();
+    }
+  };
+  const program = redirectOutput(io, buildProgram(run));
   try {
     await program.parseAsync(argv.length === 0 ? ['--help'] : argv, { from: 'user' });
     return exitCode;
@@ -44,11 +41,6 @@ export async function runCommandLine(
       ? exitCodes.done
       : printFailure(io, options, usageFailure(error, findCommandName(program, argv)));
   }
-}
-
-/** Commander appends the command itself to its arguments. */
-function withoutCommand<Args extends unknown[]>(given: [...Args, Command]): Args {
-  return given.slice(0, -1) as Args;
 }
 
 function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {

@@ -1,22 +1,42 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { durationExamples, parseDuration } from '../worker/config/duration.ts';
 import type { Context } from './context.ts';
 import type { ExitCode } from './exit-codes.ts';
 
-/** Wraps a command handler for commander: supplies the context and records the exit code. */
-export type WithContext = <Args extends unknown[]>(
-  work: (context: Context, ...args: Args) => Promise<ExitCode>,
-) => (...given: [...Args, Command]) => Promise<void>;
+/** Returns the exit code, or nothing on success. */
+type Handler<Args extends unknown[]> = (context: Context, ...args: Args) => Promise<ExitCode | void>;
+
+/** Calls the handler of the selected command with a context, and records its exit code. */
+export type RunHandler = (command: Command, handler: Handler<[]>) => Promise<void>;
 
 /** Adds a command to its parent. This runs on every start, so import heavy modules only in the handler. */
-export type Declare = (parent: Command, withContext: WithContext) => void;
+export type Declare = (parent: CprCommand) => void;
 
-/** Puts each description in a comment above its command, as kubectl does, so that examples fit 80 columns. */
-export function examples(...lines: [command: string, meaning: string][]): string {
-  const blocks = lines.map(([command, meaning]) =>
-    meaning === '' ? `  ${command}` : `  # ${meaning}\n  ${command}`,
-  );
-  return `\nExamples:\n${blocks.join('\n\n')}`;
+export class CprCommand extends Command {
+  readonly #run: RunHandler;
+
+  constructor(name: string | undefined, run: RunHandler) {
+    super(name);
+    this.#run = run;
+    this.helpOption('-h, --help', 'Show help').helpCommand(false);
+  }
+
+  override createCommand(name?: string): CprCommand {
+    return new CprCommand(name, this.#run);
+  }
+
+  /** Puts each description in a comment above its command, as kubectl does, so that examples fit 80 columns. */
+  examples(...lines: [command: string, meaning: string][]): this {
+    const blocks = lines.map(([command, meaning]) =>
+      meaning === '' ? `  ${command}` : `  # ${meaning}\n  ${command}`,
+    );
+    return this.addHelpText('after', `\nExamples:\n${blocks.join('\n\n')}`);
+  }
+
+  /** Like `action`, but the handler also receives the context. */
+  handle<Args extends unknown[]>(handler: Handler<Args>): this {
+    return this.action((...args: Args) => this.#run(this, (context) => handler(context, ...args)));
+  }
 }
 
 /** An option such as `--timeout 60s`, parsed into milliseconds. */

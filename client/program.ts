@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { declareAbort } from './commands/abort.ts';
 import { declareApprove } from './commands/approve/approve.ts';
 import { declareClean } from './commands/clean.ts';
@@ -26,7 +26,7 @@ import { declareWatch } from './commands/watch/watch.ts';
 import { declareWithdraw } from './commands/withdraw.ts';
 import { declareWorker } from './commands/worker/worker.ts';
 import { outputFormats } from './context.ts';
-import type { Declare, WithContext } from './declare-command.ts';
+import { CprCommand, type Declare, type RunHandler } from './declare-command.ts';
 import { exitCodeMeanings } from './exit-codes.ts';
 import { version } from './installation.ts';
 
@@ -73,8 +73,8 @@ const groups: [string, Declare[]][] = [
   ['Demo and lab commands:', [declareDemo, declareLab]],
 ];
 
-export function buildProgram(withContext: WithContext): Command {
-  const program = new Command('cpr')
+export function buildProgram(run: RunHandler): Command {
+  const program = new CprCommand('cpr', run)
     .description('Recover broken OpenShift control planes with durable, human-approved runbooks.')
     .option(
       '--config <file>',
@@ -87,26 +87,15 @@ export function buildProgram(withContext: WithContext): Command {
     )
     .addOption(new Option('-o, --output <format>', 'Output format').choices(outputFormats).default('text'))
     .option('--no-color', 'Disable colors (same as NO_COLOR)')
-    .helpOption('-h, --help', 'Show help')
-    .helpCommand(false)
     .version(version(), '-V, --version', 'Show the version')
     .configureHelp({ showGlobalOptions: true })
     .showSuggestionAfterError()
     .addHelpText('after', `\n${exitCodeHelp()}`);
   for (const [title, declarations] of groups) {
     program.commandsGroup(title);
-    for (const declare of declarations) declare(program, withContext);
+    for (const declare of declarations) declare(program);
   }
-  inherit(program);
   return program;
-}
-
-/** `command()` copies the settings of the parent, but not its help option. */
-function inherit(command: Command): void {
-  for (const child of command.commands) {
-    child.helpOption('-h, --help', 'Show help').helpCommand(false);
-    inherit(child);
-  }
 }
 
 function exitCodeHelp(): string {

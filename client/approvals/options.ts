@@ -1,5 +1,4 @@
-import type { Command } from 'commander';
-import { durationOption } from '../declare-command.ts';
+import { type CprCommand, durationOption } from '../declare-command.ts';
 
 const keyOption = [
   '--key <file>',
@@ -18,7 +17,7 @@ export interface StatementOptions {
 }
 
 /** Omits `--reason`, which is not always required. The default expiry allows time to copy to another machine. */
-export function addStatementOptions(command: Command, who: string): Command {
+export function addStatementOptions(command: CprCommand, who: string): CprCommand {
   return command
     .option(
       '--by <name>',
@@ -40,7 +39,7 @@ export interface PauseCommandOptions {
   key?: string;
 }
 
-export function addPauseOptions(command: Command, who: string): Command {
+export function addPauseOptions(command: CprCommand, who: string): CprCommand {
   return command
     .option('--all', 'Apply to each cluster in the inventory, one at a time')
     .requiredOption('--reason <text>', 'Reason, shown to anyone whose run is paused')

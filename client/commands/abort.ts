@@ -1,7 +1,7 @@
 import type { AbortRequest } from '../../domain/run/run.ts';
 import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
 import { type Message, sendMessage } from '../approvals/send-message.ts';
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 
 const abort: Message<AbortRequest> = {
   intent: { kind: 'abort' },
@@ -9,7 +9,7 @@ const abort: Message<AbortRequest> = {
   send: (gateway, run, request) => gateway.abort(run, request),
 };
 
-export const declareAbort: Declare = (parent, withContext) => {
+export const declareAbort: Declare = (parent) => {
   const command = parent
     .command('abort')
     .summary('Abort a recovery and roll it back')
@@ -19,13 +19,8 @@ export const declareAbort: Declare = (parent, withContext) => {
     .argument('<cluster>', 'Cluster name from the inventory')
     .requiredOption('--reason <text>', 'Reason, recorded in the report');
   addStatementOptions(command, 'Name to record for the abort')
-    .addHelpText(
-      'after',
-      examples(["cpr abort prod-eu-1 --reason 'wrong cluster'", 'Roll back all changes and stop']),
-    )
-    .action(
-      withContext((context, cluster: string, options: StatementOptions) =>
-        sendMessage(context, cluster, abort, options),
-      ),
+    .examples(["cpr abort prod-eu-1 --reason 'wrong cluster'", 'Roll back all changes and stop'])
+    .handle((context, cluster: string, options: StatementOptions) =>
+      sendMessage(context, cluster, abort, options),
     );
 };

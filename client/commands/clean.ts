@@ -1,8 +1,8 @@
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 import { requireKnown } from '../inventory/require-known.ts';
 import { addStartOptions, type StartOptions } from '../runs/start-options.ts';
 
-export const declareClean: Declare = (parent, withContext) => {
+export const declareClean: Declare = (parent) => {
   const command = parent
     .command('clean')
     .summary('Clean up after a terminated run')
@@ -11,18 +11,13 @@ export const declareClean: Declare = (parent, withContext) => {
     )
     .argument('<cluster>', 'Cluster name from the inventory');
   addStartOptions(command, 'Master to clean up (default: the only master with leftovers)')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr clean prod-eu-1', 'Start a cleanup and show its plan for approval'],
-        ['cpr clean prod-eu-1 --dry-run', 'Show the plan only'],
-      ),
+    .examples(
+      ['cpr clean prod-eu-1', 'Start a cleanup and show its plan for approval'],
+      ['cpr clean prod-eu-1 --dry-run', 'Show the plan only'],
     )
-    .action(
-      withContext(async (context, cluster: string, options: StartOptions) => {
-        await requireKnown(context, cluster, options.node);
-        const { startRun } = await import('../runs/start-run.ts');
-        return startRun(context, 'Cleanup', cluster, options);
-      }),
-    );
+    .handle(async (context, cluster: string, options: StartOptions) => {
+      await requireKnown(context, cluster, options.node);
+      const { startRun } = await import('../runs/start-run.ts');
+      return startRun(context, 'Cleanup', cluster, options);
+    });
 };

@@ -1,11 +1,11 @@
 import type { PauseRequest } from '../../domain/approvals/pause.ts';
 import { addPauseOptions, type PauseCommandOptions } from '../approvals/options.ts';
 import { type PauseResult, setPaused } from '../approvals/set-paused.ts';
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Gateway } from '../gateway.ts';
 
-export const declarePause: Declare = (parent, withContext) => {
+export const declarePause: Declare = (parent) => {
   const command = parent
     .command('pause')
     .summary('Pause all recoveries of a cluster')
@@ -14,21 +14,16 @@ export const declarePause: Declare = (parent, withContext) => {
     )
     .argument('[cluster]', 'Cluster name from the inventory');
   addPauseOptions(command, 'Name to record for the pause')
-    .addHelpText(
-      'after',
-      examples(
-        ["cpr pause prod-eu-1 --reason 'switch is being replaced'", 'Pause before the next change'],
-        ["cpr pause --all --reason 'do not touch anything'", 'Pause recoveries of all clusters'],
-      ),
+    .examples(
+      ["cpr pause prod-eu-1 --reason 'switch is being replaced'", 'Pause before the next change'],
+      ["cpr pause --all --reason 'do not touch anything'", 'Pause recoveries of all clusters'],
     )
-    .action(
-      withContext(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
-        const { pauseRequest } = await import('../approvals/pause-requests.ts');
-        return setPaused(context, 'pause', cluster, options.all, async (gateway, each) =>
-          pauseCluster(gateway, await pauseRequest(context, each, options)),
-        );
-      }),
-    );
+    .handle(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
+      const { pauseRequest } = await import('../approvals/pause-requests.ts');
+      return setPaused(context, 'pause', cluster, options.all, async (gateway, each) =>
+        pauseCluster(gateway, await pauseRequest(context, each, options)),
+      );
+    });
 };
 
 async function pauseCluster(gateway: Gateway, request: PauseRequest): Promise<PauseResult> {

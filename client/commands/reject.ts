@@ -1,8 +1,8 @@
 import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
 import { approvalMessage, sendMessage } from '../approvals/send-message.ts';
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 
-export const declareReject: Declare = (parent, withContext) => {
+export const declareReject: Declare = (parent) => {
   const command = parent
     .command('reject')
     .summary('Reject the pending plan')
@@ -12,16 +12,11 @@ export const declareReject: Declare = (parent, withContext) => {
     .argument('<cluster>', 'Cluster name from the inventory')
     .requiredOption('--reason <text>', 'Reason, recorded in the report');
   addStatementOptions(command, 'Name to record for the rejection')
-    .addHelpText(
-      'after',
-      examples([
-        "cpr reject prod-eu-1 --reason 'master-1 is being replaced today'",
-        'Reject the plan and end the recovery',
-      ]),
-    )
-    .action(
-      withContext((context, cluster: string, options: StatementOptions) =>
-        sendMessage(context, cluster, approvalMessage('reject'), options),
-      ),
+    .examples([
+      "cpr reject prod-eu-1 --reason 'master-1 is being replaced today'",
+      'Reject the plan and end the recovery',
+    ])
+    .handle((context, cluster: string, options: StatementOptions) =>
+      sendMessage(context, cluster, approvalMessage('reject'), options),
     );
 };

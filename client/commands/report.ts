@@ -2,8 +2,7 @@ import { dirname } from 'node:path';
 import { labelOf } from '../../domain/pages/labels.ts';
 import { shortRunId } from '../../domain/run/archived-report.ts';
 import type { Context } from '../context.ts';
-import { type Declare, examples } from '../declare-command.ts';
-import { exitCodes } from '../exit-codes.ts';
+import type { Declare } from '../declare-command.ts';
 import { CommandFailure } from '../failure.ts';
 import type { Gateway, RunSummary } from '../gateway.ts';
 import { connectFor } from '../inventory/require-known.ts';
@@ -12,7 +11,7 @@ import { formatTime } from '../render/time.ts';
 import { requireRun, requireRunById } from '../runs/find-run.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
-export const declareReport: Declare = (parent, withContext) => {
+export const declareReport: Declare = (parent) => {
   parent
     .command('report')
     .summary('Print the incident report')
@@ -21,33 +20,27 @@ export const declareReport: Declare = (parent, withContext) => {
     )
     .argument('<cluster>', 'Cluster name from the inventory')
     .option('--run <id>', 'Run ID, or ID prefix, of an earlier recovery')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr report prod-eu-1', 'Print the summary to paste into a ticket'],
-        ['cpr report prod-eu-1 > incident.md', 'Save the full report'],
-        ['cpr report prod-eu-1 -o json', 'Print the report as JSON'],
-        ['cpr report prod-eu-1 --run 01a29444-5f3c', 'Print the report of an earlier recovery'],
-      ),
+    .examples(
+      ['cpr report prod-eu-1', 'Print the summary to paste into a ticket'],
+      ['cpr report prod-eu-1 > incident.md', 'Save the full report'],
+      ['cpr report prod-eu-1 -o json', 'Print the report as JSON'],
+      ['cpr report prod-eu-1 --run 01a29444-5f3c', 'Print the report of an earlier recovery'],
     )
-    .action(
-      withContext(async (context, cluster: string, { run: named }: { run?: string }) => {
-        const gateway = await connectFor(context, cluster);
-        const { run, keptIn, data } = await findReport(context, gateway, cluster, named);
-        await printResult(context, {
-          data: keptIn === undefined ? data : { ...data, keptIn },
-          text: () =>
-            wantsFullReport(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run),
-        });
-        if (keptIn !== undefined && isText(context))
-          printNote(
-            context,
-            `Temporal no longer retains this recovery. Showing the report saved in ${keptIn}.`,
-          );
-        if (named === undefined) await listEarlierRuns(context, gateway, run);
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, cluster: string, { run: named }: { run?: string }) => {
+      const gateway = await connectFor(context, cluster);
+      const { run, keptIn, data } = await findReport(context, gateway, cluster, named);
+      await printResult(context, {
+        data: keptIn === undefined ? data : { ...data, keptIn },
+        text: () =>
+          wantsFullReport(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run),
+      });
+      if (keptIn !== undefined && isText(context))
+        printNote(
+          context,
+          `Temporal no longer retains this recovery. Showing the report saved in ${keptIn}.`,
+        );
+      if (named === undefined) await listEarlierRuns(context, gateway, run);
+    });
 };
 
 interface FoundReport {

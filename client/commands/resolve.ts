@@ -3,11 +3,11 @@ import type { ResolveAction, ResolveStep } from '../../domain/run/run.ts';
 import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
 import { type Message, sendMessage } from '../approvals/send-message.ts';
 import type { Context } from '../context.ts';
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 import { failure } from '../failure.ts';
 import { printNote } from '../terminal/output.ts';
 
-export const declareResolve: Declare = (parent, withContext) => {
+export const declareResolve: Declare = (parent) => {
   const command = parent
     .command('resolve')
     .summary('Retry, skip or abort a failed step')
@@ -18,18 +18,13 @@ export const declareResolve: Declare = (parent, withContext) => {
     .addArgument(new Argument('<action>', 'Action to take').choices(['retry', 'skip', 'abort']))
     .requiredOption('--reason <text>', 'Reason, recorded in the report');
   addStatementOptions(command, 'Name to record for the decision')
-    .addHelpText(
-      'after',
-      examples(
-        ["cpr resolve prod-eu-1 retry --reason 'disk is free again'", 'Retry the step'],
-        ["cpr resolve prod-eu-1 skip --reason 'fixed manually'", 'Continue without the step'],
-        ["cpr resolve prod-eu-1 abort --reason 'node is being replaced'", 'Roll back and end the recovery'],
-      ),
+    .examples(
+      ["cpr resolve prod-eu-1 retry --reason 'disk is free again'", 'Retry the step'],
+      ["cpr resolve prod-eu-1 skip --reason 'fixed manually'", 'Continue without the step'],
+      ["cpr resolve prod-eu-1 abort --reason 'node is being replaced'", 'Roll back and end the recovery'],
     )
-    .action(
-      withContext((context, cluster: string, action: ResolveAction, options: StatementOptions) =>
-        sendMessage(context, cluster, resolveMessage(context, action), options),
-      ),
+    .handle((context, cluster: string, action: ResolveAction, options: StatementOptions) =>
+      sendMessage(context, cluster, resolveMessage(context, action), options),
     );
 };
 

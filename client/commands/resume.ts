@@ -1,12 +1,12 @@
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { addPauseOptions, type PauseCommandOptions } from '../approvals/options.ts';
 import { setPaused } from '../approvals/set-paused.ts';
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { failure } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
 
-export const declareResume: Declare = (parent, withContext) => {
+export const declareResume: Declare = (parent) => {
   const command = parent
     .command('resume')
     .summary('Resume paused recoveries')
@@ -15,30 +15,25 @@ export const declareResume: Declare = (parent, withContext) => {
     )
     .argument('[cluster]', 'Cluster name from the inventory');
   addPauseOptions(command, 'Name to record for resuming')
-    .addHelpText(
-      'after',
-      examples(
-        [
-          "cpr resume prod-eu-1 --reason 'switch is replaced'",
-          'Resume recoveries and show which run continues',
-        ],
-        ["cpr resume --all --reason 'all clear'", 'Resume recoveries of all clusters'],
-      ),
+    .examples(
+      [
+        "cpr resume prod-eu-1 --reason 'switch is replaced'",
+        'Resume recoveries and show which run continues',
+      ],
+      ["cpr resume --all --reason 'all clear'", 'Resume recoveries of all clusters'],
     )
-    .action(
-      withContext(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
-        const { resumeRequest } = await import('../approvals/pause-requests.ts');
-        return setPaused(context, 'resume', cluster, options.all, async (gateway, each) => {
-          const reading = await gateway.brake.read(each);
-          const row = { cluster: each, exitCode: exitCodes.done };
-          if (reading.state === 'off') return { ...row, brake: 'was not on', sentence: 'nothing to resume' };
-          requireOpen(each, reading);
-          const sentence = await describeResumedRun(gateway, each);
-          await gateway.brake.resume(each, await resumeRequest(context, gateway, each, options));
-          return { ...row, brake: 'released', sentence };
-        });
-      }),
-    );
+    .handle(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
+      const { resumeRequest } = await import('../approvals/pause-requests.ts');
+      return setPaused(context, 'resume', cluster, options.all, async (gateway, each) => {
+        const reading = await gateway.brake.read(each);
+        const row = { cluster: each, exitCode: exitCodes.done };
+        if (reading.state === 'off') return { ...row, brake: 'was not on', sentence: 'nothing to resume' };
+        requireOpen(each, reading);
+        const sentence = await describeResumedRun(gateway, each);
+        await gateway.brake.resume(each, await resumeRequest(context, gateway, each, options));
+        return { ...row, brake: 'released', sentence };
+      });
+    });
 };
 
 /** A terminated or canceled pause workflow leaves the cluster paused, with no workflow to accept the resume request. */

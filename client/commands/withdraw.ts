@@ -1,8 +1,8 @@
 import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
 import { approvalMessage, sendMessage } from '../approvals/send-message.ts';
-import { type Declare, examples } from '../declare-command.ts';
+import type { Declare } from '../declare-command.ts';
 
-export const declareWithdraw: Declare = (parent, withContext) => {
+export const declareWithdraw: Declare = (parent) => {
   const command = parent
     .command('withdraw')
     .summary('Withdraw your approval')
@@ -12,13 +12,8 @@ export const declareWithdraw: Declare = (parent, withContext) => {
     .argument('<cluster>', 'Cluster name from the inventory')
     .requiredOption('--reason <text>', 'Reason, recorded in the report');
   addStatementOptions(command, 'Name of the approver')
-    .addHelpText(
-      'after',
-      examples(["cpr withdraw prod-eu-1 --reason 'the node has just come back'", 'Withdraw your approval']),
-    )
-    .action(
-      withContext((context, cluster: string, options: StatementOptions) =>
-        sendMessage(context, cluster, approvalMessage('withdraw'), options),
-      ),
+    .examples(["cpr withdraw prod-eu-1 --reason 'the node has just come back'", 'Withdraw your approval'])
+    .handle((context, cluster: string, options: StatementOptions) =>
+      sendMessage(context, cluster, approvalMessage('withdraw'), options),
     );
 };

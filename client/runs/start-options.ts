@@ -1,5 +1,4 @@
-import type { Command } from 'commander';
-import { durationOption } from '../declare-command.ts';
+import { type CprCommand, durationOption } from '../declare-command.ts';
 
 /** Options of every command that starts a runbook. */
 export interface StartOptions {
@@ -11,7 +10,7 @@ export interface StartOptions {
   timeout?: number;
 }
 
-export function addStartOptions(command: Command, node: string): Command {
+export function addStartOptions(command: CprCommand, node: string): CprCommand {
   return command
     .option('--node <name>', node)
     .option('--by <name>', 'Name of the requester (default: CPR_USER, or you@this-host)')

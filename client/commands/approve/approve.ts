@@ -1,8 +1,8 @@
 import { addStatementOptions } from '../../approvals/options.ts';
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 import type { ApproveOptions } from './approve-plan.ts';
 
-export const declareApprove: Declare = (parent, withContext) => {
+export const declareApprove: Declare = (parent) => {
   const command = parent
     .command('approve')
     .summary('Approve the pending plan')
@@ -17,20 +17,15 @@ export const declareApprove: Declare = (parent, withContext) => {
     .option('--reason <text>', 'Reason, recorded in the report')
     .option('--wait', 'Follow the recovery until it finishes');
   addStatementOptions(command, 'Name of the approver')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr approve prod-eu-1', 'Review and approve the plan'],
-        ['cpr approve prod-eu-1 --wait', 'Approve, then follow the recovery until it finishes'],
-        ['cpr approve prod-eu-1 --digest 3f9a0b12c4d5', 'Approve from a script'],
-        ['cpr approve prod-eu-1 --key ~/.ssh/id_ed25519_sk', 'Sign the approval with a hardware key'],
-        ['cpr approve prod-eu-1 --print --from -', 'Sign JSON from the Web UI without access to Temporal'],
-      ),
+    .examples(
+      ['cpr approve prod-eu-1', 'Review and approve the plan'],
+      ['cpr approve prod-eu-1 --wait', 'Approve, then follow the recovery until it finishes'],
+      ['cpr approve prod-eu-1 --digest 3f9a0b12c4d5', 'Approve from a script'],
+      ['cpr approve prod-eu-1 --key ~/.ssh/id_ed25519_sk', 'Sign the approval with a hardware key'],
+      ['cpr approve prod-eu-1 --print --from -', 'Sign JSON from the Web UI without access to Temporal'],
     )
-    .action(
-      withContext(async (context, cluster: string, options: ApproveOptions) => {
-        const { approvePlan } = await import('./approve-plan.ts');
-        return approvePlan(context, cluster, options);
-      }),
-    );
+    .handle(async (context, cluster: string, options: ApproveOptions) => {
+      const { approvePlan } = await import('./approve-plan.ts');
+      return approvePlan(context, cluster, options);
+    });
 };

@@ -1,6 +1,5 @@
 import { Argument, Option } from 'commander';
-import { type Declare, examples } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import type { Declare } from '../../declare-command.ts';
 import { candidatesFor } from './candidates.ts';
 
 /**
@@ -28,7 +27,7 @@ end
 complete -c cpr -f -a '(__cpr_complete)'`,
 };
 
-export const declareCompletion: Declare = (parent, withContext) => {
+export const declareCompletion: Declare = (parent) => {
   parent
     .command('completion')
     .summary('Print a shell completion script')
@@ -37,21 +36,15 @@ export const declareCompletion: Declare = (parent, withContext) => {
     )
     .addArgument(new Argument('<shell>', 'Shell').choices(Object.keys(scripts)))
     .addOption(new Option('--words <lines>').hideHelp())
-    .addHelpText(
-      'after',
-      examples(
-        ['source <(cpr completion bash)', 'Enable completion in bash; add this line to ~/.bashrc to keep it'],
-        ['source <(cpr completion zsh)', 'The same in zsh, after compinit'],
-        ['cpr completion fish > ~/.config/fish/completions/cpr.fish', 'Install it for fish'],
-      ),
+    .examples(
+      ['source <(cpr completion bash)', 'Enable completion in bash; add this line to ~/.bashrc to keep it'],
+      ['source <(cpr completion zsh)', 'The same in zsh, after compinit'],
+      ['cpr completion fish > ~/.config/fish/completions/cpr.fish', 'Install it for fish'],
     )
-    .action(
-      withContext(async (context, shell: keyof typeof scripts, { words }: { words?: string }) => {
-        // fish ends the last word with a newline.
-        const typed = (shell === 'fish' ? words?.replace(/\n$/, '') : words)?.split('\n');
-        const lines = typed ? await candidatesFor(parent, typed, context) : [scripts[shell]];
-        context.io.out(lines.map((line) => `${line}\n`).join(''));
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, shell: keyof typeof scripts, { words }: { words?: string }) => {
+      // fish ends the last word with a newline.
+      const typed = (shell === 'fish' ? words?.replace(/\n$/, '') : words)?.split('\n');
+      const lines = typed ? await candidatesFor(parent, typed, context) : [scripts[shell]];
+      context.io.out(lines.map((line) => `${line}\n`).join(''));
+    });
 };

@@ -1,8 +1,8 @@
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 import { buildOption, downloadOption } from '../lab/kubernetes-source.ts';
 import type { DemoOptions } from './run-demo.ts';
 
-export const declareDemo: Declare = (parent, withContext) => {
+export const declareDemo: Declare = (parent) => {
   parent
     .command('demo')
     .summary('Run a demo recovery on this machine')
@@ -14,18 +14,13 @@ export const declareDemo: Declare = (parent, withContext) => {
     .option('--keep', 'Keep everything running after the demo')
     .addOption(downloadOption())
     .addOption(buildOption())
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr demo', 'Run the demo and approve in the terminal or the browser'],
-        ['cpr demo --simulated', 'Use a simulated control plane (also works on macOS)'],
-        ['cpr demo --yes --keep', 'Run without prompts and keep everything running'],
-      ),
+    .examples(
+      ['cpr demo', 'Run the demo and approve in the terminal or the browser'],
+      ['cpr demo --simulated', 'Use a simulated control plane (also works on macOS)'],
+      ['cpr demo --yes --keep', 'Run without prompts and keep everything running'],
     )
-    .action(
-      withContext(async (context, options: DemoOptions) => {
-        const { demo } = await import('./run-demo.ts');
-        return demo(context, options);
-      }),
-    );
+    .handle(async (context, options: DemoOptions) => {
+      const { demo } = await import('./run-demo.ts');
+      return demo(context, options);
+    });
 };

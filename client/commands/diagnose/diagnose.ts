@@ -1,5 +1,5 @@
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { type Declare, durationOption, examples } from '../../declare-command.ts';
+import { type Declare, durationOption } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
@@ -8,7 +8,7 @@ import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import type { MustGatherResult } from './must-gather.ts';
 
-export const declareDiagnose: Declare = (parent, withContext) => {
+export const declareDiagnose: Declare = (parent) => {
   parent
     .command('diagnose')
     .summary('Find faults and the runbook to fix them')
@@ -20,35 +20,30 @@ export const declareDiagnose: Declare = (parent, withContext) => {
       'Cluster name from the inventory, or path to a must-gather (directory, .tar or .tar.gz)',
     )
     .addOption(durationOption('--timeout <duration>', 'Maximum time to wait', `${DIAGNOSIS_MINUTES}m`))
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr diagnose prod-eu-1', 'Diagnose a cluster (takes seconds; exits with 3 if there is a fault)'],
-        ['cpr diagnose prod-eu-1 -o wide', 'Include the evidence and its sources'],
-        ['cpr diagnose prod-eu-1 -o json', 'Print the diagnosis as JSON'],
-        ['cpr diagnose ./must-gather.tar.gz', 'Diagnose the cluster state captured in a must-gather'],
-      ),
+    .examples(
+      ['cpr diagnose prod-eu-1', 'Diagnose a cluster (takes seconds; exits with 3 if there is a fault)'],
+      ['cpr diagnose prod-eu-1 -o wide', 'Include the evidence and its sources'],
+      ['cpr diagnose prod-eu-1 -o json', 'Print the diagnosis as JSON'],
+      ['cpr diagnose ./must-gather.tar.gz', 'Diagnose the cluster state captured in a must-gather'],
     )
-    .action(
-      withContext(async (context, cluster: string, { timeout }: { timeout: number }) => {
-        if (isPath(cluster)) {
-          const { diagnoseMustGather, renderMustGather } = await import('./must-gather.ts');
-          const diagnosis = await diagnoseMustGather(context, cluster);
-          await printResult(context, {
-            data: diagnosis,
-            text: () => renderMustGather(diagnosis, viewOf(context)),
-          });
-          return exitCodeOf(diagnosis);
-        }
-        const gateway = await connectFor(context, cluster);
-        const result = await showWaiting(context, `Inspecting ${cluster}`, () =>
-          gateway.diagnose(cluster, { timeoutMs: timeout, signal: context.io.signal }),
-        );
-        const { renderHealth } = await import('./render.ts');
-        await printResult(context, { data: result, text: () => renderHealth(result, viewOf(context)) });
-        return exitCodeOf(result);
-      }),
-    );
+    .handle(async (context, cluster: string, { timeout }: { timeout: number }) => {
+      if (isPath(cluster)) {
+        const { diagnoseMustGather, renderMustGather } = await import('./must-gather.ts');
+        const diagnosis = await diagnoseMustGather(context, cluster);
+        await printResult(context, {
+          data: diagnosis,
+          text: () => renderMustGather(diagnosis, viewOf(context)),
+        });
+        return exitCodeOf(diagnosis);
+      }
+      const gateway = await connectFor(context, cluster);
+      const result = await showWaiting(context, `Inspecting ${cluster}`, () =>
+        gateway.diagnose(cluster, { timeoutMs: timeout, signal: context.io.signal }),
+      );
+      const { renderHealth } = await import('./render.ts');
+      await printResult(context, { data: result, text: () => renderHealth(result, viewOf(context)) });
+      return exitCodeOf(result);
+    });
 };
 
 /** Cluster names never match these patterns. `oc` names its directories `must-gather.local.…`. */

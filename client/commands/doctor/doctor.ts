@@ -1,6 +1,6 @@
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 
-export const declareDoctor: Declare = (parent, withContext) => {
+export const declareDoctor: Declare = (parent) => {
   parent
     .command('doctor')
     .summary('Check that cpr is ready for a recovery')
@@ -8,18 +8,13 @@ export const declareDoctor: Declare = (parent, withContext) => {
       "Check the prerequisites for a recovery and suggest a fix for each problem. This command is read-only.\n\nThe checks cover the inventory, Temporal and its namespace, and the workers. Each cluster's worker also checks SSH access, host keys, permissions, approvers, snapshots and notifications.",
     )
     .argument('[cluster]', 'Cluster to check (default: all clusters in the inventory)')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr doctor', 'Run all checks'],
-        ['cpr doctor prod-eu-1', 'Run the checks for one cluster'],
-        ['cpr doctor -o json', 'Print JSON for monitoring (exits with 3 if a check fails)'],
-      ),
+    .examples(
+      ['cpr doctor', 'Run all checks'],
+      ['cpr doctor prod-eu-1', 'Run the checks for one cluster'],
+      ['cpr doctor -o json', 'Print JSON for monitoring (exits with 3 if a check fails)'],
     )
-    .action(
-      withContext(async (context, cluster: string | undefined) => {
-        const { runDoctor } = await import('./run-doctor.ts');
-        return runDoctor(context, cluster);
-      }),
-    );
+    .handle(async (context, cluster: string | undefined) => {
+      const { runDoctor } = await import('./run-doctor.ts');
+      return runDoctor(context, cluster);
+    });
 };

@@ -1,5 +1,4 @@
-import { type Declare, examples } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import type { Declare } from '../../declare-command.ts';
 import { type CommandFailure, failure } from '../../failure.ts';
 import { findTopics, readManual, type Topic } from '../../manual.ts';
 import { nearNames } from '../../render/known-names.ts';
@@ -7,7 +6,7 @@ import { plain, type Style } from '../../render/text.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { renderTopic, renderTopics } from './render.ts';
 
-export const declareExplain: Declare = (parent, withContext) => {
+export const declareExplain: Declare = (parent) => {
   parent
     .command('explain')
     .summary('Explain a finding, error or command')
@@ -15,33 +14,26 @@ export const declareExplain: Declare = (parent, withContext) => {
       'Show the documentation for a finding, refusal, error, refused approval or command, or show an entire page. Without a topic, list all topics. Neither Temporal nor a cluster is required.',
     )
     .argument('[topic...]', 'Name of a finding, refusal, error, command or page')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr explain SignerDown', 'Show what a refusal means, what to do and what to avoid'],
-        ['cpr explain configuration', 'Show an entire page'],
-        ['cpr explain', 'List all topics'],
-      ),
+    .examples(
+      ['cpr explain SignerDown', 'Show what a refusal means, what to do and what to avoid'],
+      ['cpr explain configuration', 'Show an entire page'],
+      ['cpr explain', 'List all topics'],
     )
-    .action(
-      withContext(async (context, words: string[]) => {
-        const manual = readManual();
-        const style = styleOf(context);
-        if (words.length === 0) {
-          const topics = manual.map(({ name, page }) => ({ topic: name, page }));
-          await printResult(context, { data: { topics }, text: () => renderTopics(manual, style) });
-          return exitCodes.done;
-        }
-        const found = findTopics(manual, words.join(' '));
-        const [first] = found;
-        if (!first) throw unknownTopic(manual, words.join(' '));
-        const renderWith = (painted: Style) =>
-          found.map((topic) => renderTopic(manual, topic, painted)).join('\n\n');
-        const data = { topic: first.name, page: first.page, text: renderWith(plain) };
-        await printResult(context, { data, text: () => renderWith(style) });
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, words: string[]) => {
+      const manual = readManual();
+      const style = styleOf(context);
+      if (words.length === 0) {
+        const topics = manual.map(({ name, page }) => ({ topic: name, page }));
+        return printResult(context, { data: { topics }, text: () => renderTopics(manual, style) });
+      }
+      const found = findTopics(manual, words.join(' '));
+      const [first] = found;
+      if (!first) throw unknownTopic(manual, words.join(' '));
+      const renderWith = (painted: Style) =>
+        found.map((topic) => renderTopic(manual, topic, painted)).join('\n\n');
+      const data = { topic: first.name, page: first.page, text: renderWith(plain) };
+      await printResult(context, { data, text: () => renderWith(style) });
+    });
 };
 
 function unknownTopic(manual: readonly Topic[], wanted: string): CommandFailure {

@@ -1,6 +1,5 @@
 import type { GatheredObservation } from '../../../must-gather/gathered-observation.ts';
-import { type Declare, durationOption, examples } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import { type Declare, durationOption } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { labeled } from '../../render/labeled.ts';
@@ -13,7 +12,7 @@ interface Options {
   timeout: number;
 }
 
-export const declareGather: Declare = (parent, withContext) => {
+export const declareGather: Declare = (parent) => {
   parent
     .command('gather')
     .summary('Save diagnostics to a file')
@@ -30,43 +29,37 @@ export const declareGather: Declare = (parent, withContext) => {
       'Save the data from an earlier health check instead of inspecting the cluster',
     )
     .addOption(durationOption('--timeout <duration>', 'Maximum time to wait', '60s'))
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr gather prod-eu-1', 'Save the current state of a cluster'],
-        [
-          'cpr gather prod-eu-1 --check diagnose/prod-eu-1/3f9a0b12',
-          'Save the state recorded by an earlier health check',
-        ],
-      ),
+    .examples(
+      ['cpr gather prod-eu-1', 'Save the current state of a cluster'],
+      [
+        'cpr gather prod-eu-1 --check diagnose/prod-eu-1/3f9a0b12',
+        'Save the state recorded by an earlier health check',
+      ],
     )
-    .action(
-      withContext(async (context, cluster: string, { check, out, timeout }: Options) => {
-        const gateway = await connectFor(context, cluster);
-        const gathered = await showWaiting(context, `Inspecting ${cluster}`, () =>
-          gateway.gather(cluster, { check, timeoutMs: timeout, signal: context.io.signal }),
-        );
-        const { at } = gathered.observation;
-        const path = out ?? `must-gather-${cluster}-${at.slice(0, 19).replaceAll(/[-:]/g, '')}Z.tar.gz`;
-        await write(path, gathered);
-        const next = `cpr diagnose ${path.includes('/') ? path : `./${path}`}`;
-        await printResult(context, {
-          data: { cluster, at, path },
-          text: () =>
-            [
-              `Saved to ${path}`,
-              '',
-              labeled(
-                'Next',
-                'Attach the output to the ticket. To diagnose it on any machine, run:',
-                styleOf(context),
-                [next],
-              ),
-            ].join('\n'),
-        });
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, cluster: string, { check, out, timeout }: Options) => {
+      const gateway = await connectFor(context, cluster);
+      const gathered = await showWaiting(context, `Inspecting ${cluster}`, () =>
+        gateway.gather(cluster, { check, timeoutMs: timeout, signal: context.io.signal }),
+      );
+      const { at } = gathered.observation;
+      const path = out ?? `must-gather-${cluster}-${at.slice(0, 19).replaceAll(/[-:]/g, '')}Z.tar.gz`;
+      await write(path, gathered);
+      const next = `cpr diagnose ${path.includes('/') ? path : `./${path}`}`;
+      await printResult(context, {
+        data: { cluster, at, path },
+        text: () =>
+          [
+            `Saved to ${path}`,
+            '',
+            labeled(
+              'Next',
+              'Attach the output to the ticket. To diagnose it on any machine, run:',
+              styleOf(context),
+              [next],
+            ),
+          ].join('\n'),
+      });
+    });
 };
 
 async function write(path: string, gathered: GatheredObservation): Promise<void> {

@@ -1,8 +1,6 @@
-import type { Command } from 'commander';
 import type { Fault } from '../../../lab/faults/index.ts';
 import type { Lab } from '../../../lab/lab.ts';
-import { type Declare, examples } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import type { CprCommand, Declare } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { printResult } from '../../terminal/output.ts';
@@ -18,33 +16,27 @@ interface FaultTarget {
   node: string;
 }
 
-export const declareBreak: Declare = (lab, withContext) => {
+export const declareBreak: Declare = (lab) => {
   const command = lab
     .command('break')
     .summary('Inject a fault into a node')
     .description('Inject a fault into a node and wait until its symptom appears.');
   addTarget(command, 'Node to break')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr lab break kubelet-anonymous master-1', 'Break the kubelet credentials on master-1'],
-        ['cpr diagnose lab', 'Then diagnose the fault'],
-      ),
+    .examples(
+      ['cpr lab break kubelet-anonymous master-1', 'Break the kubelet credentials on master-1'],
+      ['cpr diagnose lab', 'Then diagnose the fault'],
     )
-    .action(
-      withContext(async (context, name: string, given: string | undefined, options: { node?: string }) => {
-        const { fault, lab: running, node } = await requireTarget(name, given, options.node);
-        await asLabFailure(context.io, () => fault.break(running, node, { progress: progressOf(context) }));
-        await printResult(context, {
-          data: { fault: name, node, symptom: fault.symptom },
-          text: () => `${node} is broken: ${fault.symptom}`,
-        });
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, name: string, given: string | undefined, options: { node?: string }) => {
+      const { fault, lab: running, node } = await requireTarget(name, given, options.node);
+      await asLabFailure(context.io, () => fault.break(running, node, { progress: progressOf(context) }));
+      await printResult(context, {
+        data: { fault: name, node, symptom: fault.symptom },
+        text: () => `${node} is broken: ${fault.symptom}`,
+      });
+    });
 };
 
-export const declareHeal: Declare = (lab, withContext) => {
+export const declareHeal: Declare = (lab) => {
   const command = lab
     .command('heal')
     .summary('Revert a fault without a recovery')
@@ -52,42 +44,33 @@ export const declareHeal: Declare = (lab, withContext) => {
       'Forcibly revert a fault, using a backup stored outside the node. Use this to reset the lab after an experiment; it does not run a recovery.',
     );
   addTarget(command, 'Node to repair')
-    .addHelpText(
-      'after',
-      examples(['cpr lab heal kubelet-anonymous master-1', 'Revert the fault on master-1']),
-    )
-    .action(
-      withContext(async (context, name: string, given: string | undefined, options: { node?: string }) => {
-        const { fault, lab: running, node } = await requireTarget(name, given, options.node);
-        const progress = progressOf(context);
-        await asLabFailure(context.io, () => fault.healByForce(running, node, { progress }));
-        const text = () => `Reverted the fault on ${node}.`;
-        await printResult(context, { data: { fault: name, node, healed: true }, text });
-        return exitCodes.done;
-      }),
-    );
+    .examples(['cpr lab heal kubelet-anonymous master-1', 'Revert the fault on master-1'])
+    .handle(async (context, name: string, given: string | undefined, options: { node?: string }) => {
+      const { fault, lab: running, node } = await requireTarget(name, given, options.node);
+      const progress = progressOf(context);
+      await asLabFailure(context.io, () => fault.healByForce(running, node, { progress }));
+      const text = () => `Reverted the fault on ${node}.`;
+      await printResult(context, { data: { fault: name, node, healed: true }, text });
+    });
 };
 
-export const declareFaults: Declare = (lab, withContext) => {
+export const declareFaults: Declare = (lab) => {
   lab
     .command('faults')
     .summary('List the available faults')
     .description(
       'List the available faults and what each one breaks. With -o wide, also show the symptom and how `cpr lab heal` reverts the fault.',
     )
-    .addHelpText('after', examples(['cpr lab faults -o wide', 'List the faults with all details']))
-    .action(
-      withContext(async (context) => {
-        const { faults } = await import('../../../lab/faults/index.ts');
-        const data = faults.map(({ name, sentence, symptom, heal }) => ({ name, sentence, symptom, heal }));
-        const text = () => renderFaults(data, context.options.output === 'wide');
-        await printResult(context, { data: { faults: data }, text });
-        return exitCodes.done;
-      }),
-    );
+    .examples(['cpr lab faults -o wide', 'List the faults with all details'])
+    .handle(async (context) => {
+      const { faults } = await import('../../../lab/faults/index.ts');
+      const data = faults.map(({ name, sentence, symptom, heal }) => ({ name, sentence, symptom, heal }));
+      const text = () => renderFaults(data, context.options.output === 'wide');
+      await printResult(context, { data: { faults: data }, text });
+    });
 };
 
-function addTarget(command: Command, node: string): Command {
+function addTarget(command: CprCommand, node: string): CprCommand {
   return command
     .argument('<fault>', 'Fault name (see `cpr lab faults`)')
     .argument('[node]', `${node} (default: ${DEFAULT_NODE})`)

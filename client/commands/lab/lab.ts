@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { ETCD_OPERATORS, type EtcdOperator, type Platform, PLATFORMS } from '../../../lab/platforms.ts';
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { printResult } from '../../terminal/output.ts';
@@ -10,26 +10,26 @@ import { asLabFailure, progressOf, requireLabSupport } from './lab-work.ts';
 import { renderLabStatus, renderLabUp } from './render.ts';
 import { declareSsh } from './ssh.ts';
 
-export const declareLab: Declare = (parent, withContext) => {
+export const declareLab: Declare = (parent) => {
   const lab = parent
     .command('lab')
     .summary('Manage a local lab control plane')
     .description(
       'Run a real three-master control plane (systemd, containerd, kubelet, etcd, kube-apiserver) in Linux namespaces on this machine. Inject faults into the lab and recover it with cpr.\n\nRequires Debian or Ubuntu, and root.',
     );
-  for (const declare of [
+  const subcommands = [
     declareUp,
     declareDown,
-    declareLabStatus,
+    declareStatus,
     declareSsh,
     declareBreak,
     declareHeal,
     declareFaults,
-  ])
-    declare(lab, withContext);
+  ];
+  for (const declare of subcommands) declare(lab);
 };
 
-const declareUp: Declare = (lab, withContext) => {
+const declareUp: Declare = (lab) => {
   lab
     .command('up')
     .summary('Start the lab')
@@ -51,36 +51,30 @@ const declareUp: Declare = (lab, withContext) => {
     .option('--worker', 'Add a worker node, even if the lab is already running')
     .addOption(downloadOption())
     .addOption(buildOption())
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr lab up', 'Start the lab'],
-        ['cpr lab up --platform main', 'Include OpenShift resource types, Machines and the etcd operator'],
-        ['cpr dev', 'Then, in another terminal, start a Temporal server and a worker'],
-      ),
+    .examples(
+      ['cpr lab up', 'Start the lab'],
+      ['cpr lab up --platform main', 'Include OpenShift resource types, Machines and the etcd operator'],
+      ['cpr dev', 'Then, in another terminal, start a Temporal server and a worker'],
     )
-    .action(
-      withContext(async (context, options: UpCommandOptions) => {
-        requireLabSupport('LabFailed');
-        requirePlatformFor(options);
-        const { labUp } = await import('../../../lab/lab.ts');
-        const { io } = context;
-        const up = await asLabFailure(io, () =>
-          labUp({
-            progress: progressOf(context),
-            signal: io.signal,
-            platform: options.platform,
-            etcdOperator: options.operator,
-            worker: options.worker,
-            chooseSource: chooseSource(io, options),
-          }),
-        );
-        const { name: cluster, apiUrl: api, masters, workers, platform, inventory } = up;
-        const data = { state: 'up', cluster, api, masters, workers, platform, inventory };
-        await printResult(context, { data, text: () => renderLabUp(data) });
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, options: UpCommandOptions) => {
+      requireLabSupport('LabFailed');
+      requirePlatformFor(options);
+      const { labUp } = await import('../../../lab/lab.ts');
+      const { io } = context;
+      const up = await asLabFailure(io, () =>
+        labUp({
+          progress: progressOf(context),
+          signal: io.signal,
+          platform: options.platform,
+          etcdOperator: options.operator,
+          worker: options.worker,
+          chooseSource: chooseSource(io, options),
+        }),
+      );
+      const { name: cluster, apiUrl: api, masters, workers, platform, inventory } = up;
+      const data = { state: 'up', cluster, api, masters, workers, platform, inventory };
+      await printResult(context, { data, text: () => renderLabUp(data) });
+    });
 };
 
 interface UpCommandOptions extends SourceOptions {
@@ -97,39 +91,34 @@ function requirePlatformFor({ platform = 'none', operator }: UpCommandOptions): 
   });
 }
 
-const declareDown: Declare = (lab, withContext) => {
+const declareDown: Declare = (lab) => {
   lab
     .command('down')
     .summary('Remove the lab from this machine')
     .description(
       'Remove the lab, even if it is only partially running, and restore the machine to its previous state. Build artifacts stay in the cache.',
     )
-    .addHelpText('after', examples(['cpr lab down', 'Remove the lab']))
-    .action(
-      withContext(async (context) => {
-        const { labDown } = await import('../../../lab/lab.ts');
-        const { io } = context;
-        await asLabFailure(io, () => labDown({ progress: progressOf(context), signal: io.signal }));
-        await printResult(context, { data: { state: 'down' }, text: () => 'The lab is down.' });
-        return exitCodes.done;
-      }),
-    );
+    .examples(['cpr lab down', 'Remove the lab'])
+    .handle(async (context) => {
+      const { labDown } = await import('../../../lab/lab.ts');
+      const { io } = context;
+      await asLabFailure(io, () => labDown({ progress: progressOf(context), signal: io.signal }));
+      await printResult(context, { data: { state: 'down' }, text: () => 'The lab is down.' });
+    });
 };
 
-const declareLabStatus: Declare = (lab, withContext) => {
+const declareStatus: Declare = (lab) => {
   lab
     .command('status')
     .summary('Show the status of the lab and its nodes')
     .description(
       'Show whether the lab is up and which nodes are running. Exits with code 3 if the lab is not up.',
     )
-    .addHelpText('after', examples(['cpr lab status', 'Show the status of the lab']))
-    .action(
-      withContext(async (context) => {
-        const { labStatus } = await import('../../../lab/lab.ts');
-        const status = await asLabFailure(context.io, () => labStatus());
-        await printResult(context, { data: status, text: () => renderLabStatus(status) });
-        return status.state === 'up' ? exitCodes.done : exitCodes.findings;
-      }),
-    );
+    .examples(['cpr lab status', 'Show the status of the lab'])
+    .handle(async (context) => {
+      const { labStatus } = await import('../../../lab/lab.ts');
+      const status = await asLabFailure(context.io, () => labStatus());
+      await printResult(context, { data: status, text: () => renderLabStatus(status) });
+      return status.state === 'up' ? exitCodes.done : exitCodes.findings;
+    });
 };

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { requireLab, requireNode } from './running-lab.ts';
 
-export const declareSsh: Declare = (lab, withContext) => {
+export const declareSsh: Declare = (lab) => {
   lab
     .command('ssh')
     .summary('Log in to a lab node')
@@ -12,21 +12,16 @@ export const declareSsh: Declare = (lab, withContext) => {
     )
     .argument('<node>', 'Lab node name')
     .argument('[command...]', 'Command to run on the node, after --')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr lab ssh master-1', 'Open a shell on master-1'],
-        ['cpr lab ssh master-1 -- sudo journalctl -u kubelet -n 50', 'Run a single command'],
-      ),
+    .examples(
+      ['cpr lab ssh master-1', 'Open a shell on master-1'],
+      ['cpr lab ssh master-1 -- sudo journalctl -u kubelet -n 50', 'Run a single command'],
     )
-    .action(
-      withContext(async (_context, node: string, command: string[]) => {
-        const running = await requireLab();
-        requireNode(running, node);
-        const { sshConfigPath } = await import('../../../lab/node/ssh.ts');
-        return runSsh(sshConfigPath(running.settings), node, command);
-      }),
-    );
+    .handle(async (_context, node: string, command: string[]) => {
+      const running = await requireLab();
+      requireNode(running, node);
+      const { sshConfigPath } = await import('../../../lab/node/ssh.ts');
+      return runSsh(sshConfigPath(running.settings), node, command);
+    });
 };
 
 function runSsh(config: string, node: string, command: readonly string[]): Promise<ExitCode> {

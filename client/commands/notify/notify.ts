@@ -1,6 +1,6 @@
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 
-export const declareNotify: Declare = (parent, withContext) => {
+export const declareNotify: Declare = (parent) => {
   parent
     .command('notify')
     .summary('List or test notification targets')
@@ -9,17 +9,12 @@ export const declareNotify: Declare = (parent, withContext) => {
     )
     .argument('<cluster>', 'Cluster name from the inventory')
     .option('--test', 'Send a test notification and wait for delivery')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr notify prod-eu-1', 'List the notification targets'],
-        ['cpr notify prod-eu-1 --test', 'Send a test notification to each target'],
-      ),
+    .examples(
+      ['cpr notify prod-eu-1', 'List the notification targets'],
+      ['cpr notify prod-eu-1 --test', 'Send a test notification to each target'],
     )
-    .action(
-      withContext(async (context, cluster: string, options: { test?: boolean }) => {
-        const { runNotify } = await import('./run-notify.ts');
-        return runNotify(context, cluster, options);
-      }),
-    );
+    .handle(async (context, cluster: string, options: { test?: boolean }) => {
+      const { runNotify } = await import('./run-notify.ts');
+      return runNotify(context, cluster, options);
+    });
 };

@@ -1,9 +1,9 @@
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 import { addStartOptions } from '../../runs/start-options.ts';
 import { addRestoreOptions } from './restore-options.ts';
 import type { RecoverOptions } from './start-recovery.ts';
 
-export const declareRecover: Declare = (parent, withContext) => {
+export const declareRecover: Declare = (parent) => {
   const command = parent
     .command('recover')
     .summary('Plan a recovery and request approval')
@@ -24,33 +24,25 @@ export const declareRecover: Declare = (parent, withContext) => {
     .option('--reason <text>', 'Reason for --supersede, recorded in the report of the superseded recovery')
     .option('--key <file>', 'Signing key for --supersede, if approvals are signed (see `cpr abort`)');
   addRestoreOptions(command)
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr recover prod-eu-1', 'Start a recovery and show its plan for approval'],
-        ['cpr recover prod-eu-1 --dry-run', 'Show the plan only'],
-        [
-          'cpr recover prod-eu-1 --node master-1 --wait',
-          'Recover master-1 and follow the recovery until it finishes',
-        ],
-        [
-          'cpr recover prod-eu-1 --runbook EtcdRecovery',
-          'Use a specific runbook, regardless of the diagnosis',
-        ],
-        [
-          'cpr recover prod-eu-1 --way snapshot --dry-run',
-          'Show what restoring the latest snapshot would lose',
-        ],
-        [
-          "cpr recover prod-eu-1 --node master-2 --supersede --reason 'wrong node'",
-          'Replace a recovery that is waiting for approval',
-        ],
-      ),
+    .examples(
+      ['cpr recover prod-eu-1', 'Start a recovery and show its plan for approval'],
+      ['cpr recover prod-eu-1 --dry-run', 'Show the plan only'],
+      [
+        'cpr recover prod-eu-1 --node master-1 --wait',
+        'Recover master-1 and follow the recovery until it finishes',
+      ],
+      ['cpr recover prod-eu-1 --runbook EtcdRecovery', 'Use a specific runbook, regardless of the diagnosis'],
+      [
+        'cpr recover prod-eu-1 --way snapshot --dry-run',
+        'Show what restoring the latest snapshot would lose',
+      ],
+      [
+        "cpr recover prod-eu-1 --node master-2 --supersede --reason 'wrong node'",
+        'Replace a recovery that is waiting for approval',
+      ],
     )
-    .action(
-      withContext(async (context, cluster: string, options: RecoverOptions) => {
-        const { startRecovery } = await import('./start-recovery.ts');
-        return startRecovery(context, cluster, options);
-      }),
-    );
+    .handle(async (context, cluster: string, options: RecoverOptions) => {
+      const { startRecovery } = await import('./start-recovery.ts');
+      return startRecovery(context, cluster, options);
+    });
 };

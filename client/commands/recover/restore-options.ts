@@ -1,9 +1,9 @@
-import type { Command } from 'commander';
 import {
   type RestoreChoices,
   restoreMethods,
   validateRestoreChoices,
 } from '../../../domain/run/restore-choices.ts';
+import type { CprCommand } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 
 export const restoreRunbook = 'EtcdQuorumRestore';
@@ -13,7 +13,7 @@ const collect = (value: string, before: string[] = []) => [
   ...value.split(',').map((name) => name.trim()),
 ];
 
-export function addRestoreOptions(command: Command): Command {
+export function addRestoreOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup(`Quorum loss options (each selects ${restoreRunbook}):`)
     .option(

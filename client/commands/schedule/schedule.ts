@@ -1,7 +1,6 @@
 import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
-import { type Declare, durationOption, examples } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import { type Declare, durationOption } from '../../declare-command.ts';
 import type { ScheduleGateway } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { printResult, type Result, styleOf } from '../../terminal/output.ts';
@@ -17,7 +16,7 @@ interface Target {
   options: { every: number; reason?: string };
 }
 
-export const declareSchedule: Declare = (parent, withContext) => {
+export const declareSchedule: Declare = (parent) => {
   const group = parent
     .command('schedule')
     .summary('Manage scheduled health checks')
@@ -28,15 +27,12 @@ export const declareSchedule: Declare = (parent, withContext) => {
     group
       .command(name)
       .argument('<cluster>', 'Cluster name from the inventory')
-      .addHelpText('after', examples([`cpr schedule ${name} prod-eu-1${example}`, '']))
-      .action(
-        withContext(async (context, cluster: string, options: Target['options']) => {
-          const { schedule } = await connectFor(context, cluster);
-          const user = hostUser(context.io.env);
-          await printResult(context, await work({ schedule, cluster, context, user, options }));
-          return exitCodes.done;
-        }),
-      );
+      .examples([`cpr schedule ${name} prod-eu-1${example}`, ''])
+      .handle(async (context, cluster: string, options: Target['options']) => {
+        const { schedule } = await connectFor(context, cluster);
+        const user = hostUser(context.io.env);
+        await printResult(context, await work({ schedule, cluster, context, user, options }));
+      });
 
   declare('set', ' --every 5m', async ({ schedule, cluster, options: { every } }) => {
     const change = await schedule.set(cluster, every);

@@ -1,6 +1,6 @@
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 
-export const declareServe: Declare = (parent, withContext) => {
+export const declareServe: Declare = (parent) => {
   parent
     .command('serve')
     .summary('Serve the HTTPS trigger APIs')
@@ -8,17 +8,12 @@ export const declareServe: Declare = (parent, withContext) => {
       'Accept recovery requests over HTTPS: the admin API maintenance task, Alertmanager webhooks, and a small general-purpose API. A request can only propose a recovery; it cannot approve one.\n\nConfigure the address, certificate and callers under `triggers` in the inventory. The server needs access to Temporal only, not to any cluster. Ctrl-C or SIGTERM shuts it down gracefully.',
     )
     .option('--listen <ip:port>', 'Listen address (default: from the inventory)')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr serve', 'Serve on the address from the inventory'],
-        ['cpr serve --listen 127.0.0.1:8443', 'Accept local connections only'],
-      ),
+    .examples(
+      ['cpr serve', 'Serve on the address from the inventory'],
+      ['cpr serve --listen 127.0.0.1:8443', 'Accept local connections only'],
     )
-    .action(
-      withContext(async (context, options: { listen?: string }) => {
-        const { runServe } = await import('./run-serve.ts');
-        return runServe(context, options);
-      }),
-    );
+    .handle(async (context, options: { listen?: string }) => {
+      const { runServe } = await import('./run-serve.ts');
+      return runServe(context, options);
+    });
 };

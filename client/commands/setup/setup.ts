@@ -1,4 +1,4 @@
-import { type Declare, durationOption, examples } from '../../declare-command.ts';
+import { type Declare, durationOption } from '../../declare-command.ts';
 import type { SetupOptions } from './options.ts';
 
 const everyOption = () =>
@@ -9,7 +9,7 @@ const everyOption = () =>
     '10s',
   );
 
-export const declareSetup: Declare = (parent, withContext) => {
+export const declareSetup: Declare = (parent) => {
   parent
     .command('setup')
     .summary('Set up or update access to a cluster')
@@ -29,22 +29,17 @@ export const declareSetup: Declare = (parent, withContext) => {
       '--remove',
       'Remove everything that setup created; refused while a recovery or temporary override is active',
     )
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr setup prod-eu-1 --kubeconfig admin.kubeconfig', 'Set up a cluster'],
-        ['cpr setup prod-eu-1 --dry-run', 'Preview the changes'],
-        ['cpr setup prod-eu-1 --remove', 'Remove everything that setup created'],
-      ),
+    .examples(
+      ['cpr setup prod-eu-1 --kubeconfig admin.kubeconfig', 'Set up a cluster'],
+      ['cpr setup prod-eu-1 --dry-run', 'Preview the changes'],
+      ['cpr setup prod-eu-1 --remove', 'Remove everything that setup created'],
     )
-    .action(
-      withContext(async (context, cluster: string, options: SetupOptions) => {
-        if (options.remove) {
-          const { runRemoval } = await import('./run-removal.ts');
-          return runRemoval(context, cluster, options);
-        }
-        const { runSetup } = await import('./run-setup.ts');
-        return runSetup(context, cluster, options);
-      }),
-    );
+    .handle(async (context, cluster: string, options: SetupOptions) => {
+      if (options.remove) {
+        const { runRemoval } = await import('./run-removal.ts');
+        return runRemoval(context, cluster, options);
+      }
+      const { runSetup } = await import('./run-setup.ts');
+      return runSetup(context, cluster, options);
+    });
 };

@@ -1,6 +1,6 @@
-import { type Declare, examples } from '../../declare-command.ts';
+import type { Declare } from '../../declare-command.ts';
 
-export const declareStatus: Declare = (parent, withContext) => {
+export const declareStatus: Declare = (parent) => {
   parent
     .command('status')
     .summary('Show cluster or recovery status')
@@ -8,17 +8,12 @@ export const declareStatus: Declare = (parent, withContext) => {
       "Without an argument, list all clusters, most severe first, with their latest health check result and any action needed from you.\n\nWith a cluster name, show that cluster's latest recovery: the plan, the steps and what it is waiting for.",
     )
     .argument('[cluster]', 'Cluster name from the inventory')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr status', 'List all clusters and see which need attention'],
-        ['cpr status prod-eu-1', 'Show the latest recovery (exits with 6 if it needs your action)'],
-      ),
+    .examples(
+      ['cpr status', 'List all clusters and see which need attention'],
+      ['cpr status prod-eu-1', 'Show the latest recovery (exits with 6 if it needs your action)'],
     )
-    .action(
-      withContext(async (context, cluster: string | undefined) => {
-        const { statusOfAll, statusOfOne } = await import('./show-status.ts');
-        return cluster === undefined ? statusOfAll(context) : statusOfOne(context, cluster);
-      }),
-    );
+    .handle(async (context, cluster: string | undefined) => {
+      const { statusOfAll, statusOfOne } = await import('./show-status.ts');
+      return cluster === undefined ? statusOfAll(context) : statusOfOne(context, cluster);
+    });
 };

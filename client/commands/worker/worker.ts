@@ -1,7 +1,6 @@
-import { type Declare, examples } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import type { Declare } from '../../declare-command.ts';
 
-export const declareWorker: Declare = (parent, withContext) => {
+export const declareWorker: Declare = (parent) => {
   parent
     .command('worker')
     .summary('Run a cpr worker')
@@ -10,21 +9,12 @@ export const declareWorker: Declare = (parent, withContext) => {
     )
     .option('--cluster <name...>', 'Serve only these clusters from the inventory')
     .option('--metrics <host:port>', 'Listen address for /metrics and /healthz')
-    .addHelpText(
-      'after',
-      examples(
-        ['cpr worker', 'Serve all clusters in the inventory'],
-        [
-          'cpr --profile prod worker --cluster prod-eu-1',
-          'Serve one cluster, using the prod Temporal profile',
-        ],
-      ),
+    .examples(
+      ['cpr worker', 'Serve all clusters in the inventory'],
+      ['cpr --profile prod worker --cluster prod-eu-1', 'Serve one cluster, using the prod Temporal profile'],
     )
-    .action(
-      withContext(async (context, options: { cluster?: string[]; metrics?: string }) => {
-        const { serveInventory } = await import('./run-worker.ts');
-        await serveInventory(context, options);
-        return exitCodes.done;
-      }),
-    );
+    .handle(async (context, options: { cluster?: string[]; metrics?: string }) => {
+      const { serveInventory } = await import('./run-worker.ts');
+      await serveInventory(context, options);
+    });
 };

@@ -9,7 +9,7 @@ export interface CommandAt {
 
 /** All commands, parents before children. */
 export function allCommands(): CommandAt[] {
-  const program = buildProgram(() => async () => {});
+  const program = buildProgram(async () => {});
   return [{ path: '', command: program }, ...below(program, '')];
 }
 
