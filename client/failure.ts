@@ -48,7 +48,7 @@ export type FailureCode = keyof typeof exitCodeOf;
 
 export const failureCodes = Object.keys(exitCodeOf) as FailureCode[];
 
-interface FailureText {
+export interface FailureText {
   what: string;
   where?: string | undefined;
   /** What the user should do next. */
@@ -77,6 +77,10 @@ export class CommandFailure extends Error {
 
 export function failure(code: FailureCode, text: FailureText): CommandFailure {
   return new CommandFailure(code, { ...text, what: cacheRemedy(text.what) ?? text.what });
+}
+
+export function isFailure(error: unknown, ...codes: FailureCode[]): error is CommandFailure {
+  return error instanceof CommandFailure && codes.includes(error.code);
 }
 
 /** Converts any thrown value into a failure. */

@@ -3,7 +3,7 @@ import { labelOf } from '../../domain/pages/labels.ts';
 import { shortRunId } from '../../domain/run/archived-report.ts';
 import type { Context } from '../context.ts';
 import type { Declare } from '../declare-command.ts';
-import { CommandFailure } from '../failure.ts';
+import { isFailure } from '../failure.ts';
 import type { Gateway, RunSummary } from '../gateway.ts';
 import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
@@ -65,7 +65,7 @@ async function findReport(
     const state = isText(context) ? {} : { state: await gateway.state(run) };
     return { run, data: { open, ...state, report: await gateway.report(run) } };
   } catch (error) {
-    if (!(error instanceof CommandFailure) || error.code !== 'NoRecovery') throw error;
+    if (!isFailure(error, 'NoRecovery')) throw error;
     const [kept, another] = await archivedReports(context, gateway, cluster, named);
     if (!kept || (named !== undefined && another)) throw error;
     const { path, outcome, state, report, runId } = kept;

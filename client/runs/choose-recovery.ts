@@ -2,7 +2,7 @@ import { isFixedBy } from '../../domain/diagnosis/causes.ts';
 import { chooseRunbook, findingsOn } from '../../domain/runbooks/choose-runbook.ts';
 import { recoveries } from '../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
-import { CommandFailure, failure } from '../failure.ts';
+import { type CommandFailure, failure, isFailure } from '../failure.ts';
 
 /** A health check allows a minute for each of its three observations, and needs all three if etcd has lost quorum. */
 export const DIAGNOSIS_MINUTES = 3;
@@ -13,9 +13,7 @@ export const DIAGNOSIS_MINUTES = 3;
  */
 export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node?: string): Promise<string> {
   const result = await diagnosis.catch((error: unknown) => {
-    throw error instanceof CommandFailure && ['TimedOut', 'RunFailed'].includes(error.code)
-      ? notDiagnosed(error.message)
-      : error;
+    throw isFailure(error, 'TimedOut', 'RunFailed') ? notDiagnosed(error.message) : error;
   });
   const [first] = result.findings;
   // Every worker version reports a failed observation this way.

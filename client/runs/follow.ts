@@ -1,6 +1,6 @@
 import type { RunState } from '../../domain/run/run.ts';
 import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
-import { CommandFailure } from '../failure.ts';
+import { type CommandFailure, isFailure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
 
 /** The state of a run, or why it is currently unavailable. The run continues either way. */
@@ -51,10 +51,6 @@ async function handleFailedQuery(gateway: Gateway, run: RunRef, error: unknown):
   }
   if (isFailure(error, 'NoWorker')) return unavailable(error);
   throw error;
-}
-
-function isFailure(error: unknown, code: CommandFailure['code']): error is CommandFailure {
-  return error instanceof CommandFailure && error.code === code;
 }
 
 function unavailable({ code, text }: CommandFailure): PollResult {

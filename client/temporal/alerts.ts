@@ -2,13 +2,13 @@ import {
   alertsResolvedSignal,
   calledAgainSignal,
   type HealthCheckInput,
-  runbookQueue,
   triggeredCheckId,
 } from '../../workflows/messages.ts';
 import type { RunRef } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { translated } from './errors.ts';
+import { hasName, translated } from './errors.ts';
 import { withinDeadline } from './messaging.ts';
+import { startUnlessOpen } from './start-workflow.ts';
 
 /** The running check may finish before the signal arrives; then a new one is started. */
 const MAX_TRIES = 5;
@@ -28,7 +28,7 @@ export async function requestHealthCheck(
         await withinDeadline(session, () => running.signal(calledAgainSignal));
         return { started: false };
       } catch (error) {
-        if (!isGone(error) || tries === MAX_TRIES) throw error;
+        if (!hasName(error, 'WorkflowNotFoundError') || tries === MAX_TRIES) throw error;
       }
     }
   });
@@ -36,23 +36,14 @@ export async function requestHealthCheck(
 
 /** Returns false if a check is already running. */
 async function startCheck(session: Session, cluster: string, calledBy: string): Promise<boolean> {
-  const input: HealthCheckInput = { cluster, propose: true, calledBy };
-  try {
-    await withinDeadline(session, () =>
-      session.client.workflow.start('HealthCheck', {
-        workflowId: triggeredCheckId(cluster),
-        taskQueue: runbookQueue,
-        args: [input],
-        workflowIdConflictPolicy: 'FAIL',
-        workflowIdReusePolicy: 'ALLOW_DUPLICATE',
-        staticSummary: `Check ${cluster}, requested by ${calledBy}`.slice(0, 190),
-      }),
-    );
-    return true;
-  } catch (error) {
-    if ((error as Error).name === 'WorkflowExecutionAlreadyStartedError') return false;
-    throw error;
-  }
+  const runId = await withinDeadline(session, () =>
+    startUnlessOpen(session, 'HealthCheck', {
+      workflowId: triggeredCheckId(cluster),
+      args: [{ cluster, propose: true, calledBy } satisfies HealthCheckInput],
+      staticSummary: `Check ${cluster}, requested by ${calledBy}`.slice(0, 190),
+    }),
+  );
+  return runId !== undefined;
 }
 
 export async function notifyAlertsResolved(session: Session, run: RunRef, alerts: string[]): Promise<void> {
@@ -61,11 +52,7 @@ export async function notifyAlertsResolved(session: Session, run: RunRef, alerts
   await translated(attempt, () =>
     // A run that has just finished does not need the signal.
     withinDeadline(session, () => handle.signal(alertsResolvedSignal, alerts)).catch((error: unknown) => {
-      if (!isGone(error)) throw error;
+      if (!hasName(error, 'WorkflowNotFoundError')) throw error;
     }),
   );
-}
-
-function isGone(error: unknown): boolean {
-  return (error as Error).name === 'WorkflowNotFoundError';
 }

@@ -72,20 +72,17 @@ function isDevAddress(address: string): boolean {
   return address === DEFAULT_ADDRESS || address === '127.0.0.1:7233';
 }
 
-function readProfile(options: ConnectOptions): TemporalProfile {
+function readProfile({ site, ...options }: ConnectOptions): TemporalProfile {
+  const search = { ...options, inventoryProfile: site?.profile };
   try {
-    return readTemporalProfile(searchOf(options));
+    return readTemporalProfile(search);
   } catch (error) {
     throw failure('BadConfiguration', {
-      what: `Cannot use the Temporal profile ${profileName(searchOf(options))}: ${(error as Error).message}.`,
+      what: `Cannot use the Temporal profile ${profileName(search)}: ${(error as Error).message}.`,
       next: 'Fix the profile, select a different one with --profile, or specify the server with --address.',
       cause: error,
     });
   }
-}
-
-function searchOf({ site, ...options }: ConnectOptions) {
-  return { ...options, inventoryProfile: site?.profile };
 }
 
 async function connectFailure(error: unknown, { address }: TemporalTarget, profile: TemporalProfile) {

@@ -1,12 +1,12 @@
 import type { Check } from '../../domain/check.ts';
 import { formatDuration } from '../../domain/text.ts';
-import { type AccessCheckInput, runbookQueue } from '../../workflows/messages.ts';
-import { failure } from '../failure.ts';
+import type { AccessCheckInput } from '../../workflows/messages.ts';
 import type { DoctorGateway, WaitOptions } from '../gateway.ts';
 import { within } from '../terminal/interruptible.ts';
 import { checkTemporal } from './check-temporal.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
+import { startAndWait } from './start-workflow.ts';
 import { listWorkers } from './workers.ts';
 
 export function doctorGateway(session: Session): DoctorGateway {
@@ -21,23 +21,17 @@ export function doctorGateway(session: Session): DoctorGateway {
 function checkAccess(session: Session, cluster: string, options: WaitOptions): Promise<Check[]> {
   const input: AccessCheckInput = { cluster };
   const attempt = { place: session.place, cluster, doing: `check access to ${cluster}` };
-  return translated(attempt, async () => {
-    const handle = await session.client.workflow.start('AccessCheck', {
-      workflowId: `doctor/${cluster}/${crypto.randomUUID().slice(0, 8)}`,
-      taskQueue: runbookQueue,
-      args: [input],
-      // The client stops waiting by then.
-      workflowExecutionTimeout: options.timeoutMs + 5000,
-      staticSummary: `Check the worker's access to ${cluster} (read-only)`,
-    });
-    return within(
-      options,
-      () => handle.result() as Promise<Check[]>,
-      () =>
-        failure('TimedOut', {
-          what: `No worker responded within ${formatDuration(options.timeoutMs)}.`,
-          next: 'The worker may have just stopped, or may be an older version that does not support this check. Restart the worker.',
-        }),
-    );
-  });
+  const start = {
+    workflowId: `doctor/${cluster}/${crypto.randomUUID().slice(0, 8)}`,
+    args: [input],
+    // The client stops waiting by then.
+    workflowExecutionTimeout: options.timeoutMs + 5000,
+    staticSummary: `Check the worker's access to ${cluster} (read-only)`,
+  };
+  return translated(attempt, () =>
+    startAndWait(session, 'AccessCheck', start, options, {
+      what: `No worker responded within ${formatDuration(options.timeoutMs)}.`,
+      next: 'The worker may have just stopped, or may be an older version that does not support this check. Restart the worker.',
+    }),
+  );
 }

@@ -80,6 +80,10 @@ function translateCode(error: unknown, attempt: Attempt): Error {
   return error instanceof Error ? error : new Error(String(error));
 }
 
+export function hasName(error: unknown, name: string): boolean {
+  return (error as Error).name === name;
+}
+
 /** Whether the error or one of its causes has one of these gRPC codes. */
 export function isGrpcCode(error: unknown, ...codes: number[]): boolean {
   for (let at = error, depth = 0; at && depth < 5; at = (at as { cause?: unknown }).cause, depth++) {
@@ -115,22 +119,16 @@ function runFailed(cause: unknown, { cluster, place, doing }: Attempt, error: un
       'The workflow history in the Web UI shows who did this. Start the workflow again when it is safe.';
     return failure('RunFailed', { what, next, cause: error });
   }
-  const code = failureOfType[type ?? ''] ?? 'RunFailed';
-  const where = describeTarget(place);
-  return failure(code, { what: message, where, reason: type, next: adviceFor(code, cluster), cause: error });
-}
-
-/** The `activityErrorTypes` that map to their own failure code. */
-const failureOfType: Record<string, 'UnknownCluster' | 'UnknownNode' | 'NotAuthorized'> = {
-  UnknownCluster: 'UnknownCluster',
-  UnknownNode: 'UnknownNode',
-  ApiForbidden: 'NotAuthorized',
-};
-
-function adviceFor(code: string, cluster: string): string {
-  if (code === 'UnknownCluster') return `Start the worker with a clusters.yaml that lists ${cluster}.`;
-  if (code === 'NotAuthorized') return 'Compare the RBAC roles of the kubeconfig with deploy/rbac/.';
-  return 'See the workflow history in the Web UI for the full error.';
+  const text = { what: message, where: describeTarget(place), reason: type, cause: error };
+  if (type === 'UnknownCluster')
+    return failure(type, { ...text, next: `Start the worker with a clusters.yaml that lists ${cluster}.` });
+  if (type === 'ApiForbidden')
+    return failure('NotAuthorized', {
+      ...text,
+      next: 'Compare the RBAC roles of the kubeconfig with deploy/rbac/.',
+    });
+  const next = 'See the workflow history in the Web UI for the full error.';
+  return failure(type === 'UnknownNode' ? type : 'RunFailed', { ...text, next });
 }
 
 function noRecovery({ cluster, place }: Attempt, error: unknown): Error {
@@ -177,7 +175,7 @@ function versionMismatch({ cluster }: Attempt, error: unknown): Error {
 function noResponse({ cluster, place, doing }: Attempt, error: unknown): Error {
   return failure('NoWorker', {
     what: `No worker responded in time: could not ${doing}.`,
-    where: `task queues runbooks and cluster/${cluster}, namespace ${place.namespace} at ${place.address}`,
+    where: `task queues runbooks and cluster/${cluster}, ${describeTarget(place)}`,
     next: 'Run `cpr worker` to start one. No progress is lost: runs continue when a worker is running.',
     cause: error,
   });

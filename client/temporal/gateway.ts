@@ -9,8 +9,8 @@ import { latestCheckResult, listChecks } from './latest-checks.ts';
 import { testNotifiers, undelivered } from './notifications.ts';
 import { pauseGateway } from './pauses.ts';
 import {
+  findRun,
   isOpen,
-  newestRun,
   openRuns,
   queryRun,
   recentRuns,
@@ -48,7 +48,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     },
     requestHealthCheck: (cluster, calledBy) => requestHealthCheck(session, cluster, calledBy),
     notifyAlertsResolved: (run, alerts) => notifyAlertsResolved(session, run, alerts),
-    newestRun: (cluster) => newestRun(session, cluster),
+    newestRun: (cluster) => findRun(session, cluster),
     runWithId: (cluster, runId) => runWithId(session, cluster, runId),
     recentRuns: (cluster) => recentRuns(session, cluster),
     openRuns: () => openRuns(session),

@@ -1,41 +1,34 @@
 import { notificationIdPrefix } from '../../domain/notifications/notification.ts';
 import { testNotification } from '../../domain/notifications/text.ts';
 import { formatDuration } from '../../domain/text.ts';
-import { type Delivery, type NotificationInput, runbookQueue } from '../../workflows/messages.ts';
-import { failure } from '../failure.ts';
+import type { Delivery, NotificationInput } from '../../workflows/messages.ts';
 import type { Undelivered, WaitOptions } from '../gateway.ts';
 import { within } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
 import { withinDeadline } from './messaging.ts';
+import { startAndWait } from './start-workflow.ts';
 
 /** Sends a test notification in the same way as a real one: the worker selects the targets and delivers to them. */
 export function testNotifiers(
-  { client, place }: Session,
+  session: Session,
   cluster: string,
   { by, ...options }: WaitOptions & { by: string },
 ): Promise<Delivery[]> {
   const notice = testNotification(cluster, by, new Date().toISOString(), crypto.randomUUID().slice(0, 8));
-  const input: NotificationInput = { notice };
-  return translated({ place, cluster, doing: `send a test notification for ${cluster}` }, async () => {
-    const handle = await client.workflow.start('Notification', {
-      workflowId: notice.id,
-      taskQueue: runbookQueue,
-      args: [input],
-      workflowExecutionTimeout: options.timeoutMs,
-      staticSummary: `Test notification for ${cluster}`,
-    });
-    return within(
-      options,
-      () => handle.result() as Promise<Delivery[]>,
-      () =>
-        failure('TimedOut', {
-          what: `Could not confirm delivery of the test notification within ${formatDuration(options.timeoutMs)}.`,
-          where: notice.id,
-          next: `Check the workflow history in the Web UI to see what is pending. The worker for ${cluster} may be older than this \`cpr\`.`,
-        }),
-    );
-  });
+  const start = {
+    workflowId: notice.id,
+    args: [{ notice } satisfies NotificationInput],
+    workflowExecutionTimeout: options.timeoutMs,
+    staticSummary: `Test notification for ${cluster}`,
+  };
+  return translated({ place: session.place, cluster, doing: `send a test notification for ${cluster}` }, () =>
+    startAndWait(session, 'Notification', start, options, {
+      what: `Could not confirm delivery of the test notification within ${formatDuration(options.timeoutMs)}.`,
+      where: notice.id,
+      next: `Check the workflow history in the Web UI to see what is pending. The worker for ${cluster} may be older than this \`cpr\`.`,
+    }),
+  );
 }
 
 const MAX_SHOWN = 3;

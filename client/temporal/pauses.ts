@@ -1,12 +1,13 @@
 import { describeRun, findPause } from '../../domain/approvals/pause-reading.ts';
 import { pauseFrom, type PauseRequest } from '../../domain/approvals/pause.ts';
 import { sleep } from '../../lib/wait.ts';
-import { brakeStateQuery, brakeWorkflowId, releaseUpdate, runbookQueue } from '../../workflows/messages.ts';
+import { brakeStateQuery, brakeWorkflowId, releaseUpdate } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { PauseGateway } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
 import { RESPONSE_TIMEOUT_MS, sendMessage, sendQuery, withinDeadline } from './messaging.ts';
+import { startUnlessOpen } from './start-workflow.ts';
 
 const POLL_MS = 150;
 
@@ -45,23 +46,15 @@ async function pause(session: Session, request: PauseRequest): Promise<'on' | 'o
 }
 
 /** Returns false if a pause workflow is already running. Needs no worker: the next one to start picks it up. */
-async function start({ client }: Session, request: PauseRequest): Promise<boolean> {
+async function start(session: Session, request: PauseRequest): Promise<boolean> {
   const { cluster, by } = request;
-  try {
-    await client.workflow.start('Brake', {
-      workflowId: brakeWorkflowId(cluster),
-      taskQueue: runbookQueue,
-      args: [request],
-      workflowIdConflictPolicy: 'FAIL',
-      workflowIdReusePolicy: 'ALLOW_DUPLICATE',
-      staticSummary: `Pause recoveries of ${cluster}`.slice(0, 190),
-      staticDetails: `Paused by \`${by.replaceAll('`', "'")}\` with \`cpr\`. See the current details for the reason and how to resume.`,
-    });
-    return true;
-  } catch (error) {
-    if ((error as Error).name !== 'WorkflowExecutionAlreadyStartedError') throw error;
-    return false;
-  }
+  const runId = await startUnlessOpen(session, 'Brake', {
+    workflowId: brakeWorkflowId(cluster),
+    args: [request],
+    staticSummary: `Pause recoveries of ${cluster}`.slice(0, 190),
+    staticDetails: `Paused by \`${by.replaceAll('`', "'")}\` with \`cpr\`. See the current details for the reason and how to resume.`,
+  });
+  return runId !== undefined;
 }
 
 /** Returns `on`, `unconfirmed`, or the final status of the latest pause. Ignores older pauses still in effect. */

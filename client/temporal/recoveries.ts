@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { WorkflowExecutionInfo } from '@temporalio/client';
 import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
 import type { ApprovalResponse } from '../../domain/approvals/approval.ts';
@@ -13,13 +14,9 @@ import {
 } from '../../workflows/messages.ts';
 import type { RunRef, RunSummary } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { translate, translated } from './errors.ts';
+import { hasName, translate, translated } from './errors.ts';
 import { sendMessage, sendQuery, withinDeadline } from './messaging.ts';
 import { waitingIn } from './waiting.ts';
-
-export function newestRun(session: Session, cluster: string): Promise<RunSummary | undefined> {
-  return describe(session, cluster);
-}
 
 /** Avoids a visibility query: it is eventually consistent, and callers look a run up right after starting it. */
 export async function runWithId(
@@ -28,30 +25,33 @@ export async function runWithId(
   runId: string,
 ): Promise<RunSummary | undefined> {
   // Temporal rejects any other format as an invalid request.
-  return isRunId.test(runId) ? describe(session, cluster, runId) : undefined;
+  return isRunId.test(runId) ? findRun(session, cluster, runId) : undefined;
 }
 
 const isRunId = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-/** Without a run ID, describes the latest run. */
-async function describe(session: Session, cluster: string, runId?: string): Promise<RunSummary | undefined> {
-  const workflowId = recoveryWorkflowId(cluster);
-  try {
-    const handle = session.client.workflow.getHandle(workflowId, runId);
-    return summarize(await withinDeadline(session, () => handle.describe()), cluster);
-  } catch (error) {
-    if ((error as Error).name === 'WorkflowNotFoundError') return undefined;
-    throw translate(error, { place: session.place, cluster, doing: `look up ${workflowId}` });
-  }
+/** Without a run ID, finds the latest run. */
+export async function findRun(
+  session: Session,
+  cluster: string,
+  runId?: string,
+): Promise<RunSummary | undefined> {
+  const info = await describe(session, cluster, recoveryWorkflowId(cluster), runId);
+  return info && summarize(info, cluster);
 }
 
 export async function isOpen(session: Session, workflowId: string): Promise<boolean> {
+  return (await describe(session, '', workflowId))?.status.name === 'RUNNING';
+}
+
+async function describe(session: Session, cluster: string, workflowId: string, runId?: string) {
   try {
-    const handle = session.client.workflow.getHandle(workflowId);
-    return (await withinDeadline(session, () => handle.describe())).status.name === 'RUNNING';
+    return await withinDeadline(session, () =>
+      session.client.workflow.getHandle(workflowId, runId).describe(),
+    );
   } catch (error) {
-    if ((error as Error).name === 'WorkflowNotFoundError') return false;
-    throw translate(error, { place: session.place, cluster: '', doing: `look up ${workflowId}` });
+    if (hasName(error, 'WorkflowNotFoundError')) return undefined;
+    throw translate(error, { place: session.place, cluster, doing: `look up ${workflowId}` });
   }
 }
 
@@ -84,17 +84,7 @@ export async function openRuns({ client, place }: Session): Promise<RunSummary[]
   });
 }
 
-/** What the SDK's `describe` and `list` have in common. */
-interface WorkflowInfo {
-  type: string;
-  workflowId: string;
-  runId: string;
-  status: { name: string };
-  startTime: Date;
-  closeTime?: Date | undefined;
-}
-
-function summarize(info: WorkflowInfo, cluster: string): RunSummary {
+function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: string): RunSummary {
   const { workflowId, runId, type: runbook, status, startTime: startedAt, closeTime } = info;
   const closed = closeTime ? { closedAt: closeTime } : {};
   return { cluster, workflowId, runId, runbook, status: status.name, startedAt, ...closed };

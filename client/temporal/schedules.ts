@@ -6,7 +6,7 @@ import { type HealthCheckInput, healthCheckScheduleId, runbookQueue } from '../.
 import { failure } from '../failure.ts';
 import type { ScheduleGateway, ScheduleView } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { translated } from './errors.ts';
+import { hasName, translated } from './errors.ts';
 
 export function scheduleGateway(session: Session): ScheduleGateway {
   const handle = (cluster: string) => session.client.schedule.getHandle(healthCheckScheduleId(cluster));
@@ -82,7 +82,7 @@ async function setSchedule(
     await client.schedule.create({ scheduleId: healthCheckScheduleId(cluster), ...wanted });
     return 'created';
   } catch (error) {
-    if ((error as Error).name !== 'ScheduleAlreadyRunning') throw error;
+    if (!hasName(error, 'ScheduleAlreadyRunning')) throw error;
   }
   const offset = offsetOf(cluster, everyMs);
   const isApplied = (described: ScheduleDescription) =>

@@ -1,12 +1,13 @@
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { runbookNamed } from '../../domain/runbooks/index.ts';
-import { recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
+import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunSummary, StartedRun } from '../gateway.ts';
 import { formatTime } from '../render/time.ts';
 import type { Session } from './connect.ts';
-import { translate } from './errors.ts';
-import { newestRun, stateOf } from './recoveries.ts';
+import { translated } from './errors.ts';
+import { findRun, stateOf } from './recoveries.ts';
+import { startUnlessOpen } from './start-workflow.ts';
 
 export async function startRecovery(
   session: Session,
@@ -16,29 +17,23 @@ export async function startRecovery(
 ): Promise<StartedRun> {
   const { cluster } = request;
   const workflowId = recoveryWorkflowId(cluster);
-  try {
-    const handle = await session.client.workflow.start(runbook, {
+  const runId = await translated({ place: session.place, cluster, doing: `start ${workflowId}` }, () =>
+    startUnlessOpen(session, runbook, {
       workflowId,
-      taskQueue: runbookQueue,
       args: [request],
-      workflowIdConflictPolicy: 'FAIL',
-      workflowIdReusePolicy: 'ALLOW_DUPLICATE',
       staticSummary: summaryOf(request, runbook),
       staticDetails: detailsOf(request, runbook),
-    });
-    return { cluster, workflowId, runId: handle.firstExecutionRunId, started: true };
-  } catch (error) {
-    if ((error as Error).name !== 'WorkflowExecutionAlreadyStartedError')
-      throw translate(error, { place: session.place, cluster, doing: `start ${workflowId}` });
-    const open = await newestRun(session, cluster);
-    if (open && !open.closedAt) return join(session, request, runbook, open);
-    // The run has closed in the meantime, so there is nothing to join.
-    if (!isRetry) return startRecovery(session, request, runbook, true);
-    throw failure('TimedOut', {
-      what: `Could not start a recovery of ${cluster}: other recoveries were starting and finishing at the same time.`,
-      next: 'Try again.',
-    });
-  }
+    }),
+  );
+  if (runId !== undefined) return { cluster, workflowId, runId, started: true };
+  const open = await findRun(session, cluster);
+  if (open && !open.closedAt) return join(session, request, runbook, open);
+  // The run has closed in the meantime, so there is nothing to join.
+  if (!isRetry) return startRecovery(session, request, runbook, true);
+  throw failure('TimedOut', {
+    what: `Could not start a recovery of ${cluster}: other recoveries were starting and finishing at the same time.`,
+    next: 'Try again.',
+  });
 }
 
 /** Joins the open run only if its runbook and node match: a cluster has one recovery at a time. */

@@ -23,8 +23,8 @@ export const workerWait: WorkerWait = { forMs: 5000, everyMs: 250 };
 export async function requireWorkers(
   session: Session,
   cluster: string,
-  { forMs, everyMs }: WorkerWait = workerWait,
-  signal: AbortSignal = never,
+  { forMs, everyMs }: WorkerWait,
+  signal?: AbortSignal,
 ): Promise<void> {
   const until = performance.now() + forMs;
   for (;;) {
@@ -32,18 +32,14 @@ export async function requireWorkers(
     if (missing.length === 0) return;
     if (performance.now() >= until) throw noWorker(session, cluster, missing);
     await sleepUnlessAborted(everyMs, signal);
-    if (signal.aborted) throw cancelled();
+    if (signal?.aborted) throw cancelled();
   }
 }
 
-const { signal: never } = new AbortController();
-
+/** A queue whose pollers cannot be listed counts as served. */
 async function unservedQueues(session: Session, cluster: string): Promise<string[]> {
-  const [workflows, activities] = await Promise.all([
-    isServed(session, runbookQueue, queueTypes.workflow),
-    isServed(session, clusterQueue(cluster), queueTypes.activity),
-  ]);
-  return [...(workflows ? [] : [runbookQueue]), ...(activities ? [] : [clusterQueue(cluster)])];
+  const workers = await Promise.all([listWorkers(session), listWorkers(session, cluster)]);
+  return [runbookQueue, clusterQueue(cluster)].filter((_, index) => workers[index]?.length === 0);
 }
 
 /** Lists the workers that run workflows or, given a cluster, the workers that serve it. */
@@ -67,11 +63,6 @@ function noWorker({ place }: Session, cluster: string, missing: string[]): Error
       ? 'Run `cpr worker` to start one, or `cpr dev` to start one with its own Temporal server.'
       : `A worker is running, but not for ${cluster}. Start one with a clusters.yaml that lists ${cluster}.`,
   });
-}
-
-async function isServed(session: Session, queue: string, taskQueueType: QueueType): Promise<boolean> {
-  const pollers = await pollersOf(session, queue, taskQueueType);
-  return pollers === undefined || pollers.length > 0;
 }
 
 /** The identities of running workers; undefined if the user may not list them. */

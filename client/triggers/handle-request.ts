@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Triggers } from '../../worker/config/site.ts';
 import type { Logger } from '../../worker/logger.ts';
+import { within } from '../terminal/interruptible.ts';
 import type { Api, ApiDependencies, ApiResponse } from './api.ts';
 import { addressOf, authenticateCaller } from './authenticate-caller.ts';
 import { type Limits, networkOf, type RateLimiter } from './limits.ts';
@@ -95,7 +96,8 @@ async function routeRequest(
   const { path, query, base } = target;
   const call = { method: request.method ?? '', path, query, base, caller, body: read.body };
   const { clusters, connect, limits } = service;
-  return withTimeout(limits.responseTimeoutMs, () => api.handle(call, { clusters, connect }));
+  const response = api.handle(call, { clusters, connect });
+  return within({ timeoutMs: limits.responseTimeoutMs }, response, () => new Error('The request timed out.'));
 }
 
 function refusalOf(api: Api | undefined, { problem, sentence }: Refusal): ApiResponse {
@@ -104,15 +106,6 @@ function refusalOf(api: Api | undefined, { problem, sentence }: Refusal): ApiRes
 
 function tooMany(whose: string): Refusal {
   return { problem: 'TooMany', sentence: `Too many requests ${whose}. Try again in a few seconds.` };
-}
-
-function withTimeout<T>(ms: number, work: () => Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('The request timed out.')), ms);
-    work()
-      .then(resolve, reject)
-      .finally(() => clearTimeout(timer));
-  });
 }
 
 /** One request per connection, so that clients cannot hold one open and certificates are verified every time. */

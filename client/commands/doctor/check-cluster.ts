@@ -1,7 +1,7 @@
 import { type Check, good, warning, wrong } from '../../../domain/check.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
-import { CommandFailure } from '../../failure.ts';
+import { isFailure } from '../../failure.ts';
 import type { Gateway, RunningWorker, ScheduleView } from '../../gateway.ts';
 import { checkFromError } from './check-site.ts';
 
@@ -48,8 +48,7 @@ async function checkSchedule({ io }: Context, gateway: Gateway, cluster: string)
   try {
     return evaluateSchedule(await gateway.schedule.show(cluster), io.now());
   } catch (error) {
-    if (!(error instanceof CommandFailure) || error.code !== 'NoSchedule')
-      return checkFromError('schedule', error);
+    if (!isFailure(error, 'NoSchedule')) return checkFromError('schedule', error);
     const remedy = `Run \`cpr schedule set ${cluster} --every 5m\` to detect faults and prepare plans automatically.`;
     return warning('schedule', 'No scheduled health check', remedy);
   }

@@ -2,8 +2,9 @@ import { watchdogId } from '../../../domain/overrides/override.ts';
 import { followUpWorkflowId } from '../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import type { Step } from '../../../setup/step.ts';
-import { CommandFailure, failure } from '../../failure.ts';
+import { failure, isFailure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
+import { describeTarget } from '../../render/temporal-target.ts';
 
 /** Same default as `cpr schedule set`. */
 const DEFAULT_INTERVAL_MS = 5 * 60_000;
@@ -54,7 +55,7 @@ export async function refuseWhileOpen(
   if (all.length === 0) return;
   throw failure('SetupRefused', {
     what: `Cannot remove the setup for ${cluster} yet: ${all.join(', ')} ${all.length === 1 ? 'is' : 'are'} open.`,
-    where: `namespace ${gateway.place.namespace} at ${gateway.place.address}`,
+    where: describeTarget(gateway.place),
     next: `Run \`cpr status ${cluster}\` to see a recovery, or \`cpr abort ${cluster} --reason '…'\` to end it. A temporary override expires within an hour. A follow-up finishes when the kubelet has rotated its certificate.`,
   });
 }
@@ -63,7 +64,7 @@ async function intervalOf(gateway: Gateway, cluster: string): Promise<number | u
   try {
     return (await gateway.schedule.show(cluster)).everyMs;
   } catch (error) {
-    if (error instanceof CommandFailure && error.code === 'NoSchedule') return undefined;
+    if (isFailure(error, 'NoSchedule')) return undefined;
     throw error;
   }
 }
