@@ -44,7 +44,7 @@ export async function runCommandLine(
 }
 
 function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
-  const { config, profile, address } = options;
+  const { profile, address } = options;
   const { env } = io;
   const openGateway = async () => {
     const temporal = await import('./temporal/gateway.ts');
@@ -78,7 +78,7 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
       })),
     inventory: async () => {
       const { readKnownClusters } = await import('./inventory/known-clusters.ts');
-      return readKnownClusters(config, env);
+      return readKnownClusters({ io, options });
     },
     ...others,
   };

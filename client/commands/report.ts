@@ -75,9 +75,9 @@ async function findReport(
 }
 
 /** Locally saved reports of recoveries that Temporal no longer retains, newest first. */
-async function archivedReports({ options, io }: Context, gateway: Gateway, cluster: string, named?: string) {
-  const { readReportsDirectory } = await import('../inventory/known-clusters.ts');
-  const directory = await readReportsDirectory(options.config, io.env);
+async function archivedReports(context: Context, gateway: Gateway, cluster: string, named?: string) {
+  const { requireInventory } = await import('../inventory/known-clusters.ts');
+  const directory = (await requireInventory(context).catch(() => undefined))?.reports?.directory;
   if (directory === undefined) return [];
   const { listArchivedReports } = await import('../../worker/storage/archived-reports.ts');
   const retained = await gateway.recentRuns(cluster).catch(() => []);

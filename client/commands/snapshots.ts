@@ -102,8 +102,8 @@ async function readKeys(file: string): Promise<string[]> {
 
 async function copiesOf(context: Context, cluster: string): Promise<StoredCopy[]> {
   await requireKnown(context, cluster);
-  const { readSnapshotDirectory } = await import('../inventory/known-clusters.ts');
-  const directory = await readSnapshotDirectory(context.options.config, cluster, context.io.env);
+  const { requireInventory } = await import('../inventory/known-clusters.ts');
+  const directory = (await requireInventory(context)).clusters[cluster]?.snapshots?.directory;
   if (directory === undefined) {
     throw failure('BadConfiguration', {
       what: `The inventory has no snapshot directory for ${cluster}.`,

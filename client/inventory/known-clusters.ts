@@ -2,18 +2,22 @@ import { findInventory } from '../../worker/config/find.ts';
 import type { Inventory } from '../../worker/config/inventory.ts';
 import { labInventories } from '../../worker/config/labs.ts';
 import { isInventoryError } from '../../worker/config/problems.ts';
-import type { KnownClusters, KnownNotifier } from '../context.ts';
+import type { Context, KnownClusters, KnownNotifier } from '../context.ts';
+
+type Search = Pick<Context, 'io' | 'options'>;
+
+/** The complete inventory. Throws if there is none. */
+export function requireInventory({ io, options }: Search): Promise<Inventory> {
+  return findInventory({ config: options.config, env: io.env, labInventories });
+}
 
 /**
  * Returns undefined if no inventory was specified or found: approving from a laptop does not require one. An existing
  * inventory must be valid.
  */
-export async function readKnownClusters(
-  config: string | undefined,
-  env: NodeJS.ProcessEnv,
-): Promise<KnownClusters | undefined> {
+export async function readKnownClusters(search: Search): Promise<KnownClusters | undefined> {
   try {
-    const inventory = await findInventory({ config, env, labInventories });
+    const inventory = await requireInventory(search);
     const masters = Object.entries(inventory.clusters).map(
       ([name, cluster]) => [name, Object.keys(cluster.masters)] as const,
     );
@@ -51,23 +55,4 @@ function notifiersOf({ notify = {} }: Inventory, names: readonly string[] = []):
     const notifier = notify[name];
     return notifier ? [{ name, kind: notifier.kind }] : [];
   });
-}
-
-/** The directory for a cluster's etcd snapshot copies; undefined if none is configured. */
-export async function readSnapshotDirectory(
-  config: string | undefined,
-  cluster: string,
-  env: NodeJS.ProcessEnv,
-): Promise<string | undefined> {
-  const { clusters } = await findInventory({ config, env, labInventories });
-  return clusters[cluster]?.snapshots?.directory;
-}
-
-/** The directory where the worker saves reports, if a local inventory configures one. */
-export async function readReportsDirectory(
-  config: string | undefined,
-  env: NodeJS.ProcessEnv,
-): Promise<string | undefined> {
-  const inventory = await findInventory({ config, env, labInventories }).catch(() => undefined);
-  return inventory?.reports?.directory;
 }

@@ -31,8 +31,8 @@ export async function requireKnown(
   });
 }
 
-/** Validates the names, then connects to Temporal. */
-export async function connectFor(context: Context, cluster: string, node?: string): Promise<Gateway> {
-  await requireKnown(context, cluster, node);
+/** Validates the cluster name, then connects to Temporal. */
+export async function connectFor(context: Context, cluster: string): Promise<Gateway> {
+  await requireKnown(context, cluster);
   return context.connect();
 }

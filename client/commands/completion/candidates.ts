@@ -64,7 +64,9 @@ async function mastersByCluster(
   context: Context,
 ): Promise<KnownClusters['masters']> {
   const { readKnownClusters } = await import('../../inventory/known-clusters.ts');
-  const reading = config === undefined ? context.inventory() : readKnownClusters(config, context.io.env);
+  const { io, options } = context;
+  const reading =
+    config === undefined ? context.inventory() : readKnownClusters({ io, options: { ...options, config } });
   // An invalid inventory is reported by the command itself, not while it is being typed.
   return (await reading.catch(() => undefined))?.masters ?? new Map();
 }

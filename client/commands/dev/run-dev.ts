@@ -2,18 +2,17 @@ import { join } from 'node:path';
 import { cacheDir } from '../../../lab/host/cache.ts';
 import { describeDev, runDev } from '../../../lab/temporal/dev.ts';
 import { createActivities } from '../../../worker/activities.ts';
-import { findInventory } from '../../../worker/config/find.ts';
-import { labInventories } from '../../../worker/config/labs.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
+import { requireInventory } from '../../inventory/known-clusters.ts';
 import { printItem } from '../../terminal/output.ts';
 import { progressOf } from '../lab/lab-work.ts';
 
 /** Runs until Ctrl-C. The worker logs to a file to keep the terminal readable. */
 export async function dev(context: Context): Promise<void> {
-  const { io, options } = context;
-  const inventory = await findInventory({ config: options.config, env: io.env, labInventories });
+  const { io } = context;
+  const inventory = await requireInventory(context);
   const workerLog = join(cacheDir(io.env), 'temporal', 'worker.log');
   const running = runDev({
     inventory,

@@ -1,11 +1,10 @@
 import { once } from 'node:events';
-import { findInventory } from '../../../worker/config/find.ts';
-import { labInventories } from '../../../worker/config/labs.ts';
 import { listenAddress } from '../../../worker/config/site-schema.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
+import { requireInventory } from '../../inventory/known-clusters.ts';
 import { alertsApi } from '../../triggers/alerts/alerts-api.ts';
 import type { Api } from '../../triggers/api.ts';
 import { azureApi } from '../../triggers/azure/api.ts';
@@ -16,17 +15,13 @@ import { startServer } from '../../triggers/server.ts';
 const apis: readonly Api[] = [alertsApi, azureApi, recoveriesApi];
 
 export async function runServe(context: Context, { listen }: { listen?: string }): Promise<ExitCode> {
-  const { io, options } = context;
+  const { io } = context;
   if (listen !== undefined && !listenAddress.safeParse(listen).success)
     throw failure('BadUsage', {
       what: `Invalid --listen value '${listen}': expected IP:PORT.`,
       next: 'Use an address of this machine, such as 127.0.0.1:8443.',
     });
-  const { file, triggers, clusters } = await findInventory({
-    config: options.config,
-    env: io.env,
-    labInventories,
-  });
+  const { file, triggers, clusters } = await requireInventory(context);
   if (!triggers)
     throw failure('BadConfiguration', {
       what: `${file} has no \`triggers\` section, so no callers are authorized.`,

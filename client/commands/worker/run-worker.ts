@@ -1,9 +1,8 @@
 import { createActivities } from '../../../worker/activities.ts';
-import { findInventory } from '../../../worker/config/find.ts';
-import { labInventories } from '../../../worker/config/labs.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import { runWorker } from '../../../worker/process.ts';
 import type { Context } from '../../context.ts';
+import { requireInventory } from '../../inventory/known-clusters.ts';
 
 interface ServeOptions {
   cluster?: string[];
@@ -15,8 +14,8 @@ export async function serveInventory(
   { io, options }: Context,
   { cluster, metrics }: ServeOptions,
 ): Promise<void> {
-  const { config, profile, address } = options;
-  const inventory = await findInventory({ config, env: io.env, labInventories });
+  const { profile, address } = options;
+  const inventory = await requireInventory({ io, options });
   await runWorker({
     inventory,
     activities: createActivities(inventory),
