@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { root } from './installation.ts';
+import { root } from '../worker/version.ts';
 
 /** A `cpr explain` topic: a page, a section, or a row in a table of refusals. */
 export interface Topic {

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { version } from '../worker/version.ts';
 import { declareAbort } from './commands/abort.ts';
 import { declareApprove } from './commands/approve/approve.ts';
 import { declareClean } from './commands/clean.ts';
@@ -28,7 +29,6 @@ import { declareWorker } from './commands/worker/worker.ts';
 import { outputFormats } from './context.ts';
 import { CprCommand, type Declare, type RunHandler } from './declare-command.ts';
 import { exitCodeMeanings } from './exit-codes.ts';
-import { version } from './installation.ts';
 
 const groups: [string, Declare[]][] = [
   [

@@ -9,15 +9,16 @@ import { withSigningKey } from './signing-key.ts';
 export function sign(context: Context, statement: Statement, key: string | undefined): Promise<string> {
   return withSigningKey(context, key, async (file) => {
     const argv = ['-Y', 'sign', '-n', signatureNamespace, '-f', file];
-    const {
-      code,
-      stdout: out,
-      stderr: err,
-    } = await runOpenSsh(context, 'ssh-keygen', argv, canonicalize(statement) ?? '');
-    if (code === 0 && out.startsWith('-----BEGIN SSH SIGNATURE-----')) return out;
+    const { code, stdout, stderr } = await runOpenSsh(
+      context,
+      'ssh-keygen',
+      argv,
+      canonicalize(statement) ?? '',
+    );
+    if (code === 0 && stdout.startsWith('-----BEGIN SSH SIGNATURE-----')) return stdout;
     throw failure('NotSigned', {
-      what: `ssh-keygen failed to sign with ${file}${lastMessage(err)}.`,
-      next: remedy(err),
+      what: `ssh-keygen failed to sign with ${file}${lastMessage(stderr)}.`,
+      next: remedy(stderr),
     });
   });
 }

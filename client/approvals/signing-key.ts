@@ -1,6 +1,7 @@
-import { access, constants, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { constants, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exists } from '../../lib/files.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
 import { runOpenSsh } from './run-openssh.ts';
@@ -16,14 +17,10 @@ export async function withSigningKey<T>(
 ): Promise<T> {
   const file = namedKey(context, named);
   if (file !== undefined) return work(await readable(file));
-  const directory = await mkdtemp(join(tmpdir(), 'cpr-key-'));
-  try {
-    const path = join(directory, 'agent.pub');
-    await writeFile(path, `${await onlyAgentKey(context)}\n`);
-    return await work(path);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'cpr-key-'));
+  const path = join(directory.path, 'agent.pub');
+  await writeFile(path, `${await onlyAgentKey(context)}\n`);
+  return await work(path);
 }
 
 /** The public key, as `ssh-ed25519 AAAA…`; undefined if it cannot be read without a passphrase. */
@@ -44,15 +41,11 @@ function namedKey({ io }: Context, named: string | undefined): string | undefine
 }
 
 async function readable(file: string): Promise<string> {
-  try {
-    await access(file, constants.R_OK);
-    return file;
-  } catch {
-    throw failure('NoSigningKey', {
-      what: `The key ${file} does not exist or cannot be read.`,
-      next: howToChoose,
-    });
-  }
+  if (await exists(file, constants.R_OK)) return file;
+  throw failure('NoSigningKey', {
+    what: `The key ${file} does not exist or cannot be read.`,
+    next: howToChoose,
+  });
 }
 
 async function onlyAgentKey(context: Context): Promise<string> {

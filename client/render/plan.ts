@@ -4,7 +4,7 @@ import type { Plan, PlanStep } from '../../domain/run/plan.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { labeled } from './labeled.ts';
 import { INDENT, renderSteps, stepStart } from './steps.ts';
-import { oneLine, wrap } from './text.ts';
+import { joinNonEmpty, oneLine, wrap } from './text.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
 
 /** A one-screen summary for the approver; with `wide`, the full plan. Empty if there is no plan. */
@@ -30,7 +30,7 @@ export function renderPlanOf(state: RunState, view: View): string {
 /** Explains the `!` mark, and up to which step an abort rolls everything back. */
 function legend(plan: Plan): string[] {
   const parts = [plan.steps.some(isDangerous) ? `! ${lowerFirst(dangerLabel(plan))}` : '', abortText(plan)];
-  const text = parts.filter((part) => part !== '').join('. ');
+  const text = joinNonEmpty(parts, '. ');
   return text === '' ? [] : [wrap(text, '   ', undefined, ' ')];
 }
 

@@ -8,15 +8,14 @@ import type { View } from './view.ts';
 /** The final state that a command shows: waiting for approval (with the plan), blocked, or finished. */
 export function renderEnd(state: RunState, view: View): string {
   const { outcome, phase } = state;
-  if (phase === 'waiting-for-approval') return `${renderPlanOf(state, view)}\n\n${renderWait(state, view)}`;
+  // Without configured approvals, show the plan so that it can be carried out manually.
+  if (phase === 'waiting-for-approval' || outcome?.reason === 'ApprovalsNotConfigured')
+    return `${renderPlanOf(state, view)}\n\n${renderWait(state, view)}`;
   if (!outcome) return renderRun(state, view);
-  const { status, reason } = outcome;
+  const { status } = outcome;
   if (status === 'dry-run') {
     return `${renderPlanOf(state, view)}\n\nDry run: nothing was changed and no approval was requested. To start:\n  ${commandOf(state)}`;
   }
-  // Without configured approvals, show the plan so that it can be carried out manually.
-  if (reason === 'ApprovalsNotConfigured')
-    return `${renderPlanOf(state, view)}\n\n${renderWait(state, view)}`;
   if (status === 'refused') return renderWait(state, view);
   return `${headOf(state, status, view)}\n${renderWait(state, view)}`;
 }

@@ -9,7 +9,7 @@ import { renderPaused } from './pause.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRefusal } from './refusal.ts';
 import { renderBlocked, renderSteps, waitingLines, withRight } from './steps.ts';
-import { oneLine, table, WIDE, wrap } from './text.ts';
+import { joinNonEmpty, oneLine, table, WIDE, wrap } from './text.ts';
 import { formatTime, timeOfDay, withLocalTimes } from './time.ts';
 import type { View } from './view.ts';
 
@@ -28,7 +28,7 @@ export function renderRun(state: RunState, view: View): string {
 }
 
 function joined(parts: string[]): string {
-  return parts.filter((part) => part !== '').join('\n\n');
+  return joinNonEmpty(parts, '\n\n');
 }
 
 export function renderProgress(state: RunState, view: View): string {

@@ -81,6 +81,10 @@ export function table(
     .join('\n');
 }
 
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
+export function plural(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function joinNonEmpty(parts: readonly string[], separator = '\n'): string {
+  return parts.filter((part) => part !== '').join(separator);
 }

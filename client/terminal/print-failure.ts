@@ -3,7 +3,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import type { CommandFailure } from '../failure.ts';
 import { findTopics, readManual } from '../manual.ts';
 import { labeled } from '../render/labeled.ts';
-import { printable, type Style, styleFor, wrapKeepingCode } from '../render/text.ts';
+import { joinNonEmpty, printable, type Style, styleFor, wrapKeepingCode } from '../render/text.ts';
 
 /** Prints a failure to stderr in the requested format, and returns its exit code. */
 export function printFailure(
@@ -29,13 +29,11 @@ function errorText({ code, text }: CommandFailure, style: Style, live: boolean):
   const [first = '', ...rest] = printable(what).split('\n');
   const message = code === 'Cancelled' ? first : `Error: ${first}`;
   const isExplained = reason !== '' && findTopics(readManual(), reason).length > 0;
-  return [
+  return joinNonEmpty([
     style.red(live ? wrapKeepingCode(message) : message),
     ...rest.map((line) => (live ? wrapKeepingCode(line, '  ') : `  ${line}`)),
     labeled('Where', where, style),
     labeled('Reason', isExplained ? '' : reason, style),
     labeled('Next', next, style, isExplained ? [`cpr explain ${reason}`] : []),
-  ]
-    .filter((part) => part !== '')
-    .join('\n');
+  ]);
 }

@@ -37,13 +37,16 @@ export interface ApiDependencies {
   connect: () => Promise<Gateway>;
 }
 
-export type Problem =
-  | 'BadRequest'
-  | 'NotProved'
-  | 'NotFound'
-  | 'WrongMethod'
-  | 'TooLarge'
-  | 'TooSlow'
-  | 'TooMany'
-  | 'Conflict'
-  | 'Unavailable';
+export const statusOf = {
+  BadRequest: 400,
+  NotProved: 401,
+  NotFound: 404,
+  WrongMethod: 405,
+  TooSlow: 408,
+  Conflict: 409,
+  TooLarge: 413,
+  TooMany: 429,
+  Unavailable: 503,
+} as const;
+
+export type Problem = keyof typeof statusOf;

@@ -1,19 +1,7 @@
 import type { z } from 'zod';
 import { failureFrom } from '../failure.ts';
-import type { ApiResponse, Problem } from './api.ts';
+import { type ApiResponse, type Problem, statusOf } from './api.ts';
 import type { Refusal } from './read-request.ts';
-
-export const statusOf = {
-  BadRequest: 400,
-  NotProved: 401,
-  NotFound: 404,
-  WrongMethod: 405,
-  TooSlow: 408,
-  Conflict: 409,
-  TooLarge: 413,
-  TooMany: 429,
-  Unavailable: 503,
-} as const satisfies Record<Problem, number>;
 
 /** The error format of the recoveries API, also used for paths that no API owns. */
 export function defaultErrorResponse(problem: Problem, sentence: string): ApiResponse {

@@ -22,14 +22,13 @@ export interface ApproveOptions extends StatementOptions {
 
 const approval = approvalMessage('approve');
 
-/** With `--from` the plan is unavailable, so this only signs the copied JSON for pasting into the Web UI. */
-export function approvePlan(context: Context, cluster: string, options: ApproveOptions): Promise<ExitCode> {
-  return options.from === undefined
-    ? approve(context, cluster, options)
-    : sendMessage(context, cluster, approval, options);
-}
-
-async function approve(context: Context, cluster: string, options: ApproveOptions): Promise<ExitCode> {
+export async function approvePlan(
+  context: Context,
+  cluster: string,
+  options: ApproveOptions,
+): Promise<ExitCode> {
+  // With `--from` the plan is unavailable, so only sign the copied JSON for pasting into the Web UI.
+  if (options.from !== undefined) return sendMessage(context, cluster, approval, options);
   const gateway = await connectFor(context, cluster);
   const { run, state } = await requireOpenRun(gateway, cluster);
   const { plan, digest, phase } = state;

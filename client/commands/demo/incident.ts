@@ -29,13 +29,5 @@ export async function breakKubelet(
 export async function podsOn(lab: Lab): Promise<string> {
   const args = ['get', 'pods', '-A', '--field-selector', `spec.nodeName=${NODE}`];
   const listed = await lab.kubectl(args, { timeoutMs: 20_000 });
-  return indent(listed.trim() || 'no pods');
-}
-
-function indent(text: string): string {
-  return text
-    .trimEnd()
-    .split('\n')
-    .map((line) => `     ${line}`)
-    .join('\n');
+  return (listed.trim() || 'no pods').replaceAll(/^/gm, '     ');
 }

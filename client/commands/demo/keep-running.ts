@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { sleepUnlessAborted } from '../../../lib/wait.ts';
+import { root } from '../../../worker/version.ts';
 import type { Context } from '../../context.ts';
-import { commandFolder } from '../../installation.ts';
 import type { DemoEnvironment } from './environment.ts';
 import { FAULT } from './incident.ts';
 import type { Narrator } from './narrator.ts';
@@ -18,7 +18,7 @@ export async function keepRunning(
   const breakAgain = lab ? `cpr lab break ${FAULT} master-2` : `rm ${join(dirname(inventory), STATE_FILE)}`;
   narrator.show(
     [
-      `   export PATH=${commandFolder}:$PATH`,
+      `   export PATH=${join(root, 'bin')}:$PATH`,
       `   export TEMPORAL_ADDRESS=${temporal.address} CPR_WEB_UI=${temporal.uiUrl} CPR_CONFIG=${inventory}`,
       `   ${breakAgain} && cpr diagnose ${cluster}`,
       '',

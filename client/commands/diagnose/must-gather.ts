@@ -5,6 +5,7 @@ import { readMustGather } from '../../../must-gather/read-must-gather.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
 import { labeled } from '../../render/labeled.ts';
+import { joinNonEmpty } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
@@ -49,7 +50,7 @@ export async function diagnoseMustGather(context: Context, path: string): Promis
 export function renderMustGather(result: MustGatherResult, view: View): string {
   const { cluster, at, mustGather } = result;
   const { path, damage, notKnown } = mustGather;
-  const about = [
+  const about = joinNonEmpty([
     labeled(
       'Collected',
       `${formatTime(at, view.now)}${cluster === '' ? '' : `, cluster ${cluster}`}.`,
@@ -61,8 +62,8 @@ export function renderMustGather(result: MustGatherResult, view: View): string {
       .map(({ what, ask }) =>
         labeled('Unknown', `${sentenceCase(what)}. To find out, run:`, view.style, [ask]),
       ),
-  ].filter((note) => note !== '');
-  return `${renderHealth({ ...result, cluster: path }, view)}\n\n${about.join('\n')}`;
+  ]);
+  return `${renderHealth({ ...result, cluster: path }, view)}\n\n${about}`;
 }
 
 /** A longer list would bury the diagnosis. */

@@ -7,7 +7,7 @@ import { runbookNamed, runbooks } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { labeled } from '../../render/labeled.ts';
 import { pausedLine } from '../../render/pause.ts';
-import { oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
+import { joinNonEmpty, oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
 import { withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { renderEvidence } from './render-evidence.ts';
@@ -32,7 +32,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     result.paused ? renderPaused(result, result.paused, view) : '',
     view.wide ? renderEvidence(result, view) : '',
   ];
-  return blocks.filter((block) => block !== '').join('\n\n');
+  return joinNonEmpty(blocks, '\n\n');
 }
 
 /** Evidence keeps its original timestamps, so that they can be matched against logs. */
@@ -68,13 +68,11 @@ function stateOf(healthy: boolean, isMustGather: boolean): string {
 function renderCause(first: Finding, { findings }: HealthCheckResult, style: Style): string {
   const { sentence, consequences = [], working = [] } = first;
   const elsewhere = findings.filter((one) => isCausedBy(one, first));
-  return [
+  return joinNonEmpty([
     labeled('Cause', sentence, style),
     labeled('Effects', joinAsSentence([...consequences, ...headlinesOf(elsewhere)], '; '), style),
     labeled('Ruled out', joinAsSentence(working, ', '), style),
-  ]
-    .filter((part) => part !== '')
-    .join('\n');
+  ]);
 }
 
 function joinAsSentence(parts: readonly string[], between: string): string {
@@ -92,7 +90,7 @@ function primaryFault({ findings }: HealthCheckResult, faults: Finding[]): Findi
 function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }: View): string {
   const { cluster, recovery, notProposed = '' } = result;
   const { remedy } = first;
-  return [
+  return joinNonEmpty([
     'page' in remedy
       ? labeled('Fix', 'Manual repair required. For instructions, run:', style, [explain(first)])
       : labeled(
@@ -106,9 +104,7 @@ function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }
       : '',
     labeled('On hold', withLocalTimes(notProposed, now), style),
     wide ? '' : labeled('Evidence', '', style, [`cpr diagnose ${cluster} -o wide`]),
-  ]
-    .filter((part) => part !== '')
-    .join('\n');
+  ]);
 }
 
 /** Merges identical findings on several nodes into one headline. */

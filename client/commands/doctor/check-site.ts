@@ -1,9 +1,9 @@
 import { type Check, good, warning, wrong } from '../../../domain/check.ts';
 import { isInventoryError } from '../../../worker/config/problems.ts';
+import { version } from '../../../worker/version.ts';
 import type { Context } from '../../context.ts';
 import { failureFrom } from '../../failure.ts';
 import type { Gateway, RunningWorker } from '../../gateway.ts';
-import { version } from '../../installation.ts';
 import { plural } from '../../render/text.ts';
 
 interface CheckedInventory {

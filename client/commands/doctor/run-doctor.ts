@@ -42,7 +42,9 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
   } finally {
     screen.close();
   }
-  const all = sortGroups(groups, order).flatMap(({ cluster, checks }) =>
+  // Give machine-readable output a stable order.
+  groups.sort((one, other) => order.indexOf(one.title) - order.indexOf(other.title));
+  const all = groups.flatMap(({ cluster, checks }) =>
     checks.map((check) => ({ ...(cluster === undefined ? {} : { cluster }), ...check })),
   );
   const ready = all.every(({ state }) => state !== 'wrong');
@@ -51,9 +53,4 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
     text: () => renderSummary(all, named, styleOf(context)),
   });
   return ready ? exitCodes.done : exitCodes.findings;
-}
-
-/** Gives machine-readable output a stable order. */
-function sortGroups(groups: Group[], clusters: string[]): Group[] {
-  return groups.toSorted((one, other) => clusters.indexOf(one.title) - clusters.indexOf(other.title));
 }

@@ -1,3 +1,4 @@
+import type { LabStatus } from '../../../lab/handle.ts';
 import { table, wrap } from '../../render/text.ts';
 
 export function renderLabUp(lab: {
@@ -29,19 +30,17 @@ export function renderLabUp(lab: {
   ].join('\n');
 }
 
-export function renderLabStatus(status: {
-  state: string;
-  nodes: readonly { name: string; address: string; running: boolean }[];
-  platform?: { name: string; running: boolean };
-}): string {
+export function renderLabStatus(status: LabStatus): string {
   const rows = status.nodes.map(({ name, address, running }) => [
     name,
     address,
     running ? 'running' : 'not running',
   ]);
-  const next =
-    { up: '', down: '\nRun `cpr lab up` to start it.' }[status.state] ??
-    '\nRun `cpr lab up` to restart it, or `cpr lab down` to remove it.';
+  const next = {
+    up: '',
+    down: '\nRun `cpr lab up` to start it.',
+    'half up': '\nRun `cpr lab up` to restart it, or `cpr lab down` to remove it.',
+  }[status.state];
   const { platform } = status;
   const operators = platform
     ? `\nThe ${platform.name} operators ${platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them'}.`

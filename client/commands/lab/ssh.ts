@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import type { Declare } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { requireLab, requireNode } from './running-lab.ts';
@@ -24,11 +25,8 @@ export const declareSsh: Declare = (lab) => {
     });
 };
 
-function runSsh(config: string, node: string, command: readonly string[]): Promise<ExitCode> {
-  return new Promise((resolve, reject) => {
-    const rest = command.length > 0 ? ['--', ...command] : [];
-    const child = spawn('ssh', ['-F', config, node, ...rest], { stdio: 'inherit' });
-    child.on('error', reject);
-    child.on('close', (code) => resolve(code === 0 ? exitCodes.done : exitCodes.error));
-  });
+async function runSsh(config: string, node: string, command: readonly string[]): Promise<ExitCode> {
+  const rest = command.length > 0 ? ['--', ...command] : [];
+  const [code] = await once(spawn('ssh', ['-F', config, node, ...rest], { stdio: 'inherit' }), 'close');
+  return code === 0 ? exitCodes.done : exitCodes.error;
 }

@@ -36,7 +36,9 @@ async function confirmAndApply(
   plan: SetupPlan,
 ): Promise<ExitCode> {
   const style = styleOf(context);
-  const temporal = await tryTemporal(() => planTemporal(context, cluster, options.every));
+  const temporal = await tryTemporal(async () =>
+    temporalSteps(await context.connect(), cluster, options.every),
+  );
   const steps = [...plan.steps, ...(temporal.result ?? [])];
   const text = () => `${renderCluster(plan, cluster, style)}\n\n${renderSteps(steps, style)}`;
   if (options.dryRun) {
@@ -53,10 +55,6 @@ async function confirmAndApply(
   const data = { ...dataOf(plan, cluster), steps: steps.map(stepData), open };
   await printResult(context, { data, text: () => renderEnd(plan, cluster, steps, open, context) });
   return open.length === 0 ? exitCodes.done : exitCodes.findings;
-}
-
-async function planTemporal(context: Context, cluster: string, every: number | undefined): Promise<Step[]> {
-  return temporalSteps(await context.connect(), cluster, every);
 }
 
 /** Tolerates Temporal failures: the other steps are still useful, and the next run completes the setup. */

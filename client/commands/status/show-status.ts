@@ -5,6 +5,7 @@ import { connectFor } from '../../inventory/require-known.ts';
 import { renderPauseStatus } from '../../render/pause.ts';
 import { renderRun } from '../../render/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
+import { joinNonEmpty } from '../../render/text.ts';
 import { requireRun, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
@@ -26,7 +27,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   const view = viewOf(context, gateway, run);
   await printResult(context, {
     data: { workflowId: run.workflowId, runId: run.runId, page: view.page, brake, state },
-    text: () => [renderRun(state, view), state.paused ? '' : paused].filter(Boolean).join('\n\n'),
+    text: () => joinNonEmpty([renderRun(state, view), state.paused ? '' : paused], '\n\n'),
   });
   // The outcome of a finished recovery does not affect the exit code.
   return state.outcome ? exitCodes.done : runExitCode(state);

@@ -5,8 +5,8 @@ import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
 import { errorResponse, refuse } from './errors.ts';
 import { refuseTask } from './maintenance-task.ts';
 import { openRecovery, operationOf } from './operation.ts';
-import { type AdminRoute, isAdminPath, parseRoute, regionOf, subscriptionOf } from './paths.ts';
-import { type Azure, operationUrl, resourceResponse } from './resource.ts';
+import { type AdminRoute, type Azure, isAdminPath, parseRoute, regionOf, subscriptionOf } from './paths.ts';
+import { operationUrl, resourceResponse } from './resource.ts';
 
 /** The admin API that Azure Red Hat OpenShift operators use to request an etcd recovery (docs/admin-api.md). */
 export const azureApi: Api = { owns: isAdminPath, handle: answer, refuse };

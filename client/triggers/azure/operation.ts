@@ -1,10 +1,10 @@
 import type { OutcomeStatus } from '../../../domain/run/run.ts';
 import { failureFrom } from '../../failure.ts';
-import type { Gateway, RunSummary } from '../../gateway.ts';
+import type { Gateway, RunRef, RunSummary } from '../../gateway.ts';
 import { runPage } from '../../runs/run-view.ts';
 import { followReset } from '../after-reset.ts';
 import { type Wait, waitOf } from '../wait.ts';
-import { operationPath } from './paths.ts';
+import { type Azure, operationPath } from './paths.ts';
 
 /** The document that clients poll until its status is `Succeeded` or `Failed`. */
 export interface Operation {
@@ -34,11 +34,7 @@ export interface Recovery extends Partial<Wait> {
 /** The fault is gone, whether or not cpr fixed it. */
 const succeeded: OutcomeStatus[] = ['healed', 'resolved'];
 
-export async function operationOf(
-  gateway: Gateway,
-  azure: { resourceId: string; location: string },
-  requested: RunSummary,
-): Promise<Operation> {
+export async function operationOf(gateway: Gateway, azure: Azure, requested: RunSummary): Promise<Operation> {
   const { runId, startedAt } = requested;
   const common = { id: operationPath(azure, runId), name: runId, startTime: startedAt.toISOString() };
   const run = await followReset(gateway, requested);
@@ -55,15 +51,12 @@ export async function operationOf(
   };
 }
 
-export async function openRecovery(
-  gateway: Gateway,
-  run: Pick<RunSummary, 'cluster' | 'workflowId' | 'runId'>,
-): Promise<Recovery> {
+export async function openRecovery(gateway: Gateway, run: RunRef): Promise<Recovery> {
   const state = await gateway.state(run).catch(() => undefined);
   return { ...recoveryOf(gateway, run), ...waitOf(run.cluster, state) };
 }
 
-function recoveryOf({ place }: Gateway, run: Pick<RunSummary, 'cluster' | 'workflowId' | 'runId'>): Recovery {
+function recoveryOf({ place }: Gateway, run: RunRef): Recovery {
   const page = runPage(place, run);
   return { cluster: run.cluster, run: run.workflowId, ...(page !== undefined && { page }) };
 }

@@ -1,3 +1,8 @@
+import type { ClusterConfig } from '../../../worker/config/inventory.ts';
+
+/** A cluster's Azure identity in the inventory. */
+export type Azure = NonNullable<ClusterConfig['azure']>;
+
 /** A parsed admin API path. */
 export type AdminRoute =
   | { kind: 'cluster' | 'recovery'; resourceId: string }
@@ -36,7 +41,7 @@ export function regionOf(location: string): string {
   return location.replaceAll(' ', '').toLowerCase();
 }
 
-export function operationPath(azure: { resourceId: string; location: string }, id: string): string {
+export function operationPath(azure: Azure, id: string): string {
   const subscription = encodeURIComponent(subscriptionOf(azure.resourceId));
   const region = encodeURIComponent(regionOf(azure.location));
   return `/subscriptions/${subscription}/providers/${provider}/locations/${region}/operationsstatus/${id}`;

@@ -1,11 +1,7 @@
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
-import type { ClusterConfig } from '../../../worker/config/inventory.ts';
 import type { ApiRequest, ApiResponse } from '../api.ts';
 import type { Recovery } from './operation.ts';
-import { operationPath, resourceType } from './paths.ts';
-
-/** A cluster's Azure identity in the inventory. */
-export type Azure = NonNullable<ClusterConfig['azure']>;
+import { type Azure, operationPath, resourceType } from './paths.ts';
 
 interface Properties {
   /** `Failed`: the last recovery did not fix the cluster. */

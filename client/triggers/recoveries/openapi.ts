@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { version } from '../../installation.ts';
+import { version } from '../../../worker/version.ts';
 import {
   errorResponseSchema,
   recoveryListSchema,

@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import { failure } from '../../../client/failure.ts';
 import type { DoctorGateway, Gateway, ScheduleView } from '../../../client/gateway.ts';
-import { version } from '../../../client/installation.ts';
 import { good, wrong } from '../../../domain/check.ts';
 import { InventoryError } from '../../../worker/config/problems.ts';
+import { version } from '../../../worker/version.ts';
 import { cpr, fakeConsole } from '../support/console.ts';
 import { now } from '../support/states.ts';
 
