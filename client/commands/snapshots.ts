@@ -6,6 +6,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { failure } from '../failure.ts';
 import { requireKnown } from '../inventory/require-known.ts';
 import { oneLine, table, WIDE } from '../render/text.ts';
+import { formatTime } from '../render/time.ts';
 import { printResult } from '../terminal/output.ts';
 
 /** Reads files on the worker's host; needs neither Temporal nor the cluster. */
@@ -88,7 +89,7 @@ const declareDecrypt: Declare = (snapshots) => {
       });
       const { record, path } = copy;
       const text = () =>
-        `${options.out}: snapshot at revision ${record.revision}, taken ${record.time} on ${record.node}`;
+        `${options.out}: snapshot at revision ${record.revision}, taken ${formatTime(record.time, context.io.now())} on ${record.node}`;
       await printResult(context, { data: { out: options.out, path, ...record }, text });
     });
 };

@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { newCopy } from '../../../activities/connections/copy-store.ts';
+import { formatTime } from '../../../client/render/time.ts';
 import { cpr } from '../support/console.ts';
+import { now } from '../support/states.ts';
 
 const identity = await generateX25519Identity();
 const recipient = await identityToRecipient(identity);
@@ -126,6 +128,16 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     assert.equal(statSync(file('newest.db')).mode & 0o777, 0o600);
     await run(`decrypt lab --identity ${file('identity.txt')} --out ${file('first.db')} --run er-1`);
     assert.deepEqual(readFileSync(file('first.db')), first);
+  });
+
+  it('shows when the decrypted snapshot was taken in the shared time format, and keeps ISO 8601 in JSON', async (t) => {
+    const { run, store, file } = createFixture(t);
+    await store('er-1', early);
+    const decrypt = `decrypt lab --identity ${file('identity.txt')}`;
+    const { out } = await run(`${decrypt} --out ${file('text.db')}`);
+    assert.ok(out.includes(`taken ${formatTime(early, now)} on `), out);
+    const json = await run(`${decrypt} --out ${file('json.db')} -o json`);
+    assert.partialDeepStrictEqual(JSON.parse(json.out), { time: early });
   });
 
   it('never overwrites a file, and leaves no partial file', async (t) => {
