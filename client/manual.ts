@@ -10,6 +10,8 @@ export interface Topic {
   /** Markdown. */
   text: string;
   isPage?: true;
+  /** Names of the topics of earlier releases that this topic replaced. */
+  formerNames?: string[];
 }
 
 /** If several pages cover a name, they are shown in this order. */
@@ -25,7 +27,27 @@ const pages = [
 
 export function readManual(): Topic[] {
   const files = new Set(pages.flatMap((page) => globSync(page, { cwd: root }).toSorted()));
-  return [...files].flatMap((file) => topicsOf(pageAt(file), readFileSync(join(root, file), 'utf8')));
+  const manual = [...files].flatMap((file) => topicsOf(pageAt(file), readFileSync(join(root, file), 'utf8')));
+  addFormerNames(manual);
+  return manual;
+}
+
+/** Each row of docs/renamed-topics.md has a former name and links to its replacements. */
+function addFormerNames(manual: readonly Topic[]): void {
+  const { page = '', text = '' } = manual.find((topic) => topic.page === 'renamed-topics') ?? {};
+  for (const [, name = '', links = ''] of text.matchAll(/^\| (.*) \| (.*) \|$/gm)) {
+    for (const [, target = ''] of links.matchAll(/\]\(([^)]*)\)/g)) {
+      const topic = topicAt(manual, page, target);
+      if (topic) (topic.formerNames ??= []).push(name);
+    }
+  }
+}
+
+/** The topic that a link on `page` points to. */
+function topicAt(manual: readonly Topic[], page: string, target: string): Topic | undefined {
+  const [path = '', anchor = ''] = target.split('#');
+  const on = manual.filter((topic) => topic.page === (path === '' ? page : pageAt(path)));
+  return on.find(({ name }) => keyOf(name) === keyOf(anchor)) ?? on.find(({ isPage }) => isPage);
 }
 
 /** A README is named after its folder. */
@@ -73,9 +95,8 @@ export function findTopics(manual: readonly Topic[], wanted: string): Topic[] {
   return found.find(({ length }) => length > 0) ?? [];
 }
 
-function sameKey({ name, page, isPage }: Topic, wanted: string): boolean {
-  const key = keyOf(wanted);
-  return keyOf(name) === key || (isPage === true && keyOf(page) === key);
+function sameKey({ name, page, isPage, formerNames = [] }: Topic, wanted: string): boolean {
+  return [name, ...(isPage ? [page] : []), ...formerNames].map(keyOf).includes(keyOf(wanted));
 }
 
 function keyOf(name: string): string {
@@ -87,8 +108,7 @@ export function linkFrom(manual: readonly Topic[], page: string) {
   return (target: string, linkText: string, before = ''): string | undefined => {
     if (/^https?:/.test(target)) return `${linkText} (${target})`;
     const [path = '', anchor = ''] = target.split('#');
-    const on = manual.filter((topic) => topic.page === (path === '' ? page : pageAt(path)));
-    const topic = on.find(({ name }) => keyOf(name) === keyOf(anchor)) ?? on.find(({ isPage }) => isPage);
+    const topic = topicAt(manual, page, target);
     if (!topic) return undefined;
     const name = /^[\w-]+$/.test(topic.name) ? topic.name : anchor;
     const isOnlyName = linkText === path || (linkText === topic.name && /[a-z][A-Z]/.test(linkText));
