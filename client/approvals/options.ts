@@ -41,6 +41,7 @@ export interface PauseCommandOptions {
 
 export function addPauseOptions(command: CprCommand, who: string): CprCommand {
   return command
+    .argument('[cluster]', 'Cluster name from the inventory')
     .option('--all', 'Apply to each cluster in the inventory, one at a time')
     .requiredOption('--reason <text>', 'Reason, shown to anyone whose run is paused')
     .option(...keyOption)

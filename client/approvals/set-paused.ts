@@ -78,10 +78,6 @@ const stateLabels: Record<string, string> = {
 };
 
 function renderRow({ cluster, brake, sentence }: PauseResult, now: number): string {
-  return wrap(
-    `${cluster}: ${stateLabels[brake] ?? brake}; ${withLocalTimes(sentence, now)}`,
-    '  ',
-    undefined,
-    '',
-  );
+  const text = `${cluster}: ${stateLabels[brake] ?? brake}; ${withLocalTimes(sentence, now)}`;
+  return wrap(text, '  ', undefined, '');
 }

@@ -2,14 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
+import type { StatementOptions } from './options.ts';
 import { publicKeyOf } from './signing-key.ts';
 
-interface SignerOptions {
-  cluster: string;
-  /** `--by`. */
-  by: string | undefined;
-  key: string | undefined;
-}
+type SignerOptions = Pick<StatementOptions, 'by' | 'key'> & { cluster: string };
 
 /**
  * The signer's name, which must match the key's entry in the allowed-signers file. Uses `--by`, then `CPR_USER`, then

@@ -11,8 +11,7 @@ export const declarePause: Declare = (parent) => {
     .summary('Pause all recoveries of a cluster')
     .description(
       'Pause all recoveries of a cluster. A change that is in progress completes, then each run waits at its current step until `cpr resume`. Runs that start later also wait.\n\nThis command does not prompt and does not require a worker. You can still abort a paused recovery.',
-    )
-    .argument('[cluster]', 'Cluster name from the inventory');
+    );
   addPauseOptions(command, 'Name to record for the pause')
     .examples(
       ["cpr pause prod-eu-1 --reason 'switch is being replaced'", 'Pause before the next change'],

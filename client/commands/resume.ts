@@ -12,8 +12,7 @@ export const declareResume: Declare = (parent) => {
     .summary('Resume paused recoveries')
     .description(
       'Resume the paused recoveries of a cluster. Each run continues from the step where it was paused.\n\nA run that has not changed anything yet rechecks the cluster first, and requests approval again if its plan has changed.',
-    )
-    .argument('[cluster]', 'Cluster name from the inventory');
+    );
   addPauseOptions(command, 'Name to record for resuming')
     .examples(
       [

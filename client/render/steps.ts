@@ -14,7 +14,7 @@ export function stepStart(mark: string, number: number): string {
 }
 
 /** One line for each step: `!` irreversible, `✓` done, `▸` running, `✗` failed. */
-export function renderSteps(state: RunState, view: Pick<View, 'now' | 'style'>): string {
+export function renderSteps(state: RunState, view: View): string {
   const titles = state.steps.map(
     (step) => `${markOf(state, step)} ${titleOfStep(state, step).replace(runId, '')}`,
   );
@@ -34,12 +34,7 @@ export function renderSteps(state: RunState, view: Pick<View, 'now' | 'style'>):
 const MAX_SIMILAR = 4;
 const runId = /\b[0-9a-f]{12}\b/;
 
-function stepLines(
-  state: RunState,
-  step: StepState,
-  number: number,
-  { now, style }: Pick<View, 'now' | 'style'>,
-): string {
+function stepLines(state: RunState, step: StepState, number: number, { now, style }: View): string {
   const mark = markOf(state, step);
   const title = wrap(titleOfStep(state, step), INDENT, PAGE_WIDTH - 12, stepStart(mark, number));
   const line = paintOf(mark, style)(withRight(title, duration(step, now)));

@@ -6,11 +6,6 @@ import type { Gateway, RunRef } from '../gateway.ts';
 /** The state of a run, or why it is currently unavailable. The run continues either way. */
 type PollResult = { state: RunState } | { trouble: string };
 
-interface FollowOptions {
-  signal: AbortSignal;
-  pollMs: number;
-}
-
 /**
  * Polls a run until it finishes or `signal` is aborted. An unresponsive worker or server is reported, not thrown: the
  * run continues where it left off when they return.
@@ -18,7 +13,8 @@ interface FollowOptions {
 export async function* follow(
   gateway: Gateway,
   run: RunRef,
-  { signal, pollMs }: FollowOptions,
+  pollMs: number,
+  signal: AbortSignal,
 ): AsyncGenerator<PollResult> {
   while (!signal.aborted) {
     const polled = await untilAborted(poll(gateway, run), signal);

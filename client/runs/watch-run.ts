@@ -31,7 +31,7 @@ export async function watchRun(
   context: Context,
   gateway: Gateway,
   run: RunRef,
-  { from, until = () => false, timeoutMs, stream = false }: WatchOptions = {},
+  { from, until = () => false, timeoutMs, stream = false }: WatchOptions,
 ): Promise<RunState> {
   const { io, pollMs } = context;
   const deadline = timeoutMs === undefined ? [] : [AbortSignal.timeout(timeoutMs)];
@@ -41,7 +41,7 @@ export async function watchRun(
     ? createTextScreen(context, view, from)
     : createStreamScreen(context, stream, from);
   try {
-    for await (const polled of follow(gateway, run, { signal, pollMs })) {
+    for await (const polled of follow(gateway, run, pollMs, signal)) {
       if ('trouble' in polled) {
         screen.trouble(polled.trouble);
         continue;

@@ -2,7 +2,6 @@ import type { Check } from '../../domain/check.ts';
 import { formatDuration } from '../../domain/text.ts';
 import type { AccessCheckInput } from '../../workflows/messages.ts';
 import type { DoctorGateway, WaitOptions } from '../gateway.ts';
-import { within } from '../terminal/interruptible.ts';
 import { checkTemporal } from './check-temporal.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';

@@ -39,8 +39,13 @@ export async function sendMessage<Answer, Sent>(
   message: Sent,
   updateId?: string,
 ): Promise<Answer | string> {
+  const args: [Sent | undefined] = [message];
+  const options = { waitForStage: 'ACCEPTED', args, ...(updateId ? { updateId } : {}) } as const;
   try {
-    return await sendUpdate(session, handle, update, message, updateId);
+    return await withResend(async () => {
+      const accepted = await withinDeadline(session, () => handle.startUpdate(update, options));
+      return await session.client.withDeadline(Date.now() + RESULT_TIMEOUT_MS, () => accepted.result());
+    });
   } catch (error) {
     const why = updateUnavailableReason(error);
     if (why === undefined) throw error;
@@ -60,21 +65,6 @@ function updateUnavailableReason(error: unknown): string | undefined {
   // The default before version 1.25.
   if (/^UpdateWorkflowExecution .*disabled/.test(errorDetails)) return 'updates are disabled in Temporal';
   return undefined;
-}
-
-function sendUpdate<Answer, Sent>(
-  session: Session,
-  handle: WorkflowHandle,
-  update: UpdateDefinition<Answer, [Sent | undefined]>,
-  message: Sent,
-  updateId?: string,
-): Promise<Answer> {
-  const args: [Sent | undefined] = [message];
-  const options = { waitForStage: 'ACCEPTED', args, ...(updateId ? { updateId } : {}) } as const;
-  return withResend(async () => {
-    const accepted = await withinDeadline(session, () => handle.startUpdate(update, options));
-    return await session.client.withDeadline(Date.now() + RESULT_TIMEOUT_MS, () => accepted.result());
-  });
 }
 
 /** Resends an update that Temporal discarded, or that reached the run one workflow task too early. */

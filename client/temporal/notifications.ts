@@ -3,7 +3,6 @@ import { testNotification } from '../../domain/notifications/text.ts';
 import { formatDuration } from '../../domain/text.ts';
 import type { Delivery, NotificationInput } from '../../workflows/messages.ts';
 import type { Undelivered, WaitOptions } from '../gateway.ts';
-import { within } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
 import { withinDeadline } from './messaging.ts';

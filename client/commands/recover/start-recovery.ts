@@ -6,9 +6,10 @@ import { failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
 import { connectFor, requireKnown } from '../../inventory/require-known.ts';
 import { knownNames } from '../../render/known-names.ts';
+import { chooseRecovery, DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import type { StartOptions } from '../../runs/start-options.ts';
 import { startRun } from '../../runs/start-run.ts';
-import { chooseRunbook } from './choose-runbook.ts';
+import { showWaiting } from '../../terminal/show-waiting.ts';
 import { restoreChoices, restoreRunbook } from './restore-options.ts';
 import { supersedeOpenRun } from './supersede.ts';
 
@@ -37,6 +38,23 @@ export async function startRecovery(
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (restore) await requireNoneOpen(gateway, cluster);
   return startRun(context, runbook, cluster, { ...options, ...(restore && { restore }) });
+}
+
+/** The runbook for `cpr recover`: that of the open recovery, if any, or else the one that matches the findings. */
+async function chooseRunbook(
+  context: Context,
+  gateway: Gateway,
+  cluster: string,
+  { node, supersede }: RecoverOptions,
+): Promise<string> {
+  const open = supersede ? undefined : await gateway.newestRun(cluster);
+  const joined = open?.status === 'RUNNING' && recoveries.find(({ name }) => name === open.runbook);
+  if (joined) return joined.name;
+  const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal };
+  return chooseRecovery(
+    showWaiting(context, `Inspecting ${cluster}`, () => gateway.diagnose(cluster, options)),
+    node,
+  );
 }
 
 /** Joining an open run would show a plan that ignores the given restore options. */

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { listenAddress } from '../../../worker/config/site-schema.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
-import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
 import { alertsApi } from '../../triggers/alerts/alerts-api.ts';
@@ -14,7 +13,7 @@ import { startServer } from '../../triggers/server.ts';
 /** In routing order: the first match handles the request. */
 const apis: readonly Api[] = [alertsApi, azureApi, recoveriesApi];
 
-export async function runServe(context: Context, { listen }: { listen?: string }): Promise<ExitCode> {
+export async function runServe(context: Context, { listen }: { listen?: string }): Promise<void> {
   const { io } = context;
   if (listen !== undefined && !listenAddress.safeParse(listen).success)
     throw failure('BadUsage', {
@@ -39,5 +38,4 @@ export async function runServe(context: Context, { listen }: { listen?: string }
   if (!io.signal.aborted) await once(io.signal, 'abort');
   await server.stop();
   log.info('server stopped');
-  return exitCodes.done;
 }

@@ -2,15 +2,7 @@ import type { SetupError } from '../../../setup/error.ts';
 import { failure } from '../../failure.ts';
 
 /** Converts errors from `setup/` and from the cluster API into command failures. */
-export async function asFailures<T>(work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    throw asFailure(error);
-  }
-}
-
-function asFailure(error: unknown): unknown {
+export function asFailure(error: unknown): unknown {
   const { name, message, type } = error as { name?: string; message: string; type?: string };
   if (name === 'SetupError') {
     const { kind, where, next } = error as SetupError;

@@ -11,53 +11,54 @@ import { wrap } from '../../render/text.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import { applySteps, confirm } from './apply-steps.ts';
-import { asFailures } from './as-failure.ts';
 import { inventoryFor, type SetupOptions } from './options.ts';
 import { renderSteps, stepData, summary } from './render.ts';
 import { refuseWhileOpen, temporalRemoval } from './temporal-steps.ts';
 
-export function runRemoval(context: Context, cluster: string, options: SetupOptions): Promise<ExitCode> {
-  return asFailures(async () => {
-    const inventory = await inventoryFor(context, cluster);
-    const masters = Object.keys((await readClusters(inventory))[cluster]?.masters ?? {});
-    const gateway = await connectOrRefuse(context, cluster);
-    await refuseWhileOpen(gateway, cluster, masters);
-    const inspect = () => findClusterResources(context, cluster, inventory, options);
-    const found = await showWaiting(context, `finding the resources of ${cluster}`, inspect);
-    try {
-      const schedule = await temporalRemoval(gateway, cluster);
-      const rest = [...found.steps, ...(await planLocalRemoval(cluster, inventory))];
-      const steps = [...schedule, ...rest];
-      const style = styleOf(context);
-      const text = [renderSteps(steps, style), ...(found.skipReason ? [wrap(found.skipReason)] : [])]
-        .join('\n\n')
-        .trim();
-      const result = { data: { cluster, steps: steps.map(stepData) } };
-      if (!steps.some(needsChange)) {
-        const first = `Nothing to remove for ${cluster}${found.skipReason ? ' outside the cluster' : ''}.`;
-        await printResult(context, { ...result, text: () => `${first}\n${text}`.trim() });
-        return exitCodes.done;
-      }
-      if (options.dryRun) {
-        await printResult(context, { ...result, text: () => text });
-        return exitCodes.done;
-      }
-      printNote(context, `${text}\n`);
-      await confirm(context, `Remove the cpr setup for ${cluster}?`, options.yes);
-      await applySteps(context, schedule);
-      // The last health check may have started a recovery.
-      await refuseWhileOpen(gateway, cluster, masters);
-      await applySteps(context, rest);
-      const next = found.skipReason
-        ? `If the cluster still exists, run \`cpr setup ${cluster} --remove --kubeconfig FILE\` to remove the account and roles.`
-        : 'Restart the workers that served this cluster.';
-      const end = [`Removed the cpr setup for ${cluster}: ${summary(steps)}.`, labeled('Next', next, style)];
-      await printResult(context, { ...result, text: () => end.join('\n') });
-      return found.skipReason ? exitCodes.findings : exitCodes.done;
-    } finally {
-      found.admin?.api.close();
+export async function runRemoval(
+  context: Context,
+  cluster: string,
+  options: SetupOptions,
+): Promise<ExitCode> {
+  const inventory = await inventoryFor(context, cluster);
+  const masters = Object.keys((await readClusters(inventory))[cluster]?.masters ?? {});
+  const gateway = await connectOrRefuse(context, cluster);
+  await refuseWhileOpen(gateway, cluster, masters);
+  const inspect = () => findClusterResources(context, cluster, inventory, options);
+  const found = await showWaiting(context, `finding the resources of ${cluster}`, inspect);
+  try {
+    const schedule = await temporalRemoval(gateway, cluster);
+    const rest = [...found.steps, ...(await planLocalRemoval(cluster, inventory))];
+    const steps = [...schedule, ...rest];
+    const style = styleOf(context);
+    const text = [renderSteps(steps, style), ...(found.skipReason ? [wrap(found.skipReason)] : [])]
+      .join('\n\n')
+      .trim();
+    const result = { data: { cluster, steps: steps.map(stepData) } };
+    if (!steps.some(needsChange)) {
+      const first = `Nothing to remove for ${cluster}${found.skipReason ? ' outside the cluster' : ''}.`;
+      await printResult(context, { ...result, text: () => `${first}\n${text}`.trim() });
+      return exitCodes.done;
     }
-  });
+    if (options.dryRun) {
+      await printResult(context, { ...result, text: () => text });
+      return exitCodes.done;
+    }
+    printNote(context, `${text}\n`);
+    await confirm(context, `Remove the cpr setup for ${cluster}?`, options.yes);
+    await applySteps(context, schedule);
+    // The last health check may have started a recovery.
+    await refuseWhileOpen(gateway, cluster, masters);
+    await applySteps(context, rest);
+    const next = found.skipReason
+      ? `If the cluster still exists, run \`cpr setup ${cluster} --remove --kubeconfig FILE\` to remove the account and roles.`
+      : 'Restart the workers that served this cluster.';
+    const end = [`Removed the cpr setup for ${cluster}: ${summary(steps)}.`, labeled('Next', next, style)];
+    await printResult(context, { ...result, text: () => end.join('\n') });
+    return found.skipReason ? exitCodes.findings : exitCodes.done;
+  } finally {
+    found.admin?.api.close();
+  }
 }
 
 interface ClusterResources {

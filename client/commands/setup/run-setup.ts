@@ -9,7 +9,6 @@ import { wrapKeepingCode } from '../../render/text.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import { applySteps, confirm } from './apply-steps.ts';
-import { asFailures } from './as-failure.ts';
 import { inventoryFor, type SetupOptions } from './options.ts';
 import { renderCluster, renderSteps, stepData, summary } from './render.ts';
 import { temporalSteps } from './temporal-steps.ts';
@@ -17,16 +16,14 @@ import { temporalSteps } from './temporal-steps.ts';
 export async function runSetup(context: Context, cluster: string, options: SetupOptions): Promise<ExitCode> {
   const { env, signal } = context.io;
   const inventory = await inventoryFor(context, cluster);
-  return asFailures(async () => {
-    const admin = await connectAsAdmin({ ...options, env, signal });
-    try {
-      const request = { ...options, cluster, inventory, signal };
-      const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
-      return await confirmAndApply(context, cluster, options, plan);
-    } finally {
-      admin.api.close();
-    }
-  });
+  const admin = await connectAsAdmin({ ...options, env, signal });
+  try {
+    const request = { ...options, cluster, inventory, signal };
+    const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
+    return await confirmAndApply(context, cluster, options, plan);
+  } finally {
+    admin.api.close();
+  }
 }
 
 async function confirmAndApply(
@@ -41,9 +38,11 @@ async function confirmAndApply(
   );
   const steps = [...plan.steps, ...(temporal.result ?? [])];
   const text = () => `${renderCluster(plan, cluster, style)}\n\n${renderSteps(steps, style)}`;
+  const { server, seen, masters, hostKeys, approvals } = plan;
+  const facts = { cluster, server, release: seen.release, masters, hostKeys, approvals };
   if (options.dryRun) {
     const open = [...plan.open, ...temporal.open];
-    const data = { ...dataOf(plan, cluster), steps: steps.map(stepData), open };
+    const data = { ...facts, steps: steps.map(stepData), open };
     await printResult(context, { data, text: () => [text(), ...open.map(renderProblem)].join('\n\n') });
     return exitCodes.done;
   }
@@ -52,7 +51,7 @@ async function confirmAndApply(
   await applySteps(context, plan.steps);
   const scheduled = await tryTemporal(() => applySteps(context, temporal.result ?? []));
   const open = [...plan.open, ...temporal.open, ...scheduled.open];
-  const data = { ...dataOf(plan, cluster), steps: steps.map(stepData), open };
+  const data = { ...facts, steps: steps.map(stepData), open };
   await printResult(context, { data, text: () => renderEnd(plan, cluster, steps, open, context) });
   return open.length === 0 ? exitCodes.done : exitCodes.findings;
 }
@@ -66,10 +65,6 @@ async function tryTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; ope
     const { what, where, next } = error.text;
     return { open: [[what, where && `(${where})`, next].filter(Boolean).join(' ')] };
   }
-}
-
-function dataOf({ server, seen, masters, hostKeys, approvals }: SetupPlan, cluster: string) {
-  return { cluster, server, release: seen.release, masters, hostKeys, approvals };
 }
 
 function renderEnd(

@@ -1,4 +1,5 @@
 import { type Declare, durationOption } from '../../declare-command.ts';
+import { asFailure } from './as-failure.ts';
 import type { SetupOptions } from './options.ts';
 
 const everyOption = () =>
@@ -35,11 +36,11 @@ export const declareSetup: Declare = (parent) => {
       ['cpr setup prod-eu-1 --remove', 'Remove everything that setup created'],
     )
     .handle(async (context, cluster: string, options: SetupOptions) => {
-      if (options.remove) {
-        const { runRemoval } = await import('./run-removal.ts');
-        return runRemoval(context, cluster, options);
-      }
-      const { runSetup } = await import('./run-setup.ts');
-      return runSetup(context, cluster, options);
+      const run = options.remove
+        ? (await import('./run-removal.ts')).runRemoval
+        : (await import('./run-setup.ts')).runSetup;
+      return run(context, cluster, options).catch((error: unknown) => {
+        throw asFailure(error);
+      });
     });
 };

@@ -41,21 +41,17 @@ export async function readFleet(gateway: Gateway, known: readonly string[]): Pro
   const names = new Set([...known, ...open.map((run) => run.cluster), ...scheduled]);
   const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) => {
     const run = open.find((each) => each.cluster === cluster);
-    return readCluster(gateway, reader, { cluster, run, checks: checks.get(cluster) });
+    return readCluster(gateway, reader, cluster, run, checks.get(cluster));
   });
   return { clusters, missing: reader.missing() };
-}
-
-interface ListedCluster {
-  cluster: string;
-  run: RunSummary | undefined;
-  checks: ClusterChecks | undefined;
 }
 
 async function readCluster(
   gateway: Gateway,
   reader: PartialReader,
-  { cluster, run: open, checks }: ListedCluster,
+  cluster: string,
+  open: RunSummary | undefined,
+  checks: ClusterChecks | undefined,
 ): Promise<ClusterStatus> {
   const [brake = unread, run, look] = await Promise.all([
     reader.attempt(() => gateway.brake.read(cluster)),

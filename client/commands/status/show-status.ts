@@ -38,7 +38,7 @@ async function newestState(gateway: Gateway, cluster: string) {
   return { run, state: await stateOf(gateway, run) };
 }
 
-export async function statusOfAll(context: Context): Promise<ExitCode> {
+export async function statusOfAll(context: Context): Promise<void> {
   const inventory = await context.inventory();
   const gateway = await context.connect();
   const { clusters, missing } = await showWaiting(context, 'Reading cluster status from Temporal', () =>
@@ -53,5 +53,4 @@ export async function statusOfAll(context: Context): Promise<ExitCode> {
       `Nothing found in ${describeTarget(gateway.place)}.\nUse --profile to select a different server.`,
     );
   for (const why of missing) printNote(context, `Results are incomplete: ${why}`);
-  return exitCodes.done;
 }

@@ -1,12 +1,17 @@
+import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { recoveries } from '../../../domain/runbooks/index.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
+import { chooseRecovery } from '../../runs/choose-recovery.ts';
 import { followReset } from '../after-reset.ts';
 import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
 import { defaultErrorResponse, firstValidationError } from '../refuse.ts';
 import { describeRecovery, summarizeRecovery } from './describe-recovery.ts';
 import { describeApi } from './openapi.ts';
 import { recoveryRequestSchema } from './schemas.ts';
-import { startRequestedRecovery } from './start-recovery.ts';
+
+/** The client waits for the diagnosis, and most clients time out after 30 seconds. */
+const DIAGNOSIS_TIMEOUT_MS = 20_000;
 
 /** The general-purpose recoveries API. See docs/triggers.md. */
 export const recoveriesApi: Api = {
@@ -74,18 +79,36 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
   const parsed = recoveryRequestSchema.safeParse(call.body ?? {});
   if (!parsed.success)
     return defaultErrorResponse('BadRequest', `Invalid request body: ${firstValidationError(parsed.error)}.`);
-  requireMaster(dependencies, cluster, parsed.data.node);
+  const { node, reason } = parsed.data;
+  requireMaster(dependencies, cluster, node);
   const gateway = await dependencies.connect();
-  const { started, ...run } = await startRequestedRecovery(gateway, cluster, call.caller, parsed.data);
+  const request: RecoveryRequest = {
+    cluster,
+    requester: call.caller,
+    origin: 'trigger',
+    ...(node === undefined ? {} : { node }),
+    ...(reason === undefined ? {} : { reason }),
+  };
+  const runbook = parsed.data.runbook ?? (await chooseRunbook(gateway, cluster, node));
+  const { started, ...run } = await gateway.startRecovery(request, runbook);
   // A joined run has an earlier start time.
   const known = started ? undefined : await gateway.newestRun(cluster);
-  const summary: RunSummary = known ?? { ...run, status: 'RUNNING', startedAt: new Date() };
+  const summary: RunSummary = known ?? { ...run, runbook, status: 'RUNNING', startedAt: new Date() };
   const described = await describeRecovery(gateway, summary, call.base);
   const sentence = started
-    ? `Started ${run.runbook} on ${cluster}. The recovery inspects the cluster and makes a plan; nothing is changed until the plan is approved.`
+    ? `Started ${runbook} on ${cluster}. The recovery inspects the cluster and makes a plan; nothing is changed until the plan is approved.`
     : `Joined the open recovery: ${described.sentence}`;
   const body = { ...described, sentence };
   return { status: started ? 202 : 200, headers: { location: described.address }, body };
+}
+
+/** Like `cpr recover`: the open recovery's runbook, or the diagnosed one. Any other open runbook causes a refusal. */
+async function chooseRunbook(gateway: Gateway, cluster: string, node?: string): Promise<string> {
+  const open = await gateway.newestRun(cluster);
+  const [first] = recoveries;
+  if (open?.status === 'RUNNING')
+    return (recoveries.find(({ name }) => name === open.runbook) ?? first!).name;
+  return chooseRecovery(gateway.diagnose(cluster, { timeoutMs: DIAGNOSIS_TIMEOUT_MS }), node);
 }
 
 function requireMaster({ clusters }: ApiDependencies, cluster: string, node: string | undefined): void {

@@ -1,0 +1,50 @@
+import type { AbortRequest } from '../../domain/run/run.ts';
+import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
+import { approvalMessage, type Message, sendMessage } from '../approvals/send-message.ts';
+import type { CprCommand, Declare } from '../declare-command.ts';
+
+/** Makes `command` send a fixed message, with a reason, to a cluster's open run. */
+function sending<Sent>(command: CprCommand, message: Message<Sent>, who: string): CprCommand {
+  command
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .requiredOption('--reason <text>', 'Reason, recorded in the report');
+  return addStatementOptions(command, who).handle((context, cluster: string, options: StatementOptions) =>
+    sendMessage(context, cluster, message, options),
+  );
+}
+
+export const declareReject: Declare = (parent) => {
+  sending(parent.command('reject'), approvalMessage('reject'), 'Name to record for the rejection')
+    .summary('Reject the pending plan')
+    .description(
+      'Reject the plan that is waiting for approval. A single rejection ends the recovery, and nothing is changed.',
+    )
+    .examples([
+      "cpr reject prod-eu-1 --reason 'master-1 is being replaced today'",
+      'Reject the plan and end the recovery',
+    ]);
+};
+
+export const declareWithdraw: Declare = (parent) => {
+  sending(parent.command('withdraw'), approvalMessage('withdraw'), 'Name of the approver')
+    .summary('Withdraw your approval')
+    .description(
+      'Withdraw your approval of the pending plan. The recovery keeps waiting for approval, as if you had not responded.\n\nAn approval cannot be withdrawn after the first step has started. Use `cpr abort` instead.',
+    )
+    .examples(["cpr withdraw prod-eu-1 --reason 'the node has just come back'", 'Withdraw your approval']);
+};
+
+const abort: Message<AbortRequest> = {
+  intent: { kind: 'abort' },
+  name: 'request',
+  send: (gateway, run, request) => gateway.abort(run, request),
+};
+
+export const declareAbort: Declare = (parent) => {
+  sending(parent.command('abort'), abort, 'Name to record for the abort')
+    .summary('Abort a recovery and roll it back')
+    .description(
+      'Abort the open recovery at the next safe point.\n\nBefore the point of no return, all changes are rolled back. After it, the etcd runbooks stop and roll back what they still can; other runbooks refuse the abort and suggest what to do instead.',
+    )
+    .examples(["cpr abort prod-eu-1 --reason 'wrong cluster'", 'Roll back all changes and stop']);
+};
