@@ -14,6 +14,7 @@ function olgaFirst(...becomes: object[]) {
       start: async () => {
         starts += 1;
         if (starts === 1) throw named('WorkflowExecutionAlreadyStartedError');
+        return { firstExecutionRunId: 'r' };
       },
       getHandle: () => ({
         describe: async () => ({ runId: 'r', startTime: new Date(0), ...becomes.shift() }),
