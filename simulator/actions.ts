@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { failure } from '../activities/failure.ts';
 import { codeWithHash, nodeScripts } from '../activities/node-scripts/scripts.ts';
 import { matchCsr } from '../domain/cluster/kubelet/csr.ts';
+import type { ClientCsr } from '../domain/cluster/observation.ts';
 import { labelOf } from '../domain/pages/labels.ts';
 import type { NodeRef } from '../domain/run/activities.ts';
 import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
@@ -56,9 +57,7 @@ export function simulatedKubeletActions(cluster: SimulatedCluster, clock: () => 
         return { ...unchanged(sentence), startedAt: node.startedAt };
       }
       node.restarts.push(restart);
-      startKubelet(cluster, name, clock());
-      const done = change(cluster, `restart ${name}`, `Restarted the kubelet on ${name}.`);
-      return { ...done, startedAt: node.startedAt };
+      return restartKubeletOn(cluster, name, clock());
     },
 
     approveKubeletCsr: async ({ node: name, ...approval }) => {
@@ -166,17 +165,19 @@ export function startKubelet(cluster: SimulatedCluster, name: string, now: Date)
   } else if (node.bootstrap.kind !== 'rejected') cluster.csrs.push(newCsr(cluster, name, now));
 }
 
-export function newCsr(
-  cluster: SimulatedCluster,
-  node: string,
-  now = new Date(),
-): ReturnType<typeof kubeletCsr> {
+export function restartKubeletOn(cluster: SimulatedCluster, name: string, now: Date) {
+  startKubelet(cluster, name, now);
+  const done = change(cluster, `restart ${name}`, `Restarted the kubelet on ${name}.`);
+  return { ...done, startedAt: now.toISOString() };
+}
+
+export function newCsr(cluster: SimulatedCluster, node: string, now = new Date()): ClientCsr {
   const taken = cluster.csrs.map(({ name }) => Number(/^csr-(\d+)$/.exec(name)?.[1] ?? 0));
   const number = Math.max(cluster.csrs.length, ...taken) + 1;
   return kubeletCsr(node, { name: `csr-${number}`, uid: `uid-csr-${number}`, createdAt: now.toISOString() });
 }
 
-function authenticate(cluster: SimulatedCluster, name: string, now: Date): void {
+export function authenticate(cluster: SimulatedCluster, name: string, now: Date): void {
   const node = nodeIn(cluster, name);
   node.certificate = 'present';
   node.mirrorPodsSince = now.toISOString();

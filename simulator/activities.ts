@@ -24,11 +24,11 @@ import { simulatedEtcdSpace } from './etcd-space.ts';
 import { simulatedEtcdActions, simulatedEtcdObserve } from './etcd/activities.ts';
 import { inspectionOf } from './etcd/inspect.ts';
 import { simulatedQuorumActions } from './etcd/quorum-actions.ts';
-import type { EtcdModel } from './etcd/state.ts';
+import { requireEtcd } from './etcd/state.ts';
 import { simulatedKubeletRestart } from './kubelet-restart.ts';
 import { simulatedNodeCertificate } from './node-certificates.ts';
-import { masterOf } from './observations/control-plane.ts';
-import { evidenceOf, observationOf } from './observe.ts';
+import { kubeletOf, masterOf } from './observations/control-plane.ts';
+import { observationOf } from './observe.ts';
 import { simulatedOverrides } from './overrides.ts';
 import type { SimulatedCluster } from './state.ts';
 import { simulatedStrategies } from './strategies.ts';
@@ -50,39 +50,26 @@ export function activitiesOn(
   cluster: SimulatedCluster,
   clock: () => Date = () => new Date(),
 ): SimulatedActivities {
-  return {
-    ...simulatedObservation(cluster, clock),
-    ...simulatedKubeletActions(cluster, clock),
-    ...simulatedEtcdObserve(() => withModel(cluster), clock),
-    ...simulatedEtcdActions(() => withModel(cluster)),
-    ...simulatedStrategies(cluster, clock),
-    ...simulatedOverrides(cluster),
-    ...simulatedKubeletRestart(cluster, clock),
-    ...simulatedNodeCertificate(cluster, clock),
-    ...simulatedEtcdSpace(cluster),
-    ...simulatedQuorumActions(() => withModel(cluster), clock),
-    surveyEtcd: async () => inspectionOf(withModel(cluster), clock()),
-  };
-}
-
-function withModel(cluster: SimulatedCluster): EtcdModel {
-  if ('model' in cluster) return cluster as EtcdModel;
-  throw failure('PreconditionFailed', `${cluster.name} has no etcd operator`);
-}
-
-function simulatedObservation(
-  cluster: SimulatedCluster,
-  clock: () => Date,
-): Omit<ObserveActivities, 'readPolicy'> {
+  const etcd = () => requireEtcd(cluster);
   return {
     observeControlPlane: async () => observationOf(cluster, clock()),
-    observeKubelet: async ({ node }) => evidenceOf(cluster, node, clock()),
+    observeKubelet: async ({ node }) => kubeletOf(observationOf(cluster, clock()), node),
     verifyKubeletRecovery: async (input) => verify(cluster, input, clock()),
     verifyPlatform: async ({ node }) => {
       const { proofs, missing } = verifyPlatformOperators(observationOf(cluster, clock()), node);
       if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
       return { proofs };
     },
+    ...simulatedKubeletActions(cluster, clock),
+    ...simulatedEtcdObserve(etcd, clock),
+    ...simulatedEtcdActions(etcd),
+    ...simulatedStrategies(cluster, clock),
+    ...simulatedOverrides(cluster),
+    ...simulatedKubeletRestart(cluster, clock),
+    ...simulatedNodeCertificate(cluster, clock),
+    ...simulatedEtcdSpace(cluster),
+    ...simulatedQuorumActions(etcd, clock),
+    surveyEtcd: async () => inspectionOf(etcd(), clock()),
   };
 }
 

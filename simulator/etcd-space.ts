@@ -1,6 +1,5 @@
 import type { DetailedObservations } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
-import { snapshotDirectory } from '../domain/cluster/etcd/names.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
 import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
 import { isFilledBy, largestOf, spaceForDefragmentation } from '../domain/runbooks/etcd-space/disk-space.ts';
@@ -8,10 +7,11 @@ import { outlookOf } from '../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../domain/text.ts';
 import { change, unchanged } from './actions.ts';
+import { saveSnapshot } from './etcd/activities.ts';
 import { kindsIn, spaceOn } from './etcd/database.ts';
 import { leaderOf } from './etcd/observe.ts';
 import { serving } from './etcd/operator.ts';
-import type { EtcdModel } from './etcd/state.ts';
+import { type EtcdModel, hasEtcd, requireEtcd } from './etcd/state.ts';
 import type { SimulatedCluster } from './state.ts';
 
 /** Simulated EtcdSpace activities. Like the real ones, they check first, so they are idempotent. */
@@ -20,7 +20,7 @@ export function simulatedEtcdSpace(
 ): Pick<DetailedObservations, 'measureEtcdSpace'> & EtcdSpaceActivities {
   return {
     measureEtcdSpace: async () => {
-      const model = 'model' in cluster ? (cluster as EtcdModel).model : {};
+      const model = hasEtcd(cluster) ? cluster.model : {};
       return {
         members: Object.entries(cluster.nodes).map(([node, { sshReachable }]) => {
           const source = `ssh ${node}: measure-etcd.sh`;
@@ -33,17 +33,7 @@ export function simulatedEtcdSpace(
       };
     },
 
-    saveEtcdSnapshot: async ({ pins }) => {
-      const { model } = requireAllMembers(cluster, pins);
-      const taken = { path: `${snapshotDirectory(pins.runId)}/snapshot.db`, revision: 80_050 };
-      if (model.snapshots.includes(pins.runId))
-        return { ...unchanged(`${taken.path} already exists.`), ...taken };
-      model.snapshots.push(pins.runId);
-      return {
-        ...change(cluster, `snapshot through ${pins.executor.node}`, `Saved ${taken.path}.`),
-        ...taken,
-      };
-    },
+    saveEtcdSnapshot: async ({ pins }) => saveSnapshot(requireAllMembers(cluster, pins), pins),
 
     compactEtcd: async ({ pins }) => {
       const { database } = requireAllMembers(cluster, pins).model;
@@ -69,11 +59,6 @@ export function simulatedEtcdSpace(
       if (!database || next === undefined)
         return { ...unchanged('No member needs defragmentation.'), done: true };
       const space = spaceOn(etcd.model, next);
-      if (database.defragmenting !== undefined)
-        throw failure(
-          'PreconditionFailed',
-          `etcd on ${database.defragmenting} is currently being defragmented`,
-        );
       if (space.freeBytes < spaceForDefragmentation(space))
         throw failure(
           'PreconditionFailed',
@@ -107,8 +92,7 @@ export function simulatedEtcdSpace(
 
 /** Every action requires all members in the plan to respond. */
 function requireAllMembers(cluster: SimulatedCluster, { members }: EtcdSpaceParameters): EtcdModel {
-  if (!('model' in cluster)) throw failure('PreconditionFailed', `${cluster.name} has no alarm`);
-  const etcd = cluster as EtcdModel;
+  const etcd = requireEtcd(cluster);
   const unresponsive = members.find(({ node, memberId }) => serving(etcd, node)?.id !== memberId);
   if (!unresponsive) return etcd;
   const because = `member ${unresponsive.memberId} on ${unresponsive.node} does not respond, so no other member is changed`;
@@ -125,7 +109,7 @@ function toDefragment(etcd: EtcdModel, { members }: EtcdSpaceParameters): string
   return fragmented.toSorted((one, other) => leads(one) - leads(other)).map(({ node }) => node);
 }
 
-function isFull({ database }: EtcdModel['model'], node: string): boolean {
-  const { fileBytes, quotaBytes } = spaceOn({ ...(database && { database }) }, node);
+function isFull(model: EtcdModel['model'], node: string): boolean {
+  const { fileBytes, quotaBytes } = spaceOn(model, node);
   return fileBytes >= quotaBytes;
 }

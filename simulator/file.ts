@@ -22,31 +22,21 @@ export async function onCluster<T>(
   signal: AbortSignal,
   work: (cluster: SimulatedCluster) => Promise<T>,
 ): Promise<T> {
-  const database = await open(file, signal);
+  // Closing the database rolls back uncommitted changes.
+  using database = await openLocked(file.path, signal).catch((error: unknown) => {
+    signal.throwIfAborted();
+    throw unusable(file.path, error);
+  });
+  const cluster = read(database, file);
   try {
-    const cluster = read(database, file);
-    try {
-      return await work(cluster);
-    } finally {
-      write(database, cluster);
-    }
+    return await work(cluster);
   } finally {
-    // Closing rolls back uncommitted changes.
-    database.close();
+    write(database, cluster);
   }
 }
 
-async function open({ path }: ClusterFile, signal: AbortSignal): Promise<DatabaseSync> {
-  const database = await openLocked(path, signal).catch((error: unknown) => {
-    signal.throwIfAborted();
-    throw unusable(path, error);
-  });
-  usable(path, () => database.exec('CREATE TABLE IF NOT EXISTS cluster (state TEXT NOT NULL)'));
-  return database;
-}
-
 function read(database: DatabaseSync, { path, name, scripts }: ClusterFile): SimulatedCluster {
-  const row = usable(path, () => database.prepare('SELECT state FROM cluster').get());
+  const row = readRow(database, path);
   if (row) return { ...(JSON.parse(String(row['state'])) as SimulatedCluster), name, scripts };
   const cluster = withEtcd(healthyCluster(name, scripts));
   breakKubelet(cluster);
@@ -61,9 +51,10 @@ function write(database: DatabaseSync, cluster: SimulatedCluster): void {
   database.exec('COMMIT');
 }
 
-function usable<T>(path: string, work: () => T): T {
+function readRow(database: DatabaseSync, path: string) {
   try {
-    return work();
+    database.exec('CREATE TABLE IF NOT EXISTS cluster (state TEXT NOT NULL)');
+    return database.prepare('SELECT state FROM cluster').get();
   } catch (error) {
     throw unusable(path, error);
   }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { fieldsOf } from '../domain/approvals/input.ts';
 import type { JsonPatch } from '../domain/overrides/rules.ts';
 
 type Fields = Record<string, unknown>;
@@ -15,16 +16,16 @@ export function patched<T>(object: T, patch: JsonPatch): T | undefined {
       .slice(1)
       .map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'));
     const last = names.pop() ?? '';
-    const holder = names.reduce<unknown>(
-      (at, name) => (isObject(at) || Array.isArray(at) ? (at as Fields)[name] : undefined),
+    const parent = names.reduce<unknown>(
+      (at, name) => (Array.isArray(at) ? at[Number(name)] : fieldsOf(at)?.[name]),
       copy,
     );
-    if (Array.isArray(holder)) {
-      if (!appliesToList(holder, last, op, value)) return undefined;
+    if (Array.isArray(parent)) {
+      if (!appliesToList(parent, last, op, value)) return undefined;
       continue;
     }
-    if (!isObject(holder)) return undefined;
-    if (!applies(holder, last, op, value)) return undefined;
+    const holder = fieldsOf(parent);
+    if (!holder || !applies(holder, last, op, value)) return undefined;
     if (op === 'remove') delete holder[last];
     if (op === 'add' || op === 'replace') holder[last] = structuredClone(value);
   }
@@ -44,8 +45,4 @@ function appliesToList(list: unknown[], at: string, op: JsonPatch[number]['op'],
   if (index >= list.length) return false;
   if (op === 'test') return isDeepStrictEqual(list[index], value);
   return list.splice(index, 1, ...(op === 'replace' ? [structuredClone(value)] : [])).length === 1;
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

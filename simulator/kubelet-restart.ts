@@ -4,13 +4,12 @@ import { known, type Reading, unknown, valueOf } from '../domain/cluster/reading
 import type { RunRef } from '../domain/run/activities.ts';
 import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
 import type { InspectedKubelet, InspectedNode } from '../domain/runbooks/kubelet-restart/observation.ts';
-import { approvedNode, change, startKubelet, unchanged } from './actions.ts';
+import { approvedNode, change, restartKubeletOn, unchanged } from './actions.ts';
 import { observationOf, readyOf } from './observe.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 const runtime = 'crio';
 
-/** Simulated KubeletRestart activities. */
 export function simulatedKubeletRestart(
   cluster: SimulatedCluster,
   clock: () => Date,
@@ -49,9 +48,7 @@ export function simulatedKubeletRestart(
       const node = approvedNode(cluster, input);
       if (node.kubeletActive && node.hangs !== 'kubelet')
         return { ...unchanged(`The kubelet on ${name} is responding again.`), startedAt: node.startedAt };
-      startKubelet(cluster, name, clock());
-      const done = change(cluster, `restart ${name}`, `Restarted the kubelet on ${name}.`);
-      return { ...done, startedAt: node.startedAt };
+      return restartKubeletOn(cluster, name, clock());
     },
 
     proveKubeletServes: async (input) => {

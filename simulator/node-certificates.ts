@@ -9,13 +9,12 @@ import type {
 import { chooseClientCsr, chooseServingCsr } from '../domain/runbooks/node-certificates/choice.ts';
 import { summarizePendingCsrs } from '../domain/runbooks/node-certificates/pending.ts';
 import { createCsrMatcher } from '../domain/runbooks/node-certificates/predicate.ts';
-import { approvedNode, startKubelet } from './actions.ts';
+import { approvedNode, authenticate, restartKubeletOn } from './actions.ts';
 import { csrsIn, knownNodesIn, servingCsr } from './pending-csrs.ts';
 import { nodeIn, type SimulatedCluster } from './state.ts';
 
 type ApproveNodesInput = Parameters<NodeCertificateActivities['approveNodes']>[0];
 
-/** Simulated NodeCertificates activities. */
 export function simulatedNodeCertificate(
   cluster: SimulatedCluster,
   clock: () => Date,
@@ -73,8 +72,7 @@ function approveClient(cluster: SimulatedCluster, input: ApproveNodesInput, name
   let found = chooseClientCsr(matchingCsrs(cluster, name), (csr) => Date.parse(csr.createdAt) >= since);
   if (found.choice !== 'one') {
     const before = cluster.csrs.map(({ uid }) => uid);
-    startKubelet(cluster, name, now);
-    cluster.effects.push(`restart ${name}`);
+    restartKubeletOn(cluster, name, now);
     found = chooseClientCsr(matchingCsrs(cluster, name), ({ uid }) => !before.includes(uid));
   }
   if (found.choice !== 'one')
@@ -82,8 +80,7 @@ function approveClient(cluster: SimulatedCluster, input: ApproveNodesInput, name
   const { uid } = found.request;
   const csr = cluster.csrs.find((one) => one.uid === uid)!;
   Object.assign(csr, { state: 'Approved', issued: true });
-  node.certificate = 'present';
-  node.mirrorPodsSince = now.toISOString();
+  authenticate(cluster, name, now);
   node.servingRequests = [servingCsr(name, now)];
   cluster.effects.push(`approve client ${name}`);
 }

@@ -10,39 +10,35 @@ import { known } from '../domain/cluster/reading.ts';
 import { readOverrideIn } from '../domain/overrides/rules.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
 import { serving } from './etcd/operator.ts';
-import type { EtcdModel } from './etcd/state.ts';
+import { type EtcdModel, hasEtcd } from './etcd/state.ts';
 import {
   apiUnreachable,
   bootstrapper,
   clientFile,
   healthyObservation,
   incidentOn,
-  kubeletOf,
   masterOf,
   observedAt,
   server,
   unreachableBySsh,
 } from './observations/control-plane.ts';
-import { yearsAfter } from './observations/etcd.ts';
+import { knownValue, yearsAfter } from './observations/etcd.ts';
 import { pendingCsrsIn } from './pending-csrs.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
   const healthy = shifted(healthyObservation(), now.getTime() - Date.parse(observedAt));
-  let observation: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
-  for (const name of Object.keys(cluster.nodes)) observation = withNode(observation, cluster, name, now);
-  if (observation.csrs.known) observation.csrs.value = structuredClone(cluster.csrs);
+  const observation: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
+  for (const name of Object.keys(cluster.nodes)) describeNode(observation, nodeIn(cluster, name), name, now);
+  knownValue(observation.csrs).push(...structuredClone(cluster.csrs));
   if (observation.waitingRequests?.known) observation.waitingRequests.value = pendingCsrsIn(cluster);
-  if (observation.signer.known) observation.signer.value.alive = cluster.signerAlive;
-  if (observation.bootstrapSecret.known) observation.bootstrapSecret.value.hasToken = cluster.bootstrapSecret;
-  if (observation.powers.known)
-    Object.assign(observation.powers.value, {
-      approveRequests: cluster.mayApprove,
-      fileRequests: cluster.mayFile,
-    });
+  knownValue(observation.signer).alive = cluster.signerAlive;
+  knownValue(observation.bootstrapSecret).hasToken = cluster.bootstrapSecret;
+  const powers = knownValue(observation.powers);
+  Object.assign(powers, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
   describeWorkers(observation, cluster);
-  if ('model' in cluster) describeEtcd(observation, cluster as EtcdModel);
+  if (hasEtcd(cluster)) describeEtcd(observation, cluster);
   const target = 'etcd-unsafe-override';
   observation.lentSettings = [
     { target, lease: known(readOverrideIn(cluster.etcdObject, target), 'GET etcds/cluster') },
@@ -75,27 +71,12 @@ function describeEtcd(observation: Observation, cluster: EtcdModel): void {
   for (const master of observation.masters) if (master.member) master.member = viewOf(cluster, master.name);
 }
 
-export function evidenceOf(cluster: SimulatedCluster, name: string, now: Date): KubeletEvidence {
-  return kubeletOf(observationOf(cluster, now), name);
-}
-
-function withNode(observation: Observation, cluster: SimulatedCluster, name: string, now: Date): Observation {
-  const node = nodeIn(cluster, name);
-  if (node.certificate === 'missing' && !node.runsAsAdmin) {
-    const times = shifted(incidentOn(name), now.getTime() - Date.parse(observedAt));
-    const broken = masterOf(times, name);
-    Object.assign(masterOf(observation, name), {
-      node: broken.node,
-      mirrorPods: broken.mirrorPods,
-      kubelet: broken.kubelet,
-    });
-  }
-  return withState(observation, node, name, now);
-}
-
-function withState(observation: Observation, node: SimulatedNode, name: string, now: Date): Observation {
+function describeNode(observation: Observation, node: SimulatedNode, name: string, now: Date): void {
   const master = masterOf(observation, name);
-  if (master.node.known && (node.certificate === 'present' || node.runsAsAdmin)) {
+  if (node.certificate === 'missing' && !node.runsAsAdmin) {
+    const broken = masterOf(shifted(incidentOn(name), now.getTime() - Date.parse(observedAt)), name);
+    Object.assign(master, { node: broken.node, mirrorPods: broken.mirrorPods, kubelet: broken.kubelet });
+  } else if (master.node.known) {
     const leaseAgeMs = readyOf(node) === 'Unknown' ? 300_000 : 0;
     master.node.value.leaseRenewedAt = new Date(now.getTime() - leaseAgeMs).toISOString();
   }
@@ -109,7 +90,7 @@ function withState(observation: Observation, node: SimulatedNode, name: string, 
     for (const pod of master.mirrorPods.value) pod.statusTime = node.mirrorPodsSince ?? observedAt;
   }
   describeHealth(master, node);
-  return node.sshReachable ? observation : unreachableBySsh(observation, name);
+  if (!node.sshReachable) unreachableBySsh(observation, name);
 }
 
 function describeHealth({ etcd, apiServer, node: status }: MasterObservation, node: SimulatedNode): void {

@@ -16,6 +16,7 @@ import { etcdMasterIn, type EtcdModel } from './state.ts';
 
 /** The simulated duration of one tick. */
 const tickMs = 5_000;
+const snapshotSha256 = '5e'.repeat(32);
 
 export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): EtcdObserveActivities {
   return {
@@ -90,24 +91,12 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
     takeSnapshot: async ({ pins }) => {
       const cluster = load();
       requireReachable(cluster, pins.executor.node);
-      const { snapshots } = cluster.model;
-      const taken = {
-        path: `${snapshotDirectory(pins.runId)}/snapshot.db`,
-        sha256: '5e'.repeat(32),
-        bytes: 110_000_160,
-        revision: 80_050,
-      };
-      if (snapshots.includes(pins.runId)) return { ...unchanged(`${taken.path} already exists.`), ...taken };
-      snapshots.push(pins.runId);
-      return {
-        ...change(cluster, `snapshot through ${pins.executor.node}`, `Saved ${taken.path}.`),
-        ...taken,
-      };
+      return { ...saveSnapshot(cluster, pins), sha256: snapshotSha256, bytes: 110_000_160 };
     },
     copySnapshot: async ({ pins, snapshot }) => {
       const cluster = load();
       const path = `/var/lib/cpr/snapshots/${cluster.name}-${pins.runId}.age`;
-      if (!cluster.model.snapshots.includes(pins.runId) || snapshot.sha256 !== '5e'.repeat(32))
+      if (!cluster.model.snapshots.includes(pins.runId) || snapshot.sha256 !== snapshotSha256)
         throw failure('PreconditionFailed', `${snapshot.path} no longer exists`);
       if (cluster.model.copies.includes(path)) return { ...unchanged(`${path} already exists.`), path };
       cluster.model.copies.push(path);
@@ -176,6 +165,17 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
       return change(cluster, 'force redeployment', 'Requested a redeployment.');
     },
   };
+}
+
+export function saveSnapshot(
+  cluster: EtcdModel,
+  { runId, executor }: { runId: string; executor: { node: string } },
+) {
+  const { snapshots } = cluster.model;
+  const taken = { path: `${snapshotDirectory(runId)}/snapshot.db`, revision: 80_050 };
+  if (snapshots.includes(runId)) return { ...unchanged(`${taken.path} already exists.`), ...taken };
+  snapshots.push(runId);
+  return { ...change(cluster, `snapshot through ${executor.node}`, `Saved ${taken.path}.`), ...taken };
 }
 
 async function setPaused(

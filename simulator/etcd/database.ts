@@ -11,8 +11,6 @@ export interface SimulatedDatabase {
   /** By master. Only defragmentation shrinks a file. */
   fileBytes: Record<string, number>;
   freeBytes: Record<string, number>;
-  /** The master whose member is currently being defragmented outside the run. */
-  defragmenting?: string;
 }
 
 interface WithDatabase {
@@ -45,19 +43,15 @@ export function fillDatabase(
   };
 }
 
-function objectBytes(objects: readonly KindSize[]): number {
-  return objects.reduce((sum, { bytes }) => sum + bytes, 0);
-}
-
 /** Usage as one member reports it. Defaults to a healthy database. */
 export function spaceOn({ database }: WithDatabase, name: string): MemberSpace {
   const { quotaBytes, objects, historyBytes } = database ?? healthy;
   return {
     fileBytes: database?.fileBytes[name] ?? healthy.fileBytes,
-    inUseBytes: objectBytes(objects) + historyBytes,
+    inUseBytes: objects.reduce((sum, { bytes }) => sum + bytes, historyBytes),
     quotaBytes,
     freeBytes: database?.freeBytes[name] ?? healthy.freeBytes,
-    isDefragmenting: database?.defragmenting === name,
+    isDefragmenting: false,
   };
 }
 

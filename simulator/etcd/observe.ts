@@ -1,6 +1,6 @@
 import type { QuorumGuardStatus } from '../../activities/etcd/contract.ts';
-import { envSafe } from '../../domain/cluster/etcd/names.ts';
 import type {
+  CertificateFacts,
   EtcdMaster,
   EtcdMember,
   EtcdObservation,
@@ -17,7 +17,10 @@ import {
   crashLooping,
   etcdMaster,
   healthyCluster,
+  healthyView,
   knownValue,
+  memberOf,
+  podEnvironment,
   podOf,
   replaceCondition,
 } from '../observations/etcd.ts';
@@ -31,7 +34,7 @@ import {
   quorumGuardAllows,
   serving,
 } from './operator.ts';
-import type { EtcdModel, SimulatedMaster } from './state.ts';
+import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
 /** The observation at `at`: a healthy cluster, modified by the model's state. */
 export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sighting): EtcdObservation {
@@ -54,50 +57,32 @@ export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sightin
 function describeMaster(observation: EtcdObservation, cluster: EtcdModel, name: string): void {
   const master = etcdMaster(observation, name);
   const simulated = cluster.model.masters[name]!;
-  const { kubelet, ready, ssh, address, secrets, inAllCerts } = simulated;
+  const { kubelet, ready, ssh, address, secrets, inAllCerts, revision, restarting } = simulated;
   Object.assign(knownValue(master.node), {
     internalIps: [address],
     ready: ready && kubeletReports(cluster, name) ? 'True' : 'Unknown',
   });
   const machine = knownValue(master.machine);
   if (machine.state === 'present') machine.addresses = [simulated.machine];
-  describePod(observation, cluster, name, simulated);
+  const addresses = cluster.model.revisions[revision] ?? {};
+  const env = podEnvironment(Object.entries(addresses));
+  Object.assign(podOf(observation, name), { env, revision, podIps: [address] });
+  if (!serving(cluster, name) && !restarting) crashLooping(observation, name);
   knownValue(master.kubelet).authenticates = kubelet === 'well';
-  master.certificates = known(
-    {
-      secrets: secrets === '' ? missing(name) : certificatesFor(name, [secrets], new Date(observation.at)),
-      inAllCerts:
-        inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts], new Date(observation.at)),
-    },
-    'GET secrets in openshift-etcd',
-  );
+  Object.assign(knownValue(master.certificates), {
+    secrets: certificatesOf(name, secrets, observation.at),
+    inAllCerts: certificatesOf(name, inAllCerts, observation.at),
+  });
   describeHost(master, simulated);
-  if (cluster.model.revisions[simulated.revision]?.[name] !== address)
-    knownValue(master.host).log.addressRefused = 4;
+  if (addresses[name] !== address) knownValue(master.host).log.addressRefused = 4;
   if (!ssh) master.host = unknown('ssh: connect: Connection refused', master.host.source);
   master.view = viewOf(cluster, name);
 }
 
-function missing(node: string) {
-  return certificatesFor(node, []).map(({ name }) => ({ name, state: 'missing' as const }));
-}
-
-function describePod(
-  observation: EtcdObservation,
-  cluster: EtcdModel,
-  name: string,
-  { address, revision, restarting }: SimulatedMaster,
-): void {
-  const addresses = cluster.model.revisions[revision] ?? {};
-  const pod = podOf(observation, name);
-  const endpoints = Object.values(addresses).map((one) => `https://${one}:2379`);
-  pod.env = { ALL_ETCD_ENDPOINTS: endpoints.join(',') };
-  for (const [one, at] of Object.entries(addresses)) {
-    pod.env[`NODE_${envSafe(one)}_IP`] = at;
-    pod.env[`NODE_${envSafe(one)}_ETCD_URL_HOST`] = at;
-  }
-  Object.assign(pod, { revision, podIps: [address] });
-  if (!serving(cluster, name) && !restarting) crashLooping(observation, name);
+/** An empty address means that the certificates were deleted. */
+function certificatesOf(node: string, address: string, at: string): CertificateFacts[] {
+  const certificates = certificatesFor(node, [address], new Date(at));
+  return address === '' ? certificates.map(({ name }) => ({ name, state: 'missing' })) : certificates;
 }
 
 function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMaster): void {
@@ -127,42 +112,28 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
     return { self: nothing, members: nothing, status: nothing, read, reach: nothing, alarms: nothing };
   }
   const raftIndex = 90_120 - (model.masters[name]?.behind ?? 0);
-  const leader = leaderOf(cluster);
   const { fileBytes, inUseBytes } = spaceOn(model, name);
-  return {
-    self: known({ clusterId: model.clusterId, memberId: own.id }, source),
-    members: known(model.members.map(listed), source),
-    status: known(
-      {
-        version: '3.5.26',
-        leader: leader?.id ?? '0',
-        raftTerm: 7,
-        raftIndex,
-        raftAppliedIndex: raftIndex,
-        revision: 80_044,
-        dbSizeBytes: fileBytes,
-        dbInUseBytes: inUseBytes,
-        // Reported by etcd 3.6 and later.
-        ...(model.database && { dbQuotaBytes: model.database.quotaBytes }),
-        learner: own.learner,
-        errors: [],
-      },
-      source,
-    ),
-    read: known({ healthy: true, detail: 'took 2 ms' }, source),
-    reach: known(
-      model.members.map(({ id }) => {
-        const healthy = isResponsive(cluster, id);
-        return { memberId: id, healthy, detail: healthy ? 'took 3 ms' : 'connection refused' };
-      }),
-      source,
-    ),
-    alarms: known(model.alarms ? [{ memberId: own.id, type: model.alarms }] : [], source),
-  };
+  const view = healthyView(name, model.members.indexOf(own), model.members.map(listed));
+  knownValue(view.self).clusterId = model.clusterId;
+  Object.assign(knownValue(view.status), {
+    leader: leaderOf(cluster)?.id ?? '0',
+    raftIndex,
+    raftAppliedIndex: raftIndex,
+    dbSizeBytes: fileBytes,
+    dbInUseBytes: inUseBytes,
+    // Reported by etcd 3.6 and later.
+    ...(model.database && { dbQuotaBytes: model.database.quotaBytes }),
+    learner: own.learner,
+  });
+  for (const peer of knownValue(view.reach))
+    if (!isResponsive(cluster, peer.memberId))
+      Object.assign(peer, { healthy: false, detail: 'connection refused' });
+  if (model.alarms) knownValue(view.alarms).push({ memberId: own.id, type: model.alarms });
+  return view;
 }
 
 /** The first responsive member. */
-export function leaderOf(cluster: EtcdModel): EtcdModel['model']['members'][number] | undefined {
+export function leaderOf(cluster: EtcdModel): SimulatedMember | undefined {
   return cluster.model.members.find(({ id }) => isResponsive(cluster, id));
 }
 
@@ -170,14 +141,8 @@ function isResponsive(cluster: EtcdModel, id: string): boolean {
   return Object.keys(cluster.model.masters).some((name) => serving(cluster, name)?.id === id);
 }
 
-function listed({ id, name, address, learner, started }: EtcdModel['model']['members'][number]): EtcdMember {
-  return {
-    id,
-    name: started ? name : '',
-    peerUrls: [`https://${address}:2380`],
-    clientUrls: started ? [`https://${address}:2379`] : [],
-    learner,
-  };
+function listed({ id, name, address, learner, started }: SimulatedMember): EtcdMember {
+  return { ...memberOf(name, id, address), learner, ...(!started && { name: '', clientUrls: [] }) };
 }
 
 function describeOperator(operator: EtcdOperator, cluster: EtcdModel): void {

@@ -1,4 +1,5 @@
-import { quorumOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { quorumOf, toleranceOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
 import { overrideTargets } from '../../domain/overrides/override.ts';
 import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
@@ -41,8 +42,7 @@ export function isRollingOut({ model: { masters, latest } }: EtcdModel): boolean
 export function quorumGuardAllows(cluster: EtcdModel): boolean {
   if (isRollingOut(cluster) || isOverridden(cluster)) return true;
   const healthy = healthyVoters(cluster).length;
-  const quorum = Math.floor(cluster.model.members.length / 2) + 1;
-  return healthy >= 3 && healthy - quorum >= 1;
+  return healthy >= 3 && toleranceOf(cluster.model.members.length, healthy) >= 1;
 }
 
 export function overridesOf({ etcdObject }: EtcdModel): unknown {
@@ -50,8 +50,7 @@ export function overridesOf({ etcdObject }: EtcdModel): unknown {
 }
 
 function isOverridden(cluster: EtcdModel): boolean {
-  const overrides = overridesOf(cluster) as Record<string, unknown> | undefined;
-  return overrides?.[overrideTargets['etcd-unsafe-override'].key] === true;
+  return fieldsOf(overridesOf(cluster))?.[overrideTargets['etcd-unsafe-override'].key] === true;
 }
 
 /** Simulates about five seconds of platform activity: Machine, certificates, revision, installer and membership. */
@@ -61,7 +60,6 @@ export function tick(cluster: EtcdModel): void {
   requestRevision(cluster);
   createRevision(cluster);
   install(cluster);
-  removeStale(cluster);
   join(cluster);
 }
 
@@ -129,18 +127,6 @@ function install(cluster: EtcdModel): void {
   Object.assign(master, { revision: model.latest, files: 'usable', manifest: 'present' });
 }
 
-/** Removes a member whose address belongs to no master and no Machine. */
-function removeStale(cluster: EtcdModel): void {
-  const { model } = cluster;
-  const { removesAfter = 'never' } = model;
-  if (isRollingOut(cluster)) return;
-  const knownAddresses = Object.values(model.masters).flatMap(({ address, machine }) => [address, machine]);
-  const stale = model.members.find(({ address }) => !knownAddresses.includes(address));
-  if (!stale || !hasWaited(cluster, 'removal', removesAfter)) return;
-  model.members = model.members.filter((one) => one !== stale);
-  cluster.effects.push(`operator: remove ${stale.id}`);
-}
-
 /**
  * Adds a member unless a voter is unhealthy. A learner becomes a voter one tick later, which creates another revision.
  */
@@ -182,6 +168,6 @@ function promote(cluster: EtcdModel, learner: SimulatedMember): void {
     return;
   }
   learner.learner = false;
-  model.wanted = model.wanted ?? { ...model.revisions[model.latest] };
+  model.wanted ??= { ...model.revisions[model.latest] };
   cluster.effects.push(`operator: promote ${learner.id}`);
 }

@@ -1,5 +1,6 @@
+import { failure } from '../../activities/failure.ts';
 import type { OperatorKind } from '../../domain/cluster/etcd/operator-kind.ts';
-import { clusterId, memberIds } from '../observations/etcd.ts';
+import { addressOf, clusterId, memberIds } from '../observations/etcd.ts';
 import type { SimulatedCluster } from '../state.ts';
 import type { SimulatedDatabase } from './database.ts';
 
@@ -33,8 +34,6 @@ export interface SimulatedEtcd {
   upgrading: boolean;
   /** How many ticks each reaction takes. */
   lag: { revision: number; installer: number; join: number; machine: number | 'never' };
-  /** After how many ticks the operator itself removes a stale member. Absent: never. */
-  removesAfter?: number;
   /** Ticks that each reaction has waited so far. */
   counters: Record<string, number>;
   nextId: number;
@@ -80,6 +79,15 @@ export interface EtcdModel extends SimulatedCluster {
   model: SimulatedEtcd;
 }
 
+export function hasEtcd(cluster: SimulatedCluster): cluster is EtcdModel {
+  return 'model' in cluster;
+}
+
+export function requireEtcd(cluster: SimulatedCluster): EtcdModel {
+  if (hasEtcd(cluster)) return cluster;
+  throw failure('PreconditionFailed', `${cluster.name} has no etcd operator`);
+}
+
 export interface EtcdModelOptions {
   kind?: OperatorKind;
   masters?: string[];
@@ -96,22 +104,18 @@ export function withEtcd<T extends SimulatedCluster>(
   cluster: T,
   { kind = 'revision-gated', masters = Object.keys(cluster.nodes) }: EtcdModelOptions = {},
 ): T & EtcdModel {
-  const addresses = Object.fromEntries(masters.map((one, index) => [one, `10.78.0.${11 + index}`]));
+  const members = masters.map((name, index) => ({
+    id: memberIds[index] ?? '',
+    name,
+    address: addressOf(index),
+  }));
   const model: SimulatedEtcd = {
     kind,
     version: releases[kind],
     clusterId,
-    members: masters.map((one, index) => ({
-      id: memberIds[index] ?? '',
-      name: one,
-      address: addresses[one] ?? '',
-      learner: false,
-      started: true,
-    })),
-    masters: Object.fromEntries(
-      masters.map((one, index) => [one, healthyMaster(addresses[one] ?? '', memberIds[index] ?? '')]),
-    ),
-    revisions: { 2: addresses },
+    members: members.map((member) => ({ ...member, learner: false, started: true })),
+    masters: Object.fromEntries(members.map(({ id, name, address }) => [name, healthyMaster(address, id)])),
+    revisions: { 2: Object.fromEntries(members.map(({ name, address }) => [name, address])) },
     latest: 2,
     forceReason: '',
     managed: true,

@@ -8,7 +8,7 @@ import type {
   StaticPodManifest,
 } from '../../domain/cluster/observation.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
-import { healthyViews } from './etcd.ts';
+import { addressOf, healthyMembers, healthyView } from './etcd.ts';
 import { bootstrapper, healthyKubelet, observedAt, secondsAfter } from './kubelet.ts';
 
 export { bootstrapper, clientFile, observedAt, secondsAfter, server } from './kubelet.ts';
@@ -179,7 +179,7 @@ function healthyMaster(name: string, index: number): MasterObservation {
   const manifests = staticPods.map((pod) => manifestOf(pod));
   return {
     name,
-    address: addressOf(name, index),
+    address: addressOf(index),
     node: known(
       {
         uid: `uid-${name}`,
@@ -199,12 +199,8 @@ function healthyMaster(name: string, index: number): MasterObservation {
     kubelet: known(healthyKubelet(name, manifests), `ssh ${name}: observe-kubelet.sh`),
     etcd: known({ healthy: true, detail: 'ok' }, `ssh ${name}: etcd health`),
     apiServer: known({ healthy: true, detail: 'ok' }, `ssh ${name}: readyz`),
-    member: healthyViews(masters, masters.map(addressOf))[index]!,
+    member: healthyView(name, index, healthyMembers(masters)),
   };
-}
-
-function addressOf(_name: string, index: number): string {
-  return `10.78.0.${11 + index}`;
 }
 
 const staticPods = [

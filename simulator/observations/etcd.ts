@@ -23,15 +23,11 @@ export const memberIds = [
 ];
 
 export function healthyCluster(names: string[] = ['master-0', 'master-1', 'master-2']): EtcdObservation {
-  const addresses = names.map((_, index) => `10.78.0.${11 + index}`);
-  const members = names.map((name, index) => memberOf(name, memberIds[index] ?? '', addresses[index] ?? ''));
   return {
     cluster: 'lab',
     at: etcdObservedAt,
     api: known({ server: 'https://10.78.0.14:6443', version: 'v1.34.4' }, 'GET /version'),
-    masters: names.map((name, index) =>
-      healthyMaster(name, addresses[index] ?? '', { names, addresses, members }),
-    ),
+    masters: names.map((name) => healthyMaster(name, names)),
     operator: known(settledOperator(names), 'GET etcds/cluster'),
     version: known(
       { version: '4.23.0', state: 'Completed', since: '2026-11-01T00:00:00Z', progressing: false },
@@ -59,16 +55,12 @@ export function healthyCluster(names: string[] = ['master-0', 'master-1', 'maste
   };
 }
 
-interface ClusterLayout {
-  names: string[];
-  addresses: string[];
-  members: EtcdMember[];
+export function addressOf(index: number): string {
+  return `10.78.0.${11 + index}`;
 }
 
-/** The responses of the member on each of these masters. */
-export function healthyViews(names: string[], addresses: string[]): MemberView[] {
-  const members = names.map((name, index) => memberOf(name, memberIds[index] ?? '', addresses[index] ?? ''));
-  return names.map((name, index) => healthyView(name, index, members));
+export function healthyMembers(names: string[]): EtcdMember[] {
+  return names.map((name, index) => memberOf(name, memberIds[index] ?? '', addressOf(index)));
 }
 
 export function memberOf(name: string, id: string, address: string): EtcdMember {
@@ -81,8 +73,9 @@ export function memberOf(name: string, id: string, address: string): EtcdMember 
   };
 }
 
-function healthyMaster(name: string, address: string, layout: ClusterLayout): EtcdMaster {
-  const index = layout.names.indexOf(name);
+function healthyMaster(name: string, names: string[]): EtcdMaster {
+  const index = names.indexOf(name);
+  const address = addressOf(index);
   return {
     name,
     node: known(
@@ -105,7 +98,7 @@ function healthyMaster(name: string, address: string, layout: ClusterLayout): Et
         state: 'present',
         uid: `uid-pod-${name}`,
         revision: 2,
-        env: environment(layout),
+        env: podEnvironment(names.map((one, at) => [one, addressOf(at)])),
         podIps: [address],
         containers: [
           {
@@ -126,7 +119,7 @@ function healthyMaster(name: string, address: string, layout: ClusterLayout): Et
       `ssh ${name}: observe-kubelet.sh`,
     ),
     host: known(healthyHost(), `ssh ${name}: observe-etcd.sh`),
-    view: healthyView(name, index, layout.members),
+    view: healthyView(name, index, healthyMembers(names)),
     certificates: known(
       { secrets: certificatesFor(name, [address]), inAllCerts: certificatesFor(name, [address]) },
       'GET secrets in openshift-etcd',
@@ -135,12 +128,12 @@ function healthyMaster(name: string, address: string, layout: ClusterLayout): Et
   };
 }
 
-function environment({ names, addresses }: ClusterLayout): Record<string, string> {
+export function podEnvironment(masters: [name: string, address: string][]): Record<string, string> {
   return Object.fromEntries([
-    ['ALL_ETCD_ENDPOINTS', addresses.map((address) => `https://${address}:2379`).join(',')],
-    ...names.flatMap((name, index) => [
-      [`NODE_${envSafe(name)}_IP`, addresses[index] ?? ''],
-      [`NODE_${envSafe(name)}_ETCD_URL_HOST`, addresses[index] ?? ''],
+    ['ALL_ETCD_ENDPOINTS', masters.map(([, address]) => `https://${address}:2379`).join(',')],
+    ...masters.flatMap(([name, address]) => [
+      [`NODE_${envSafe(name)}_IP`, address],
+      [`NODE_${envSafe(name)}_ETCD_URL_HOST`, address],
     ]),
   ]);
 }
@@ -162,11 +155,12 @@ function healthyHost(): EtcdHost {
   };
 }
 
-function healthyView(name: string, index: number, members: EtcdMember[]): MemberView {
+/** The responses of `members[index]`, which runs on the master `name`. */
+export function healthyView(name: string, index: number, members: EtcdMember[]): MemberView {
   const source = `etcdctl on ${name}`;
   return {
     self: known({ clusterId, memberId: members[index]?.id ?? '' }, source),
-    members: known(structuredClone(members), source),
+    members: known(members, source),
     status: known(
       {
         version: '3.5.26',

@@ -23,16 +23,7 @@ export function healthyKubelet(name: string, manifests: StaticPodManifest[]): Ku
       startedAt: secondsAfter(observedAt, -3_600),
       invocationId: 'a0',
     },
-    clientCertificate: {
-      state: 'present',
-      isSymlink: true,
-      commonName: `system:node:${name}`,
-      organizations: ['system:nodes'],
-      issuer: 'CN=csr-signer',
-      notBefore: secondsAfter(observedAt, -3_900),
-      notAfter: secondsAfter(observedAt, 30 * 86_400),
-      serial: '4F2A',
-    },
+    clientCertificate: { state: 'present', isSymlink: true, ...nodeCertificate(name, '4F2A') },
     identity: {
       accepted: 'yes',
       detail: 'yes',
@@ -66,15 +57,7 @@ export function healthyKubelet(name: string, manifests: StaticPodManifest[]): Ku
     healthz: 'answers',
     runtime: 'answers',
     apiFaults: { dns: 0, timedOut: 0, refused: 0, unroutable: 0, certificate: 0, deadConnection: 0 },
-    servingCertificate: {
-      state: 'present',
-      commonName: `system:node:${name}`,
-      organizations: ['system:nodes'],
-      issuer: 'CN=csr-signer',
-      notBefore: secondsAfter(observedAt, -3_900),
-      notAfter: secondsAfter(observedAt, 30 * 86_400),
-      serial: '4F2B',
-    },
+    servingCertificate: { state: 'present', ...nodeCertificate(name, '4F2B') },
   };
 }
 
@@ -84,17 +67,21 @@ export function clientFile(node: string, change: Partial<ClientFile> = {}): Clie
     path: '/var/lib/kubelet/pki/kubelet-client-2026-11-22-10-55-00.pem',
     sha256: 'cf'.repeat(32),
     isCurrent: true,
-    certificate: {
-      commonName: `system:node:${node}`,
-      organizations: ['system:nodes'],
-      issuer: 'CN=csr-signer',
-      notBefore: secondsAfter(observedAt, -3_900),
-      notAfter: secondsAfter(observedAt, 30 * 86_400),
-      serial: '4F2A',
-    },
+    certificate: nodeCertificate(node, '4F2A'),
     keyMatches: true,
     accepted: 'yes',
     ...change,
+  };
+}
+
+function nodeCertificate(node: string, serial: string) {
+  return {
+    commonName: `system:node:${node}`,
+    organizations: ['system:nodes'],
+    issuer: 'CN=csr-signer',
+    notBefore: secondsAfter(observedAt, -3_900),
+    notAfter: secondsAfter(observedAt, 30 * 86_400),
+    serial,
   };
 }
 
