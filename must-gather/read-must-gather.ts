@@ -10,7 +10,7 @@ import {
 } from './gathered-observation.ts';
 import { dropBroken } from './observe/broken.ts';
 import { etcdObservationOf } from './observe/etcd.ts';
-import { nameOfCluster, observationOf } from './observe/observation.ts';
+import { observationOf } from './observe/observation.ts';
 import { entriesOfArchive } from './read/archive.ts';
 import { collect, type Collected, isEmpty } from './read/collect.ts';
 import { entriesOfDirectory } from './read/directory.ts';
@@ -24,14 +24,8 @@ export interface MustGatherResult extends GatheredObservation {
 }
 
 /** The path contains no must-gather, or more than one. */
-class MustGatherError extends Error {
-  readonly next: string;
-
-  constructor(what: string, next: string) {
-    super(what);
-    this.name = 'MustGatherError';
-    this.next = next;
-  }
+function mustGatherError(what: string, next: string): Error {
+  return Object.assign(new Error(what), { name: 'MustGatherError', next });
 }
 
 /** Reads a must-gather as an observation of its cluster. */
@@ -65,7 +59,7 @@ function observationIn(collected: Collected, { damaged }: ReadHooks): GatheredOb
     damaged(`${observationFile}: not readable by this version of cpr, so the other files were used instead`);
   }
   dropBroken(collected, damaged);
-  const observation = observationOf(collected, nameOfCluster(collected));
+  const observation = observationOf(collected);
   const etcd = etcdObservationOf(collected, observation);
   const open = unknown('a must-gather does not show which recoveries are open', 'must-gather');
   return { observation, open, ...(etcd ? { etcd } : {}) };
@@ -78,11 +72,11 @@ async function isDirectory(path: string): Promise<boolean> {
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (code === 'EACCES')
-      throw new MustGatherError(
+      throw mustGatherError(
         `Permission denied reading ${path}.`,
         'Ask the owner for access, or make a copy with sudo.',
       );
-    throw new MustGatherError(
+    throw mustGatherError(
       code === 'ENOENT' ? `${path} does not exist.` : `${path} cannot be read (${code}).`,
       'Specify the directory or archive that `oc adm must-gather` created.',
     );
@@ -93,7 +87,7 @@ async function requireOne(path: string, collected: Collected, damage: string[]):
   const { gatherings, clusters, archive } = collected;
   const several = gatherings.size > 1 ? [...gatherings] : [...clusters.values()];
   if (several.length > 1)
-    throw new MustGatherError(
+    throw mustGatherError(
       `${path} contains more than one must-gather.`,
       `Extract it if it is an archive, then specify one of these directories: ${several.slice(0, 5).join(', ')}.`,
     );
@@ -101,7 +95,7 @@ async function requireOne(path: string, collected: Collected, damage: string[]):
   const unpack = await unpackerOf(path);
   const because = damage[0] === undefined ? '' : ` (${damage[0]})`;
   const inner = archive && join(path, archive);
-  throw new MustGatherError(`No must-gather found in ${path}${because}.`, nextStepFor(unpack, inner));
+  throw mustGatherError(`No must-gather found in ${path}${because}.`, nextStepFor(unpack, inner));
 }
 
 function nextStepFor(unpack: string | undefined, archive: string | undefined): string {

@@ -1,11 +1,5 @@
-import { mapReading, parsedReading } from '../../activities/cluster/readings.ts';
+import { mapReading } from '../../activities/cluster/readings.ts';
 import type { NodeObject } from '../../activities/connections/objects/objects.ts';
-import type {
-  EtcdPodObject,
-  InfrastructureObject,
-  MachineObject,
-  StaticPodOperatorObject,
-} from '../../activities/connections/objects/platform-objects.ts';
 import { parseEtcdPod, parseMachine, parseNode } from '../../activities/etcd/parse/master.ts';
 import { parseEtcdOperator } from '../../activities/platform/parse-platform.ts';
 import { etcdNamespace } from '../../domain/cluster/etcd/names.ts';
@@ -14,16 +8,14 @@ import type { MasterObservation, Observation } from '../../domain/cluster/observ
 import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 import { countSignatures } from '../read/etcd-log.ts';
-import { objectsOf, readingOf, readingOfOne, sources } from './objects.ts';
+import { nodeNamed, objectsOf, readingOf, readingOfNode, readingOfOne, sources } from './objects.ts';
 
 /** The detailed observation of the etcd members and operator. Undefined if the must-gather lacks the operator. */
 export function etcdObservationOf(
   collected: Collected,
   { cluster, at, api, masters, platform, cost }: Observation,
 ): EtcdObservation | undefined {
-  const operator = readingOfOne(collected, 'Etcd', (object: StaticPodOperatorObject) =>
-    parseEtcdOperator(object),
-  );
+  const operator = readingOfOne(collected, 'Etcd', parseEtcdOperator);
   if (!operator.known) return undefined;
   const { version, pools, remediators } = platform;
   return {
@@ -34,7 +26,7 @@ export function etcdObservationOf(
     operator,
     version: orUnknown(version, sources.ClusterVersion),
     pools: orUnknown(pools, sources.MachineConfigPool),
-    topology: readingOfOne(collected, 'Infrastructure', ({ status }: InfrastructureObject) => ({
+    topology: readingOfOne(collected, 'Infrastructure', ({ status }) => ({
       controlPlane: status?.controlPlaneTopology ?? '',
     })),
     remediators,
@@ -54,13 +46,11 @@ function etcdMasterOf(
   { name, node, member }: MasterObservation,
   masters: number,
 ): EtcdMaster {
-  const object = objectsOf(collected, 'Node').find(({ metadata }) => metadata?.name === name);
+  const object = nodeNamed(collected, name);
   const onNode = unknown('a must-gather does not include a node inspection', 'must-gather');
   return {
     name,
-    node: object
-      ? parsedReading(() => parseNode(object), sources.Node)
-      : unknown('the must-gather does not include this Node', sources.Node),
+    node: readingOfNode(object, parseNode),
     machine: machineOf(collected, name, object),
     pod: podOf(collected, name),
     kubelet: mapReading(node, ({ ready }) => ({
@@ -103,7 +93,7 @@ function hostOf({ etcdLogs }: Collected, name: string, masters: number): EtcdMas
 
 /** An absent pod counts as missing only if its namespace was gathered. */
 function podOf(collected: Collected, name: string): EtcdMaster['pod'] {
-  return readingOf(collected, 'Pod', (pods: EtcdPodObject[]) => {
+  return readingOf(collected, 'Pod', (pods) => {
     const own = pods.filter(({ metadata }) => metadata?.namespace === etcdNamespace);
     if (own.length === 0) throw new Error(`the must-gather has no pods in ${etcdNamespace}`);
     return parseEtcdPod(own, name);
@@ -116,5 +106,5 @@ function machineOf(collected: Collected, name: string, node: NodeObject | undefi
   const machines = objectsOf(collected, 'Machine');
   // A cluster may have no Machines at all. If the Node refers to one, the must-gather is incomplete.
   if (machines.length === 0 && !hasMachine && node) return known({ state: 'none' }, sources.Machine);
-  return readingOf(collected, 'Machine', (all: MachineObject[]) => parseMachine(all, { name, annotations }));
+  return readingOf(collected, 'Machine', (all) => parseMachine(all, { name, annotations }));
 }

@@ -1,26 +1,22 @@
 import { parseMirrorPods, parseNode, parseOperatorPods } from '../../activities/cluster/parse-objects.ts';
 import { parsedReading } from '../../activities/cluster/readings.ts';
-import type { NodeObject, PodObject } from '../../activities/connections/objects/objects.ts';
+import type { PodObject } from '../../activities/connections/objects/objects.ts';
 import { parseNode as parseMaster } from '../../activities/etcd/parse/master.ts';
 import type { Health, MasterObservation, NodeStatus } from '../../domain/cluster/observation.ts';
 import { known, type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 import { factsOf, type KubeletLog } from '../read/kubelet-log.ts';
 import { minutesBetween } from '../read/minutes.ts';
-import type { EtcdResponses } from './member-view.ts';
-import { objectsOf, sources } from './objects.ts';
+import { memberViewOf } from './member-view.ts';
+import { nodeNamed, objectsOf, readingOfNode, sources } from './objects.ts';
 
 /** Observes one master from the must-gather. The node itself was not inspected. */
-export function observeMaster(
-  collected: Collected,
-  name: string,
-  { etcd, at }: { etcd: EtcdResponses; at: string },
-): MasterObservation {
-  const object = objectsOf(collected, 'Node').find(({ metadata }) => metadata?.name === name);
-  const node = nodeOf(object);
+export function observeMaster(collected: Collected, name: string, at: string): MasterObservation {
+  const object = nodeNamed(collected, name);
+  const node = readingOfNode(object, parseNode);
   const pods = podsOn(collected, name);
   const addresses = object ? parseMaster(object).internalIps : [];
-  const member = etcd.viewOf({ name, addresses });
+  const member = memberViewOf(collected, name, addresses);
   return {
     name,
     address: addresses[0] ?? '',
@@ -41,11 +37,6 @@ function parsed<T, U>(reading: Reading<T>, parse: (value: T) => U): Reading<U> {
   return reading.known ? parsedReading(() => parse(reading.value), reading.source) : reading;
 }
 
-function nodeOf(object: NodeObject | undefined): Reading<NodeStatus> {
-  if (!object) return unknown('the must-gather does not include this Node', sources.Node);
-  return parsedReading(() => parseNode(object), sources.Node);
-}
-
 function podsOn(collected: Collected, node: string): Reading<PodObject[]> {
   const all = objectsOf(collected, 'Pod');
   if (all.length === 0) return unknown('the must-gather has no pods', sources.Pod);
@@ -56,11 +47,7 @@ function podsOn(collected: Collected, node: string): Reading<PodObject[]> {
 }
 
 /** Pod health as last reported by the kubelet. Unknown if the kubelet has stopped reporting. */
-function podHealth(
-  pods: Reading<PodObject[]>,
-  name: string,
-  node: MasterObservation['node'],
-): Reading<Health> {
+function podHealth(pods: Reading<PodObject[]>, name: string, node: Reading<NodeStatus>): Reading<Health> {
   const source = pods.source;
   if (!pods.known) return pods;
   if (!node.known || node.value.ready === 'Unknown')

@@ -11,18 +11,13 @@ import type { EtcdMember, MemberView } from '../../domain/cluster/etcd/member.ts
 import { known, type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 
-/**
- * Each member's responses, from the `etcd_info` files. One pod queried all client URLs, so members that cannot reach
- * each other can still appear healthy.
- */
-export interface EtcdResponses {
-  members: Reading<EtcdMember[]>;
-  viewOf: (node: { name: string; addresses: string[] }) => MemberView;
-}
-
 type StatusResponse = ReturnType<typeof parseStatus>;
 
-export function etcdResponses({ etcd }: Pick<Collected, 'etcd'>): EtcdResponses {
+/**
+ * The responses of a master's member, from the `etcd_info` files. One pod queried all client URLs, so members that
+ * cannot reach each other can still appear healthy.
+ */
+export function memberViewOf({ etcd }: Collected, node: string, addresses: string[]): MemberView {
   const readResponse = <T>(name: string, parse: (text: string) => T): Reading<T> => {
     const text = etcd.get(name);
     const source = `etcd_info/${name}.json`;
@@ -30,28 +25,21 @@ export function etcdResponses({ etcd }: Pick<Collected, 'etcd'>): EtcdResponses 
     return parsedReading(() => parse(text), source);
   };
   const members = mapReading(readResponse('member_list', parseMembers), (response) => response.members);
-  const statuses = readResponse('endpoint_status', statusesIn);
-  const alarms = readResponse('alarm_list', parseAlarms);
   const reach = members.known
     ? readResponse('endpoint_health', (text) => parseReachability(text, members.value))
     : { ...members, source: 'etcd_info/endpoint_health.json' };
+  const own = memberAt(node, addresses, valueOf(members) ?? []);
+  const status = statusOf(own, readResponse('endpoint_status', statusesIn));
+  const read = own && valueOf(reach)?.find(({ memberId }) => memberId === own.id);
   return {
+    self: mapReading(status, ({ self }) => self),
+    status: mapReading(status, (value) => value.status),
     members,
-    viewOf(node) {
-      const own = memberAt(node, valueOf(members) ?? []);
-      const status = statusOf(own, statuses);
-      const read = own && valueOf(reach)?.find(({ memberId }) => memberId === own.id);
-      return {
-        self: mapReading(status, ({ self }) => self),
-        status: mapReading(status, (value) => value.status),
-        members,
-        alarms,
-        reach,
-        read: read
-          ? known({ healthy: read.healthy, detail: read.detail }, reach.source)
-          : unknown('the etcd member was not queried', reach.source),
-      };
-    },
+    alarms: readResponse('alarm_list', parseAlarms),
+    reach,
+    read: read
+      ? known({ healthy: read.healthy, detail: read.detail }, reach.source)
+      : unknown('the etcd member was not queried', reach.source),
   };
 }
 
@@ -71,10 +59,7 @@ function statusOf(
 }
 
 /** Matches by name only if no address is known, because a replacement member reuses the old name. */
-function memberAt(
-  { name, addresses }: { name: string; addresses: string[] },
-  members: EtcdMember[],
-): EtcdMember | undefined {
+function memberAt(name: string, addresses: string[], members: EtcdMember[]): EtcdMember | undefined {
   if (addresses.length === 0) return members.find((member) => member.name === name);
   return members.find(({ peerUrls }) => hostsOf(peerUrls).some((host) => includesHost(addresses, host)));
 }

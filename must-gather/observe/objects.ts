@@ -26,6 +26,13 @@ export const sources = {
 
 export type Kind = keyof typeof sources;
 
+export const operatorKinds = [
+  ['Etcd', 'etcd'],
+  ['KubeAPIServer', 'kubeapiserver'],
+  ['KubeControllerManager', 'kubecontrollermanager'],
+  ['KubeScheduler', 'kubescheduler'],
+] as const;
+
 /** These objects are not validated, so parsers must handle arbitrary field values. */
 export interface Objects {
   BareMetalHost: platform.BareMetalHostObject;
@@ -46,19 +53,19 @@ export interface Objects {
   Pod: PodObject & platform.EtcdPodObject;
 }
 
-interface ClusterNames {
+export interface ClusterNames {
   apiServerInternalURI?: string;
   apiServerURL?: string;
   infrastructureName?: string;
 }
 
-export function objectsOf<K extends Kind>({ objects }: Pick<Collected, 'objects'>, kind: K): Objects[K][] {
+export function objectsOf<K extends Kind>({ objects }: Collected, kind: K): Objects[K][] {
   return [...(objects.get(kind)?.values() ?? [])] as Objects[K][];
 }
 
 /** Unknown if the must-gather has no such object or the object cannot be parsed. */
 export function readingOf<K extends Kind, T>(
-  collected: Pick<Collected, 'objects'>,
+  collected: Collected,
   kind: K,
   parse: (objects: Objects[K][]) => T,
 ): Reading<T> {
@@ -69,9 +76,18 @@ export function readingOf<K extends Kind, T>(
 
 /** Like `readingOf`, for singletons such as `cluster` and `version`. */
 export function readingOfOne<K extends Kind, T>(
-  collected: Pick<Collected, 'objects'>,
+  collected: Collected,
   kind: K,
   parse: (object: Objects[K]) => T,
 ): Reading<T> {
   return readingOf(collected, kind, ([only]) => parse(only!));
+}
+
+export function nodeNamed(collected: Collected, name: string): NodeObject | undefined {
+  return objectsOf(collected, 'Node').find(({ metadata }) => metadata?.name === name);
+}
+
+export function readingOfNode<T>(node: NodeObject | undefined, parse: (node: NodeObject) => T): Reading<T> {
+  if (!node) return unknown('the must-gather does not include this Node', sources.Node);
+  return parsedReading(() => parse(node), sources.Node);
 }

@@ -7,22 +7,26 @@ import type { Collected } from '../read/collect.ts';
 import { observationTime } from '../read/time.ts';
 import { observeMaster } from './master.ts';
 import { mastersIn } from './masters.ts';
-import { etcdResponses } from './member-view.ts';
-import { objectsOf, readingOf, sources } from './objects.ts';
+import { type ClusterNames, objectsOf, readingOf, sources } from './objects.ts';
 import { observePlatform } from './platform.ts';
 
 /** Builds an observation from a must-gather. Anything not included is unknown. */
-export function observationOf(collected: Collected, cluster: string): Observation {
+export function observationOf(collected: Collected): Observation {
   const masters = mastersIn(collected);
-  const etcd = etcdResponses(collected);
+  const [infrastructure] = objectsOf(collected, 'Infrastructure');
+  const names = infrastructure?.status ?? {};
   const logs = [...collected.kubeletLogs.values()].flatMap((hosts) => Array.from(hosts.values()));
   const at = observationTime(collected.times, logs);
   return {
-    cluster,
+    cluster: nameOfCluster(names),
     origin: 'must-gather',
     at,
-    api: apiIn(collected),
-    masters: masters.map((name) => observeMaster(collected, name, { etcd, at })),
+    // The API must have been reachable, or there would be no must-gather.
+    api: known(
+      { server: verbatim(names.apiServerInternalURI ?? '', 300), version: '' },
+      sources.Infrastructure,
+    ),
+    masters: masters.map((name) => observeMaster(collected, name, at)),
     signer: absent('the kube-controller-manager Lease'),
     csrs: readingOf(collected, 'CertificateSigningRequest', (objects) =>
       objects
@@ -45,16 +49,7 @@ function absent(what: string) {
 }
 
 /** Extracts `prod-eu-1` from `https://api.prod-eu-1.example.com:6443`. Empty if the name is unknown. */
-export function nameOfCluster(collected: Collected): string {
-  const [infrastructure] = objectsOf(collected, 'Infrastructure');
-  const { apiServerURL = '', infrastructureName = '' } = infrastructure?.status ?? {};
+function nameOfCluster({ apiServerURL = '', infrastructureName = '' }: ClusterNames): string {
   const [, name] = /^https:\/\/api\.([^.]+)\./.exec(apiServerURL) ?? [];
   return verbatim(name ?? infrastructureName, 100);
-}
-
-/** The API must have been reachable, or there would be no must-gather. */
-function apiIn(collected: Collected): Observation['api'] {
-  const [infrastructure] = objectsOf(collected, 'Infrastructure');
-  const server = verbatim(infrastructure?.status?.apiServerInternalURI ?? '', 300);
-  return known({ server, version: '' }, sources.Infrastructure);
 }

@@ -1,5 +1,3 @@
-import type { NodeObject } from '../../activities/connections/objects/objects.ts';
-import type { MachineObject } from '../../activities/connections/objects/platform-objects.ts';
 import {
   parseClusterOperator,
   parseHosts,
@@ -12,10 +10,11 @@ import {
   parseRemediators,
 } from '../../activities/platform/parse-platform.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
-import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { known, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
+import type { KubernetesObject } from '../read/objects.ts';
 import { unreachedIn } from '../read/operator-log.ts';
-import { objectsOf, readingOf, readingOfOne, sources } from './objects.ts';
+import { objectsOf, operatorKinds, readingOf, readingOfOne, sources } from './objects.ts';
 
 /** The status of the platform operators when the must-gather was collected. */
 export function observePlatform(collected: Collected, masters: string[]): PlatformView {
@@ -30,13 +29,6 @@ export function observePlatform(collected: Collected, masters: string[]): Platfo
     pools: readingOf(collected, 'MachineConfigPool', (objects) => objects.map(parsePool)),
   };
 }
-
-const operatorKinds = [
-  ['Etcd', 'etcd'],
-  ['KubeAPIServer', 'kubeapiserver'],
-  ['KubeControllerManager', 'kubecontrollermanager'],
-  ['KubeScheduler', 'kubescheduler'],
-] as const;
 
 /** Returns the operators that are present; a missing one does not invalidate the others. */
 function staticPodOperators(collected: Collected): PlatformView['operators'] {
@@ -74,17 +66,14 @@ function metal3In(collected: Collected): PlatformView['metal3'] {
 }
 
 /** If Machines were gathered, any health checks would have been gathered too. */
-function remediatorsIn(
-  collected: Collected,
-  masters: string[],
-): Reading<ReturnType<typeof parseRemediators>> {
+function remediatorsIn(collected: Collected, masters: string[]): PlatformView['remediators'] {
   const machines = objectsOf(collected, 'Machine');
   const machineChecks = objectsOf(collected, 'MachineHealthCheck');
   const nodeChecks = objectsOf(collected, 'NodeHealthCheck');
   const source = sources.MachineHealthCheck;
   if (machines.length + machineChecks.length + nodeChecks.length === 0)
     return unknown('the must-gather has no node health checks', source);
-  const labelsOf = (objects: (MachineObject | NodeObject)[]) =>
+  const labelsOf = (objects: KubernetesObject[]) =>
     objects.length < masters.length ? undefined : objects.map(({ metadata }) => metadata?.labels ?? {});
   const ofMasters = machines.filter(({ status }) => masters.includes(status?.nodeRef?.name ?? ''));
   const nodes = objectsOf(collected, 'Node').filter(({ metadata }) => masters.includes(metadata?.name ?? ''));

@@ -1,22 +1,18 @@
-import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import { type Entry, type ReadHooks, untilDamaged } from './entry.ts';
+import { createFileReader, type Entry, type ReadHooks, untilDamaged } from './entry.ts';
 import { inflated } from './gzip.ts';
 
-const CHUNK = 256 * 1024;
 const BLOCK = 512;
 /** An archive ends with two empty blocks. */
 const endMark = 2 * BLOCK;
 
 /** Streams the files of a tar archive, optionally gzipped, without extracting anything to disk. */
 export async function* entriesOfArchive(path: string, watch: ReadHooks): AsyncGenerator<Entry> {
-  const { size } = await stat(path);
+  const read = createFileReader(watch, (await stat(path)).size);
   const files = extract();
-  const tar = Readable.from(
-    untilDamaged(checkTarEnd(inflated(bytesOf(path, size, watch))), 'archive', watch),
-  );
+  const tar = Readable.from(untilDamaged(checkTarEnd(inflated(read(path))), 'archive', watch));
   tar.pipe(files);
   try {
     for await (const file of files) {
@@ -36,18 +32,6 @@ export async function* entriesOfArchive(path: string, watch: ReadHooks): AsyncGe
     tar.destroy();
   }
   watch.signal.throwIfAborted();
-}
-
-async function* bytesOf(
-  path: string,
-  size: number,
-  { signal, progress }: ReadHooks,
-): AsyncGenerator<Uint8Array> {
-  let bytes = 0;
-  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK, signal })) {
-    progress((bytes += (chunk as Buffer).length), size);
-    yield chunk as Buffer;
-  }
 }
 
 /** Throws at the end if the archive is truncated between two files, which would otherwise go undetected. */

@@ -1,23 +1,16 @@
-import { createReadStream } from 'node:fs';
 import { opendir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { type Entry, type ReadHooks, untilDamaged } from './entry.ts';
+import { createFileReader, type Entry, type ReadHooks, untilDamaged } from './entry.ts';
 
 /** Lists files recursively. Links are not followed, because an extracted archive may link outside its directory. */
 export async function* entriesOfDirectory(root: string, watch: ReadHooks): AsyncGenerator<Entry> {
-  let bytes = 0;
-  const counted = async function* (file: string) {
-    for await (const chunk of createReadStream(file, { signal: watch.signal })) {
-      watch.progress((bytes += (chunk as Buffer).length), 0);
-      yield chunk as Buffer;
-    }
-  };
+  const read = createFileReader(watch, 0);
   for await (const file of filesBelow(root, watch)) {
     watch.signal.throwIfAborted();
     const path = relative(root, file);
     // A file that was just deleted is reported only if its content is needed.
     const changedMs = (await stat(file).catch(() => undefined))?.mtimeMs ?? 0;
-    yield { path, changedMs, content: () => untilDamaged(counted(file), path, watch) };
+    yield { path, changedMs, content: () => untilDamaged(read(file), path, watch) };
   }
   watch.signal.throwIfAborted();
 }

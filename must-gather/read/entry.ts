@@ -1,3 +1,5 @@
+import { createReadStream } from 'node:fs';
+
 /** One file of a must-gather, in a directory or in an archive. */
 export interface Entry {
   /** The path in the archive, or relative to the directory. It is never used for writing. */
@@ -28,4 +30,16 @@ export async function* untilDamaged(
   } catch (error) {
     if (!signal.aborted) damaged(`${name}: ${error instanceof Error ? error.message : String(error)}`);
   }
+}
+
+/** Returns a function that streams a file. Progress is the sum over all its calls, out of `total` bytes. */
+export function createFileReader({ signal, progress }: ReadHooks, total: number) {
+  let bytes = 0;
+  return async function* (path: string): AsyncGenerator<Uint8Array> {
+    const chunks: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: 256 * 1024, signal });
+    for await (const chunk of chunks) {
+      progress((bytes += chunk.length), total);
+      yield chunk;
+    }
+  };
 }

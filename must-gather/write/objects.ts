@@ -1,37 +1,35 @@
-import type { EtcdOperator, OperatorCondition, OperatorNode } from '../../domain/cluster/etcd/operator.ts';
+import type { EtcdOperator } from '../../domain/cluster/etcd/operator.ts';
 import type {
   ClientCsr,
   MasterObservation,
   Observation,
   WorkerNode,
 } from '../../domain/cluster/observation.ts';
-import type { ClusterOperator, StaticPodOperator } from '../../domain/cluster/platform-view.ts';
+import type { ClusterOperator } from '../../domain/cluster/platform-view.ts';
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
 import type { GatheredObservation } from '../gathered-observation.ts';
+import { type Kind, operatorKinds, sources } from '../observe/objects.ts';
+
+/** Undefined fields of the object are not written. */
+export type ObjectFile = [path: string, object: object];
 
 /** The observed cluster objects, each at the path that `oc adm must-gather` uses. */
-export function objectFiles({ observation, etcd }: GatheredObservation): [path: string, object: object][] {
+export function objectFiles({ observation, etcd }: GatheredObservation): ObjectFile[] {
   const { masters, csrs, platform, workers } = observation;
   const operator = etcd && valueOf(etcd.operator);
   // Observations from older workers have these only in the detailed etcd observation.
   const { pools = etcd?.pools, version = etcd?.version } = platform;
   return [
     ...masters.flatMap((master) => masterFile(master, etcd)),
-    ...list(workers).map((node) => file('core/nodes', node.name, workerObject(node))),
-    ...list(csrs).map((csr) =>
-      file('certificates.k8s.io/certificatesigningrequests', csr.name, csrObject(csr)),
-    ),
-    ...list(platform.clusterOperators).map((one) =>
-      file('config.openshift.io/clusteroperators', one.name, clusterOperatorObject(one)),
-    ),
-    ...list(platform.operators)
-      .filter(({ kind }) => kind !== 'etcd' || !operator)
-      .map((one) => operatorFile(one.kind, one)),
-    ...(operator ? [operatorFile('etcd', operator)] : []),
+    ...list(workers).map(workerFile),
+    ...list(csrs).map(csrFile),
+    ...list(platform.clusterOperators).map(clusterOperatorFile),
+    ...operatorKinds.flatMap(([kind, name]) => {
+      const seen = (name === 'etcd' && operator) || list(platform.operators).find((one) => one.kind === name);
+      return seen ? [operatorFile(kind, seen)] : [];
+    }),
     ...list(pools).map(({ name, updating, since }) =>
-      file('machineconfiguration.openshift.io/machineconfigpools', name, {
-        apiVersion: 'machineconfiguration.openshift.io/v1',
-        kind: 'MachineConfigPool',
+      objectFile('machineconfiguration.openshift.io/v1', 'MachineConfigPool', {
         metadata: { name },
         status: { conditions: [condition('Updating', updating, { lastTransitionTime: since })] },
       }),
@@ -45,58 +43,50 @@ function list<T>(reading: Reading<T[] | 'none'> | undefined): T[] {
   return value === undefined || value === 'none' ? [] : value;
 }
 
-function file(kind: string, name: string, object: object): [string, object] {
-  // API names never contain these characters, but the observation is untrusted input.
-  const safe = name.replaceAll(/[^\w.:-]/g, '_').replace(/^\.+/, '_');
-  return [`cluster-scoped-resources/${kind}/${safe}.yaml`, object];
+interface Content {
+  metadata: { name: string; [field: string]: unknown };
+  spec?: object;
+  status: object;
 }
 
-function condition(type: string, status: boolean | string, more: Record<string, string> = {}) {
+export function objectFile(apiVersion: string, kind: Kind, content: Content): ObjectFile {
+  // API names never contain these characters, but the observation is untrusted input.
+  const safe = content.metadata.name.replaceAll(/[^\w.:-]/g, '_').replace(/^\.+/, '_');
+  return [`${sources[kind]}/${safe}.yaml`, { apiVersion, kind, ...content }];
+}
+
+export function condition(type: string, status: boolean | string, more: object = {}) {
   const written = typeof status === 'string' ? status : status ? 'True' : 'False';
   return { ...more, status: written, type };
 }
 
-function masterFile(
-  { name, node }: MasterObservation,
-  etcd: GatheredObservation['etcd'],
-): [string, object][] {
+function masterFile({ name, node }: MasterObservation, etcd: GatheredObservation['etcd']): ObjectFile[] {
   const seen = valueOf(node);
   if (!seen) return [];
   const own = etcd?.masters.find((master) => master.name === name);
   const addresses = (own && valueOf(own.node)?.internalIps) ?? [];
-  const object = {
-    apiVersion: 'v1',
-    kind: 'Node',
-    metadata: { labels: { 'node-role.kubernetes.io/master': '' }, name, uid: seen.uid },
+  const { uid, ready, readySince: lastTransitionTime, readyMessage: message, readyReason: reason } = seen;
+  const content = {
+    metadata: { labels: { 'node-role.kubernetes.io/master': '' }, name, uid },
     status: {
       addresses: addresses.map((address) => ({ address, type: 'InternalIP' })),
-      conditions: [
-        condition('Ready', seen.ready, {
-          ...(seen.readySince === undefined ? {} : { lastTransitionTime: seen.readySince }),
-          message: seen.readyMessage,
-          reason: seen.readyReason,
-        }),
-      ],
+      conditions: [condition('Ready', ready, { lastTransitionTime, message, reason })],
     },
   };
-  return [file('core/nodes', name, object)];
+  return [objectFile('v1', 'Node', content)];
 }
 
-function workerObject({ name, ready, cordoned }: WorkerNode) {
-  return {
-    apiVersion: 'v1',
-    kind: 'Node',
+function workerFile({ name, ready, cordoned }: WorkerNode): ObjectFile {
+  return objectFile('v1', 'Node', {
     metadata: { labels: { 'node-role.kubernetes.io/worker': '' }, name },
     spec: cordoned ? { unschedulable: true } : {},
     status: { conditions: [condition('Ready', ready)] },
-  };
+  });
 }
 
 /** Omits `spec.request`, because an observation keeps only its parsed fields. */
-function csrObject(csr: ClientCsr) {
-  return {
-    apiVersion: 'certificates.k8s.io/v1',
-    kind: 'CertificateSigningRequest',
+function csrFile(csr: ClientCsr): ObjectFile {
+  return objectFile('certificates.k8s.io/v1', 'CertificateSigningRequest', {
     metadata: { creationTimestamp: csr.createdAt, name: csr.name, uid: csr.uid },
     spec: {
       groups: csr.requesterGroups,
@@ -105,48 +95,28 @@ function csrObject(csr: ClientCsr) {
       username: csr.requester,
     },
     status: { conditions: csr.state === 'Pending' ? [] : [condition(csr.state, true)] },
-  };
+  });
 }
 
-function clusterOperatorObject({ name, available, progressing, degraded, message, since }: ClusterOperator) {
-  const wrong = [
-    available ? '' : 'Available',
-    degraded ? 'Degraded' : '',
-    progressing ? 'Progressing' : '',
-  ].find((type) => type !== '');
-  const details = { ...(since === undefined ? {} : { lastTransitionTime: since }), message };
-  const states = { Available: available, Degraded: degraded, Progressing: progressing };
-  return {
-    apiVersion: 'config.openshift.io/v1',
-    kind: 'ClusterOperator',
+function clusterOperatorFile({ name, available, progressing, degraded, message, since }: ClusterOperator) {
+  const states = Object.entries({ Available: available, Degraded: degraded, Progressing: progressing });
+  const [wrong] = states.find(([type, is]) => (type === 'Available' ? !is : is)) ?? [];
+  const details = { lastTransitionTime: since, message };
+  return objectFile('config.openshift.io/v1', 'ClusterOperator', {
     metadata: { name },
-    status: {
-      conditions: Object.entries(states).map(([type, is]) =>
-        condition(type, is, type === wrong ? details : {}),
-      ),
-    },
-  };
+    status: { conditions: states.map(([type, is]) => condition(type, is, type === wrong ? details : {})) },
+  });
 }
 
-const operatorKinds: Record<StaticPodOperator['kind'], string> = {
-  etcd: 'Etcd',
-  kubeapiserver: 'KubeAPIServer',
-  kubecontrollermanager: 'KubeControllerManager',
-  kubescheduler: 'KubeScheduler',
-};
+type Operator = Pick<EtcdOperator, 'latestAvailableRevision' | 'nodeStatuses' | 'conditions'>;
 
 function operatorFile(
-  kind: StaticPodOperator['kind'],
-  { latestAvailableRevision, nodeStatuses, conditions, ...more }: OperatorStatus & Partial<EtcdOperator>,
-): [string, object] {
-  return file(`operator.openshift.io/${kind}s`, 'cluster', {
-    apiVersion: 'operator.openshift.io/v1',
-    kind: operatorKinds[kind],
+  kind: Kind,
+  { latestAvailableRevision, nodeStatuses, conditions, ...more }: Operator & Partial<EtcdOperator>,
+): ObjectFile {
+  return objectFile('operator.openshift.io/v1', kind, {
     metadata: { name: 'cluster' },
-    spec: {
-      ...(more.managementState === undefined ? {} : { managementState: more.managementState }),
-      ...(more.overrides === undefined ? {} : { unsupportedConfigOverrides: more.overrides }),
-    },
+    spec: { managementState: more.managementState, unsupportedConfigOverrides: more.overrides },
     status: {
       conditions: conditions.map(({ since, ...details }) => ({ ...details, lastTransitionTime: since })),
       latestAvailableRevision,
@@ -155,23 +125,12 @@ function operatorFile(
   });
 }
 
-interface OperatorStatus {
-  latestAvailableRevision: number;
-  nodeStatuses: OperatorNode[];
-  conditions: OperatorCondition[];
-}
-
-function versionFile(version: Observation['platform']['version']): [string, object][] {
+function versionFile(version: Observation['platform']['version']): ObjectFile[] {
   const seen = version && valueOf(version);
   if (seen === undefined || seen === 'none') return [];
-  const object = {
-    apiVersion: 'config.openshift.io/v1',
-    kind: 'ClusterVersion',
-    metadata: { name: 'version' },
-    status: {
-      conditions: [condition('Progressing', seen.progressing)],
-      history: [{ startedTime: seen.since, state: seen.state, version: seen.version }],
-    },
+  const status = {
+    conditions: [condition('Progressing', seen.progressing)],
+    history: [{ startedTime: seen.since, state: seen.state, version: seen.version }],
   };
-  return [file('config.openshift.io/clusterversions', 'version', object)];
+  return [objectFile('config.openshift.io/v1', 'ClusterVersion', { metadata: { name: 'version' }, status })];
 }

@@ -2,18 +2,16 @@ import type { ContainerState, EtcdMaster, EtcdPod } from '../../domain/cluster/e
 import type { MasterObservation } from '../../domain/cluster/observation.ts';
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
 import type { GatheredObservation } from '../gathered-observation.ts';
+import { condition, objectFile, type ObjectFile } from './objects.ts';
 
 type Pod = { metadata: { namespace: string; name: string } };
 
 /** The static pods, in one list per namespace, and the masters' Machines. */
-export function namespacedFiles({
-  observation,
-  etcd,
-}: GatheredObservation): [path: string, object: object][] {
+export function namespacedFiles({ observation, etcd }: GatheredObservation): ObjectFile[] {
   const pods = observation.masters.flatMap((master) => podsOn(master, etcd?.masters));
   const lists = Map.groupBy(pods, ({ metadata }) => metadata.namespace);
   return [
-    ...[...lists].map(([namespace, items]): [string, object] => [
+    ...[...lists].map(([namespace, items]): ObjectFile => [
       `namespaces/${namespace.replaceAll(/[^\w-]/g, '_')}/core/pods.yaml`,
       { apiVersion: 'v1', items, kind: 'PodList', metadata: {} },
     ]),
@@ -36,11 +34,7 @@ function podsOn({ name: node, mirrorPods }: MasterObservation, etcdMasters: Etcd
         uid,
       },
       spec: { nodeName: node },
-      status: {
-        conditions: [{ status: ready ? 'True' : 'False', type: 'Ready' }],
-        phase,
-        ...(statusTime === undefined ? {} : { startTime: statusTime }),
-      },
+      status: { conditions: [condition('Ready', ready)], phase, startTime: statusTime },
     }),
   );
   if (!etcd) return mirrors;
@@ -72,7 +66,7 @@ function etcdPod(node: string, reading: Reading<EtcdPod>) {
       nodeName: node,
     },
     status: {
-      conditions: [{ status: isReady ? 'True' : 'False', type: 'Ready' }],
+      conditions: [condition('Ready', isReady)],
       containerStatuses: pod.containers.map(containerStatus),
       podIPs: pod.podIps.map((ip) => ({ ip })),
     },
@@ -80,29 +74,21 @@ function etcdPod(node: string, reading: Reading<EtcdPod>) {
 }
 
 function containerStatus({ name, ready, state, reason, restarts, lastTermination }: ContainerState) {
-  const ended = lastTermination ?? { exitCode: 0, reason };
-  return {
-    ...(lastTermination && state !== 'terminated' ? { lastState: { terminated: lastTermination } } : {}),
-    name,
-    ready,
-    restartCount: restarts,
-    state:
-      state === 'running'
-        ? { running: {} }
-        : state === 'waiting'
-          ? { waiting: { reason } }
-          : { terminated: ended },
+  const states = {
+    running: { running: {} },
+    waiting: { waiting: { reason } },
+    terminated: { terminated: lastTermination ?? { exitCode: 0, reason } },
   };
+  const lastState = lastTermination && state !== 'terminated' ? { terminated: lastTermination } : undefined;
+  return { lastState, name, ready, restartCount: restarts, state: states[state] };
 }
 
-function machineFile({ name: node, machine }: EtcdMaster): [string, object][] {
+function machineFile({ name: node, machine }: EtcdMaster): ObjectFile[] {
   const seen = valueOf(machine);
   if (seen?.state !== 'present') return [];
   const { name, phase, addresses, deleting, quorumHook } = seen;
   const hook = { name: 'EtcdQuorumOperator', owner: 'clusteroperator/etcd' };
-  const object = {
-    apiVersion: 'machine.openshift.io/v1beta1',
-    kind: 'Machine',
+  const content = {
     metadata: { ...(deleting ? { deletionTimestamp: '' } : {}), name, namespace: 'openshift-machine-api' },
     spec: { lifecycleHooks: { preDrain: quorumHook ? [hook] : [] } },
     status: {
@@ -111,6 +97,5 @@ function machineFile({ name: node, machine }: EtcdMaster): [string, object][] {
       phase,
     },
   };
-  const file = name.replaceAll(/[^\w.-]/g, '_').replace(/^\.+/, '_');
-  return [[`namespaces/openshift-machine-api/machine.openshift.io/machines/${file}.yaml`, object]];
+  return [objectFile('machine.openshift.io/v1beta1', 'Machine', content)];
 }

@@ -12,6 +12,8 @@ import { namespacedFiles } from './pods.ts';
 /** Owner-only: the output contains no secrets, but it lists every address. */
 const modes = { file: 0o600, directory: 0o700 };
 
+const archiveExtension = /\.(tar|tar\.gz|tgz)$/;
+
 type TextFile = [path: string, text: string];
 
 /**
@@ -34,11 +36,9 @@ export function filesOf(gathered: GatheredObservation): TextFile[] {
 /** Writes a directory, or an archive if the path has an archive extension. Throws `EEXIST` if the path exists. */
 export async function writeMustGather(gathered: GatheredObservation, path: string): Promise<void> {
   const files = filesOf(gathered);
-  await (isArchive(path) ? writeArchive(files, path, gathered.observation.at) : writeDirectory(files, path));
-}
-
-function isArchive(path: string): boolean {
-  return /\.(tar|tar\.gz|tgz)$/.test(path);
+  await (archiveExtension.test(path)
+    ? writeArchive(files, path, gathered.observation.at)
+    : writeDirectory(files, path));
 }
 
 async function writeDirectory(files: TextFile[], path: string): Promise<void> {
@@ -52,7 +52,7 @@ async function writeDirectory(files: TextFile[], path: string): Promise<void> {
 
 async function writeArchive(files: TextFile[], path: string, at: string): Promise<void> {
   const archive = pack();
-  const folder = basename(path).replace(/\.(tar|tar\.gz|tgz)$/, '');
+  const folder = basename(path).replace(archiveExtension, '');
   for (const [name, text] of files)
     archive.entry({ name: `${folder}/${name}`, mode: modes.file, mtime: new Date(at) }, text);
   archive.finalize();
