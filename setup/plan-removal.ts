@@ -1,11 +1,10 @@
 import { rm } from 'node:fs/promises';
-import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
 import { inspectCluster } from './cluster/inspect.ts';
 import { stepsForRemoval } from './cluster/object-steps.ts';
 import { listManagedObjects, refuseOtherName } from './cluster/objects.ts';
 import { entryMatchesCluster } from './cluster/same-cluster.ts';
-import { setupError } from './error.ts';
+import { setupRefused } from './error.ts';
 import { readEndpoint } from './files/kubeconfig.ts';
 import { type ClusterPaths, clusterPaths } from './files/paths.ts';
 import { changeFile, readIfExists } from './files/replace-file.ts';
@@ -23,10 +22,11 @@ export async function planObjectRemoval(
   const entry = (await readClusters(inventory))[cluster];
   const { uid, masters } = await inspectCluster(api);
   if (entry && !(await entryMatchesCluster(entry, { uid, masters, endpoint }))) {
-    throw setupError('refused', `The kubeconfig points to a cluster other than ${cluster}.`, {
-      where: endpoint.server,
-      next: 'Select the correct cluster with --kubeconfig and --context.',
-    });
+    throw setupRefused(
+      `The kubeconfig points to a cluster other than ${cluster}.`,
+      'Select the correct cluster with --kubeconfig and --context.',
+      endpoint.server,
+    );
   }
   const managed = await listManagedObjects(api);
   refuseOtherName(managed, cluster);
@@ -39,18 +39,13 @@ export async function planObjectRemoval(
  */
 export async function planLocalRemoval(cluster: string, inventory: string): Promise<Step[]> {
   const paths = clusterPaths(inventory, cluster);
-  const entry = (await readClusters(inventory))[cluster];
-  return [...(await removeEntry(paths, cluster, entry)), ...(await removeFiles(paths))];
+  return [...(await removeEntry(paths, cluster)), ...(await removeFiles(paths))];
 }
 
-async function removeEntry(
-  paths: ClusterPaths,
-  cluster: string,
-  entry: RealCluster | undefined,
-): Promise<Step[]> {
+async function removeEntry({ inventory, kubeconfig }: ClusterPaths, cluster: string): Promise<Step[]> {
+  const entry = (await readClusters(inventory))[cluster];
   if (!entry) return [];
-  const { inventory } = paths;
-  const isOurs = entry.api.kubeconfig === paths.kubeconfig && (await isCreatedBySetup(paths.kubeconfig));
+  const isOurs = entry.api.kubeconfig === kubeconfig && (await isCreatedBySetup(kubeconfig));
   const step = { where: 'host', what: `${cluster} in ${inventory}` } as const;
   if (!isOurs) {
     const details = ['not created by cpr setup'];
@@ -66,7 +61,7 @@ async function removeEntry(
     // No user content is left, and an inventory without clusters is invalid.
     if (isEmpty) await rm(inventory);
   };
-  return [{ ...step, change: 'remove', details: [], apply: apply }];
+  return [{ ...step, change: 'remove', details: [], apply }];
 }
 
 async function removeFiles({ knownHosts, sshConfig, kubeconfig }: ClusterPaths): Promise<Step[]> {

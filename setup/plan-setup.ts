@@ -9,32 +9,23 @@ import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { credentialStep } from './files/credential-step.ts';
 import { type ClusterPaths, clusterPaths } from './files/paths.ts';
-import { sshSteps } from './files/ssh-steps.ts';
+import type { SshSettings } from './files/ssh-config.ts';
+import { type SshPlan, sshSteps } from './files/ssh-steps.ts';
 import type { Entry } from './inventory/entry.ts';
 import { inventoryStep } from './inventory/inventory-step.ts';
 import { findEntry } from './inventory/read-entry.ts';
-import type { Step } from './step.ts';
 
-export interface SetupRequest {
+export interface SetupRequest extends SshSettings {
   cluster: string;
   inventory: string;
-  identity?: string | undefined;
   user?: string | undefined;
-  jump?: string | undefined;
   signal: AbortSignal;
 }
 
-export interface SetupPlan {
+export interface SetupPlan extends SshPlan {
   server: string;
   seen: ClusterInfo;
   masters: Record<string, string>;
-  steps: Step[];
-  /** Unresolved problems, one sentence each. */
-  open: string[];
-  /** New host keys, which the user must verify. */
-  hostKeys: { name: string; fingerprint: string }[];
-  /** Worker nodes whose host key could not be read. The control plane is protected without them. */
-  skippedWorkers: string[];
   /** `none` if no approval mode is configured yet. */
   approvals: string;
 }
@@ -71,13 +62,11 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     masters,
   };
   return {
+    ...ssh,
     server: endpoint.server,
     seen,
     masters,
     steps: [...objects, credential, ...ssh.steps, await inventoryStep(inventory, cluster, entry)],
-    open: ssh.open,
-    hostKeys: ssh.hostKeys,
-    skippedWorkers: ssh.skippedWorkers,
     approvals: written?.policy.approvals ?? 'none',
   };
 }

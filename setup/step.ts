@@ -14,7 +14,10 @@ export function needsChange({ change }: Pick<Step, 'change'>): boolean {
   return change !== 'already so' && change !== 'left out';
 }
 
-/** A step that needs no change. */
-export function done(where: Step['where'], what: string, details: string[] = []): Step {
-  return { where, what, change: 'already so', details, apply: async () => {} };
+export function upToDate(file: string): Step {
+  return { where: 'host', what: file, change: 'already so', details: [], apply: async () => {} };
+}
+
+export function writeStep(file: string, exists: boolean, details: string[], apply: Step['apply']): Step {
+  return { where: 'host', what: file, change: exists ? 'change' : 'create', details, apply };
 }

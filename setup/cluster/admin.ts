@@ -1,11 +1,12 @@
-import { access, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import type { Cluster } from '@kubernetes/client-node';
 import { createBudget } from '../../activities/connections/api/budget.ts';
 import { loadKubeconfig } from '../../activities/connections/api/kubeconfig.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
-import { setupError } from '../error.ts';
+import { exists } from '../../lib/files.ts';
+import { setupFailed, setupRefused } from '../error.ts';
 
 /** An administrator's API connection. The credential never leaves this process. */
 export interface Admin {
@@ -51,12 +52,9 @@ async function findKubeconfig({ kubeconfig, env }: AdminOptions): Promise<string
   if (kubeconfig !== undefined) return requireFile(resolve(kubeconfig), ' (set by --kubeconfig)');
   const named = (env['KUBECONFIG'] ?? '').split(delimiter).filter((file) => file !== '');
   if (named.length > 1) {
-    throw setupError(
-      'refused',
+    throw setupRefused(
       `KUBECONFIG lists ${named.length} files, which may point to different clusters.`,
-      {
-        next: 'Select one with --kubeconfig.',
-      },
+      'Select one with --kubeconfig.',
     );
   }
   if (named[0] !== undefined) return requireFile(resolve(named[0]), ' (set by KUBECONFIG)');
@@ -64,12 +62,11 @@ async function findKubeconfig({ kubeconfig, env }: AdminOptions): Promise<string
 }
 
 async function requireFile(file: string, by: string): Promise<string> {
-  await access(file).catch(() => {
-    throw setupError('failed', `The kubeconfig ${file} was not found${by}.`, {
-      next: "Specify an administrator's kubeconfig with --kubeconfig.",
-    });
-  });
-  return file;
+  if (await exists(file)) return file;
+  throw setupFailed(
+    `The kubeconfig ${file} was not found${by}.`,
+    "Specify an administrator's kubeconfig with --kubeconfig.",
+  );
 }
 
 function findCluster(kubeconfig: string, context: string | undefined): Cluster {
@@ -78,9 +75,10 @@ function findCluster(kubeconfig: string, context: string | undefined): Cluster {
   const cluster = config.getCluster(config.getContextObject(name)?.cluster ?? '');
   if (cluster) return cluster;
   const known = config.getContexts().map((one) => one.name);
-  throw setupError('failed', `${kubeconfig} has no context ${name || 'set as current-context'}.`, {
-    next: known.length > 0 ? `Select one with --context: ${known.join(', ')}` : 'Use a different kubeconfig.',
-  });
+  throw setupFailed(
+    `${kubeconfig} has no context ${name || 'set as current-context'}.`,
+    known.length > 0 ? `Select one with --context: ${known.join(', ')}` : 'Use a different kubeconfig.',
+  );
 }
 
 function readConfig(kubeconfig: string) {
@@ -88,7 +86,7 @@ function readConfig(kubeconfig: string) {
     return loadKubeconfig(kubeconfig);
   } catch (error) {
     // Omit the parser's message: it may quote the file, which contains a credential.
-    throw setupError('failed', `${kubeconfig} is not a valid kubeconfig (${(error as Error).name}).`);
+    throw setupFailed(`${kubeconfig} is not a valid kubeconfig (${(error as Error).name}).`);
   }
 }
 
@@ -96,40 +94,32 @@ async function endpointOf(cluster: Cluster, kubeconfig: string): Promise<Endpoin
   const { server, caData, caFile, skipTLSVerify, tlsServerName, proxyUrl } = cluster;
   if (skipTLSVerify || (caData === undefined && caFile === undefined)) {
     const what = skipTLSVerify ? 'skips TLS verification' : 'has no certificate authority';
-    throw setupError('refused', `${kubeconfig} ${what}, so \`cpr\` cannot determine which CA to trust.`, {
-      where: server,
-      next: 'Use a kubeconfig with `certificate-authority-data`, such as the one created by the installer.',
-    });
+    throw setupRefused(
+      `${kubeconfig} ${what}, so \`cpr\` cannot determine which CA to trust.`,
+      'Use a kubeconfig with `certificate-authority-data`, such as the one created by the installer.',
+      server,
+    );
   }
   if (proxyUrl !== undefined && /\/\/[^/]*@/.test(proxyUrl)) {
-    throw setupError(
-      'refused',
+    throw setupRefused(
       `The \`proxy-url\` in ${kubeconfig} contains a password, which \`cpr\` does not store.`,
-      {
-        next: 'Use a proxy that needs no password.',
-      },
+      'Use a proxy that needs no password.',
     );
   }
   return {
     server: server.replace(/\/+$/, ''),
-    authorities: caData === undefined ? await readCaBundle(caFile ?? '', kubeconfig) : fromBase64(caData),
+    authorities: await readCaBundle(cluster, kubeconfig),
     ...(tlsServerName === undefined ? {} : { tlsServerName }),
     ...(proxyUrl === undefined ? {} : { proxyUrl }),
   };
 }
 
-async function readCaBundle(file: string, kubeconfig: string): Promise<string> {
-  return readFile(file, 'utf8').catch((error: Error) => {
-    throw setupError(
-      'failed',
+async function readCaBundle({ caData, caFile = '' }: Cluster, kubeconfig: string): Promise<string> {
+  if (caData !== undefined) return Buffer.from(caData, 'base64').toString('utf8');
+  return readFile(caFile, 'utf8').catch((error: Error) => {
+    throw setupFailed(
       `Cannot read the \`certificate-authority\` file of ${kubeconfig}: ${error.message}`,
-      {
-        next: 'Provide the file, or use a kubeconfig with `certificate-authority-data`.',
-      },
+      'Provide the file, or use a kubeconfig with `certificate-authority-data`.',
     );
   });
-}
-
-function fromBase64(text: string): string {
-  return Buffer.from(text, 'base64').toString('utf8');
 }

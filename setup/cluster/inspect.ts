@@ -12,7 +12,7 @@ import { listFullNodes, orUndefined, readVersion } from '../../activities/connec
 import { parseRemediators } from '../../activities/platform/parse-platform.ts';
 import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
-import { setupError } from '../error.ts';
+import { setupFailed, setupRefused } from '../error.ts';
 
 /** Cluster details that setup needs. */
 export interface ClusterInfo {
@@ -40,13 +40,13 @@ export async function inspectCluster(api: Kubernetes): Promise<ClusterInfo> {
     listMasters(api),
   ]);
   const uid = system.metadata?.uid;
-  if (!uid)
-    throw setupError('failed', 'The namespace kube-system has no UID, so the cluster cannot be identified.');
+  if (!uid) throw setupFailed('The namespace kube-system has no UID, so the cluster cannot be identified.');
   if (nodes.length === 0) {
-    throw setupError('refused', 'No masters were found in the cluster.', {
-      where: api.server,
-      next: `\`cpr\` repairs only masters that are nodes of the cluster and have the label ${masterLabels.join(' or ')}. A hosted control plane has none.`,
-    });
+    throw setupRefused(
+      'No masters were found in the cluster.',
+      `\`cpr\` repairs only masters that are nodes of the cluster and have the label ${masterLabels.join(' or ')}. A hosted control plane has none.`,
+      api.server,
+    );
   }
   const masters = nodes.map((node) => [node.metadata?.name ?? '', addressesOf(node)] as const);
   return {
@@ -127,12 +127,9 @@ export function chooseAddresses(
     if (before !== undefined && addresses.includes(before)) return [name, before] as const;
     const [first, second] = addresses;
     if (first !== undefined && second === undefined) return [name, first] as const;
-    throw setupError(
-      'refused',
+    throw setupRefused(
       `${name} has ${first ? `several internal addresses: ${addresses.join(', ')}` : 'no internal address'}.`,
-      {
-        next: `Set \`masters.${name}.address\` for this cluster in the inventory to the node's SSH address, then run the command again.`,
-      },
+      `Set \`masters.${name}.address\` for this cluster in the inventory to the node's SSH address, then run the command again.`,
     );
   });
   return Object.fromEntries(chosen);

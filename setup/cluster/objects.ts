@@ -4,7 +4,7 @@ import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts'
 import type { ObjectMeta } from '../../activities/connections/objects/objects.ts';
 import { orUndefined } from '../../activities/connections/objects/reads.ts';
 import { poll } from '../../lib/wait.ts';
-import { setupError } from '../error.ts';
+import { setupFailed, setupRefused } from '../error.ts';
 import type { Step } from '../step.ts';
 
 /** Manages the objects that setup creates in a cluster. Labels identify them. */
@@ -69,9 +69,10 @@ export async function listManagedObjects(api: Kubernetes): Promise<Live[]> {
 export function refuseOtherName(managed: Live[], cluster: string): void {
   const other = managed.map(({ metadata }) => metadata.labels?.[instance]).find((name) => name !== cluster);
   if (other === undefined) return;
-  throw setupError('refused', `This cluster is already set up as ${other}.`, {
-    next: `Use that name, or first run \`cpr setup ${other} --remove\` with the inventory that lists it.`,
-  });
+  throw setupRefused(
+    `This cluster is already set up as ${other}.`,
+    `Use that name, or first run \`cpr setup ${other} --remove\` with the inventory that lists it.`,
+  );
 }
 
 export async function applyObject(api: Kubernetes, manifest: Manifest): Promise<void> {
@@ -88,9 +89,10 @@ export async function removeObject(api: Kubernetes, manifest: Manifest): Promise
 }
 
 function beingDeleted({ kind, metadata: { name } }: Manifest): Error {
-  return setupError('failed', `The ${kind} ${name} is still being deleted.`, {
-    next: "Wait for the deletion to finish, then run the command again. If it takes minutes, check the object's status.",
-  });
+  return setupFailed(
+    `The ${kind} ${name} is still being deleted.`,
+    "Wait for the deletion to finish, then run the command again. If it takes minutes, check the object's status.",
+  );
 }
 
 /** Lists objects that others created in a cpr namespace, ignoring those the platform adds to every namespace. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
 import { redact } from '../../activities/redact.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
-import { setupError } from '../error.ts';
+import { setupFailed, setupRefused } from '../error.ts';
 import { hopsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 
 /** An SSH host key, as recorded in known_hosts. */
@@ -91,10 +91,11 @@ function unrecordedKeys(answer: HostKey, own: HostKey[]): HostKey[] {
   const before = own.find(({ type }) => type === answer.type);
   if (!before) return [answer];
   if (before.key === answer.key) return [];
-  throw setupError('refused', `${answer.name} presented a host key that differs from the recorded one.`, {
-    where: `recorded ${fingerprint(before)}, presented ${fingerprint(answer)}`,
-    next: `Verify the key on the machine's console: \`ssh-keygen -lf /etc/ssh/ssh_host_${algorithmOf(answer)}_key.pub\`. If the machine was reinstalled, remove the old key from the known_hosts file with \`ssh-keygen -R ${answer.name} -f FILE\`, then run the command again.`,
-  });
+  throw setupRefused(
+    `${answer.name} presented a host key that differs from the recorded one.`,
+    `Verify the key on the machine's console: \`ssh-keygen -lf /etc/ssh/ssh_host_${algorithmOf(answer)}_key.pub\`. If the machine was reinstalled, remove the old key from the known_hosts file with \`ssh-keygen -R ${answer.name} -f FILE\`, then run the command again.`,
+    `recorded ${fingerprint(before)}, presented ${fingerprint(answer)}`,
+  );
 }
 
 function algorithmOf({ type }: HostKey): string {
@@ -131,9 +132,7 @@ async function fetchHostKey(
   const command = ['ssh', '-F', config, ...flags, '--', probeAlias, 'true'];
   const end = await runBounded(command, '', limits).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
-    throw setupError('failed', 'ssh is not installed on this machine.', {
-      next: 'Install the OpenSSH client.',
-    });
+    throw setupFailed('ssh is not installed on this machine.', 'Install the OpenSSH client.');
   });
   const [key] = hostKeysIn(await readFile(knownHosts, 'utf8').catch(() => ''));
   if (key) return { ...key, name };

@@ -21,8 +21,8 @@ export function kubeconfigText({ endpoint, token, cluster, uid }: OwnKubeconfig)
   const place = {
     server,
     'certificate-authority-data': Buffer.from(authorities).toString('base64'),
-    ...(tlsServerName === undefined ? {} : { 'tls-server-name': tlsServerName }),
-    ...(proxyUrl === undefined ? {} : { 'proxy-url': proxyUrl }),
+    'tls-server-name': tlsServerName,
+    'proxy-url': proxyUrl,
     extensions: [{ name: extension, extension: { cluster, uid } }],
   };
   return stringify(

@@ -1,14 +1,9 @@
 import { dirname, join } from 'node:path';
 
-/** Paths of a cluster's files, next to the inventory. */
-export interface ClusterPaths {
-  inventory: string;
-  kubeconfig: string;
-  sshConfig: string;
-  knownHosts: string;
-}
+export type ClusterPaths = ReturnType<typeof clusterPaths>;
 
-export function clusterPaths(inventory: string, cluster: string): ClusterPaths {
+/** Paths of a cluster's files, next to the inventory. */
+export function clusterPaths(inventory: string, cluster: string) {
   const beside = (ending: string) => join(dirname(inventory), `${cluster}.${ending}`);
   return {
     inventory,

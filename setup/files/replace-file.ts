@@ -5,7 +5,7 @@ import { copyOwner, type StagedFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
 import { claimFile } from '../../lib/locks.ts';
 import { poll } from '../../lib/wait.ts';
-import { setupError } from '../error.ts';
+import { setupFailed } from '../error.ts';
 
 /** Longer than any update takes, so an older file was left by a killed process. */
 const ABANDONED_MS = 10_000;
@@ -34,7 +34,7 @@ export async function changeFile(
 export async function readIfExists(file: string): Promise<Buffer | undefined> {
   return readFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;
-    throw setupError('failed', `Cannot read ${file}: ${error.message}`);
+    throw setupFailed(`Cannot read ${file}: ${error.message}`);
   });
 }
 
@@ -48,15 +48,12 @@ async function claim(unfinished: string, mode: number): Promise<StagedFile> {
     });
     if (staged) return staged;
   } catch (error) {
-    throw cannotWrite(unfinished, error);
+    throw setupFailed(
+      `Cannot write to ${dirname(unfinished)}: ${(error as Error).message}`,
+      'Make the directory writable for this user, or specify another inventory with --config.',
+    );
   }
-  throw setupError('failed', `${unfinished} is locked by another \`cpr setup\` that has not finished.`);
-}
-
-function cannotWrite(file: string, error: unknown): Error {
-  return setupError('failed', `Cannot write to ${dirname(file)}: ${(error as Error).message}`, {
-    next: 'Make the directory writable for this user, or specify another inventory with --config.',
-  });
+  throw setupFailed(`${unfinished} is locked by another \`cpr setup\` that has not finished.`);
 }
 
 /** Resolves symbolic links, including dangling ones. */
@@ -67,13 +64,13 @@ async function targetOf(path: string): Promise<string> {
     if (target === undefined) return file;
     file = resolve(dirname(file), target);
   }
-  throw setupError('failed', `${path} is a symbolic link loop.`);
+  throw setupFailed(`${path} is a symbolic link loop.`);
 }
 
 async function takeOwnership(handle: FileHandle, file: string, before: Stats): Promise<void> {
   await copyOwner(handle, before).catch(() => {
     const what = `${file} belongs to another user or group, and this user cannot preserve its ownership.`;
-    throw setupError('failed', what, { next: 'Run the command as the owner of the file, or with sudo.' });
+    throw setupFailed(what, 'Run the command as the owner of the file, or with sudo.');
   });
   await handle.chmod(before.mode & 0o7777);
 }

@@ -1,4 +1,4 @@
-import { setupError } from '../error.ts';
+import { setupRefused } from '../error.ts';
 
 /** User-supplied SSH settings for the masters. Undefined values use the `ssh` defaults. */
 export interface SshSettings {
@@ -45,9 +45,10 @@ export function hopsIn(jump: string | undefined): { host: string; port: string }
   return (jump?.split(',') ?? []).map((hop) => {
     const match = /^(?:[\w.-]+@)?([A-Za-z0-9][\w.-]*|\[[0-9a-f:]+\])(?::(\d{1,5}))?$/i.exec(hop);
     if (!match) {
-      throw setupError('refused', `'${hop}' is not a valid jump host.`, {
-        next: 'Use `bastion.example`, `user@bastion.example:2222`, or a comma-separated list.',
-      });
+      throw setupRefused(
+        `'${hop}' is not a valid jump host.`,
+        'Use `bastion.example`, `user@bastion.example:2222`, or a comma-separated list.',
+      );
     }
     const [, host = '', port = '22'] = match;
     return { host: host.replace(/^\[|\]$/g, ''), port };
@@ -56,7 +57,6 @@ export function hopsIn(jump: string | undefined): { host: string; port: string }
 
 /** ssh_config cannot escape quotes or line breaks inside a quoted value. */
 function quoted(path: string): string {
-  if (/["\n\r]/.test(path))
-    throw setupError('refused', `ssh cannot use a path that contains quotes: ${path}`);
+  if (/["\n\r]/.test(path)) throw setupRefused(`ssh cannot use a path that contains quotes: ${path}`);
   return `"${path.replaceAll('%', '%%')}"`;
 }

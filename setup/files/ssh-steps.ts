@@ -1,23 +1,24 @@
 import { resolve } from 'node:path';
-import { setupError } from '../error.ts';
-import { done, type Step } from '../step.ts';
+import { foreignFile, setupRefused } from '../error.ts';
+import { type Step, upToDate, writeStep } from '../step.ts';
 import { collectHostKeys, fingerprint, type HostKey, hostKeysIn, knownHostsText } from './host-keys.ts';
 import type { ClusterPaths } from './paths.ts';
 import { changeFile, readIfExists } from './replace-file.ts';
-import { isOwnSshConfig, settingsIn, sshConfigText } from './ssh-config.ts';
+import { isOwnSshConfig, settingsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 
-interface SshRequest {
+interface SshRequest extends SshSettings {
   cluster: string;
-  identity?: string | undefined;
-  jump?: string | undefined;
-  workers?: Record<string, string>;
+  workers: Record<string, string>;
   signal: AbortSignal;
 }
 
 export interface SshPlan {
   steps: Step[];
+  /** Unresolved problems, one sentence each. */
   open: string[];
+  /** Worker nodes whose host key could not be read. The control plane is protected without them. */
   skippedWorkers: string[];
+  /** New host keys, which the user must verify. */
   hostKeys: { name: string; fingerprint: string }[];
 }
 
@@ -25,23 +26,16 @@ export interface SshPlan {
 export async function sshSteps(
   paths: ClusterPaths,
   masters: Record<string, string>,
-  { cluster, signal, workers = {}, ...given }: SshRequest,
+  { cluster, signal, workers, ...given }: SshRequest,
 ): Promise<SshPlan> {
   const { sshConfig, knownHosts } = paths;
   const written = (await readIfExists(sshConfig))?.toString('utf8');
-  if (written !== undefined && !isOwnSshConfig(written)) {
-    throw setupError(
-      'refused',
-      `${sshConfig} was not created by \`cpr setup\` and will not be overwritten.`,
-      {
-        next: 'Move the file, then run the command again.',
-      },
-    );
-  }
+  if (written !== undefined && !isOwnSshConfig(written)) throw foreignFile(sshConfig);
   if (given.identity !== undefined && (await readIfExists(given.identity)) === undefined)
-    throw setupError('refused', `The SSH key ${given.identity} was not found.`, {
-      next: 'Specify an existing key with --identity.',
-    });
+    throw setupRefused(
+      `The SSH key ${given.identity} was not found.`,
+      'Specify an existing key with --identity.',
+    );
   const before = settingsIn(written ?? '');
   const settings = {
     identity: given.identity === undefined ? before.identity : resolve(given.identity),
@@ -72,28 +66,19 @@ export async function sshSteps(
 }
 
 function knownHostsStep(file: string, recorded: HostKey[], found: HostKey[]): Step {
-  if (found.length === 0) return done('host', file);
-  return {
-    where: 'host',
-    what: file,
-    change: recorded.length === 0 ? 'create' : 'change',
-    details: [`host keys for ${found.map(({ name }) => name).join(', ')}`],
-    apply: () =>
-      changeFile(file, (bytes) => {
-        const text = bytes?.toString('utf8') ?? '';
-        const gap = text === '' || text.endsWith('\n') ? '' : '\n';
-        return Buffer.from(`${text}${gap}${knownHostsText(found)}`);
-      }),
-  };
+  if (found.length === 0) return upToDate(file);
+  const details = [`host keys for ${found.map(({ name }) => name).join(', ')}`];
+  return writeStep(file, recorded.length > 0, details, () =>
+    changeFile(file, (bytes) => {
+      const text = bytes?.toString('utf8') ?? '';
+      const gap = text === '' || text.endsWith('\n') ? '' : '\n';
+      return Buffer.from(`${text}${gap}${knownHostsText(found)}`);
+    }),
+  );
 }
 
 function configStep(file: string, written: string | undefined, text: string): Step {
-  if (written === text) return done('host', file);
-  return {
-    where: 'host',
-    what: file,
-    change: written === undefined ? 'create' : 'change',
-    details: ['SSH settings for the masters'],
-    apply: () => changeFile(file, () => Buffer.from(text)),
-  };
+  if (written === text) return upToDate(file);
+  const apply = () => changeFile(file, () => Buffer.from(text));
+  return writeStep(file, written !== undefined, ['SSH settings for the masters'], apply);
 }

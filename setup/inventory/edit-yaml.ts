@@ -18,8 +18,7 @@ import type { WrittenText } from './written-text.ts';
  */
 
 type Path = readonly string[];
-type Value = string | { [key: string]: Value };
-type Item = Pair;
+export type Value = string | { [key: string]: Value };
 
 const defaultIndent = 2;
 
@@ -28,7 +27,7 @@ export function setIn(text: WrittenText, path: Path, value: Value): WrittenText 
   const { plain } = text;
   const document = parse(plain);
   const root = document.contents;
-  if (root === null) return append(text, nested(path, value));
+  if (root === null) return insertLines(text, plain.length, inBlock(nested(path, value), 0, indentIn(plain)));
   let map: unknown = root;
   for (const [depth, key] of path.entries()) {
     if (!isMap(map)) throw unexpected(path.slice(0, depth));
@@ -70,12 +69,12 @@ function nested(path: Path, value: Value): Value {
   return path.toReversed().reduce<Value>((inner, key) => ({ [key]: inner }), value);
 }
 
-function findPair(map: YAMLMap, key: string): Item | undefined {
+function findPair(map: YAMLMap, key: string): Pair | undefined {
   return map.items.find((pair) => isScalar(pair.key) && String(pair.key.value) === key);
 }
 
 /** `key:` with nothing after it. */
-function isEmpty({ value }: Item): boolean {
+function isEmpty({ value }: Pair): boolean {
   return value === null || (isScalar(value) && value.value === null && !value.source);
 }
 
@@ -86,7 +85,7 @@ function replaceScalar(text: WrittenText, node: unknown, value: Value, path: Pat
   return text.replace(node.range[0], node.range[1], stringify(scalar, { lineWidth: 0 }).trimEnd());
 }
 
-function fillPair(text: WrittenText, map: YAMLMap, pair: Item, value: Value): WrittenText {
+function fillPair(text: WrittenText, map: YAMLMap, pair: Pair, value: Value): WrittenText {
   if (map.flow || typeof value === 'string') {
     const colon = text.plain.indexOf(':', endOfKey(pair)) + 1;
     return text.replace(colon, colon, ` ${inFlow(value)}`);
@@ -104,10 +103,6 @@ function addPair(text: WrittenText, map: YAMLMap, added: { [key: string]: Value 
   }
   const lines = inBlock(added, columnOf(text.plain, last), indentIn(text.plain));
   return insertLines(text, linesOf(text.plain, last).end, lines);
-}
-
-function append(text: WrittenText, value: Value): WrittenText {
-  return insertLines(text, text.plain.length, inBlock(value, 0, indentIn(text.plain)));
 }
 
 function insertLines(text: WrittenText, at: number, lines: string): WrittenText {
@@ -131,7 +126,7 @@ function inFlow(value: Value): string {
  * Returns the range of a block key: its own line and the more deeply indented lines below. Includes nested comments,
  * but not comments that precede the next key or trailing blank lines.
  */
-function linesOf(plain: string, pair: Item): { start: number; end: number } {
+function linesOf(plain: string, pair: Pair): { start: number; end: number } {
   const column = columnOf(plain, pair);
   let end = nextLine(plain, endOfKey(pair));
   let isBeforeNext = false;
@@ -156,7 +151,7 @@ function lineStart(plain: string, at: number): number {
   return plain.lastIndexOf('\n', at - 1) + 1;
 }
 
-function columnOf(plain: string, pair: Item): number {
+function columnOf(plain: string, pair: Pair): number {
   return startOf(pair) - lineStart(plain, startOf(pair));
 }
 
@@ -165,15 +160,15 @@ function indentIn(plain: string): number {
   return /^ +(?=[^\s#])/m.exec(plain)?.[0].length ?? defaultIndent;
 }
 
-function startOf({ key }: Item): number {
+function startOf({ key }: Pair): number {
   return isScalar(key) ? (key.range?.[0] ?? 0) : 0;
 }
 
-function endOfKey({ key }: Item): number {
+function endOfKey({ key }: Pair): number {
   return isScalar(key) ? (key.range?.[1] ?? 0) : 0;
 }
 
-function endOf(pair: Item): number {
+function endOf(pair: Pair): number {
   const { range } = (pair.value ?? {}) as { range?: [number, number, number] };
   return range?.[1] ?? endOfKey(pair) + 1;
 }

@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
-import { setupError } from '../error.ts';
-import { deleteIn, setIn } from './edit-yaml.ts';
+import { setupRefused } from '../error.ts';
+import { deleteIn, setIn, type Value } from './edit-yaml.ts';
 import { type WrittenText, writtenTextOf } from './written-text.ts';
 
 /** The keys that setup manages in a cluster's entry. All other keys are left untouched. */
@@ -23,7 +23,7 @@ export function withEntry(
   name: string,
   entry: Entry,
 ): Buffer | undefined {
-  const before = writtenTextOf(bytes ?? Buffer.alloc(0));
+  const before = writtenTextOf(bytes);
   const at = ['clusters', name];
   const written = mapAt(before, at);
   const { differing, gone } = differencesOf(written, entry);
@@ -41,7 +41,7 @@ export function withEntry(
 
 /** Describes the changes that `withEntry` would make, one per line. */
 export function describeEntry(bytes: Buffer | undefined, name: string, entry: Entry): string[] {
-  const written = mapAt(writtenTextOf(bytes ?? Buffer.alloc(0)), ['clusters', name]);
+  const written = mapAt(writtenTextOf(bytes), ['clusters', name]);
   if (!written) return entryText(name, entry).split('\n');
   const { differing, gone } = differencesOf(written, entry);
   return [
@@ -56,7 +56,7 @@ export function describeEntry(bytes: Buffer | undefined, name: string, entry: En
 
 /** Returns the inventory without the cluster, or undefined if the cluster is not listed. */
 export function withoutEntry(file: string, bytes: Buffer | undefined, name: string): Buffer | undefined {
-  const before = writtenTextOf(bytes ?? Buffer.alloc(0));
+  const before = writtenTextOf(bytes);
   const at = ['clusters', name];
   if (!mapAt(before, at)) return undefined;
   const byHand = `remove \`${name}\` from \`clusters\``;
@@ -65,8 +65,7 @@ export function withoutEntry(file: string, bytes: Buffer | undefined, name: stri
 
 /** Renders the entry as YAML for manual editing. */
 function entryText(name: string, entry: Entry): string {
-  const empty = writtenTextOf(Buffer.alloc(0));
-  return setIn(empty, ['clusters', name], nestedEntry(entry)).plain.trimEnd();
+  return setIn(writtenTextOf(), ['clusters', name], nestedEntry(entry)).plain.trimEnd();
 }
 
 function nestedEntry({ api, ssh, masters }: Entry) {
@@ -85,20 +84,17 @@ interface Differences {
 }
 
 function differencesOf(written: Record<string, unknown> | undefined, entry: Entry): Differences {
-  const { api, ssh, masters } = entry;
-  const all: [string[], string][] = [
-    ...Object.entries(api).map(([key, value]): [string[], string] => [['api', key], value]),
-    ...Object.entries(ssh).map(([key, value]): [string[], string] => [['ssh', key], value]),
-    ...Object.entries(masters).map(([name, address]): [string[], string] => [
-      ['masters', name, 'address'],
-      address,
-    ]),
-  ];
   const before = Object.keys(fieldsOf(written?.['masters']) ?? {});
   return {
-    differing: all.filter(([path, value]) => valueAt(written, path) !== value),
-    gone: before.filter((name) => !(name in masters)).map((name) => ['masters', name]),
+    differing: leavesOf(nestedEntry(entry)).filter(([path, value]) => valueAt(written, path) !== value),
+    gone: before.filter((name) => !(name in entry.masters)).map((name) => ['masters', name]),
   };
+}
+
+/** Each string in `value`, with its path. */
+function leavesOf(value: Value, path: string[] = []): [string[], string][] {
+  if (typeof value === 'string') return [[path, value]];
+  return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
 }
 
 function valueAt(from: unknown, path: readonly string[]): unknown {
@@ -118,11 +114,18 @@ interface Change {
 
 /** Throws unless the edited file is valid and everything outside this entry is unchanged. */
 function applyVerifiedEdit({ file, before, name, manualEdit }: Change, edit: () => WrittenText): Buffer {
-  const after = editOrRefuse(file, manualEdit, () => {
-    const text = edit();
-    if (isDeepStrictEqual(othersIn(before, name), othersIn(text, name))) return text;
-    throw new Error('the edit would change other settings');
-  });
+  let after: WrittenText;
+  try {
+    after = edit();
+    if (!isDeepStrictEqual(othersIn(before, name), othersIn(after, name)))
+      throw new Error('the edit would change other settings');
+  } catch (error) {
+    throw setupRefused(
+      `${file} cannot be edited safely because of its formatting.`,
+      `Edit the file manually, then run the command again:\n${manualEdit}`,
+      (error as Error).message,
+    );
+  }
   if (Object.keys(mapAt(after, ['clusters']) ?? {}).length > 0)
     parseInventory(after.plain, { file, baseDir: dirname(file) });
   return after.bytes();
@@ -132,15 +135,4 @@ function othersIn({ plain }: WrittenText, name: string): unknown {
   const { clusters, ...site } = fieldsOf(parseDocument(plain).toJS()) ?? {};
   const { [name]: _, ...others } = fieldsOf(clusters) ?? {};
   return { site, others };
-}
-
-function editOrRefuse(file: string, byHand: string, edit: () => WrittenText): WrittenText {
-  try {
-    return edit();
-  } catch (error) {
-    throw setupError('refused', `${file} cannot be edited safely because of its formatting.`, {
-      where: (error as Error).message,
-      next: `Edit the file manually, then run the command again:\n${byHand}`,
-    });
-  }
 }

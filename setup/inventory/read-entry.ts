@@ -3,7 +3,7 @@ import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { parseInventory, type RealCluster, realClusters } from '../../worker/config/inventory.ts';
 import { entryMatchesCluster, type Identity } from '../cluster/same-cluster.ts';
-import { setupError } from '../error.ts';
+import { setupRefused } from '../error.ts';
 import { readIfExists } from '../files/replace-file.ts';
 import { writtenTextOf } from './written-text.ts';
 
@@ -32,21 +32,19 @@ export async function findEntry(
   const clusters = await readClusters(file);
   const entry = clusters[name];
   if (entry && !(await entryMatchesCluster(entry, found))) {
-    throw setupError(
-      'refused',
+    throw setupRefused(
       `${name} refers to a different cluster in the inventory: the CA or the masters do not match.`,
-      {
-        where: `${file}: ${Object.keys(entry.masters).join(', ')}; the kubeconfig points to ${found.endpoint.server}`,
-        next: `Choose another name. If the cluster was reinstalled, remove the old entry first: \`cpr setup ${name} --remove\`.`,
-      },
+      `Choose another name. If the cluster was reinstalled, remove the old entry first: \`cpr setup ${name} --remove\`.`,
+      `${file}: ${Object.keys(entry.masters).join(', ')}; the kubeconfig points to ${found.endpoint.server}`,
     );
   }
   for (const other of Object.values(clusters)) {
     if (other.name === name || !(await entryMatchesCluster(other, found))) continue;
-    throw setupError('refused', `This cluster is already in the inventory as ${other.name}.`, {
-      where: file,
-      next: `Run \`cpr setup ${other.name}\` to update it.`,
-    });
+    throw setupRefused(
+      `This cluster is already in the inventory as ${other.name}.`,
+      `Run \`cpr setup ${other.name}\` to update it.`,
+      file,
+    );
   }
   return entry;
 }

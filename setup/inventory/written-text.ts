@@ -17,22 +17,20 @@ interface Encoding {
   encode(text: string): Buffer;
 }
 
-const utf8: Encoding = { decode: (bytes) => bytes.toString('utf8'), encode: (text) => Buffer.from(text) };
-const utf16le: Encoding = {
-  decode: (bytes) => bytes.toString('utf16le'),
-  encode: (text) => Buffer.from(text, 'utf16le'),
-};
+function encodingNamed(name: BufferEncoding): Encoding {
+  return { decode: (bytes) => bytes.toString(name), encode: (text) => Buffer.from(text, name) };
+}
+
+const utf8 = encodingNamed('utf8');
+const utf16le = encodingNamed('utf16le');
 const utf16be: Encoding = {
   decode: (bytes) => utf16le.decode(swapped(bytes)),
   encode: (text) => swapped(utf16le.encode(text)),
 };
 /** For comments in a legacy code page: Latin-1 round-trips every byte. */
-const anyBytes: Encoding = {
-  decode: (bytes) => bytes.toString('latin1'),
-  encode: (text) => Buffer.from(text, 'latin1'),
-};
+const anyBytes = encodingNamed('latin1');
 
-export function writtenTextOf(bytes: Buffer): WrittenText {
+export function writtenTextOf(bytes: Buffer = Buffer.alloc(0)): WrittenText {
   const read = decodeText(bytes);
   const encoding = [utf8, utf16le, utf16be].find((one) => {
     const text = one.decode(bytes);
