@@ -1,15 +1,16 @@
-import { ApplicationFailure, proxyActivities } from '@temporalio/workflow';
+import { proxyActivities } from '@temporalio/workflow';
 import type { AccessActivities } from '../activities/access/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import type { Check } from '../domain/check.ts';
 import { type AccessCheckInput, clusterQueue } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
+import { badRequest } from './temporal/failures.ts';
 
 /** Checks the worker host's access to a cluster on behalf of a remote client. Read-only. */
 export async function AccessCheck(input: AccessCheckInput): Promise<Check[]> {
   const { cluster } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string' || cluster === '')
-    throw ApplicationFailure.nonRetryable('Example input: {"cluster":"prod-eu-1"}', 'BadRequest');
+    throw badRequest('Example input: {"cluster":"prod-eu-1"}');
   const { checkAccess } = proxyActivities<AccessActivities>({
     taskQueue: clusterQueue(cluster),
     scheduleToCloseTimeout: '40s',

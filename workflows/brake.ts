@@ -1,4 +1,3 @@
-import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
 import {
   allHandlersFinished,
   ApplicationFailure,
@@ -6,18 +5,17 @@ import {
   condition,
   setCurrentDetails,
   upsertMemo,
-  upsertSearchAttributes,
   uuid4,
   workflowInfo,
 } from '@temporalio/workflow';
 import { pauseMemoKey, type PauseRequest, type PauseState } from '../domain/approvals/pause.ts';
 import { pausePayload, validatePause } from '../domain/approvals/validate-pause.ts';
 import { renderPausePage } from '../domain/pages/pause-page.ts';
-import type { SearchAttributeName } from '../domain/search-attributes.ts';
-import { now, renderSafely } from './engine/run.ts';
+import { now, renderSafely, upsertKeywords } from './engine/run.ts';
 import { listenForResume } from './handlers/resume-handler.ts';
 import { verifiedPause } from './handlers/verify-pause.ts';
 import { brakeWorkflowId } from './messages.ts';
+import { badRequest } from './temporal/failures.ts';
 import { randomnessSeed } from './temporal/seed.ts';
 
 /**
@@ -63,7 +61,7 @@ function readPause(input: unknown): PauseRequest {
   const { workflowId } = workflowInfo();
   if (workflowId === brakeWorkflowId(cluster)) return judged.counts;
   const sentence = `expected the workflow ID ${brakeWorkflowId(cluster)}, got ${workflowId}: runs do not check any other ID`;
-  throw ApplicationFailure.nonRetryable(`${sentence}. Example input: ${pausePayload(cluster)}`, 'BadRequest');
+  throw badRequest(`${sentence}. Example input: ${pausePayload(cluster)}`);
 }
 
 function initialPauseState({ cluster, by, reason }: PauseRequest): PauseState {
@@ -82,12 +80,8 @@ function initialPauseState({ cluster, by, reason }: PauseRequest): PauseState {
 }
 
 function setSearchAttributes(cluster: string, status: 'paused' | 'released'): void {
-  upsertSearchAttributes([
-    { key: keyword('ClusterId'), value: cluster },
-    { key: keyword('IncidentState'), value: status },
+  upsertKeywords([
+    ['ClusterId', cluster],
+    ['IncidentState', status],
   ]);
-}
-
-function keyword(name: SearchAttributeName) {
-  return defineSearchAttributeKey(name, SearchAttributeType.KEYWORD);
 }

@@ -1,4 +1,4 @@
-import { ApplicationFailure, isCancellation } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { RecoveryHistory } from '../activities/contract.ts';
 import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
@@ -15,8 +15,8 @@ import { observeMembers, sightingToStore } from './health-check/observe-members.
 import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
 import { listenForTriggers, recheckAfterDebounce } from './health-check/triggers.ts';
 import { clusterQueue, type HealthCheckInput, type HealthCheckResult } from './messages.ts';
-import { clusterActivities, decisions, labelled, runHistory } from './temporal/activities.ts';
-import { describeFailure } from './temporal/failures.ts';
+import { decisions, labelled, observeBriefly, runHistory } from './temporal/activities.ts';
+import { badRequest, describeFailure } from './temporal/failures.ts';
 import { countHealthCheck } from './temporal/metrics.ts';
 
 /**
@@ -52,8 +52,9 @@ async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
   const { observation } = seen;
   const [history, etcd] = await Promise.all([readHistory(cluster), observeMembers(observation)]);
   const open = history.known ? known(openWork(history.value), history.source) : history;
+  const observations = { observation, ...(etcd === undefined ? {} : { etcd }) };
   const findings = await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
-    { observation, open, ...(etcd === undefined ? {} : { etcd }) },
+    { ...observations, open },
   ]);
   const result: HealthCheckResult = {
     cluster,
@@ -63,7 +64,6 @@ async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
     ...sightingToStore(etcd),
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
-  const observations = { observation, ...(etcd === undefined ? {} : { etcd }) };
   return Object.assign(result, await tryPropose(observations, findings, history, request));
 }
 
@@ -120,13 +120,8 @@ async function readHistory(cluster: string): Promise<Reading<RecoveryHistory>> {
 
 /** An unresponsive cluster is reported as a finding rather than waited for; the next check tries again. */
 async function observeCluster(cluster: string): Promise<{ observation: Observation } | { failed: string }> {
-  const options = { ...labelled(`Observe ${cluster}`), scheduleToCloseTimeout: '60s' as const };
   try {
-    return {
-      observation: await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(options, [
-        { cluster, briefIfWell: true },
-      ]),
-    };
+    return { observation: await observeBriefly(cluster, `Observe ${cluster}`) };
   } catch (error) {
     if (isCancellation(error)) throw error;
     return { failed: describeFailure(error).message };
@@ -150,8 +145,5 @@ function readInput(input: unknown): HealthCheckInput {
   const by = textOf(calledBy).slice(0, 200);
   if (typeof cluster === 'string' && cluster.trim() !== '' && typeof propose === 'boolean')
     return { cluster, propose, ...(by === '' ? {} : { calledBy: by }) };
-  throw ApplicationFailure.nonRetryable(
-    'Example input: {"cluster":"prod-eu-1","propose":false}',
-    'BadRequest',
-  );
+  throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
 }

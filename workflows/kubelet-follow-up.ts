@@ -1,11 +1,4 @@
-import {
-  ApplicationFailure,
-  condition,
-  continueAsNew,
-  setCurrentDetails,
-  setHandler,
-  workflowInfo,
-} from '@temporalio/workflow';
+import { condition, continueAsNew, setCurrentDetails, setHandler, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import { plain } from '../domain/pages/markdown.ts';
 import type { RecoveryRequest } from '../domain/run/run.ts';
@@ -18,7 +11,7 @@ import {
   recoveryWorkflowId,
 } from './messages.ts';
 import { clusterActivities, decisions, labelled } from './temporal/activities.ts';
-import { describeFailure } from './temporal/failures.ts';
+import { badRequest, describeFailure } from './temporal/failures.ts';
 import { startDetached } from './temporal/start-detached.ts';
 
 /** Nothing changes immediately after a recovery, so the first check is delayed. */
@@ -124,10 +117,7 @@ function initialState(input: unknown): FollowUpState {
   const given: Partial<FollowUpInput> = fieldsOf(input) ?? {};
   const { cluster, node, lent, first, proposals = 0 } = given;
   if (typeof cluster !== 'string' || cluster === '' || typeof node !== 'string' || node === '')
-    throw ApplicationFailure.nonRetryable(
-      'Example input: {"cluster":"prod-eu-1","node":"master-1","requester":"you"}',
-      'BadRequest',
-    );
+    throw badRequest('Example input: {"cluster":"prod-eu-1","node":"master-1","requester":"you"}');
   const seen = first === undefined ? {} : { first };
   return { cluster, node, lent: lent === true, debt: notChecked, proposals, ...seen };
 }

@@ -3,8 +3,8 @@ import type { NotifyActivities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import type { RunNotification } from '../domain/notifications/notification.ts';
 import { clusterQueue, type Delivery, type NotificationInput } from './messages.ts';
-import { clusterActivities, labelled } from './temporal/activities.ts';
-import { describeFailure } from './temporal/failures.ts';
+import { labelled, readPolicyOf } from './temporal/activities.ts';
+import { badRequest, describeFailure } from './temporal/failures.ts';
 
 const dayMs = 24 * 3_600_000;
 /** Longer than one delivery attempt. */
@@ -66,10 +66,7 @@ async function resolveTwice(name: string, notify: Notify): Promise<Delivery> {
 }
 
 async function namesOf(cluster: string): Promise<string[]> {
-  const read = { ...labelled('Read the policy'), scheduleToCloseTimeout: test.goodForMs };
-  const { policy } = await clusterActivities(cluster).observe.readPolicy.executeWithOptions(read, [
-    { cluster },
-  ]);
+  const { policy } = await readPolicyOf(cluster, { scheduleToCloseTimeout: test.goodForMs });
   return policy.notify ?? [];
 }
 
@@ -81,10 +78,7 @@ function readInput(input: unknown): NotificationInput {
   const isAddressed = names === undefined || isListOfTexts(names);
   const isLimit = goodForMs === undefined || (typeof goodForMs === 'number' && goodForMs > 0);
   if (isNotice && isAddressed && isLimit) return input as NotificationInput;
-  throw ApplicationFailure.nonRetryable(
-    'This workflow is started only by recoveries and by `cpr notify --test`',
-    'BadRequest',
-  );
+  throw badRequest('This workflow is started only by recoveries and by `cpr notify --test`');
 }
 
 function isText(value: unknown): boolean {

@@ -1,11 +1,4 @@
-import {
-  ApplicationFailure,
-  continueAsNew,
-  isCancellation,
-  setCurrentDetails,
-  sleep,
-  workflowInfo,
-} from '@temporalio/workflow';
+import { continueAsNew, isCancellation, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import { list, safe } from '../domain/pages/markdown.ts';
 import type { QuorumActivityInput } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
@@ -13,7 +6,7 @@ import { upTo } from '../domain/runbooks/etcd-quorum-restore/context.ts';
 import { joining, joiningLater } from '../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { listOf } from '../domain/text.ts';
 import { clusterActivities, labelled } from './temporal/activities.ts';
-import { describeFailure } from './temporal/failures.ts';
+import { badRequest, describeFailure } from './temporal/failures.ts';
 
 interface Watch {
   silent: string[];
@@ -28,10 +21,7 @@ interface Watch {
  */
 export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Watch }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
-    throw ApplicationFailure.nonRetryable(
-      'This workflow is started only by EtcdQuorumRestore.',
-      'BadRequest',
-    );
+    throw badRequest('This workflow is started only by EtcdQuorumRestore.');
   const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
   while (watch.silent.length + watch.fenced.length > 0) {
     if (workflowInfo().continueAsNewSuggested)

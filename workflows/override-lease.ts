@@ -1,5 +1,4 @@
 import {
-  ApplicationFailure,
   CancellationScope,
   condition,
   continueAsNew,
@@ -25,7 +24,7 @@ import { leaseStateQuery, releasedSignal } from './messages.ts';
 import { overrideActivities, ownerWatch } from './overrides/override-activities.ts';
 import { labelled } from './temporal/activities.ts';
 import { startInBackground } from './temporal/background-task.ts';
-import { describeFailure } from './temporal/failures.ts';
+import { badRequest, describeFailure } from './temporal/failures.ts';
 
 const recheckDelayMs = 30_000;
 const retryDelayMs = 15_000;
@@ -59,16 +58,15 @@ export async function OverrideLease(input: OverrideRequest): Promise<OverrideSta
 
 function readRequest(input: unknown): OverrideRequest {
   const judged = parseOverrideRequest(input, workflowInfo().workflowId, Date.now());
-  if ('wrong' in judged) throw badRequest(judged.wrong);
+  if ('wrong' in judged) throw invalidRequest(judged.wrong);
   const rejection = checkNewOverride(judged);
   // Watchdogs started by an earlier release have no patch marker and run to completion.
-  if (rejection !== undefined && patched('retired-lease-targets')) throw badRequest(rejection);
+  if (rejection !== undefined && patched('retired-lease-targets')) throw invalidRequest(rejection);
   return judged;
 }
 
-function badRequest(why: string): ApplicationFailure {
-  const message = `${why}. A temporary override is started by the run that needs it, not manually`;
-  return ApplicationFailure.nonRetryable(message, 'BadRequest');
+function invalidRequest(why: string): Error {
+  return badRequest(`${why}. A temporary override is started by the run that needs it, not manually`);
 }
 
 /** If Temporal cannot report the owner's status, the override ends at its deadline. */

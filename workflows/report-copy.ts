@@ -1,8 +1,9 @@
-import { ApplicationFailure, proxyActivities } from '@temporalio/workflow';
+import { proxyActivities } from '@temporalio/workflow';
 import type { ReportActivities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import { clusterQueue, type ReportCopyInput } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
+import { badRequest } from './temporal/failures.ts';
 
 /**
  * Archives a run's report to files that outlive Temporal's retention. A separate workflow, so that a full disk or an
@@ -11,9 +12,8 @@ import { labelled } from './temporal/activities.ts';
 export async function ReportCopy(input: ReportCopyInput): Promise<{ directory: string; files: string[] }> {
   const { cluster, workflow, run } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string' || typeof workflow !== 'string' || typeof run !== 'string')
-    throw ApplicationFailure.nonRetryable(
+    throw badRequest(
       'Example input: {"cluster":"prod-eu-1","workflow":"recovery/prod-eu-1","run":"01a29444-…"}',
-      'BadRequest',
     );
   const { keepReport } = proxyActivities<ReportActivities>({
     taskQueue: clusterQueue(cluster),

@@ -3,7 +3,7 @@ import { known } from '../../domain/cluster/reading.ts';
 import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
 import { observeMembers } from '../health-check/observe-members.ts';
-import { clusterActivities, decisions, labelled } from '../temporal/activities.ts';
+import { decisions, labelled, observeBriefly } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import type { Ending, Run } from './run.ts';
 
@@ -30,11 +30,7 @@ export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending>
 }
 
 async function diagnose({ request: { cluster }, runId }: Run): Promise<Finding[]> {
-  const options = { ...labelled('Check for other faults'), scheduleToCloseTimeout: '60s' as const };
-  const observation = await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
-    options,
-    [{ cluster, briefIfWell: true }],
-  );
+  const observation = await observeBriefly(cluster, 'Check for other faults');
   const etcd = await observeMembers(observation);
   const open = known({ runs: [runId], leaseWatched: true }, 'this run');
   return await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [

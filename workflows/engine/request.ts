@@ -1,9 +1,9 @@
-import { ApplicationFailure } from '@temporalio/workflow';
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
 import { type RestoreChoices, validateRestoreChoices } from '../../domain/run/restore-choices.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
 import { recoveryWorkflowId } from '../messages.ts';
+import { badRequest } from '../temporal/failures.ts';
 
 const example = '{"cluster":"prod-eu-1","requester":"you","origin":"web-ui"}';
 
@@ -16,7 +16,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
   const cluster = nameIn(fields, 'cluster');
   const requester = nameIn(fields, 'requester');
   if (workflowId !== recoveryWorkflowId(cluster)) {
-    throw badRequest(
+    throw invalidRequest(
       `expected the workflow ID ${recoveryWorkflowId(cluster)}, got ${workflowId}: the ID is the cluster's lock`,
     );
   }
@@ -33,7 +33,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
   for (const flag of ['dryRun', 'breakGlass'] as const) {
     const value = fields[flag];
     if (value !== undefined && typeof value !== 'boolean')
-      throw badRequest(`"${flag}" must be true or false`);
+      throw invalidRequest(`"${flag}" must be true or false`);
     if (value !== undefined) request[flag] = value;
   }
   return { ...request, ...choicesIn(fields) };
@@ -42,16 +42,16 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
 function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 'restore'> {
   if (restore === undefined) return {};
   const fault = validateRestoreChoices(restore, (field) => `"restore.${field}"`);
-  if (fault !== undefined) throw badRequest(fault);
+  if (fault !== undefined) throw invalidRequest(fault);
   return { restore: restore as RestoreChoices };
 }
 
 function nameIn(fields: Record<string, unknown>, field: string): string {
   const value = fields[field];
   if (typeof value === 'string' && value.trim() !== '' && value.length <= 253) return value;
-  throw badRequest(`"${field}" must be a name`);
+  throw invalidRequest(`"${field}" must be a name`);
 }
 
-function badRequest(what: string): ApplicationFailure {
-  return ApplicationFailure.nonRetryable(`${what}. Example input: ${example}`, 'BadRequest');
+function invalidRequest(what: string): Error {
+  return badRequest(`${what}. Example input: ${example}`);
 }

@@ -24,6 +24,11 @@ import { type Ending, enterPhase, now, openRun, renderSafely, type Run, showPlan
 /** The run gives up after this many consecutive plans become outdated before execution. */
 const maxApprovalRequests = 10;
 
+/** A workflow definition without its type parameters. */
+interface Recovery extends Planner {
+  executorFor: (plan: Plan) => StepExecutor;
+}
+
 /**
  * Runs any runbook: observe, decide, plan, request approval, recheck, execute step by step, verify, report.
  *
@@ -40,7 +45,8 @@ export async function runRunbook<P extends Plan, Name extends ActivityName, Extr
   listenForResolvedAlerts(run);
   CancellationScope.current().cancelRequested.catch(() => receiveCancel(run));
   return await CancellationScope.nonCancellable(async () => {
-    const reached = await recover(definition, (plan) => stepExecutor(definition, run, plan), run);
+    const executorFor = (plan: Plan) => stepExecutor(definition, run, plan);
+    const reached = await recover({ ...definition, executorFor }, run);
     // Close first, so that an abort whose signature is still being verified is not acknowledged.
     run.state.phase = 'closed';
     const ending = await withNextRunbook(run, reached);
@@ -52,11 +58,7 @@ export async function runRunbook<P extends Plan, Name extends ActivityName, Extr
   });
 }
 
-async function recover(
-  planner: Planner,
-  executorFor: (plan: Plan) => StepExecutor,
-  run: Run,
-): Promise<Ending> {
+async function recover(recovery: Recovery, run: Run): Promise<Ending> {
   const { request } = run;
   enterPhase(
     run,
@@ -64,20 +66,14 @@ async function recover(
     `${request.requester} requested recovery of ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
   );
 
-  let judged = await evaluate(planner, run);
+  let judged = await evaluate(recovery, run);
   for (let count = 1; count <= maxApprovalRequests; count++) {
     if (judged.next === 'end') return judged.ending;
     const { proposal } = judged;
     showPlan(run, proposal);
-    const early = endBeforeApproval(planner.runbook, run, proposal);
+    const early = endBeforeApproval(recovery.runbook, run, proposal);
     if (early) return early;
-    judged = await approveAndAct(
-      planner,
-      executorFor,
-      run,
-      proposal,
-      openApprovalRequest(run, proposal, count),
-    );
+    judged = await approveAndAct(recovery, run, proposal, openApprovalRequest(run, proposal, count));
   }
   return unsettled(maxApprovalRequests);
 }
@@ -93,27 +89,22 @@ function endBeforeApproval({ name, steps }: Runbook, run: Run, proposal: Proceed
 
 /** Returns when the plan has been executed, or when a new plan needs its own approval. */
 async function approveAndAct(
-  planner: Planner,
-  executorFor: (plan: Plan) => StepExecutor,
+  recovery: Recovery,
   run: Run,
   proposal: Proceed,
   gate: ApprovalRequest,
 ): Promise<AskOrEnd> {
   for (;;) {
-    const approved = await awaitApproval(planner, run, proposal, gate);
+    const approved = await awaitApproval(recovery, run, proposal, gate);
     if (approved.next !== 'act') return approved;
-    const acted = await executePlan(
-      planner.runbook,
-      executorFor(approved.proposal.plan),
-      run,
-      approved.proposal,
-    );
+    const executor = recovery.executorFor(approved.proposal.plan);
+    const acted = await executePlan(recovery.runbook, executor, run, approved.proposal);
     if (acted.next === 'end') return acted;
     // The approval request stays open after a withdrawal or a pause before the first action. After that action, only a
     // reset leads here, and the run's record of its actions is then unreliable.
     if (gate.closed === undefined) continue;
     delete run.state.pastPointOfNoReturn;
-    return await evaluate(planner, run);
+    return await evaluate(recovery, run);
   }
 }
 

@@ -178,10 +178,14 @@ export function publish(run: Run): void {
   );
   if (changed.length === 0) return;
   run.attributes = wanted;
+  upsertKeywords(changed.map((name) => [name, wanted[name]]));
+}
+
+export function upsertKeywords(values: [SearchAttributeName, string][]): void {
   upsertSearchAttributes(
-    changed.map((name) => ({
+    values.map(([name, value]) => ({
       key: defineSearchAttributeKey(name, SearchAttributeType.KEYWORD),
-      value: wanted[name],
+      value,
     })),
   );
 }

@@ -7,7 +7,7 @@ import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.t
 import type { Choice } from '../../domain/runbooks/choose-runbook.ts';
 import { observeDetails } from '../engine/observe/observe-details.ts';
 import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
-import { clusterActivities, decisionOf, labelled } from '../temporal/activities.ts';
+import { decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
 import { startDetached } from '../temporal/start-detached.ts';
 
 export type Proposal = Pick<HealthCheckResult, 'recovery' | 'notProposed'>;
@@ -53,13 +53,9 @@ async function reasonNotToPropose(
   { closed, leaseWatched }: RecoveryHistory,
 ): Promise<string | undefined> {
   const { cluster } = request;
-  const read = await clusterActivities(cluster).observe.readPolicy.executeWithOptions(
-    { ...labelled('Read the policy'), scheduleToCloseTimeout: '60s' },
-    [{ cluster }],
-  );
-  const { policy } = read;
+  const read = await readPolicyOf(cluster, { scheduleToCloseTimeout: '60s' });
+  const { policy, scripts } = read;
   const now = new Date().toISOString();
-  const { scripts } = read;
   const closer = await observeDetails(runbook, request, { scheduleToCloseTimeout: '60s' });
   const baseInput = { observation, ...closer, request, policy, runId: proposalRunId, scripts, now };
   const more = { ...(etcd === undefined ? {} : { etcd }), etcdPolicy: read.etcd, leaseWatched };

@@ -14,38 +14,14 @@ import type {
 } from '../../activities/contract.ts';
 import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
-import { type ActivityErrorType, type activityErrorTypes } from '../../domain/run/error-types.ts';
+import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
 
-type NonRetryableErrorType = {
-  [Type in ActivityErrorType]: (typeof activityErrorTypes)[Type]['retryable'] extends false ? Type : never;
-}[ActivityErrorType];
-
-/** The compiler checks that these are exactly the error types that the contract marks as non-retryable. */
-const nonRetryableErrors: Record<NonRetryableErrorType, true> = {
-  NodeScriptFailed: true,
-  PreconditionFailed: true,
-  ApiForbidden: true,
-  TwoMatchingCsrs: true,
-  CsrDenied: true,
-  IdentityMissing: true,
-  NotYetHealthy: true,
-  BrakeOn: true,
-  LeaseForeign: true,
-  LeaseOver: true,
-  LeaseOpen: true,
-  MemberRemoved: true,
-  MachineNotFollowing: true,
-  SnapshotNotVerified: true,
-  LiveObjectsFill: true,
-  NotifierRefused: true,
-  UnknownCluster: true,
-  UnknownNode: true,
-};
-
-export const nonRetryableErrorTypes = Object.keys(nonRetryableErrors);
+export const nonRetryableErrorTypes = Object.entries(activityErrorTypes)
+  .filter(([, { retryable }]) => !retryable)
+  .map(([type]) => type);
 
 /** How long it takes to detect a killed worker. */
 const heartbeatTimeout = '5s';
@@ -91,6 +67,19 @@ export function clusterActivities(cluster: string) {
       taskQueue,
     }),
   };
+}
+
+export function readPolicyOf(cluster: string, timeouts: ActivityOptions = {}) {
+  const options = { ...labelled('Read the policy'), ...timeouts };
+  return clusterActivities(cluster).observe.readPolicy.executeWithOptions(options, [{ cluster }]);
+}
+
+/** Reads only as much as a diagnosis needs, and gives up after a minute. */
+export function observeBriefly(cluster: string, summary: string) {
+  return clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
+    { ...labelled(summary), scheduleToCloseTimeout: '60s' },
+    [{ cluster, briefIfWell: true }],
+  );
 }
 
 /** Decisions run as activities so that the history records them and an upgrade cannot change them mid-run. */

@@ -36,6 +36,11 @@ export function describeFailure(error: unknown): Failure {
   return { type: 'Error', message: shortened(message) };
 }
 
+/** Fails a workflow that was started with invalid input. */
+export function badRequest(message: string): ApplicationFailure {
+  return ApplicationFailure.nonRetryable(message, 'BadRequest');
+}
+
 /** Set by the worker while recoveries are paused, and by a run that postpones a step. */
 function isNotStarted({ details }: ApplicationFailure): boolean {
   const [detail] = details ?? [];

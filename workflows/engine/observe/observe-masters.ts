@@ -1,6 +1,6 @@
 import type { Runbook } from '../../../domain/run/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
-import { clusterActivities, decisionOf, labelled } from '../../temporal/activities.ts';
+import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../../temporal/activities.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run.ts';
 import { observeDetails } from './observe-details.ts';
 
@@ -11,7 +11,7 @@ export function observeMasters(runbook: Runbook): (run: Run) => Promise<Verdict>
     const { cluster } = request;
     const { observe } = clusterActivities(cluster);
     const [{ policy, scripts }, observation, closer] = await Promise.all([
-      observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
+      readPolicyOf(cluster),
       observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [{ cluster }]),
       observeDetails(runbook, request),
     ]);
