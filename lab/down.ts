@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withLock } from './host/lock.ts';
-import { during, type Progress } from './host/progress.ts';
+import { during, type TaskOptions } from './host/progress.ts';
 import { hierarchies, removeCgroups } from './node/cgroups.ts';
 import { restore } from './node/host-state.ts';
 import { networkDown } from './node/network.ts';
@@ -10,13 +10,8 @@ import { destroyNode, foreignLab } from './node/node.ts';
 import { stopPlatform } from './platform/process.ts';
 import { labSettings, type LabSettings, NODES } from './settings.ts';
 
-export interface DownOptions {
-  progress: Progress;
-  signal?: AbortSignal | undefined;
-}
-
 /** Destroys a running or partially started lab and restores the host. Succeeds if there is no lab. */
-export async function labDown({ progress, signal }: DownOptions): Promise<void> {
+export async function labDown({ progress, signal }: TaskOptions): Promise<void> {
   const settings = labSettings();
   await withLock(settings.dir, { what: 'lab down', progress, signal }, async () => {
     const other = foreignLab(settings);

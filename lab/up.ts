@@ -15,6 +15,7 @@ import { requireSpace } from './host/disk.ts';
 import { withLock } from './host/lock.ts';
 import { during, type Progress } from './host/progress.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
+import { succeeds } from './host/wait.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';
@@ -67,8 +68,8 @@ export async function labUp({
   return withLock(settings.dir, { what: 'lab up', progress, signal }, async () => {
     const running = await openLab(settings);
     if (running && (await isIntact(running))) {
-      requirePlatform(running, platform);
-      requireOperator(running, etcdOperator);
+      requireUnchanged('platform', running.platform, platform);
+      requireUnchanged('the etcd operator', running.etcdOperator, etcdOperator);
       await startPlatform(running);
       const ready = await notReady(running.api, [...running.masters, ...running.workers]);
       progress.say(`The lab is already up${ready === true ? '' : `; ${ready}`}.`);
@@ -101,29 +102,18 @@ function requireUniqueName(settings: LabSettings): void {
   );
 }
 
-/** A running lab cannot change its platform, because the old platform's objects would remain. */
-function requirePlatform(lab: Lab, wanted: Platform | undefined): void {
-  if (wanted === undefined || wanted === lab.platform) return;
+/** A running lab cannot change its platform or etcd operator, because the old objects would remain. */
+function requireUnchanged(what: string, actual: string, wanted: string | undefined): void {
+  if (wanted === undefined || wanted === actual) return;
   throw new Error(
-    `A lab with platform ${lab.platform} is already up, but you asked for ${wanted}. Take it down first: cpr lab down`,
-  );
-}
-
-function requireOperator(lab: Lab, wanted: EtcdOperator | undefined): void {
-  if (wanted === undefined || wanted === lab.etcdOperator) return;
-  throw new Error(
-    `A lab with the etcd operator ${lab.etcdOperator} is already up, but you asked for ${wanted}. Take it down first: cpr lab down`,
+    `A lab with ${what} ${actual} is already up, but you asked for ${wanted}. Take it down first: cpr lab down`,
   );
 }
 
 /** A lab with a powered-off node or an unresponsive API is rebuilt. */
 async function isIntact(lab: Lab): Promise<boolean> {
   const { nodes } = await labStatus(lab.settings);
-  if (nodes.some(({ running }) => !running)) return false;
-  return lab.api.get('/readyz').then(
-    () => true,
-    () => false,
-  );
+  return nodes.every(({ running }) => running) && succeeds(lab.api.get('/readyz'));
 }
 
 async function start(

@@ -6,7 +6,7 @@ import { openPki } from './cluster/certificates/cluster-pki.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { type Lab, labOf, type LabState, readState, writeState } from './handle.ts';
 import { requireSpace } from './host/disk.ts';
-import { during, type Progress } from './host/progress.ts';
+import { during, type TaskOptions } from './host/progress.ts';
 import { showWaiting } from './host/wait.ts';
 import { createNode, destroyNode, startNode } from './node/node.ts';
 import { makeSshFiles, waitForSsh } from './node/ssh.ts';
@@ -18,16 +18,11 @@ import { nodeDir, WORKER } from './settings.ts';
 const DISK_BYTES = 1e9;
 const JOIN_TIMEOUT_MS = 3 * 60_000;
 
-interface JoinOptions {
-  progress: Progress;
-  signal?: AbortSignal | undefined;
-}
-
 /**
  * Adds a worker node to the lab if it has none. On interruption, removes the node again and leaves the masters
  * unchanged. Leftovers from a killed command are removed first.
  */
-export async function withWorker(lab: Lab, { progress, signal }: JoinOptions): Promise<Lab> {
+export async function withWorker(lab: Lab, { progress, signal }: TaskOptions): Promise<Lab> {
   const { settings } = lab;
   const state = readState(settings);
   if (!state || state.worker) return lab;
@@ -44,7 +39,7 @@ export async function withWorker(lab: Lab, { progress, signal }: JoinOptions): P
   return labOf(settings, complete);
 }
 
-async function addWorker(lab: Lab, state: LabState, { progress, signal }: JoinOptions): Promise<void> {
+async function addWorker(lab: Lab, state: LabState, { progress, signal }: TaskOptions): Promise<void> {
   const { settings } = lab;
   await during(progress, `${WORKER} booted, SSH reachable`, async () => {
     await makeSshFiles(settings);

@@ -1,4 +1,4 @@
-import { crictlBuild, ensureBuilt, type EnsureOptions, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
+import { crictlBuild, ensureBuilt, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
 import {
   type ChooseSource,
   ensureKubernetes,
@@ -6,7 +6,7 @@ import {
   type Kubernetes,
   sourceOfKubernetes,
 } from '../binaries/kubernetes.ts';
-import type { Progress } from '../host/progress.ts';
+import type { TaskOptions } from '../host/progress.ts';
 import { ensureCommands, LAB_COMMANDS } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
 import type { Platform } from '../platforms.ts';
@@ -41,9 +41,7 @@ export interface Foundations {
   hyperkubeImage: string;
 }
 
-export interface FoundationOptions {
-  progress: Progress;
-  signal?: AbortSignal | undefined;
+export interface FoundationOptions extends TaskOptions {
   /** Called if Kubernetes is not cached, before any slow work starts. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
   /** `main` runs etcd 3.6; the others run Debian's etcd 3.5. */
@@ -84,7 +82,7 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
   return { baseRoot, binDir: kubernetes.dir, kubernetesVersion: kubernetes.version, ...images };
 }
 
-async function ensureTools(platform: Platform | undefined, options: EnsureOptions): Promise<Tools> {
+async function ensureTools(platform: Platform | undefined, options: TaskOptions): Promise<Tools> {
   return {
     crictlDir: await ensureBuilt(await crictlBuild(), options),
     toolsDir: await ensureBuilt(await toolsBuild(), options),

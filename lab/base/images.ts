@@ -1,7 +1,7 @@
 import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type Progress } from '../host/progress.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
 import { mustRun } from '../host/run.ts';
 import { packImage } from './oci.ts';
 import { PAUSE_IMAGE } from './recipe.ts';
@@ -14,7 +14,7 @@ export interface Images {
   hyperkubeImage: string;
 }
 
-interface ImagesOptions {
+interface ImagesOptions extends TaskOptions {
   /** The Debian root, which provides busybox, etcd 3.5 and shared libraries. */
   debian: string;
   binDir: string;
@@ -23,8 +23,6 @@ interface ImagesOptions {
   /** An etcd build to use instead of Debian's. */
   etcdDir: string | undefined;
   kubernetesVersion: string;
-  progress: Progress;
-  signal?: AbortSignal | undefined;
 }
 
 /** Increment when the image layout changes. The cache key already covers the binaries. */

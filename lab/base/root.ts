@@ -1,7 +1,7 @@
 import { chmod, cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, matchesGlob } from 'node:path';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type Progress, type Step } from '../host/progress.ts';
+import { during, type Step, type TaskOptions } from '../host/progress.ts';
 import { aptProxies } from '../host/proxies.ts';
 import { mustRun } from '../host/run.ts';
 import { privateApt } from './apt.ts';
@@ -9,13 +9,8 @@ import * as recipe from './recipe.ts';
 
 const DEBIAN_BYTES = 1_200_000_000;
 
-interface RootOptions {
-  progress: Progress;
-  signal?: AbortSignal | undefined;
-}
-
 /** The base root without lab binaries, so that a new Kubernetes version does not download Debian again. */
-export async function ensureDebian({ progress, signal }: RootOptions): Promise<string> {
+export async function ensureDebian({ progress, signal }: TaskOptions): Promise<string> {
   const target = join(cacheDir(), 'debian', `${recipe.SUITE}-${keyOf(JSON.stringify(recipe))}`);
   const what = `the nodes' Debian ${recipe.SUITE} root`;
   return buildOnce(
@@ -27,13 +22,10 @@ export async function ensureDebian({ progress, signal }: RootOptions): Promise<s
 }
 
 /** Debian with kubelet, kubectl and crictl. Unchanged files are hard links to the Debian root. */
-export async function ensureBase({
-  debian,
-  binDir,
-  crictlDir,
-  progress,
-  signal,
-}: RootOptions & { debian: string; binDir: string; crictlDir: string }): Promise<string> {
+export async function ensureBase(
+  options: TaskOptions & { debian: string; binDir: string; crictlDir: string },
+): Promise<string> {
+  const { debian, binDir, crictlDir, progress, signal } = options;
   const key = keyOf(debian, basename(binDir), basename(crictlDir));
   const target = join(cacheDir(), 'base', `${recipe.SUITE}-${key}`);
   const commands = [join(binDir, 'kubelet'), join(binDir, 'kubectl'), join(crictlDir, 'crictl')];
@@ -44,12 +36,8 @@ export async function ensureBase({
     for (const command of commands) await cp(command, join(root, 'usr/local/bin', basename(command)));
   };
   const what = "the nodes' root with kubelet and tools";
-  return buildOnce(target, (root) => during(progress, `Assembling ${what}`, () => build(root)), {
-    what,
-    progress,
-    signal,
-    needs: 300_000_000,
-  });
+  const assemble = (root: string) => during(progress, `Assembling ${what}`, () => build(root));
+  return buildOnce(target, assemble, { what, progress, signal, needs: 300_000_000 });
 }
 
 async function buildDebian(root: string, step: Step, signal?: AbortSignal): Promise<void> {

@@ -1,10 +1,10 @@
 import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildOnce, cacheDir } from '../host/cache.ts';
-import { during } from '../host/progress.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
 import { thisMachine } from '../host/requirements.ts';
 import { mustRun } from '../host/run.ts';
-import { type EnsureOptions, KUBERNETES_COMMANDS } from './ensure.ts';
+import { KUBERNETES_COMMANDS } from './ensure.ts';
 
 const VERSION = '1.34.3';
 const BUILD = 'h6950dcc_0';
@@ -27,7 +27,7 @@ export function canUseConda(): boolean {
 }
 
 /** Installs Kubernetes from conda-forge if it is missing, and returns the directory of its commands. */
-export function ensureFromConda({ progress, signal }: EnsureOptions): Promise<string> {
+export function ensureFromConda({ progress, signal }: TaskOptions): Promise<string> {
   const what = `Kubernetes ${CONDA_KUBERNETES}`;
   const build = (out: string) =>
     during(progress, `Installing ${what} from conda-forge`, () => install(out, signal), { usually: '20 s' });

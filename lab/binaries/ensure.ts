@@ -2,14 +2,9 @@ import { exists } from '../../lib/files.ts';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type Progress } from '../host/progress.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
 import { buildFlags, goBuild, type GoBuild, requiredVersion } from './go.ts';
 import { ensureGo } from './toolchain.ts';
-
-export interface EnsureOptions {
-  progress: Progress;
-  signal?: AbortSignal | undefined;
-}
 
 /** A build and its cache directory, which exists only once the build is complete. */
 export interface CachedBuild extends GoBuild {
@@ -93,7 +88,7 @@ export async function etcdBuild(): Promise<CachedBuild> {
 }
 
 /** Builds the `temporal` CLI, including the server and Web UI, if it is missing. Returns its path. */
-export async function ensureTemporal(options: EnsureOptions): Promise<string> {
+export async function ensureTemporal(options: TaskOptions): Promise<string> {
   const goMod = await readFile(join(TEMPORAL, 'go.mod'), 'utf8');
   const version = requiredVersion(goMod, 'github.com/temporalio/cli');
   const build = await cachedBuild(`temporal-${version}`, {
@@ -109,7 +104,7 @@ export async function ensureTemporal(options: EnsureOptions): Promise<string> {
 }
 
 /** The binaries of a production Temporal deployment: `server`, and `sql` for its schema. */
-export async function ensureTemporalServer(options: EnsureOptions): Promise<{ server: string; sql: string }> {
+export async function ensureTemporalServer(options: TaskOptions): Promise<{ server: string; sql: string }> {
   const goMod = await readFile(join(TEMPORAL_SERVER, 'go.mod'), 'utf8');
   const version = requiredVersion(goMod, 'go.temporal.io/server');
   const build = await cachedBuild(`temporal-server-${version}`, {
@@ -126,7 +121,7 @@ export async function ensureTemporalServer(options: EnsureOptions): Promise<{ se
 }
 
 /** Builds if necessary and returns the directory, which never contains a partial build. */
-export async function ensureBuilt(build: CachedBuild, { progress, signal }: EnsureOptions): Promise<string> {
+export async function ensureBuilt(build: CachedBuild, { progress, signal }: TaskOptions): Promise<string> {
   if (await exists(build.dir)) return build.dir;
   const { what, usually } = build;
   await ensureGo(build, { progress, signal });

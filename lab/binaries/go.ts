@@ -77,10 +77,7 @@ async function compile(
   await requireSpace(what, caches.GOCACHE, spaceFor(total, packages.length), 'GOCACHE');
   let compiled = 0;
   const count = (line: string) => {
-    const seen = compiled + (compiledPackage(line) ? 1 : 0);
-    if (seen === compiled) return;
-    compiled = seen;
-    step.update(compileProgress(compiled, total));
+    if (compiledPackage(line)) step.update(compileProgress(++compiled, total));
   };
   step.update(total === 0 ? 'linking' : compileProgress(0, total));
   await mkdir(out, { recursive: true });

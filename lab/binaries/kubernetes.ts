@@ -1,9 +1,9 @@
 import { exists } from '../../lib/files.ts';
 import { messageOf } from '../host/message.ts';
-import { during, type Step } from '../host/progress.ts';
+import { during, type Step, type TaskOptions } from '../host/progress.ts';
 import { canUseConda, CONDA_KUBERNETES, condaDir, ensureFromConda } from './conda.ts';
 import { fetchModules } from './go.ts';
-import { ensureBuilt, type EnsureOptions, kubernetesBuild, kubernetesVersion } from './ensure.ts';
+import { ensureBuilt, kubernetesBuild, kubernetesVersion } from './ensure.ts';
 import { ensureRelease, releaseDir } from './release.ts';
 import { ensureGo } from './toolchain.ts';
 
@@ -21,7 +21,7 @@ export interface Kubernetes {
 }
 
 /** Calls `choose` only if Kubernetes is not cached, and again if the conda-forge installation fails. */
-export async function sourceOfKubernetes(choose: ChooseSource, options: EnsureOptions): Promise<Source> {
+export async function sourceOfKubernetes(choose: ChooseSource, options: TaskOptions): Promise<Source> {
   if (await exists((await kubernetesBuild()).dir)) return 'build';
   if (await exists(releaseDir(await kubernetesVersion()))) return 'download';
   if (await exists(condaDir())) return 'conda';
@@ -36,7 +36,7 @@ export async function sourceOfKubernetes(choose: ChooseSource, options: EnsureOp
   }
 }
 
-export async function ensureKubernetes(source: Source, options: EnsureOptions): Promise<Kubernetes> {
+export async function ensureKubernetes(source: Source, options: TaskOptions): Promise<Kubernetes> {
   if (source === 'conda') return { dir: await ensureFromConda(options), version: CONDA_KUBERNETES };
   const version = await kubernetesVersion();
   const dir =
@@ -47,7 +47,7 @@ export async function ensureKubernetes(source: Source, options: EnsureOptions): 
 }
 
 /** Downloads the sources ahead of a build. */
-export async function fetchSources({ progress, signal }: EnsureOptions): Promise<void> {
+export async function fetchSources({ progress, signal }: TaskOptions): Promise<void> {
   const build = await kubernetesBuild();
   if (await exists(build.dir)) return;
   await ensureGo(build, { progress, signal });

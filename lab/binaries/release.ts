@@ -3,8 +3,8 @@ import { unpackDownload } from '../host/downloads/archive.ts';
 import { buildOnce, cacheDir } from '../host/cache.ts';
 import { isDiskFull } from '../host/disk.ts';
 import type { PinnedFile } from '../host/downloads/download.ts';
-import { during } from '../host/progress.ts';
-import { type EnsureOptions, KUBERNETES_COMMANDS } from './ensure.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
+import { KUBERNETES_COMMANDS } from './ensure.ts';
 
 /** The official server archives by `process.arch`, with the SHA-512 from the release changelog. */
 const SERVERS = {
@@ -55,7 +55,7 @@ export function releaseArchive(
 /** Downloads the release if it is missing, and returns its directory. */
 export async function ensureRelease(
   version: string,
-  { progress, signal }: EnsureOptions,
+  { progress, signal }: TaskOptions,
   archive: PinnedFile = releaseArchive(version),
 ): Promise<string> {
   const what = `Kubernetes ${version}`;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { buildOnce, cacheDir } from '../host/cache.ts';
 import { DiskError } from '../host/disk.ts';
 import { messageOf } from '../host/message.ts';
-import { during, type Progress } from '../host/progress.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
 import { run } from '../host/run.ts';
 import { unpackWheel, type Wheel } from '../host/downloads/wheel.ts';
 
@@ -35,7 +35,7 @@ export function goEnvironment(): NodeJS.ProcessEnv {
 /** Downloads Go if it is missing or too old for the module. */
 export async function ensureGo(
   { what, module }: { what: string; module: string },
-  { progress, signal }: { progress: Progress; signal?: AbortSignal | undefined },
+  { progress, signal }: TaskOptions,
 ): Promise<void> {
   const wanted = goVersionIn(await readFile(join(module, 'go.mod'), 'utf8'));
   const problem = goProblem(what, wanted, await installedGo());

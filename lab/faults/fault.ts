@@ -1,5 +1,5 @@
 import type { Lab } from '../handle.ts';
-import type { Progress } from '../host/progress.ts';
+import type { TaskOptions } from '../host/progress.ts';
 
 /** A real-world failure that the lab can reproduce. */
 export interface Fault {
@@ -19,9 +19,7 @@ export interface Fault {
   healByForce(lab: Lab, node: string, options: FaultOptions): Promise<void>;
 }
 
-export interface FaultOptions {
-  progress: Progress;
-  signal?: AbortSignal | undefined;
+export interface FaultOptions extends TaskOptions {
   /** Also wait until the Node is no longer Ready, which takes about 45 s. */
   untilNodeNotReady?: boolean;
 }

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
-import { connect, createServer, type Server } from 'node:net';
-import type { Progress } from './progress.ts';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import type { TaskOptions } from './progress.ts';
+import { succeeds } from './wait.ts';
 
-export interface LockOptions {
+export interface LockOptions extends TaskOptions {
   /** Describes the holder's work to a waiting process, such as "kubelet". */
   what: string;
-  progress: Progress;
-  signal?: AbortSignal | undefined;
 }
 
 /**
@@ -19,11 +19,11 @@ export interface LockOptions {
  */
 export async function withLock<T>(name: string, options: LockOptions, work: () => Promise<T>): Promise<T> {
   if (process.platform !== 'linux') return work();
-  const server = await acquire(addressOf(name), options);
+  const release = await acquire(addressOf(name), options);
   try {
     return await work();
   } finally {
-    await new Promise((resolve) => server.close(resolve));
+    await release();
   }
 }
 
@@ -31,23 +31,23 @@ export async function withLock<T>(name: string, options: LockOptions, work: () =
 export async function isHeld(name: string): Promise<boolean> {
   if (process.platform !== 'linux') return false;
   const socket = connect(addressOf(name));
-  const isConnected = await new Promise<boolean>((resolve) => {
-    socket.on('connect', () => resolve(true));
-    socket.on('error', () => resolve(false));
-  });
+  const isConnected = await succeeds(once(socket, 'connect'));
   socket.destroy();
   return isConnected;
 }
 
 function addressOf(name: string): string {
-  return `\0control-plane-recovery/${digest(name)}`;
+  const digest = createHash('sha256').update(name).digest('hex').slice(0, 32);
+  return `\0control-plane-recovery/${digest}`;
 }
 
-async function acquire(address: string, options: LockOptions): Promise<Server> {
+type Release = () => Promise<void>;
+
+async function acquire(address: string, options: LockOptions): Promise<Release> {
   for (let reported = false; ; reported = true) {
     options.signal?.throwIfAborted();
-    const server = await listen(address, options.what);
-    if (server) return server;
+    const release = await listen(address, options.what);
+    if (release) return release;
     await waitForRelease(address, options.signal, (holder) => {
       // Do not report contention within this process.
       if (reported || holder.startsWith(`${process.pid} `)) return;
@@ -56,8 +56,8 @@ async function acquire(address: string, options: LockOptions): Promise<Server> {
   }
 }
 
-/** The listening server, or undefined if the lock is held. The server sends its PID and task to waiting processes. */
-function listen(address: string, what: string): Promise<Server | undefined> {
+/** Takes the lock, or returns undefined if it is held. The server sends its PID and task to waiting processes. */
+function listen(address: string, what: string): Promise<Release | undefined> {
   return new Promise((resolve, reject) => {
     const waiting = new Set<{ destroy(): void }>();
     const server = createServer((socket) => {
@@ -66,19 +66,17 @@ function listen(address: string, what: string): Promise<Server | undefined> {
       socket.on('close', () => waiting.delete(socket));
       socket.write(`${process.pid} (${what})`);
     });
-    server.on('close', () => {});
     server.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRINUSE') resolve(undefined);
       else reject(error);
     });
-    const close = server.close.bind(server);
-    // Closing a connection wakes the waiting process. close() alone would wait for the connections to end.
-    server.close = (done) => {
-      const closing = close(done);
+    const release = async () => {
+      const closed = server[Symbol.asyncDispose]();
+      // Closing a connection wakes the waiting process. The server alone would wait for the connections to end.
       waiting.forEach((socket) => socket.destroy());
-      return closing;
+      await closed;
     };
-    server.listen(address, () => resolve(server));
+    server.listen(address, () => resolve(release));
   });
 }
 
@@ -100,8 +98,4 @@ function waitForRelease(
       resolve();
     });
   });
-}
-
-function digest(name: string): string {
-  return createHash('sha256').update(name).digest('hex').slice(0, 32);
 }

@@ -10,6 +10,12 @@ export interface Progress {
   say(text: string): void;
 }
 
+/** Options of work that reports its progress and can be interrupted. */
+export interface TaskOptions {
+  progress: Progress;
+  signal?: AbortSignal | undefined;
+}
+
 export interface StepOptions {
   usually?: string;
 }

@@ -8,7 +8,7 @@ export interface WaitOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** A probe throws this when waiting longer would not help. */
+/** A failure that waiting or retrying cannot fix. */
 export class PermanentFailure extends Error {}
 
 /**
@@ -44,4 +44,10 @@ export async function showWaiting(
   options: WaitOptions & StepOptions,
 ): Promise<void> {
   await during(progress, what, () => waitUntil(what, probe, options), options);
+}
+
+/** Whether `work` resolves instead of rejecting. */
+export async function succeeds(work: Promise<unknown>): Promise<boolean> {
+  const [{ status }] = await Promise.allSettled([work]);
+  return status === 'fulfilled';
 }

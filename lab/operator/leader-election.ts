@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { type Api, ApiError, create } from '../cluster/api/client.ts';
 import type { Lab } from '../handle.ts';
+import { succeeds } from '../host/wait.ts';
 import { readDelays } from '../platform/delays.ts';
 import { OPERATOR_NAMESPACE } from './install.ts';
 
@@ -49,10 +50,7 @@ function versionOf({ metadata }: Lease): number {
 export async function awaitRestart(lab: Lab, signal: AbortSignal): Promise<void> {
   let waitingSince = Date.now();
   while (!signal.aborted) {
-    const isApiUp = await lab.api.get(LEASES).then(
-      () => true,
-      () => false,
-    );
+    const isApiUp = await succeeds(lab.api.get(LEASES));
     const containers = await operatorContainers(lab);
     if (!isApiUp)
       await Promise.allSettled(containers.map(({ node, id }) => lab.sh(node, ['crictl', 'stop', id])));

@@ -1,6 +1,6 @@
 import type { Lab } from '../handle.ts';
 import type { Progress } from '../host/progress.ts';
-import { showWaiting } from '../host/wait.ts';
+import { showWaiting, succeeds } from '../host/wait.ts';
 import { ETCD, type EtcdResource, readNode } from './own-status.ts';
 import { isStable } from './rules/revisions.ts';
 
@@ -22,11 +22,8 @@ async function settled({ api, masters }: Lab): Promise<true | string> {
   const { status = {} } = await api.get<EtcdResource>(ETCD);
   const { latestAvailableRevision: latest = 0 } = status;
   const nodes = (status.nodeStatuses ?? []).map(readNode);
-  const exists = await api.get(`/api/v1/namespaces/openshift-etcd/configmaps/revision-status-${latest}`).then(
-    () => true,
-    () => false,
-  );
-  if (!exists) return 'no revision yet';
+  const revision = `/api/v1/namespaces/openshift-etcd/configmaps/revision-status-${latest}`;
+  if (!(await succeeds(api.get(revision)))) return 'no revision yet';
   if (nodes.length === masters.length && isStable(nodes, latest)) return true;
   return nodes
     .map(({ nodeName, currentRevision }) => `${nodeName} is at revision ${currentRevision}`)

@@ -8,7 +8,7 @@ import { unpackDownload } from '../host/downloads/archive.ts';
 import type { DownloadOptions, PinnedFile } from '../host/downloads/download.ts';
 import { unpackWheel, type Wheel } from '../host/downloads/wheel.ts';
 import { messageOf } from '../host/message.ts';
-import { during, type Progress } from '../host/progress.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
 import { run } from '../host/run.ts';
 
 /** The oldest server with the updates, update-with-start and summaries that the runbooks need. */
@@ -44,14 +44,12 @@ const FROM_TEMPORAL: [string, DownloadMethod] = [
   (directory, options) => unpackDownload(temporalArchive(), ['temporal'], join(directory, 'bin'), options),
 ];
 
-export interface ResolveOptions {
-  progress: Progress;
+export interface ResolveOptions extends TaskOptions {
   /** Last resort: builds the CLI from its Go module and caches it. */
   build?: typeof ensureTemporal;
   env?: NodeJS.ProcessEnv;
   /** Allows a direct download, because a user at a terminal can see its source. Otherwise only pip is used. */
   atTerminal?: boolean;
-  signal?: AbortSignal | undefined;
 }
 
 /**

@@ -10,7 +10,7 @@ import { resolveTemporalBinary } from './binary.ts';
 import { devServerLockName } from './dev-lock.ts';
 import { isFree } from './ports.ts';
 import { keepClosedRuns } from './retention.ts';
-import { startTemporalServer, type TemporalServer } from './server.ts';
+import { startTemporalServer } from './server.ts';
 
 /** The default ports of every Temporal client. */
 const defaultPorts = { grpc: 7233, ui: 8233 };
@@ -63,7 +63,7 @@ export function describeDev({ address, uiUrl, inventory }: DevServerInfo): strin
 }
 
 async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
-  const { progress, signal, dbFile } = options;
+  const { inventory, activities, logger, progress, signal, dbFile } = options;
   const binary = await resolveTemporalBinary({ progress, signal });
   const ports = options.ports ?? (await defaultPortsIfFree());
   const server = await during(progress, 'Starting Temporal', () =>
@@ -77,9 +77,11 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
     throw new Error(`The Temporal server ${how}; its log is ${server.logFile}`);
   });
   const held = { what: 'the dev server', progress: silentProgress() };
-  const working = withLock(devServerLockName(server.address), held, async () => {
-    await keepClosedRuns(server.address);
-    await work(options, server, worker.signal);
+  const { address, uiUrl } = server;
+  const onReady = () => options.onReady?.({ address, uiUrl, inventory });
+  const working = withLock(devServerLockName(address), held, async () => {
+    await keepClosedRuns(address);
+    await runWorker({ inventory, activities, logger, address, onReady, signal: worker.signal });
   });
   try {
     await Promise.race([working, lost]);
@@ -88,19 +90,6 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
     await working.catch(() => {});
     await server.stop();
   }
-}
-
-async function work(options: DevOptions, server: TemporalServer, signal: AbortSignal): Promise<void> {
-  const { inventory, activities, logger, onReady } = options;
-  const { address, uiUrl } = server;
-  await runWorker({
-    inventory,
-    activities,
-    logger,
-    signal,
-    address,
-    onReady: () => onReady?.({ address, uiUrl, inventory }),
-  });
 }
 
 async function defaultPortsIfFree(): Promise<{ grpc: number; ui: number } | undefined> {

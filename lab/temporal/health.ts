@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Connection } from '@temporalio/client';
 import { retry } from '../../lib/wait.ts';
@@ -28,15 +29,11 @@ export async function untilHealthy(
 }
 
 /** A gRPC client waits a second before it retries a refused connection. A plain socket can poll faster. */
-function listening(address: string): Promise<void> {
+async function listening(address: string): Promise<void> {
   const [host, port] = address.split(':');
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host: host ?? '', port: Number(port) }, () => {
-      socket.destroy();
-      resolve();
-    });
-    socket.once('error', reject);
-  });
+  const socket = connect({ host: host ?? '', port: Number(port) });
+  await once(socket, 'connect');
+  socket.destroy();
 }
 
 async function serving(address: string): Promise<void> {

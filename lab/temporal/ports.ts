@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
+import { succeeds } from '../host/wait.ts';
 
 /** The only listen address, because a dev server has no authorization. */
 export const loopback = '127.0.0.1';
@@ -11,25 +13,16 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-export async function isFree(port: number): Promise<boolean> {
-  try {
-    await close(await listen(port));
-    return true;
-  } catch {
-    return false;
-  }
+export function isFree(port: number): Promise<boolean> {
+  return succeeds(listen(port).then(close));
 }
 
-function listen(port: number): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen({ port, host: loopback, exclusive: true }, () => resolve(server));
-  });
+async function listen(port: number): Promise<Server> {
+  const server = createServer().listen({ port, host: loopback, exclusive: true });
+  await once(server, 'listening');
+  return server;
 }
 
 function close(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => resolve());
-  });
+  return server[Symbol.asyncDispose]();
 }

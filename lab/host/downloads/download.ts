@@ -10,6 +10,7 @@ import { exists } from '../../../lib/files.ts';
 import { digestOf } from '../cache.ts';
 import { isDiskFull } from '../disk.ts';
 import type { Step } from '../progress.ts';
+import { PermanentFailure } from '../wait.ts';
 
 /** A file with a known checksum. */
 export interface PinnedFile {
@@ -30,9 +31,6 @@ const IDLE_TIMEOUT_MS = 30_000;
 /** Limit on consecutive attempts that receive no data. */
 const MAX_STALLED_ATTEMPTS = 3;
 const REDIRECTS = 5;
-
-/** A failure that is not retryable. */
-class PermanentFailure extends Error {}
 
 /**
  * Downloads to `path`.part and renames it to `path` once the checksum is verified. An interrupted download resumes,
