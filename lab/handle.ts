@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { replaceFileSync } from '../lib/atomic-file.ts';
 import type { Foundations } from './base/foundations.ts';
 import { type AuditEvent, parseAuditLog } from './cluster/api/audit-log.ts';
-import { adminApi, type Api, apiUrl } from './cluster/api/client.ts';
-import { type ClusterPki, openPki } from './cluster/certificates/cluster-pki.ts';
+import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
+import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
 import { inventoryPath } from './cluster/cpr-identity.ts';
 import { AUDIT_DIR, etcdCredential } from './cluster/node-files/paths.ts';
 import { run, type RunOptions, type RunResult } from './host/run.ts';
@@ -146,7 +146,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     platform,
     etcdOperator,
     apiUrl: apiUrl(settings),
-    api: adminApi(settings, pki),
+    api: openApi(settings, pki.read(SERVER_CA), pairOf(pki, 'admin')),
     pki,
     address: (node) => currentAddress(settings, node),
     sh,

@@ -3,11 +3,10 @@ import { statfs } from 'node:fs/promises';
 import { sleep } from '../lib/wait.ts';
 import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
-import { apiUrl } from './cluster/api/client.ts';
 import { notReady } from './cluster/api/health.ts';
-import { type ClusterPki, makePki } from './cluster/certificates/cluster-pki.ts';
+import { makePki, pairOf } from './cluster/certificates/cluster-pki.ts';
 import { install } from './cluster/install.ts';
-import { kubeconfig } from './cluster/node-files/kubeconfig.ts';
+import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { clean, isAnythingLeft } from './down.ts';
 import { adminKubeconfig, type Lab, labOf, type LabState, labStatus, openLab, writeState } from './handle.ts';
@@ -25,7 +24,7 @@ import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
 import type { EtcdOperator, Platform } from './platforms.ts';
-import { apiIntName, labSettings, type LabSettings, NODES } from './settings.ts';
+import { labSettings, type LabSettings, NODES } from './settings.ts';
 import { withWorker } from './worker.ts';
 
 export interface UpOptions {
@@ -158,7 +157,8 @@ async function requireRealFileSystem({ dir }: LabSettings): Promise<void> {
 
 async function makeNodes(settings: LabSettings, { foundations, platform }: LabState): Promise<void> {
   const [pki] = await Promise.all([makePki(settings), makeSshFiles(settings)]);
-  writeAdminKubeconfig(settings, pki);
+  const admin = hostKubeconfig(settings, pki, 'system:admin', pairOf(pki, 'admin'));
+  writeFileSync(adminKubeconfig(settings), admin, { mode: 0o600 });
   for (const node of NODES)
     createNode(settings, node, foundations, filesOf({ settings, images: foundations, platform }, pki, node));
 }
@@ -170,15 +170,4 @@ async function boot(settings: LabSettings, signal: AbortSignal | undefined): Pro
   // A supervisor needs a moment before its node can be queried.
   await sleep(500, signal);
   await Promise.all(NODES.map((node) => waitForSsh(settings, node, signal)));
-}
-
-function writeAdminKubeconfig(settings: LabSettings, pki: ClusterPki): void {
-  const content = kubeconfig({
-    server: apiUrl(settings),
-    tlsServerName: apiIntName(settings),
-    ca: pki.read('kube-apiserver-server-ca.crt'),
-    user: 'system:admin',
-    credential: { cert: pki.read('admin.crt'), key: pki.read('admin.key') },
-  });
-  writeFileSync(adminKubeconfig(settings), content, { mode: 0o600 });
 }

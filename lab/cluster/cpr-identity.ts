@@ -1,13 +1,13 @@
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { stringify } from 'yaml';
 import { PermanentFailure } from '../host/wait.ts';
 import { sshConfigPath } from '../node/ssh.ts';
-import { addressOf, apiIntName, type LabSettings, LOGIN_USER, MASTERS } from '../settings.ts';
-import { type Api, apiUrl } from './api/client.ts';
+import { addressOf, type LabSettings, LOGIN_USER, MASTERS } from '../settings.ts';
+import { type Api, mintToken } from './api/client.ts';
 import type { ClusterPki } from './certificates/cluster-pki.ts';
-import { kubeconfig } from './node-files/kubeconfig.ts';
-import { snapshotSettings } from './snapshot-key.ts';
+import { hostKubeconfig, kubeconfig } from './node-files/kubeconfig.ts';
 
 /** The only identity that the runbooks use; its roles are in deploy/rbac. */
 const CPR_NAMESPACE = 'control-plane-recovery';
@@ -15,8 +15,6 @@ const CPR_ACCOUNT = 'cpr';
 export const CPR_USER = `system:serviceaccount:${CPR_NAMESPACE}:${CPR_ACCOUNT}`;
 
 const RBAC_DIR = join(import.meta.dirname, '../../deploy/rbac');
-/** Longer than the lifetime of any lab. */
-const TOKEN_SECONDS = 30 * 24 * 3600;
 
 export function inventoryPath(settings: LabSettings): string {
   return join(settings.dir, 'clusters.yaml');
@@ -32,9 +30,11 @@ export async function makeIdentity(
 ): Promise<void> {
   requireRbac(rbacDir);
   await kubectl(['apply', '-f', rbacDir]);
-  const token = await mintToken(api);
-  writeKubeconfig(settings, pki, token);
-  writeFileSync(inventoryPath(settings), inventory(settings, await snapshotSettings(settings)));
+  const token = await mintToken(api, CPR_NAMESPACE, CPR_ACCOUNT);
+  const kubeconfig = hostKubeconfig(settings, pki, CPR_ACCOUNT, { token });
+  mkdirSync(settings.dir, { recursive: true });
+  writeFileSync(join(settings.dir, 'cpr.kubeconfig'), kubeconfig, { mode: 0o600 });
+  writeFileSync(inventoryPath(settings), inventory(settings, await snapshotRecipient(settings)));
 }
 
 function requireRbac(dir: string): void {
@@ -42,31 +42,8 @@ function requireRbac(dir: string): void {
   throw new PermanentFailure(`${dir} has no manifests; expected the RBAC roles of the cpr service account.`);
 }
 
-async function mintToken(api: Api): Promise<string> {
-  const path = `/api/v1/namespaces/${CPR_NAMESPACE}/serviceaccounts/${CPR_ACCOUNT}/token`;
-  const body = {
-    apiVersion: 'authentication.k8s.io/v1',
-    kind: 'TokenRequest',
-    spec: { expirationSeconds: TOKEN_SECONDS },
-  };
-  const { status } = await api.send<{ status: { token: string } }>('POST', path, body);
-  return status.token;
-}
-
-function writeKubeconfig(settings: LabSettings, pki: ClusterPki, token: string): void {
-  const content = kubeconfig({
-    server: apiUrl(settings),
-    tlsServerName: apiIntName(settings),
-    ca: pki.read('kube-apiserver-server-ca.crt'),
-    user: CPR_ACCOUNT,
-    credential: { token },
-  });
-  mkdirSync(settings.dir, { recursive: true });
-  writeFileSync(join(settings.dir, 'cpr.kubeconfig'), content, { mode: 0o600 });
-}
-
 /** The lab's `clusters.yaml`, with short timeouts. */
-function inventory(settings: LabSettings, snapshots: Awaited<ReturnType<typeof snapshotSettings>>): string {
+function inventory(settings: LabSettings, recipient: string): string {
   const masters = MASTERS.map((node) => [node, { address: addressOf(settings, node) }] as const);
   return stringify(
     {
@@ -76,11 +53,21 @@ function inventory(settings: LabSettings, snapshots: Awaited<ReturnType<typeof s
           ssh: { user: LOGIN_USER, config: sshConfigPath(settings) },
           masters: Object.fromEntries(masters),
           approvals: 'open',
-          snapshots,
+          snapshots: { directory: join(settings.dir, 'snapshots'), recipient, keep: 5 },
           policy: { gateDeadline: '1h', reobserveEvery: '30s', soak: '5s' },
         },
       },
     },
     { lineWidth: 0 },
   );
+}
+
+/**
+ * The public key for the lab's encrypted snapshot copies, generated on first use. The private key is stored next to
+ * them, which is unsafe in production, and is deleted with the lab.
+ */
+async function snapshotRecipient(settings: LabSettings): Promise<string> {
+  const file = join(settings.dir, 'snapshots.identity');
+  if (!existsSync(file)) writeFileSync(file, `${await generateX25519Identity()}\n`, { mode: 0o600 });
+  return identityToRecipient(readFileSync(file, 'utf8').trim());
 }

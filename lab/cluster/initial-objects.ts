@@ -52,7 +52,7 @@ export function clusterObjects(): string {
   return objects.map((object) => `---\n${stringify(object)}`).join('');
 }
 
-function binding(name: string, role: string, subject: Record<string, string>): unknown {
+export function binding(name: string, role: string, subject: Record<string, string>): object {
   return {
     apiVersion: `${RBAC}/v1`,
     kind: 'ClusterRoleBinding',

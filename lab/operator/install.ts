@@ -1,5 +1,6 @@
 import { sleepUnlessAborted } from '../../lib/wait.ts';
-import { type Api, create } from '../cluster/api/client.ts';
+import { type Api, create, mintToken } from '../cluster/api/client.ts';
+import { binding } from '../cluster/initial-objects.ts';
 import { messageOf } from '../host/message.ts';
 import { MASTERS } from '../settings.ts';
 import { NAMESPACE } from './objects.ts';
@@ -8,8 +9,6 @@ import { operatorDeployment } from './pods/operator-pod.ts';
 
 export const OPERATOR_NAMESPACE = 'openshift-etcd-operator';
 const OPERATOR_ACCOUNT = 'etcd-operator';
-const TOKEN_SECONDS = 30 * 24 * 3600;
-const RBAC = 'rbac.authorization.k8s.io';
 
 /**
  * Creates the operator's service account (cluster-admin, as in OpenShift), its deployment, its pods' service accounts
@@ -33,15 +32,12 @@ export async function makeOperatorObjects(
 }
 
 async function makeOnce(api: Api, image: string): Promise<string> {
-  const own = accounts(OPERATOR_NAMESPACE);
-  await create(api, own, { metadata: { name: OPERATOR_ACCOUNT } });
+  await create(api, accounts(OPERATOR_NAMESPACE), { metadata: { name: OPERATOR_ACCOUNT } });
   for (const name of ['installer-sa', 'guard-sa'])
     await create(api, accounts(NAMESPACE), { metadata: { name } });
-  await create(api, `/apis/${RBAC}/v1/clusterrolebindings`, {
-    metadata: { name: 'system:openshift:operator:etcd-operator' },
-    roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: 'cluster-admin' },
-    subjects: [{ kind: 'ServiceAccount', name: OPERATOR_ACCOUNT, namespace: OPERATOR_NAMESPACE }],
-  });
+  const account = { kind: 'ServiceAccount', name: OPERATOR_ACCOUNT, namespace: OPERATOR_NAMESPACE };
+  const admin = binding('system:openshift:operator:etcd-operator', 'cluster-admin', account);
+  await create(api, '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', admin);
   await create(
     api,
     `/apis/apps/v1/namespaces/${OPERATOR_NAMESPACE}/deployments`,
@@ -49,16 +45,7 @@ async function makeOnce(api: Api, image: string): Promise<string> {
   );
   const budgets = `/apis/policy/v1/namespaces/${NAMESPACE}/poddisruptionbudgets`;
   await create(api, budgets, guardBudget(MASTERS.length));
-  const { status } = await api.send<{ status: { token: string } }>(
-    'POST',
-    `${own}/${OPERATOR_ACCOUNT}/token`,
-    {
-      apiVersion: 'authentication.k8s.io/v1',
-      kind: 'TokenRequest',
-      spec: { expirationSeconds: TOKEN_SECONDS },
-    },
-  );
-  return status.token;
+  return mintToken(api, OPERATOR_NAMESPACE, OPERATOR_ACCOUNT);
 }
 
 function accounts(namespace: string): string {

@@ -1,18 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Api, ApiError, create } from '../cluster/api/client.ts';
+import type { Metadata } from '../cluster/api/objects.ts';
 import type { Content } from './rules/revisions.ts';
 
 export const NAMESPACE = 'openshift-etcd';
+export const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
 /** A ConfigMap or a Secret; a Secret's values are in base64. */
 export interface DataObject {
-  metadata: {
-    name: string;
-    uid?: string;
-    resourceVersion?: string;
-    annotations?: Record<string, string>;
-    labels?: Record<string, string>;
-  };
+  metadata: Metadata;
   type?: string;
   data?: Content;
 }
@@ -32,14 +28,10 @@ export function pathOf(kind: DataKind, name = ''): string {
   return `/api/v1/namespaces/${NAMESPACE}/${kind}s${name && `/${name}`}`;
 }
 
-/** Creates the object or replaces its content, and returns true if it wrote. `before` is the last version read. */
-export async function apply(
-  api: Api,
-  before: DataObject | undefined,
-  desired: DesiredObject,
-): Promise<boolean> {
+/** Creates the object or replaces its content. `before` is the last version read. */
+export async function apply(api: Api, before: DataObject | undefined, desired: DesiredObject): Promise<void> {
   const { kind, name, data, annotations, labels, type } = desired;
-  if (before && isCurrent(before, desired)) return false;
+  if (before && isCurrent(before, desired)) return;
   const metadata = {
     ...before?.metadata,
     name,
@@ -51,7 +43,6 @@ export async function apply(
   // Sends the resourceVersion of `before`, so that a newer change is not overwritten.
   if (before) await api.send('PUT', pathOf(kind, name), body);
   else await create(api, pathOf(kind), body);
-  return true;
 }
 
 const KINDS = { configmap: 'ConfigMap', secret: 'Secret' } as const;

@@ -1,37 +1,7 @@
 import { MIRROR } from '../cluster/api/health.ts';
+import type { ContainerStatus, PodObject } from '../cluster/api/objects.ts';
 import { goTime } from './rules/conditions.ts';
 import type { Operand } from './rules/types.ts';
-
-export interface PodObject {
-  metadata: {
-    name: string;
-    uid: string;
-    labels?: Record<string, string>;
-    annotations?: Record<string, string>;
-    deletionTimestamp?: string;
-    creationTimestamp: string;
-  };
-  spec: {
-    nodeName?: string;
-    containers?: { readinessProbe?: { httpGet?: { host?: string } } }[];
-  };
-  status?: {
-    phase?: string;
-    podIP?: string;
-    startTime?: string;
-    containerStatuses?: ContainerStatus[];
-  };
-}
-
-interface ContainerStatus {
-  name: string;
-  ready: boolean;
-  state?: {
-    running?: { startedAt?: string };
-    waiting?: { reason?: string; message?: string };
-    terminated?: { reason?: string; message?: string; exitCode: number; finishedAt?: string };
-  };
-}
 
 /** The operator reports nothing during the init container phase, even if an init container fails. */
 const STARTING = ['PodInitializing', 'ContainerCreating'];

@@ -1,5 +1,5 @@
 import type { Api } from '../cluster/api/client.ts';
-import type { ClusterPki } from '../cluster/certificates/cluster-pki.ts';
+import { type ClusterPki, pairOf } from '../cluster/certificates/cluster-pki.ts';
 import type { ControlPlaneImages } from '../cluster/static-pods/pod.ts';
 import { messageOf } from '../host/message.ts';
 import type { Delays } from '../platform/delays.ts';
@@ -55,25 +55,22 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   const { signal, log } = options;
   const state: State = { view: undefined, members: undefined };
   const operator = open(options, state);
-  const view = () => state.view;
   log(`operator ${operator.profile.name} started, revision ${operator.ownStatus.latest()}`);
   const run = (name: string, everyMs: number, work: () => Promise<void>) =>
     repeat(work, { everyMs, signal, log: (text) => log(`${name}: ${text}`) });
+  const runWithView = (name: string, work: (view: View) => Promise<void>) =>
+    run(name, MEMBERS_MS, async () => {
+      if (state.view && state.view.etcd.spec?.managementState !== 'Unmanaged') await work(state.view);
+    });
   await Promise.all([
     run('view', CYCLE_MS, () => cycle(operator, state)),
-    run(
-      'members',
-      MEMBERS_MS,
-      withView(view, () => listMembers(operator, state)),
-    ),
+    runWithView('members', async () => {
+      state.members = await operator.etcd.members().catch(messageOf);
+    }),
     operator.cache.run(signal, () => state.view !== undefined),
-    run('ClusterMemberController', MEMBERS_MS, withView(view, memberController(operator))),
-    run('ClusterMemberRemovalController', MEMBERS_MS, withView(view, removalController(operator))),
+    runWithView('ClusterMemberController', memberController(operator)),
+    runWithView('ClusterMemberRemovalController', removalController(operator)),
   ]);
-}
-
-async function listMembers({ etcd }: Operator, state: State): Promise<void> {
-  state.members = await etcd.members().catch(messageOf);
 }
 
 interface State {
@@ -83,11 +80,7 @@ interface State {
 
 function open(options: OperatorOptions, state: State): Operator {
   const { api, pki, profile, resource, log } = options;
-  const credential = {
-    ca: pki.read('etcd-signer.crt'),
-    cert: pki.read('etcd-client.crt'),
-    key: pki.read('etcd-client.key'),
-  };
+  const credential = { ca: pki.read('etcd-signer.crt'), ...pairOf(pki, 'etcd-client') };
   const etcd = openEtcd(credential, () => clientUrls(state.view));
   return {
     ...options,
@@ -119,11 +112,4 @@ function clientUrls(view: View | undefined): string[] {
   const endpoints = Object.values(view?.object('configmap', 'etcd-endpoints')?.data ?? {});
   const addresses = new Set([...endpoints, ...(view?.masters ?? []).map(({ address }) => address)]);
   return [...addresses].map((address) => `https://${address}:2379`);
-}
-
-function withView(view: () => View | undefined, work: (view: View) => Promise<void>): () => Promise<void> {
-  return async () => {
-    const now = view();
-    if (now && now.etcd.spec?.managementState !== 'Unmanaged') await work(now);
-  };
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { openApi } from '../cluster/api/client.ts';
+import { SERVER_CA } from '../cluster/certificates/cluster-pki.ts';
 import { type Lab, type LabState, stateFile } from '../handle.ts';
 import { readDelays } from '../platform/delays.ts';
 import { makeOperatorObjects } from './install.ts';
@@ -25,7 +26,7 @@ export async function runEtcdOperator({ lab, profile, signal, write }: EtcdOpera
   const { foundations } = JSON.parse(readFileSync(stateFile(settings), 'utf8')) as LabState;
   const token = await makeOperatorObjects(lab.api, foundations.etcdImage, log, signal);
   if (token === undefined) return;
-  const api = openApi(settings, pki.read('kube-apiserver-server-ca.crt'), { token });
+  const api = openApi(settings, pki.read(SERVER_CA), { token });
   const resource = await api.get<EtcdResource>(ETCD);
   const leadership = new AbortController();
   const operator = runOperator({

@@ -1,7 +1,8 @@
-import type { Api } from '../cluster/api/client.ts';
-import { MACHINES } from '../platform/machines.ts';
-import { type DataKind, type DataObject, getIfAny, NAMESPACE, pathOf } from './objects.ts';
-import { operandOf, type PodObject } from './operand.ts';
+import { type Api, listOf } from '../cluster/api/client.ts';
+import { internalAddresses, type NodeObject, type PodObject } from '../cluster/api/objects.ts';
+import { type MachineObject, MACHINES } from '../platform/machines.ts';
+import { type DataKind, type DataObject, getIfAny, pathOf, PODS } from './objects.ts';
+import { operandOf } from './operand.ts';
 import { ETCD, type EtcdResource } from './own-status.ts';
 import type { Machine, Master, Operand } from './rules/types.ts';
 
@@ -22,51 +23,27 @@ export interface View {
   events: string;
 }
 
-interface List<T> {
-  items: T[];
-}
-
-export interface NodeObject {
-  metadata: { name: string; resourceVersion: string };
-  status: {
-    addresses?: { type: string; address: string }[];
-    conditions?: {
-      type: string;
-      status: string;
-      reason: string;
-      message: string;
-      lastTransitionTime: string;
-    }[];
-  };
-}
-
-interface MachineObject {
-  metadata: { name: string; resourceVersion: string; deletionTimestamp?: string };
-  spec?: { lifecycleHooks?: { preDrain?: { name: string; owner: string }[] } };
-  status?: { phase?: string; addresses?: { type: string; address: string }[] };
-}
-
 /** Fails if any read fails, so that no decision is based on an incomplete view. */
 export async function readView(api: Api): Promise<View> {
   const [etcd, nodes, machines, pods, configMaps, secrets] = await Promise.all([
     api.get<EtcdResource>(ETCD),
-    api.get<List<NodeObject>>(MASTERS),
-    getIfAny<List<MachineObject>>(api, MACHINES),
-    api.get<List<PodObject>>(`/api/v1/namespaces/${NAMESPACE}/pods`),
-    api.get<List<DataObject>>(pathOf('configmap')),
-    api.get<List<DataObject>>(pathOf('secret')),
+    listOf<NodeObject>(api, MASTERS),
+    getIfAny<{ items: MachineObject[] }>(api, MACHINES),
+    listOf<PodObject>(api, PODS),
+    listOf<DataObject>(api, pathOf('configmap')),
+    listOf<DataObject>(api, pathOf('secret')),
   ]);
-  const objects = { configmap: byName(configMaps.items), secret: byName(secrets.items) };
-  const watched = [...nodes.items, ...(machines?.items ?? []), ...configMaps.items];
-  const masters = nodes.items.map(masterOf).toSorted((a, b) => a.name.localeCompare(b.name));
+  const objects = { configmap: byName(configMaps), secret: byName(secrets) };
+  const watched = [...nodes, ...(machines?.items ?? []), ...configMaps];
+  const masters = nodes.map(masterOf).toSorted((a, b) => a.name.localeCompare(b.name));
   return {
     etcd,
     masters,
     machines: machines?.items.some(({ status }) => status?.phase === 'Running')
       ? machines.items.map(machineOf)
       : undefined,
-    pods: pods.items,
-    operands: pods.items.map(operandOf).filter((operand) => operand !== undefined),
+    pods,
+    operands: pods.map(operandOf).filter((operand) => operand !== undefined),
     object: (kind, name) => objects[kind].get(name),
     names: (kind) => [...objects[kind].keys()],
     events: watched.map(({ metadata }) => `${metadata.name}@${metadata.resourceVersion}`).join(' '),
@@ -78,10 +55,10 @@ function byName(items: readonly DataObject[]): Map<string, DataObject> {
 }
 
 export function masterOf({ metadata, status }: NodeObject): Master {
-  const ready = status.conditions?.find(({ type }) => type === 'Ready');
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   return {
     name: metadata.name,
-    address: internalAddresses(status.addresses)[0] ?? '',
+    address: internalAddresses(status?.addresses)[0] ?? '',
     ready: ready?.status === 'True',
     since: ready?.lastTransitionTime ?? '',
     reason: ready?.reason ?? '',
@@ -99,8 +76,4 @@ function machineOf({ metadata, spec, status }: MachineObject): Machine {
       ({ name, owner }) => name === 'EtcdQuorumOperator' && owner === 'clusteroperator/etcd',
     ),
   };
-}
-
-function internalAddresses(addresses: { type: string; address: string }[] = []): string[] {
-  return addresses.filter(({ type }) => type === 'InternalIP').map(({ address }) => address);
 }

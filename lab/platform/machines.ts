@@ -1,27 +1,19 @@
-import type { Api } from '../cluster/api/client.ts';
+import { type Api, listOf } from '../cluster/api/client.ts';
+import type { Address, Metadata, NodeObject } from '../cluster/api/objects.ts';
 import { readDelays } from './delays.ts';
 import type { Loop } from './loops.ts';
 
 export const MACHINE_NAMESPACE = 'openshift-machine-api';
 export const MACHINES = `/apis/machine.openshift.io/v1beta1/namespaces/${MACHINE_NAMESPACE}/machines`;
 
-interface Address {
-  type: string;
-  address: string;
-}
-
-interface NodeObject {
-  metadata: { name: string };
-  status?: { addresses?: Address[] };
-}
-
 export interface MachineObject {
-  metadata: { name: string; deletionTimestamp?: string };
-  status?: { addresses?: Address[]; nodeRef?: { name: string } };
+  metadata: Metadata;
+  spec?: { lifecycleHooks?: { preDrain?: { name: string; owner: string }[] } };
+  status?: { phase?: string; addresses?: Address[]; nodeRef?: { name: string } };
 }
 
 export async function listMachines(api: Api): Promise<MachineObject[]> {
-  return (await api.get<{ items: MachineObject[] }>(MACHINES)).items;
+  return listOf(api, MACHINES);
 }
 
 /**
@@ -35,7 +27,10 @@ export function machineStatusFollower(): Loop {
     name: 'machine-status',
     everyMs: 1000,
     async step({ lab, now, log }) {
-      const [machines, nodes] = await Promise.all([listMachines(lab.api), listNodes(lab.api)]);
+      const [machines, nodes] = await Promise.all([
+        listMachines(lab.api),
+        listOf<NodeObject>(lab.api, '/api/v1/nodes'),
+      ]);
       const delay = readDelays(lab.settings).machineFollowsAfterSeconds;
       for (const machine of machines) {
         const { name } = machine.metadata;
@@ -53,10 +48,6 @@ export function machineStatusFollower(): Loop {
       }
     },
   };
-}
-
-async function listNodes(api: Api): Promise<NodeObject[]> {
-  return (await api.get<{ items: NodeObject[] }>('/api/v1/nodes')).items;
 }
 
 /** The node's addresses if they differ from the Machine's. Undefined if they match or the node has none. */

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Api } from '../cluster/api/client.ts';
+import { type Api, listOf } from '../cluster/api/client.ts';
 import { type MirrorPod, mirrorPods } from '../cluster/api/health.ts';
+import type { NodeObject } from '../cluster/api/objects.ts';
 import { clusterOperatorConditions } from '../operator/rules/cluster-operator.ts';
 import { guardCondition, nodesCondition, seconds, withCondition } from '../operator/rules/conditions.ts';
 import type { Condition, Master, ReportedCondition } from '../operator/rules/types.ts';
-import { masterOf, MASTERS, type NodeObject } from '../operator/view.ts';
+import { masterOf, MASTERS } from '../operator/view.ts';
 import type { Loop } from './loops.ts';
 import { CLUSTER_OPERATORS } from './objects/cluster.ts';
 import { operatorObjects, OTHER_STATIC_POD_OPERATORS } from './objects/operators.ts';
@@ -21,11 +22,8 @@ export function staticPodOperatorsFollower(): Loop {
     name: 'static-pod-operators',
     everyMs: 5000,
     async step({ lab: { api }, now }) {
-      const [{ items }, pods] = await Promise.all([
-        api.get<{ items: NodeObject[] }>(MASTERS),
-        mirrorPods(api),
-      ]);
-      const masters = items.map(masterOf);
+      const [nodes, pods] = await Promise.all([listOf<NodeObject>(api, MASTERS), mirrorPods(api)]);
+      const masters = nodes.map(masterOf);
       for (const operator of OTHER_STATIC_POD_OPERATORS) {
         const operands = pods.filter(({ namespace }) => namespace === operator.namespace);
         const own = await report(

@@ -1,4 +1,4 @@
-import { type Api, create, remove } from '../cluster/api/client.ts';
+import { type Api, create, listOf, remove } from '../cluster/api/client.ts';
 import { seconds } from '../operator/rules/conditions.ts';
 import type { Loop } from './loops.ts';
 
@@ -41,10 +41,10 @@ export function workerLeases(): Loop {
     name: 'workers',
     everyMs: 10_000,
     async step({ lab: { api }, now }) {
-      const { items } = await api.get<{ items: { metadata: { name: string } }[] }>(
+      for (const { metadata } of await listOf(
+        api,
         `${NODES}?labelSelector=${encodeURIComponent(FAKE_NODE_LABEL)}`,
-      );
-      for (const { metadata } of items) {
+      )) {
         const { name } = metadata;
         // Lease timestamps have microsecond precision.
         const renewTime = now.toISOString().replace('Z', '000Z');

@@ -1,7 +1,7 @@
 import { type Agent, request } from 'node:https';
 import { retry } from '../../../lib/wait.ts';
 import { addressOf, apiIntName, INFRA, type LabSettings } from '../../settings.ts';
-import type { ClusterPki } from '../certificates/cluster-pki.ts';
+import type { Metadata } from './objects.ts';
 
 /** A minimal API client, so that the lab does not depend on the client under test. */
 export interface Api {
@@ -20,14 +20,6 @@ export class ApiError extends Error {
 
 export function apiUrl(settings: LabSettings): string {
   return `https://${addressOf(settings, INFRA)}:6443`;
-}
-
-/** Connects as system:admin through the API endpoint. */
-export function adminApi(settings: LabSettings, pki: ClusterPki): Api {
-  return openApi(settings, pki.read('kube-apiserver-server-ca.crt'), {
-    cert: pki.read('admin.crt'),
-    key: pki.read('admin.key'),
-  });
 }
 
 export type ApiCredential = { cert: string; key: string } | { token: string };
@@ -90,6 +82,10 @@ export async function untilReady<T>(
   });
 }
 
+export async function listOf<T = { metadata: Metadata }>(api: Api, path: string): Promise<T[]> {
+  return (await api.get<{ items: T[] }>(path)).items;
+}
+
 /** Creates an object unless it already exists. */
 export async function create(api: Api, path: string, body: object): Promise<void> {
   await api.send('POST', path, body).catch(unlessStatus(409));
@@ -98,6 +94,16 @@ export async function create(api: Api, path: string, body: object): Promise<void
 /** Deletes an object if it exists. */
 export async function remove(api: Api, path: string): Promise<void> {
   await api.send('DELETE', path).catch(unlessStatus(404));
+}
+
+/** Longer than the lifetime of any lab. */
+const TOKEN_SECONDS = 30 * 24 * 3600;
+
+export async function mintToken(api: Api, namespace: string, account: string): Promise<string> {
+  const path = `/api/v1/namespaces/${namespace}/serviceaccounts/${account}/token`;
+  const spec = { expirationSeconds: TOKEN_SECONDS };
+  const body = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec };
+  return (await api.send<{ status: { token: string } }>('POST', path, body)).status.token;
 }
 
 /** Treats this HTTP status as success. */

@@ -1,19 +1,6 @@
 import type { Lab } from '../../handle.ts';
-import type { Api } from './client.ts';
-
-interface Condition {
-  type: string;
-  status: string;
-}
-
-interface ApiObject {
-  metadata: { name: string; namespace?: string; annotations?: Record<string, string> };
-  spec: { nodeName?: string };
-  status?: {
-    conditions?: Condition[];
-    containerStatuses?: { state?: { waiting?: { reason?: string } } }[];
-  };
-}
+import { type Api, listOf } from './client.ts';
+import { isReady, type NodeObject, type PodObject } from './objects.ts';
 
 /** Annotation of a mirror pod with the hash of its manifest. */
 export const MIRROR = 'kubernetes.io/config.mirror';
@@ -31,8 +18,7 @@ export interface MirrorPod {
 }
 
 export async function mirrorPods(api: Api): Promise<MirrorPod[]> {
-  const { items } = await api.get<{ items: ApiObject[] }>('/api/v1/pods');
-  return items
+  return (await listOf<PodObject>(api, '/api/v1/pods'))
     .filter(({ metadata }) => metadata.annotations?.[MIRROR] !== undefined)
     .map((pod) => ({
       name: pod.metadata.name,
@@ -52,8 +38,8 @@ export async function notReady(api: Api, nodes: readonly string[]): Promise<true
 }
 
 export async function readyNodes(api: Api): Promise<string[]> {
-  const { items } = await api.get<{ items: ApiObject[] }>('/api/v1/nodes');
-  return items.filter(isReady).map(({ metadata }) => metadata.name);
+  const nodes = await listOf<NodeObject>(api, '/api/v1/nodes');
+  return nodes.filter(isReady).map(({ metadata }) => metadata.name);
 }
 
 /** True if `count` mirror pods are Ready, in the cluster or on `node`. `isHealthy` defines what counts as Ready. */
@@ -74,12 +60,6 @@ export async function unreachableKubelets(lab: Lab): Promise<true | string> {
   return true;
 }
 
-function isCrashLooping({ status }: ApiObject): boolean {
+function isCrashLooping({ status }: PodObject): boolean {
   return (status?.containerStatuses ?? []).some(({ state }) => state?.waiting?.reason === 'CrashLoopBackOff');
-}
-
-function isReady({ status }: ApiObject): boolean {
-  return (status?.conditions ?? []).some(
-    (condition) => condition.type === 'Ready' && condition.status === 'True',
-  );
 }

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Pkcs10CertificateRequest } from '@peculiar/x509';
 import { MASTERS, WORKER } from '../../settings.ts';
 import { BOOTSTRAPPER_USER } from '../certificates/cluster-pki.ts';
-import type { Api } from './client.ts';
+import { type Api, listOf } from './client.ts';
 
 export const CSRS = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 export const CLIENT_SIGNER = 'kubernetes.io/kube-apiserver-client-kubelet';
@@ -25,20 +25,12 @@ export interface Csr {
 interface CsrObject {
   metadata: { name: string; uid: string; creationTimestamp: string };
   spec: { signerName: string; username: string; request: string };
-  status?: { conditions?: Condition[]; certificate?: string };
-}
-
-interface Condition {
-  type: string;
-  status: string;
-  reason: string;
-  message: string;
+  status?: { conditions?: object[]; certificate?: string };
 }
 
 /** All CSRs in the cluster, newest first. */
 export async function listCsrs(api: Api): Promise<Csr[]> {
-  const { items } = await api.get<{ items: CsrObject[] }>(CSRS);
-  return items
+  return (await listOf<CsrObject>(api, CSRS))
     .map(readCsr)
     .toSorted((a, b) => b.createdAt.localeCompare(a.createdAt) || b.name.localeCompare(a.name));
 }
@@ -70,7 +62,7 @@ export async function approvePending(api: Api, scope: ApprovalScope): Promise<st
 
 /** Approves a CSR unconditionally. */
 export async function approve(api: Api, { object }: Csr): Promise<void> {
-  const condition: Condition = {
+  const condition = {
     type: 'Approved',
     status: 'True',
     reason: 'LabApprove',

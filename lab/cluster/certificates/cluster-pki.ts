@@ -1,14 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { addressOf, apiIntName, type LabSettings, MASTERS } from '../../settings.ts';
-import {
-  issue,
-  type KeyPair,
-  makeServiceAccountKey,
-  makeSigner,
-  type Request,
-  type Signer,
-} from './issue.ts';
+import { issue, type KeyPair, loadSigner, makeServiceAccountKey, makeSigner, type Request } from './issue.ts';
 
 /** The API has the first address in this range. */
 export const SERVICE_NETWORK = '172.30.0.0/16';
@@ -61,6 +55,13 @@ export interface ClusterPki {
   read(file: string): string;
 }
 
+/** The CAs of the API servers' serving certificates. */
+export const SERVER_CA = 'kube-apiserver-server-ca.crt';
+
+export function pairOf(pki: ClusterPki, name: string): KeyPair {
+  return { cert: pki.read(`${name}.crt`), key: pki.read(`${name}.key`) };
+}
+
 export function openPki(settings: LabSettings): ClusterPki {
   return { read: (file) => readFileSync(join(pkiDir(settings), file), 'utf8') };
 }
@@ -75,30 +76,19 @@ export async function makePki(settings: LabSettings): Promise<ClusterPki> {
     put(`${name}.key`, pair.key);
   };
   if (existsSync(join(dir, 'complete'))) return openPki(settings);
-  const signers = await makeSigners();
-  for (const [name, signer] of signers) putPair(name, signer);
+  const pki = openPki(settings);
+  for (const name of SIGNERS) putPair(name, await makeSigner(name, name.startsWith('etcd-') ? 'RSA' : 'EC'));
   for (const [name, members] of Object.entries(BUNDLES)) {
-    put(`${name}.crt`, members.map((member) => signerOf(signers, member).cert).join(''));
+    put(`${name}.crt`, members.map((member) => pki.read(`${member}.crt`)).join(''));
   }
   for (const [name, [signer, request]] of Object.entries(leaves(settings))) {
-    putPair(name, await issue(signerOf(signers, signer), request));
+    putPair(name, await issue(await loadSigner(pairOf(pki, signer)), request));
   }
   const { publicKey, privateKey } = makeServiceAccountKey();
   put('service-account.pub', publicKey);
   put('service-account.key', privateKey);
   put('complete', '');
-  return openPki(settings);
-}
-
-async function makeSigners(): Promise<Map<SignerName, Signer>> {
-  const make = (name: SignerName) => makeSigner(name, name.startsWith('etcd-') ? 'RSA' : 'EC');
-  return new Map(await Promise.all(SIGNERS.map(async (name) => [name, await make(name)] as const)));
-}
-
-function signerOf(signers: ReadonlyMap<SignerName, Signer>, name: SignerName): Signer {
-  const signer = signers.get(name);
-  if (!signer) throw new Error(`Unknown signer ${name}.`);
-  return signer;
+  return pki;
 }
 
 type Leaves = Record<string, [SignerName, Request]>;
@@ -161,19 +151,23 @@ function client(commonName: string, ...organizations: string[]): Request {
 }
 
 function etcdOf(node: string, address: string): Leaves {
-  const request = (commonName: string, organization: string): Request => ({
-    commonName,
-    organizations: [organization],
-    use: ['server', 'client'],
-    dnsNames: ['localhost', node, 'etcd.openshift-etcd.svc'],
-    addresses: [address, '127.0.0.1'],
-  });
+  const names = ['localhost', node, 'etcd.openshift-etcd.svc', address, '127.0.0.1'];
   return {
-    [`etcd-peer-${node}`]: ['etcd-signer', request('system:etcd-peer:etcd-client', 'system:etcd-peers')],
-    [`etcd-serving-${node}`]: [
-      'etcd-signer',
-      request('system:etcd-server:etcd-client', 'system:etcd-servers'),
-    ],
+    [`etcd-peer-${node}`]: ['etcd-signer', etcdRequest('etcd-peer', names)],
+    [`etcd-serving-${node}`]: ['etcd-signer', etcdRequest('etcd-serving', names)],
+  };
+}
+
+const ETCD_ROLES = { 'etcd-peer': 'peer', 'etcd-serving': 'server', 'etcd-serving-metrics': 'metric' };
+
+/** One of an etcd member's certificates, for these DNS names and addresses. */
+export function etcdRequest(kind: keyof typeof ETCD_ROLES, names: readonly string[]): Request {
+  return {
+    commonName: `system:etcd-${ETCD_ROLES[kind]}:etcd-client`,
+    organizations: [`system:etcd-${ETCD_ROLES[kind]}s`],
+    use: ['server', 'client'],
+    dnsNames: names.filter((name) => !isIP(name)),
+    addresses: names.filter((name) => isIP(name)),
   };
 }
 

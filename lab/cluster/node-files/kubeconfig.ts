@@ -1,13 +1,16 @@
 import { stringify } from 'yaml';
+import { apiIntName, type LabSettings } from '../../settings.ts';
+import { type ApiCredential, apiUrl } from '../api/client.ts';
+import { type ClusterPki, SERVER_CA } from '../certificates/cluster-pki.ts';
 
 export interface KubeconfigParts {
   server: string;
   /** PEM. */
   ca: string;
   user: string;
-  credential: { cert: string; key: string } | { token: string };
+  credential: ApiCredential;
   /** For a server address that is not in the server's certificate. */
-  tlsServerName?: string;
+  tlsServerName?: string | undefined;
 }
 
 export function kubeconfig({ server, ca, user, credential, tlsServerName }: KubeconfigParts): string {
@@ -33,11 +36,22 @@ export function kubeconfig({ server, ca, user, credential, tlsServerName }: Kube
   );
 }
 
+/** For use on the host, where the endpoint's name does not resolve. */
+export function hostKubeconfig(
+  settings: LabSettings,
+  pki: ClusterPki,
+  user: string,
+  credential: ApiCredential,
+): string {
+  const endpoint = { server: apiUrl(settings), tlsServerName: apiIntName(settings) };
+  return kubeconfig({ ...endpoint, ca: pki.read(SERVER_CA), user, credential });
+}
+
 /**
  * Never combine a token with a client certificate: the token would be silently ignored, and a test of its permissions
  * would show the certificate's.
  */
-function userOf(credential: KubeconfigParts['credential']): Record<string, string> {
+function userOf(credential: ApiCredential): Record<string, string> {
   if ('token' in credential) return { token: credential.token };
   return {
     'client-certificate-data': base64(credential.cert),
@@ -45,6 +59,6 @@ function userOf(credential: KubeconfigParts['credential']): Record<string, strin
   };
 }
 
-function base64(text: string): string {
+export function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }

@@ -14,17 +14,16 @@ import {
   WORKER,
 } from '../../settings.ts';
 import { auditPolicy } from '../api/audit-log.ts';
-import type { ClusterPki } from '../certificates/cluster-pki.ts';
+import { type ClusterPki, pairOf, SERVER_CA } from '../certificates/cluster-pki.ts';
 import { ETCD_SCRIPTS } from '../static-pods/etcd.ts';
 import { AUDIT_POLICY, SERVING_CERTIFICATES } from '../static-pods/kube-apiserver.ts';
 import { staticPods } from '../static-pods/manifests.ts';
 import type { ManifestInput } from '../static-pods/pod.ts';
-import { kubeconfig } from './kubeconfig.ts';
+import { kubeconfig, type KubeconfigParts } from './kubeconfig.ts';
 import { IMAGES_UNIT, kubeletConfig, kubeletUnit } from './kubelet.ts';
 import { endpointFiles } from './load-balancer.ts';
 import * as paths from './paths.ts';
 
-const SERVER_CA = 'kube-apiserver-server-ca.crt';
 const WANTS = 'etc/systemd/system/multi-user.target.wants';
 
 /** All files on a node's disk before its first boot. */
@@ -118,9 +117,8 @@ function etcdFiles(pki: ClusterPki): NodeFile[] {
 function kubeconfigFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
   const internal = internalUrl(settings);
   const admin = (server: string, tlsServerName?: string) =>
-    kubeconfigOf(pki, { user: 'system:admin', certificate: 'node-system-admin', server, tlsServerName });
-  const component = (name: string) =>
-    kubeconfigOf(pki, { user: `system:${name}`, certificate: name, server: internal });
+    kubeconfigOf(pki, 'node-system-admin', { user: 'system:admin', server, tlsServerName });
+  const component = (name: string) => kubeconfigOf(pki, name, { user: `system:${name}`, server: internal });
   return [
     secret(`${paths.NODE_KUBECONFIGS}/localhost.kubeconfig`, admin('https://localhost:6443')),
     secret(
@@ -144,25 +142,16 @@ function kubeconfigFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
 /** The bootstrap kubeconfig, which a kubelet uses to request its first certificate. */
 function bootstrapFile(settings: LabSettings, pki: ClusterPki): NodeFile {
   const server = internalUrl(settings);
-  const content = kubeconfigOf(pki, { user: 'kubelet', certificate: 'node-bootstrapper', server });
+  const content = kubeconfigOf(pki, 'node-bootstrapper', { user: 'kubelet', server });
   return secret(paths.BOOTSTRAP_KUBECONFIG, content);
 }
 
-interface Access {
-  user: string;
-  certificate: string;
-  server: string;
-  tlsServerName?: string | undefined;
-}
-
-function kubeconfigOf(pki: ClusterPki, { user, certificate, server, tlsServerName }: Access): string {
-  return kubeconfig({
-    server,
-    user,
-    ca: pki.read(SERVER_CA),
-    credential: { cert: pki.read(`${certificate}.crt`), key: pki.read(`${certificate}.key`) },
-    ...(tlsServerName === undefined ? {} : { tlsServerName }),
-  });
+function kubeconfigOf(
+  pki: ClusterPki,
+  certificate: string,
+  access: Omit<KubeconfigParts, 'ca' | 'credential'>,
+): string {
+  return kubeconfig({ ...access, ca: pki.read(SERVER_CA), credential: pairOf(pki, certificate) });
 }
 
 function internalUrl(settings: LabSettings): string {

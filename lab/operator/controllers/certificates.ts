@@ -1,11 +1,7 @@
 import { X509Certificate } from '@peculiar/x509';
-import {
-  issue,
-  type KeyPair,
-  loadSigner,
-  type Request,
-  type Signer,
-} from '../../cluster/certificates/issue.ts';
+import { etcdRequest } from '../../cluster/certificates/cluster-pki.ts';
+import { issue, type KeyPair, loadSigner, type Signer } from '../../cluster/certificates/issue.ts';
+import { base64 } from '../../cluster/node-files/kubeconfig.ts';
 import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply, type DataObject } from '../objects.ts';
 import {
@@ -25,13 +21,6 @@ import type { View } from '../view.ts';
 const TYPE = 'EtcdCertSignerControllerDegraded';
 const SOURCE = 'etcd-cert-signer-controller';
 type Kind = (typeof NODE_CERTIFICATES)[number];
-
-/** CN and O of each certificate. */
-const SUBJECTS: Record<Kind, [string, string]> = {
-  'etcd-peer': ['system:etcd-peer:etcd-client', 'system:etcd-peers'],
-  'etcd-serving': ['system:etcd-server:etcd-client', 'system:etcd-servers'],
-  'etcd-serving-metrics': ['system:etcd-metric:etcd-client', 'system:etcd-metrics'],
-};
 
 /**
  * EtcdCertSignerController: three secrets per node, and their copies in `etcd-all-certs`, which the pods use. Newer
@@ -135,13 +124,13 @@ async function writeCertificate(
   signer: Signer,
 ): Promise<void> {
   const hostnames = hostnamesOf(address);
-  const pair = await issue(signer, requestOf(kind, hostnames));
+  const pair = await issue(signer, etcdRequest(kind, hostnames));
   const { notBefore, notAfter } = new X509Certificate(pair.cert);
   await apply(api, before, {
     kind: 'secret',
     name: `${kind}-${name}`,
     type: 'kubernetes.io/tls',
-    data: { 'tls.crt': encode(pair.cert), 'tls.key': encode(pair.key) },
+    data: { 'tls.crt': base64(pair.cert), 'tls.key': base64(pair.key) },
     labels: { 'auth.openshift.io/managed-certificate-type': 'target' },
     annotations: {
       [HOSTNAMES]: hostnames.join(','),
@@ -151,21 +140,6 @@ async function writeCertificate(
       'openshift.io/owning-component': 'etcd',
     },
   });
-}
-
-function requestOf(kind: Kind, hostnames: readonly string[]): Request {
-  const [commonName, organization] = SUBJECTS[kind];
-  return {
-    commonName,
-    organizations: [organization],
-    use: ['server', 'client'],
-    addresses: hostnames.filter(isAddress),
-    dnsNames: hostnames.filter((name) => !isAddress(name)),
-  };
-}
-
-function isAddress(name: string): boolean {
-  return /^[\d.]+$/.test(name) || name.includes(':');
 }
 
 /** A single secret, so that several new certificates trigger only one revision. */
@@ -200,10 +174,6 @@ function keysOf(object: DataObject | undefined): string[] | undefined {
 
 function pairOf({ data = {} }: DataObject): KeyPair {
   return { cert: decode(data['tls.crt'] ?? ''), key: decode(data['tls.key'] ?? '') };
-}
-
-function encode(text: string): string {
-  return Buffer.from(text).toString('base64');
 }
 
 function decode(base64: string): string {

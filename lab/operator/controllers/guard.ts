@@ -1,11 +1,9 @@
 import { create, remove } from '../../cluster/api/client.ts';
+import type { PodObject } from '../../cluster/api/objects.ts';
 import type { Sync } from '../context.ts';
-import { NAMESPACE } from '../objects.ts';
-import type { PodObject } from '../operand.ts';
+import { PODS } from '../objects.ts';
 import { guardPod } from '../pods/guard-pod.ts';
 import { guardCondition } from '../rules/conditions.ts';
-
-const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
 /** GuardController: one guard pod per etcd pod, replaced when the etcd pod's address changes. */
 export const syncGuards: Sync = async (view, { api, ownStatus, images }) => {

@@ -1,7 +1,7 @@
 import { create, remove } from '../../cluster/api/client.ts';
+import type { PodObject } from '../../cluster/api/objects.ts';
 import type { Operator, Sync } from '../context.ts';
-import { NAMESPACE } from '../objects.ts';
-import type { PodObject } from '../operand.ts';
+import { PODS } from '../objects.ts';
 import { newNodeStatus } from '../own-status.ts';
 import { installerPod } from '../pods/installer-pod.ts';
 import { type Installed, missingPodCondition, pendingInstallerCondition } from '../rules/conditions.ts';
@@ -19,7 +19,6 @@ import type { View } from '../view.ts';
 const SOURCE = 'installer-controller';
 /** Seconds. */
 const FIRST_WAIT = 2;
-const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
 /** InstallerController: installs the latest revision one node at a time, regardless of quorum. */
 export const syncInstaller: Sync = async (view, operator) => {

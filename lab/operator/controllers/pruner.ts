@@ -1,11 +1,9 @@
 import { create, remove } from '../../cluster/api/client.ts';
 import type { Operator, Sync } from '../context.ts';
-import { NAMESPACE, pathOf } from '../objects.ts';
+import { pathOf, PODS } from '../objects.ts';
 import { prunerName, prunerPod } from '../pods/pruner-pod.ts';
 import { isStable, keptRevisions, REVISIONED } from '../rules/revisions.ts';
 import type { View } from '../view.ts';
-
-const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
 /** PruneController: deletes old revisions from the API, and from the nodes once all are at the latest revision. */
 export const syncPruner: Sync = async (view, operator) => {

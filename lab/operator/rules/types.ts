@@ -1,3 +1,7 @@
+import type { Condition } from '../../cluster/api/objects.ts';
+
+export type { Condition };
+
 /** An etcd member as etcd lists it. An empty name, or no client URL, means that it has never started. */
 export interface Member {
   /** Decimal: a 64-bit number does not fit a JavaScript number. */
@@ -46,15 +50,6 @@ export interface NodeStatus {
   lastFailedRevision: number;
   lastFailedReason: string;
   lastFailedCount: number;
-}
-
-export interface Condition {
-  type: string;
-  status: 'True' | 'False' | 'Unknown';
-  reason?: string;
-  message?: string;
-  /** ISO 8601, to the second. */
-  lastTransitionTime: string;
 }
 
 /** A condition without its transition time. */

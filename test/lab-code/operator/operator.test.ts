@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Api } from '../../../lab/cluster/api/client.ts';
+import type { PodObject } from '../../../lab/cluster/api/objects.ts';
 import { createDebouncer } from '../../../lab/operator/context.ts';
-import { operandOf, type PodObject } from '../../../lab/operator/operand.ts';
+import { operandOf } from '../../../lab/operator/operand.ts';
 import { openStatus } from '../../../lab/operator/own-status.ts';
 import { missingPodCondition, staticPodsCondition } from '../../../lab/operator/rules/conditions.ts';
 import { PROFILES } from '../../../lab/operator/rules/profiles.ts';
