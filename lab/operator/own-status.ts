@@ -1,5 +1,5 @@
 import type { Api } from '../cluster/api/client.ts';
-import { CONSTANT_CONDITIONS, seconds, withCondition } from './rules/conditions.ts';
+import { CONSTANT_CONDITIONS, withConditions } from './rules/conditions.ts';
 import type { Profile } from './rules/profiles.ts';
 import type { Condition, NodeStatus, ReportedCondition } from './rules/types.ts';
 
@@ -37,8 +37,7 @@ export function openStatus({ status }: EtcdResource, { zeroFields }: Profile): O
   let nodes = (status?.nodeStatuses ?? []).map(readNode);
   let written = '';
   const report = (...verdicts: ReportedCondition[]) => {
-    const now = seconds(new Date());
-    for (const verdict of verdicts) conditions = withCondition(conditions, verdict, now);
+    conditions = withConditions(conditions, verdicts, new Date());
   };
   report(...CONSTANT_CONDITIONS);
   return {

@@ -1,11 +1,12 @@
 import { stringify } from 'yaml';
-import { type Api, create, unlessStatus } from '../cluster/api/client.ts';
+import { type Api, create, listOf, unlessStatus } from '../cluster/api/client.ts';
 import type { Lab } from '../handle.ts';
 import { during, type Progress } from '../host/progress.ts';
 import { waitUntil } from '../host/wait.ts';
+import { PROFILES } from '../operator/rules/profiles.ts';
 import { definitions, kinds } from './crds/index.ts';
 import { bareMetalHosts } from './objects/bare-metal-hosts.ts';
-import { clusterConfig, clusterOperators } from './objects/cluster.ts';
+import { clusterConfig, clusterOperators, staticPodOperators } from './objects/cluster.ts';
 import { etcdInstallation } from './objects/etcd-installation.ts';
 import {
   machineConfigPools,
@@ -15,8 +16,6 @@ import {
   renderedConfig,
 } from './objects/machines.ts';
 import { collection, type PlatformObject } from './objects/object.ts';
-import { staticPodOperators } from './objects/operators.ts';
-import { MEASURED_RELEASES } from './release.ts';
 
 const NAMESPACES = [
   'openshift-config',
@@ -38,20 +37,15 @@ export async function installPlatform(
 ): Promise<void> {
   const { platform } = lab;
   if (platform === 'none') return;
-  const release = MEASURED_RELEASES[platform];
-  await during(
-    progress,
-    `platform CRDs and objects, release ${release}`,
-    async () => {
-      await define(lab, signal);
-      const wait = { withinMs: WITHIN_MS, signal };
-      await waitUntil('CRDs established', () => established(lab.api), wait);
-      // An API server may initially return 404 for a new kind, so retry until the work succeeds.
-      const make = () => makeObjects(lab, release).then(() => true as const);
-      await waitUntil('platform objects', make, wait);
-    },
-    { usually: '5 s' },
-  );
+  const release = PROFILES[platform].version;
+  const wait = { withinMs: WITHIN_MS, signal };
+  const work = async () => {
+    await define(lab, signal);
+    await waitUntil('CRDs established', () => established(lab.api), wait);
+    // An API server may initially return 404 for a new kind, so retry until the work succeeds.
+    await waitUntil('platform objects', () => makeObjects(lab, release).then(() => true), wait);
+  };
+  await during(progress, `platform CRDs and objects, release ${release}`, work, { usually: '5 s' });
 }
 
 async function define(lab: Lab, signal: AbortSignal | undefined): Promise<void> {
@@ -61,15 +55,15 @@ async function define(lab: Lab, signal: AbortSignal | undefined): Promise<void> 
 }
 
 async function established(api: Api): Promise<true | string> {
-  await Promise.all(kinds.map(({ group, version, plural }) => api.get(collection(group, version, plural))));
+  await Promise.all(kinds.map(({ kind }) => api.get(collection(kind))));
   return true;
 }
 
 async function makeObjects(lab: Lab, release: string): Promise<void> {
   const now = new Date();
   const { settings, api, pki } = lab;
-  const nodes = await api.get<{ items: { metadata: { name: string; uid: string } }[] }>('/api/v1/nodes');
-  const uids = Object.fromEntries(nodes.items.map(({ metadata }) => [metadata.name, metadata.uid]));
+  const nodes = await listOf(api, '/api/v1/nodes');
+  const uids = Object.fromEntries(nodes.map(({ metadata }) => [metadata.name, metadata.uid ?? '']));
   const objects = [
     ...clusterConfig(settings, release, now),
     ...clusterOperators(release, now),

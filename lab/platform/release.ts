@@ -1,5 +1,4 @@
 import type { Lab } from '../handle.ts';
-import type { Platform } from '../platforms.ts';
 import {
   CLUSTER_OPERATOR_NAMES,
   CLUSTER_OPERATORS,
@@ -7,15 +6,6 @@ import {
   clusterVersionStatus,
   versionsOf,
 } from './objects/cluster.ts';
-
-/**
- * The release on which a profile was measured (branch release-4.16, and main before 4.23). According to their
- * code, 4.18 to 4.22 behave like main; `setRelease` lets the lab report one of them.
- */
-export const MEASURED_RELEASES: Record<Exclude<Platform, 'none'>, string> = {
-  '4.16': '4.16.0',
-  main: '4.23.0',
-};
 
 /** ClusterVersion and the ClusterOperators then report `release` as installed; nothing else changes. */
 export async function setRelease({ api }: Lab, release: string): Promise<void> {

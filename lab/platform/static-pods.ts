@@ -3,12 +3,19 @@ import { type Api, listOf } from '../cluster/api/client.ts';
 import { type MirrorPod, mirrorPods } from '../cluster/api/health.ts';
 import type { NodeObject } from '../cluster/api/objects.ts';
 import { clusterOperatorConditions } from '../operator/rules/cluster-operator.ts';
-import { guardCondition, nodesCondition, seconds, withCondition } from '../operator/rules/conditions.ts';
-import type { Condition, Master, ReportedCondition } from '../operator/rules/types.ts';
+import { guardCondition, nodesCondition, withConditions } from '../operator/rules/conditions.ts';
+import { type Condition, type Master, type ReportedCondition, verdict } from '../operator/rules/types.ts';
 import { masterOf, MASTERS } from '../operator/view.ts';
 import type { Loop } from './loops.ts';
 import { CLUSTER_OPERATORS } from './objects/cluster.ts';
-import { operatorObjects, OTHER_STATIC_POD_OPERATORS } from './objects/operators.ts';
+import { collection } from './objects/object.ts';
+
+/** The ClusterOperator of each kind. Its operand runs in the namespace `openshift-<name>`. */
+const OPERATORS = {
+  KubeAPIServer: 'kube-apiserver',
+  KubeControllerManager: 'kube-controller-manager',
+  KubeScheduler: 'kube-scheduler',
+};
 
 /** How long a condition must last before the ClusterOperator is Degraded: the default of OpenShift's library-go. */
 const INERTIA_MS = 2 * 60_000;
@@ -24,16 +31,16 @@ export function staticPodOperatorsFollower(): Loop {
     async step({ lab: { api }, now }) {
       const [nodes, pods] = await Promise.all([listOf<NodeObject>(api, MASTERS), mirrorPods(api)]);
       const masters = nodes.map(masterOf);
-      for (const operator of OTHER_STATIC_POD_OPERATORS) {
-        const operands = pods.filter(({ namespace }) => namespace === operator.namespace);
+      for (const [kind, name] of Object.entries(OPERATORS)) {
+        const operands = pods.filter(({ namespace }) => namespace === `openshift-${name}`);
         const own = await report(
           api,
-          `${operatorObjects(operator)}/cluster`,
+          `${collection(kind)}/cluster`,
           operatorConditions(masters, operands),
           now,
         );
         const summary = clusterOperatorConditions(own, now, INERTIA_MS);
-        await report(api, `${CLUSTER_OPERATORS}/${operator.clusterOperator}`, summary, now);
+        await report(api, `${CLUSTER_OPERATORS}/${name}`, summary, now);
       }
     },
   };
@@ -51,12 +58,7 @@ export function operatorConditions(
   return [
     nodesCondition(masters),
     guardCondition(ready, operands),
-    {
-      type: 'NodeInstallerProgressing',
-      status: 'False',
-      reason: 'AllNodesAtLatestRevision',
-      message: atRevision,
-    },
+    verdict('NodeInstallerProgressing', 'False', 'AllNodesAtLatestRevision', atRevision),
     {
       type: 'StaticPodsAvailable',
       status: active > 0 ? 'True' : 'False',
@@ -86,13 +88,12 @@ const CONSTANT_CONDITION_TYPES = [
 async function report(
   api: Api,
   path: string,
-  verdict: readonly ReportedCondition[],
+  reported: readonly ReportedCondition[],
   now: Date,
 ): Promise<readonly Condition[]> {
   const { status } = await api.get<{ status?: { conditions?: Condition[] } }>(path);
   const before = status?.conditions ?? [];
-  let conditions: readonly Condition[] = before;
-  for (const each of verdict) conditions = withCondition(conditions, each, seconds(now));
+  const conditions = withConditions(before, reported, now);
   if (!isDeepStrictEqual(before, conditions))
     await api.send('PATCH', `${path}/status`, { status: { conditions } });
   return conditions;

@@ -15,6 +15,7 @@ import {
   type ManifestInput,
   type Pod,
   RESOURCES_MOUNT,
+  variableOf,
 } from './pod.ts';
 
 /** OpenShift's directory for etcd's scripts; here it holds etcd-start.sh. */
@@ -87,7 +88,7 @@ function readyz(node: string, common: Record<string, unknown>): Record<string, u
 
 /** The same check as OpenShift's etcd-ensure-env-vars, with similar messages. */
 function ensureEnvVars(node: string, common: Record<string, unknown>): Record<string, unknown> {
-  const name = `NODE_${variable(node)}`;
+  const name = `NODE_${variableOf(node)}`;
   const script = [
     `: "\${${name}_ETCD_URL_HOST?not set}" "\${${name}_IP?not set}"`,
     isNodeIp('node IP', `${name}_IP`),
@@ -150,17 +151,12 @@ function environment(settings: LabSettings, node: string): unknown[] {
     ETCD_BOOTSTRAP_MARK,
   };
   for (const master of MASTERS) {
-    values[`NODE_${variable(master)}_ETCD_NAME`] = master;
-    values[`NODE_${variable(master)}_ETCD_URL_HOST`] = addressOf(settings, master);
-    values[`NODE_${variable(master)}_IP`] = addressOf(settings, master);
+    values[`NODE_${variableOf(master)}_ETCD_NAME`] = master;
+    values[`NODE_${variableOf(master)}_ETCD_URL_HOST`] = addressOf(settings, master);
+    values[`NODE_${variableOf(master)}_IP`] = addressOf(settings, master);
   }
   return [
     ...Object.entries(values).map(([name, value]) => ({ name, value })),
     { name: 'NODE_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
   ];
-}
-
-/** A node's name as part of an environment variable. */
-function variable(node: string): string {
-  return node.replaceAll('-', '_');
 }

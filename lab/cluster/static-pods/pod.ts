@@ -64,3 +64,8 @@ export function localProbe(scheme: 'HTTP' | 'HTTPS', port: number, path: string)
 export const IDLE = ['/bin/sh', '-c', "trap 'exit 0' TERM INT; while :; do sleep 3600 & wait $!; done"];
 
 export const RESOURCES_MOUNT = { mountPath: RESOURCES, name: 'resources', readOnly: true };
+
+/** A node's name as part of an environment variable. */
+export function variableOf(node: string): string {
+  return node.replaceAll(/[-.]/g, '_');
+}

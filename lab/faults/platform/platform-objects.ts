@@ -1,17 +1,18 @@
 import type { Lab } from '../../handle.ts';
 import { ETCD, type EtcdResource } from '../../operator/own-status.ts';
-import { seconds, withCondition } from '../../operator/rules/conditions.ts';
+import { seconds, withCondition, withConditions } from '../../operator/rules/conditions.ts';
+import { PROFILES } from '../../operator/rules/profiles.ts';
 import { OVERRIDE } from '../../operator/rules/quorum-guard.ts';
-import type { Condition, ReportedCondition } from '../../operator/rules/types.ts';
+import { type Condition, type ReportedCondition, verdict } from '../../operator/rules/types.ts';
 import { CLUSTER_VERSIONS, clusterVersionStatus } from '../../platform/objects/cluster.ts';
 import { machineConfigPools } from '../../platform/objects/machines.ts';
 import { collection } from '../../platform/objects/object.ts';
-import { MEASURED_RELEASES, setRelease } from '../../platform/release.ts';
+import { setRelease } from '../../platform/release.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 
-const INFRASTRUCTURE = `${collection('config.openshift.io', 'v1', 'infrastructures')}/cluster/status`;
-const MASTER_POOL = `${collection('machineconfiguration.openshift.io', 'v1', 'machineconfigpools')}/master/status`;
+const INFRASTRUCTURE = `${collection('Infrastructure')}/cluster/status`;
+const MASTER_POOL = `${collection('MachineConfigPool')}/master/status`;
 
 /** Cluster-wide platform states that break nothing but make a recovery wait or refuse. */
 export const platformStates: readonly Fault[] = [
@@ -74,7 +75,7 @@ async function removeOverride({ api }: Lab): Promise<void> {
 
 function releaseOf({ platform }: Lab): string {
   if (platform === 'none') throw new Error('This lab has no release.');
-  return MEASURED_RELEASES[platform];
+  return PROFILES[platform].version;
 }
 
 async function upgrade(lab: Lab): Promise<void> {
@@ -109,17 +110,11 @@ function poolStatus(updating: 'True' | 'False'): object {
   const [master] = machineConfigPools(now);
   const settled = master?.body.status as { conditions: Condition[] };
   if (updating === 'False') return settled;
-  const reports: ReportedCondition[] = [
-    { type: 'Updated', status: 'False', reason: '', message: '' },
-    {
-      type: 'Updating',
-      status: 'True',
-      reason: '',
-      message: 'All nodes are updating to rendered-master-next',
-    },
+  const reports = [
+    verdict('Updated', 'False', '', ''),
+    verdict('Updating', 'True', '', 'All nodes are updating to rendered-master-next'),
   ];
-  let { conditions } = settled;
-  for (const report of reports) conditions = withCondition(conditions, report, seconds(now));
+  const conditions = withConditions(settled.conditions, reports, now);
   return { ...settled, conditions, updatedMachineCount: 1, readyMachineCount: 1, unavailableMachineCount: 1 };
 }
 

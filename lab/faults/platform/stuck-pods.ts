@@ -1,17 +1,15 @@
-import { create, remove } from '../../cluster/api/client.ts';
+import { create, listOf, remove } from '../../cluster/api/client.ts';
+import type { PodObject } from '../../cluster/api/objects.ts';
+import { IDLE } from '../../cluster/static-pods/pod.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
+import { masterDeployment, TOLERATIONS } from '../../operator/pods/operator-pod.ts';
+import { MACHINE_NAMESPACE } from '../../platform/machines.ts';
 import type { Fault } from '../fault.ts';
-import { METAL3, METAL3_NAMESPACE, metal3Deployment } from '../shared/metal3.ts';
-
-interface PodObject {
-  metadata: { name: string; deletionTimestamp?: string; labels?: Record<string, string> };
-  spec: { nodeName?: string; containers: { image: string }[] };
-  status: { phase: string; startTime?: string; conditions?: { type: string; status: string }[] };
-}
 
 const INSTALLERS = 'openshift-kube-controller-manager';
+const METAL3 = `/apis/apps/v1/namespaces/${MACHINE_NAMESPACE}/deployments`;
 const NOW = '?gracePeriodSeconds=0';
 const WAIT_MS = 60_000;
 
@@ -67,7 +65,7 @@ export const metal3Stuck: Fault = {
     await during(progress, 'metal3 is deleted', async () => {
       await remove(lab.api, `${METAL3}/metal3${NOW}`);
       for (const { metadata } of await metal3Pods(lab)) {
-        await remove(lab.api, `${podsOf(METAL3_NAMESPACE)}/${metadata.name}${NOW}`);
+        await remove(lab.api, `${podsOf(MACHINE_NAMESPACE)}/${metadata.name}${NOW}`);
       }
     });
   },
@@ -79,7 +77,7 @@ async function placeMetal3(lab: Lab, node: string, signal?: AbortSignal): Promis
   await create(lab.api, '/api/v1/namespaces', {
     apiVersion: 'v1',
     kind: 'Namespace',
-    metadata: { name: METAL3_NAMESPACE },
+    metadata: { name: MACHINE_NAMESPACE },
   });
   await cordon(lab, others, true);
   try {
@@ -94,6 +92,20 @@ async function placeMetal3(lab: Lab, node: string, signal?: AbortSignal): Promis
   } finally {
     await cordon(lab, others, false);
   }
+}
+
+/** The deployment that cluster-baremetal-operator creates, but with an idle container. */
+function metal3Deployment(image: string): object {
+  const labels = { app: 'metal3', 'k8s-app': 'metal3' };
+  // Lets the lab schedule the pod on an unreachable node.
+  const unreachable = { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoSchedule' };
+  const metadata = { name: 'metal3', namespace: MACHINE_NAMESPACE, labels };
+  return masterDeployment(metadata, {
+    tolerations: [...TOLERATIONS, unreachable],
+    containers: [
+      { name: 'metal3-baremetal-operator', image, imagePullPolicy: 'IfNotPresent', command: IDLE },
+    ],
+  });
 }
 
 async function cordon(lab: Lab, nodes: readonly string[], unschedulable: boolean): Promise<void> {
@@ -129,8 +141,8 @@ async function installerPod(lab: Lab, node: string): Promise<object> {
 
 /** An image that every master has, since there is no registry. */
 async function anImage(lab: Lab): Promise<string> {
-  const { items } = await lab.api.get<{ items: PodObject[] }>('/api/v1/namespaces/openshift-etcd/pods');
-  const image = items.find(({ metadata }) => /^etcd-master-\d$/.test(metadata.name))?.spec.containers[0]
+  const pods = await listOf<PodObject>(lab.api, '/api/v1/namespaces/openshift-etcd/pods');
+  const image = pods.find(({ metadata }) => /^etcd-master-\d$/.test(metadata.name))?.spec.containers?.[0]
     ?.image;
   if (image === undefined) throw new Error('no etcd pod found to take an image from');
   return image;
@@ -138,9 +150,9 @@ async function anImage(lab: Lab): Promise<string> {
 
 async function isIgnored(lab: Lab, node: string): Promise<true | string> {
   const pod = await podNamed(lab, INSTALLERS, installer(node));
-  if (pod?.status.phase === 'Pending' && pod.status.startTime === undefined) return true;
+  if (pod?.status?.phase === 'Pending' && pod.status.startTime === undefined) return true;
   return pod
-    ? `the pod is ${pod.status.phase}: the kubelet on ${node} has picked it up`
+    ? `the pod is ${pod.status?.phase}: the kubelet on ${node} has picked it up`
     : 'the pod does not exist';
 }
 
@@ -149,13 +161,13 @@ function isStuckOn(node: string): (pod: PodObject) => boolean {
 }
 
 async function metal3Pods(lab: Lab): Promise<PodObject[]> {
-  const { items } = await lab.api.get<{ items: PodObject[] }>(podsOf(METAL3_NAMESPACE));
-  return items.filter(({ metadata }) => metadata.labels?.['app'] === 'metal3');
+  const pods = await listOf<PodObject>(lab.api, podsOf(MACHINE_NAMESPACE));
+  return pods.filter(({ metadata }) => metadata.labels?.['app'] === 'metal3');
 }
 
 async function podNamed(lab: Lab, namespace: string, name: string): Promise<PodObject | undefined> {
-  const { items } = await lab.api.get<{ items: PodObject[] }>(podsOf(namespace));
-  return items.find(({ metadata }) => metadata.name === name);
+  const pods = await listOf<PodObject>(lab.api, podsOf(namespace));
+  return pods.find(({ metadata }) => metadata.name === name);
 }
 
 function podsOf(namespace: string): string {

@@ -1,7 +1,7 @@
-import { X509Certificate } from '@peculiar/x509';
 import { etcdRequest } from '../../cluster/certificates/cluster-pki.ts';
 import { issue, type KeyPair, loadSigner, type Signer } from '../../cluster/certificates/issue.ts';
 import { base64 } from '../../cluster/node-files/kubeconfig.ts';
+import { certificateAnnotations, tlsData } from '../../platform/objects/etcd-installation.ts';
 import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply, type DataObject } from '../objects.ts';
 import {
@@ -10,10 +10,8 @@ import {
   hostnamesOf,
   mayRenew,
   NODE_CERTIFICATES,
-  NOT_AFTER,
   renewalReason,
 } from '../rules/certificates.ts';
-import { seconds } from '../rules/conditions.ts';
 import { type Content, sharedRevision } from '../rules/revisions.ts';
 import type { Master } from '../rules/types.ts';
 import type { View } from '../view.ts';
@@ -104,13 +102,8 @@ async function ensureNodeCertificates(view: View, operator: Operator, signers: S
       'TargetUpdateRequired',
       `"${name}" in "openshift-etcd" requires a new target cert/key pair: ${reason}`,
     );
-    await writeCertificate(
-      operator,
-      before,
-      kind,
-      master,
-      kind === 'etcd-serving-metrics' ? signers.metrics : signers.etcd,
-    );
+    const signer = kind === 'etcd-serving-metrics' ? signers.metrics : signers.etcd;
+    await writeCertificate(operator, before, kind, master, signer);
     record(SOURCE, 'SecretUpdated', `Updated Secret/${name} -n openshift-etcd because it changed`);
   }
   return false;
@@ -125,20 +118,13 @@ async function writeCertificate(
 ): Promise<void> {
   const hostnames = hostnamesOf(address);
   const pair = await issue(signer, etcdRequest(kind, hostnames));
-  const { notBefore, notAfter } = new X509Certificate(pair.cert);
   await apply(api, before, {
     kind: 'secret',
     name: `${kind}-${name}`,
     type: 'kubernetes.io/tls',
-    data: { 'tls.crt': base64(pair.cert), 'tls.key': base64(pair.key) },
+    data: tlsData(pair),
     labels: { 'auth.openshift.io/managed-certificate-type': 'target' },
-    annotations: {
-      [HOSTNAMES]: hostnames.join(','),
-      'auth.openshift.io/certificate-issuer': signer.certificate.subjectName.getField('CN')[0] ?? '',
-      'auth.openshift.io/certificate-not-before': seconds(notBefore),
-      [NOT_AFTER]: seconds(notAfter),
-      'openshift.io/owning-component': 'etcd',
-    },
+    annotations: { [HOSTNAMES]: hostnames.join(','), ...certificateAnnotations(pair) },
   });
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { checkQuorumGuard, type Sync } from '../context.ts';
 import { apply } from '../objects.ts';
 import { endpointsOf } from '../rules/members.ts';
@@ -22,7 +23,7 @@ export const syncEndpoints: Sync = async (view, operator) => {
   ownStatus.report({ type: TYPE, status: 'False', reason: 'EtcdEndpointsUpdated' });
   const before = view.object('configmap', 'etcd-endpoints');
   const need = JSON.stringify(data);
-  const isCurrent = JSON.stringify(sorted(before?.data)) === JSON.stringify(sorted(data));
+  const isCurrent = isDeepStrictEqual(before?.data ?? {}, data);
   const lag = before ? lagOf(before.data, data, profile) : 0;
   if (!due('etcd-endpoints', isCurrent ? undefined : need, lag)) return;
   await apply(api, before, { kind: 'configmap', name: 'etcd-endpoints', data });
@@ -34,8 +35,4 @@ function lagOf(before: Content = {}, after: Content, { lag, waitsForStableRevisi
   const removed = Object.keys(before).find((id) => after[id] === undefined && /^[\da-f]+$/.test(id));
   if (removed === undefined || !waitsForStableRevision) return lag.endpoints;
   return 15_000 + 1000 * Number(BigInt(`0x${removed}`) % 36n);
-}
-
-function sorted(data: Readonly<Record<string, string>> = {}): [string, string][] {
-  return Object.entries(data).toSorted(([a], [b]) => a.localeCompare(b));
 }

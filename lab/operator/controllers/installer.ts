@@ -3,7 +3,7 @@ import type { PodObject } from '../../cluster/api/objects.ts';
 import type { Operator, Sync } from '../context.ts';
 import { PODS } from '../objects.ts';
 import { newNodeStatus } from '../own-status.ts';
-import { installerPod } from '../pods/installer-pod.ts';
+import { installerPod } from '../pods/revision-pods.ts';
 import { type Installed, missingPodCondition, pendingInstallerCondition } from '../rules/conditions.ts';
 import {
   installerConditions,

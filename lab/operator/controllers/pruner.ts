@@ -1,7 +1,7 @@
 import { create, remove } from '../../cluster/api/client.ts';
 import type { Operator, Sync } from '../context.ts';
 import { pathOf, PODS } from '../objects.ts';
-import { prunerName, prunerPod } from '../pods/pruner-pod.ts';
+import { prunerName, prunerPod } from '../pods/revision-pods.ts';
 import { isStable, keptRevisions, REVISIONED } from '../rules/revisions.ts';
 import type { View } from '../view.ts';
 

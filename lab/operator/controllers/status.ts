@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { create } from '../../cluster/api/client.ts';
+import { CLUSTER_OPERATORS, versionsOf } from '../../platform/objects/cluster.ts';
 import type { Sync } from '../context.ts';
 import { getIfAny } from '../objects.ts';
 import { clusterOperatorConditions } from '../rules/cluster-operator.ts';
@@ -7,14 +8,11 @@ import {
   diskCondition,
   nodesCondition,
   overridesCondition,
-  seconds,
   staticPodsCondition,
-  withCondition,
+  withConditions,
 } from '../rules/conditions.ts';
 import { memberConditions } from '../rules/members.ts';
 import type { Condition, ReportedCondition } from '../rules/types.ts';
-
-const CLUSTER_OPERATORS = '/apis/config.openshift.io/v1/clusteroperators';
 
 /** Reports the conditions of several small controllers: nodes, static pods, overrides, disks and cached members. */
 export const syncStatus: Sync = (view, { ownStatus, cache, delays, due }) => {
@@ -39,7 +37,7 @@ function isDegraded(conditions: readonly ReportedCondition[]): boolean {
   return conditions.some(({ type, status }) => type === 'EtcdMembersDegraded' && status === 'True');
 }
 
-interface ClusterOperator {
+export interface ClusterOperator {
   status?: { conditions?: Condition[] };
 }
 
@@ -59,12 +57,10 @@ export const syncClusterOperator: Sync = async (_view, { api, ownStatus, profile
   const before = current.status?.conditions ?? [];
   const now = new Date();
   const inertiaMs = delays().degradedAfterSeconds * 1000;
-  let conditions = before;
-  for (const verdict of clusterOperatorConditions(ownStatus.conditions(), now, inertiaMs)) {
-    conditions = withCondition(conditions, verdict, seconds(now));
-  }
+  const summary = clusterOperatorConditions(ownStatus.conditions(), now, inertiaMs);
+  const conditions = withConditions(before, summary, now);
   if (isDeepStrictEqual(before, conditions)) return;
-  const versions = ['raw-internal', 'operator', 'etcd'].map((name) => ({ name, version: profile.version }));
+  const versions = versionsOf('etcd', profile.version);
   await api.send('PATCH', `${path}/status`, { status: { conditions, versions, relatedObjects: RELATED } });
 };
 

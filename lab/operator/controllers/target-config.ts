@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply } from '../objects.ts';
 import { etcdPodTemplate } from '../pods/etcd-pod.ts';
@@ -42,7 +43,7 @@ export const syncTargetConfig: Sync = async (view, operator) => {
     name: 'etcd-scripts',
     data: scripts(waitsForClosedConnections(view, operator), profile.needsClusterId),
   });
-  const isCurrent = before !== undefined && sameContent(before.data ?? {}, data);
+  const isCurrent = isDeepStrictEqual(before?.data, data);
   const need = isCurrent ? undefined : JSON.stringify(data);
   if (!due('etcd-pod', need, before ? profile.lag.pod : 0)) return;
   await apply(api, before, { kind: 'configmap', name: 'etcd-pod', data });
@@ -61,9 +62,4 @@ function scripts(closedConnections: boolean, needsClusterId: boolean): Content {
     ...Object.fromEntries(files.map((file) => [file, readFileSync(join(PODS, file), 'utf8')])),
     'etcd.env': `SOCKETS=${closedConnections ? '-tan' : '-ltn'}\nNEEDS_CLUSTER_ID=${needsClusterId}\n`,
   };
-}
-
-function sameContent(left: Content, right: Content): boolean {
-  const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
-  return [...keys].every((key) => left[key] === right[key]);
 }

@@ -1,4 +1,4 @@
-import { type ControlPlaneImages, IDLE } from '../../cluster/static-pods/pod.ts';
+import { type ControlPlaneImages, IDLE, variableOf } from '../../cluster/static-pods/pod.ts';
 import type { Profile } from '../rules/profiles.ts';
 import type { Master } from '../rules/types.ts';
 
@@ -88,11 +88,6 @@ export function etcdPodTemplate({ masters, endpoints, images, profile }: EtcdPod
       ],
     },
   };
-}
-
-/** A node's name as part of an environment variable. */
-export function variableOf(node: string): string {
-  return node.replaceAll(/[-.]/g, '_');
 }
 
 function etcd(): object {

@@ -54,6 +54,15 @@ export function withCondition(
   return before ? list.map((each) => (each === before ? after : each)) : [...list, after];
 }
 
+/** Like `withCondition`, for several conditions that are reported at the same time. */
+export function withConditions(
+  list: readonly Condition[],
+  reported: readonly ReportedCondition[],
+  now: Date,
+): readonly Condition[] {
+  return reported.reduce((merged, each) => withCondition(merged, each, seconds(now)), list);
+}
+
 /** What a controller's `WithSyncDegradedOnError` reports. */
 export function syncCondition(controller: string, error: string | undefined): ReportedCondition {
   const type = `${controller}Degraded`;

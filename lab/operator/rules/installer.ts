@@ -1,4 +1,4 @@
-import type { NodeStatus, Operand, ReportedCondition } from './types.ts';
+import { type NodeStatus, type Operand, type ReportedCondition, verdict } from './types.ts';
 
 /** State of the installer pod for a node's target revision. */
 export type InstallerState = 'absent' | 'running' | 'succeeded' | 'failed';
@@ -83,19 +83,9 @@ export function installerConditions(
   return [
     behind.length > 0
       ? { type: 'NodeInstallerProgressing', status: 'True', message: where }
-      : {
-          type: 'NodeInstallerProgressing',
-          status: 'False',
-          reason: 'AllNodesAtLatestRevision',
-          message: where,
-        },
+      : verdict('NodeInstallerProgressing', 'False', 'AllNodesAtLatestRevision', where),
     failing.length > 0
-      ? {
-          type: 'NodeInstallerDegraded',
-          status: 'True',
-          reason: 'InstallerPodFailed',
-          message: failing.map(failureText).join('\n'),
-        }
+      ? verdict('NodeInstallerDegraded', 'True', 'InstallerPodFailed', failing.map(failureText).join('\n'))
       : { type: 'NodeInstallerDegraded', status: 'False' },
     {
       type: 'StaticPodsAvailable',

@@ -6,6 +6,7 @@ import {
   type Member,
   type MemberHealth,
   type ReportedCondition,
+  verdict,
 } from './types.ts';
 
 /** EtcdMembersAvailable, EtcdMembersDegraded, EtcdMembersProgressing and the controller's own condition. */
@@ -81,13 +82,4 @@ export function endpointsOf(
   }
   if (!fallBack) return undefined;
   return Object.fromEntries(masters.map(({ name, address }) => [name, address]));
-}
-
-function verdict(
-  type: string,
-  status: ReportedCondition['status'],
-  reason: string,
-  message: string,
-): ReportedCondition {
-  return { type, status, reason, message };
 }

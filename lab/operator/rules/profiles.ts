@@ -6,7 +6,7 @@ export type ProfileName = '4.16' | 'main';
 /** How a generation of cluster-etcd-operator behaves. */
 export interface Profile {
   name: ProfileName;
-  /** In `ClusterOperator/etcd` and `ClusterVersion`. */
+  /** The release on which the profile was measured, as reported in `ClusterOperator/etcd` and `ClusterVersion`. */
   version: string;
   guarded: readonly Guarded[];
   /** First requires three healthy members (`found 2 healthy member(s) …`). */

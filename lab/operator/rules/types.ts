@@ -55,6 +55,15 @@ export interface NodeStatus {
 /** A condition without its transition time. */
 export type ReportedCondition = Omit<Condition, 'lastTransitionTime'>;
 
+export function verdict(
+  type: string,
+  status: Condition['status'],
+  reason: string,
+  message: string,
+): ReportedCondition {
+  return { type, status, reason, message };
+}
+
 /** An etcd static pod, as described by its mirror pod. */
 export interface Operand {
   node: string;

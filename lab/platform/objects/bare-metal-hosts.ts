@@ -2,17 +2,14 @@ import { seconds } from '../../operator/rules/conditions.ts';
 import { type LabSettings, MASTERS } from '../../settings.ts';
 import { MACHINE_NAMESPACE } from '../machines.ts';
 import { machineName } from './machines.ts';
-import { collection, type PlatformObject } from './object.ts';
+import { collection, customObject, type PlatformObject } from './object.ts';
 
-export const HOSTS = collection('metal3.io', 'v1alpha1', 'baremetalhosts', MACHINE_NAMESPACE);
+export const HOSTS = collection('BareMetalHost', MACHINE_NAMESPACE);
 
 /** One host per master. They are externally provisioned, so the controller only monitors them. */
 export function bareMetalHosts(settings: LabSettings, now: Date): PlatformObject[] {
-  return MASTERS.map((node, index) => ({
-    path: HOSTS,
-    body: {
-      apiVersion: 'metal3.io/v1alpha1',
-      kind: 'BareMetalHost',
+  return MASTERS.map((node, index) =>
+    customObject('BareMetalHost', {
       metadata: { name: node, namespace: MACHINE_NAMESPACE },
       spec: {
         online: true,
@@ -27,8 +24,8 @@ export function bareMetalHosts(settings: LabSettings, now: Date): PlatformObject
         },
       },
       status: hostStatus(now),
-    },
-  }));
+    }),
+  );
 }
 
 export function hostStatus(now: Date, state = 'externally provisioned'): Record<string, unknown> {

@@ -1,13 +1,13 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { SERVICE_NETWORK } from '../../cluster/certificates/cluster-pki.ts';
-import { seconds } from '../../operator/rules/conditions.ts';
-import type { Condition } from '../../operator/rules/types.ts';
-import { apiIntName, type LabSettings } from '../../settings.ts';
-import { collection, type PlatformObject } from './object.ts';
+import { seconds, withConditions } from '../../operator/rules/conditions.ts';
+import { type ReportedCondition, verdict } from '../../operator/rules/types.ts';
+import { apiIntName, type LabSettings, MASTERS } from '../../settings.ts';
+import { operatorKinds } from '../crds/operator.ts';
+import { collection, customObject, type PlatformObject } from './object.ts';
 
-const CONFIG = 'config.openshift.io';
-export const CLUSTER_VERSIONS = collection(CONFIG, 'v1', 'clusterversions');
-export const CLUSTER_OPERATORS = collection(CONFIG, 'v1', 'clusteroperators');
+export const CLUSTER_VERSIONS = collection('ClusterVersion');
+export const CLUSTER_OPERATORS = collection('ClusterOperator');
 
 /** The operators that a recovery waits for, and a few others. A real cluster has about thirty. */
 export const CLUSTER_OPERATOR_NAMES = [
@@ -38,28 +38,23 @@ export function clusterConfig(settings: LabSettings, release: string, now: Date)
 
 function clusterVersion(release: string, now: Date): PlatformObject {
   const spec = { clusterID: randomUUID(), channel: `stable-${release.split('.').slice(0, 2).join('.')}` };
-  return {
-    path: CLUSTER_VERSIONS,
-    body: {
-      apiVersion: `${CONFIG}/v1`,
-      kind: 'ClusterVersion',
-      metadata: { name: 'version' },
-      spec,
-      status: clusterVersionStatus(release, now),
-    },
-  };
+  return customObject('ClusterVersion', {
+    metadata: { name: 'version' },
+    spec,
+    status: clusterVersionStatus(release, now),
+  });
 }
 
 /** `release` is installed, and no upgrade is in progress. */
 export function clusterVersionStatus(release: string, now: Date): Record<string, unknown> {
   const time = seconds(now);
-  const image = releaseImage(release);
-  const condition = (type: string, status: Condition['status'], message?: string): Condition => ({
-    type,
-    status,
-    lastTransitionTime: time,
-    ...(message === undefined ? {} : { message }),
-  });
+  const image = `lab.local/release@sha256:${createHash('sha256').update(release).digest('hex')}`;
+  const conditions: ReportedCondition[] = [
+    { type: 'Available', status: 'True', message: `Done applying ${release}` },
+    { type: 'Failing', status: 'False' },
+    { type: 'Progressing', status: 'False', message: `Cluster version is ${release}` },
+    { type: 'Upgradeable', status: 'True' },
+  ];
   return {
     desired: { version: release, image },
     history: [
@@ -72,44 +67,30 @@ export function clusterVersionStatus(release: string, now: Date): Record<string,
         verified: false,
       },
     ],
-    conditions: [
-      condition('Available', 'True', `Done applying ${release}`),
-      condition('Failing', 'False'),
-      condition('Progressing', 'False', `Cluster version is ${release}`),
-      condition('Upgradeable', 'True'),
-    ],
+    conditions: withConditions([], conditions, now),
     observedGeneration: 1,
     versionHash: createHash('sha256').update(release).digest('base64url').slice(0, 12),
     availableUpdates: null,
   };
 }
 
-function releaseImage(release: string): string {
-  return `lab.local/release@sha256:${createHash('sha256').update(release).digest('hex')}`;
-}
-
 function infrastructure(settings: LabSettings): PlatformObject {
   const { name, domain } = settings;
-  return {
-    path: collection(CONFIG, 'v1', 'infrastructures'),
-    body: {
-      apiVersion: `${CONFIG}/v1`,
-      kind: 'Infrastructure',
-      metadata: { name: 'cluster' },
-      spec: { platformSpec: { type: 'None' } },
-      status: {
-        infrastructureName: infrastructureName(settings),
-        platform: 'None',
-        platformStatus: { type: 'None' },
-        controlPlaneTopology: 'HighlyAvailable',
-        infrastructureTopology: 'HighlyAvailable',
-        cpuPartitioning: 'None',
-        apiServerURL: `https://api.${domain}:6443`,
-        apiServerInternalURI: `https://${apiIntName(settings)}:6443`,
-        etcdDiscoveryDomain: `${name}.${domain}`,
-      },
+  return customObject('Infrastructure', {
+    metadata: { name: 'cluster' },
+    spec: { platformSpec: { type: 'None' } },
+    status: {
+      infrastructureName: infrastructureName(settings),
+      platform: 'None',
+      platformStatus: { type: 'None' },
+      controlPlaneTopology: 'HighlyAvailable',
+      infrastructureTopology: 'HighlyAvailable',
+      cpuPartitioning: 'None',
+      apiServerURL: `https://api.${domain}:6443`,
+      apiServerInternalURI: `https://${apiIntName(settings)}:6443`,
+      etcdDiscoveryDomain: `${name}.${domain}`,
     },
-  };
+  });
 }
 
 /** Like the installer's: the cluster name plus a five-character suffix that makes it unique. */
@@ -123,35 +104,34 @@ function network(): PlatformObject {
     serviceNetwork: [SERVICE_NETWORK],
     networkType: 'OVNKubernetes',
   };
-  return {
-    path: collection(CONFIG, 'v1', 'networks'),
-    body: {
-      apiVersion: `${CONFIG}/v1`,
-      kind: 'Network',
-      metadata: { name: 'cluster' },
-      spec: config,
-      status: { ...config, clusterNetworkMTU: 1400 },
-    },
-  };
+  return customObject('Network', {
+    metadata: { name: 'cluster' },
+    spec: config,
+    status: { ...config, clusterNetworkMTU: 1400 },
+  });
 }
+
+const SETTLED = [
+  verdict('Degraded', 'False', 'AsExpected', 'All is well'),
+  verdict('Progressing', 'False', 'AsExpected', 'All is well'),
+  verdict('Available', 'True', 'AsExpected', 'All is well'),
+  verdict('Upgradeable', 'True', 'AsExpected', 'All is well'),
+];
 
 /** All ClusterOperators in a healthy state. Operators that have a stand-in are then updated by it. */
 export function clusterOperators(release: string, now: Date): PlatformObject[] {
-  return CLUSTER_OPERATOR_NAMES.map((name) => ({
-    path: CLUSTER_OPERATORS,
-    body: {
-      apiVersion: `${CONFIG}/v1`,
-      kind: 'ClusterOperator',
+  return CLUSTER_OPERATOR_NAMES.map((name) =>
+    customObject('ClusterOperator', {
       metadata: { name },
       spec: {},
       status: {
-        conditions: settled(now),
+        conditions: withConditions([], SETTLED, now),
         versions: versionsOf(name, release),
         relatedObjects: [],
         extension: null,
       },
-    },
-  }));
+    }),
+  );
 }
 
 /** Lists the operand as well as the operator if the operand has its own version. */
@@ -160,18 +140,23 @@ export function versionsOf(name: string, release: string): { name: string; versi
   return rows.map((row) => ({ name: row, version: release }));
 }
 
-function settled(now: Date): Condition[] {
-  const condition = (type: string, status: Condition['status']): Condition => ({
-    type,
-    status,
-    reason: 'AsExpected',
-    message: 'All is well',
-    lastTransitionTime: seconds(now),
-  });
-  return [
-    condition('Degraded', 'False'),
-    condition('Progressing', 'False'),
-    condition('Available', 'True'),
-    condition('Upgradeable', 'True'),
-  ];
+/** As after an installation: managed, no override, all masters at revision 1. */
+export function staticPodOperators(): PlatformObject[] {
+  return operatorKinds.map(({ kind }) =>
+    customObject(kind, {
+      metadata: { name: 'cluster' },
+      spec: {
+        managementState: 'Managed',
+        logLevel: 'Normal',
+        operatorLogLevel: 'Normal',
+        observedConfig: {},
+        unsupportedConfigOverrides: null,
+      },
+      status: {
+        latestAvailableRevision: 1,
+        nodeStatuses: MASTERS.map((nodeName) => ({ nodeName, currentRevision: 1 })),
+        readyReplicas: 0,
+      },
+    }),
+  );
 }

@@ -1,7 +1,10 @@
 import 'reflect-metadata';
 import { X509Certificate } from '@peculiar/x509';
-import type { ClusterPki } from '../../cluster/certificates/cluster-pki.ts';
+import { type ClusterPki, pairOf } from '../../cluster/certificates/cluster-pki.ts';
+import type { KeyPair } from '../../cluster/certificates/issue.ts';
+import { base64 } from '../../cluster/node-files/kubeconfig.ts';
 import { seconds } from '../../operator/rules/conditions.ts';
+import type { Content } from '../../operator/rules/revisions.ts';
 import { MASTERS } from '../../settings.ts';
 import type { PlatformObject } from './object.ts';
 
@@ -23,7 +26,7 @@ export function etcdInstallation(pki: ClusterPki): PlatformObject[] {
     bundle(ETCD, 'etcd-ca-bundle', ca),
     bundle(ETCD, 'etcd-metrics-ca-bundle', metricsCa),
     bundle(OPERATOR, 'etcd-ca-bundle', ca),
-    secret(OPERATOR, 'etcd-client', pairOf(pki, 'etcd-client')),
+    secret(OPERATOR, 'etcd-client', tlsData(pairOf(pki, 'etcd-client'))),
     configMap('kube-system', 'bootstrap', { status: 'complete' }),
     configMap('kube-system', 'cluster-config-v1', { 'install-config': INSTALL_CONFIG }),
   ];
@@ -34,21 +37,23 @@ const INSTALL_CONFIG = `apiVersion: v1\ncontrolPlane:\n  name: master\n  replica
 
 function signer(pki: ClusterPki, name: string): PlatformObject {
   const pair = pairOf(pki, name);
-  const certificate = new X509Certificate(pki.read(`${name}.crt`));
-  return secret(ETCD, name, pair, {
-    labels: { [`${AUTH}/managed-certificate-type`]: 'signer' },
-    annotations: {
-      [`${AUTH}/certificate-issuer`]: certificate.issuerName.getField('CN')[0] ?? '',
-      [`${AUTH}/certificate-not-before`]: seconds(certificate.notBefore),
-      [`${AUTH}/certificate-not-after`]: seconds(certificate.notAfter),
-      'openshift.io/owning-component': 'etcd',
-    },
-  });
+  const labels = { [`${AUTH}/managed-certificate-type`]: 'signer' };
+  return secret(ETCD, name, tlsData(pair), { labels, annotations: certificateAnnotations(pair) });
 }
 
-function pairOf(pki: ClusterPki, name: string): Record<string, string> {
-  const read = (file: string) => Buffer.from(pki.read(file)).toString('base64');
-  return { 'tls.crt': read(`${name}.crt`), 'tls.key': read(`${name}.key`) };
+/** The annotations from which the etcd operator reads a certificate's issuer and validity. */
+export function certificateAnnotations({ cert }: KeyPair): Record<string, string> {
+  const { issuerName, notBefore, notAfter } = new X509Certificate(cert);
+  return {
+    [`${AUTH}/certificate-issuer`]: issuerName.getField('CN')[0] ?? '',
+    [`${AUTH}/certificate-not-before`]: seconds(notBefore),
+    [`${AUTH}/certificate-not-after`]: seconds(notAfter),
+    'openshift.io/owning-component': 'etcd',
+  };
+}
+
+export function tlsData({ cert, key }: KeyPair): Content {
+  return { 'tls.crt': base64(cert), 'tls.key': base64(key) };
 }
 
 function bundle(namespace: string, name: string, certificates: string): PlatformObject {
@@ -56,12 +61,7 @@ function bundle(namespace: string, name: string, certificates: string): Platform
   return configMap(namespace, name, { 'ca-bundle.crt': certificates }, { labels });
 }
 
-function secret(
-  namespace: string,
-  name: string,
-  data: Record<string, string>,
-  more: object = {},
-): PlatformObject {
+function secret(namespace: string, name: string, data: Content, more: object = {}): PlatformObject {
   const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace, ...more } };
   return {
     path: `/api/v1/namespaces/${namespace}/secrets`,
@@ -69,12 +69,7 @@ function secret(
   };
 }
 
-function configMap(
-  namespace: string,
-  name: string,
-  data: Record<string, string>,
-  more: object = {},
-): PlatformObject {
+function configMap(namespace: string, name: string, data: Content, more: object = {}): PlatformObject {
   const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace, ...more } };
   return { path: `/api/v1/namespaces/${namespace}/configmaps`, body: { ...body, data } };
 }

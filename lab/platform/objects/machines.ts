@@ -1,11 +1,10 @@
-import { seconds } from '../../operator/rules/conditions.ts';
-import type { Condition } from '../../operator/rules/types.ts';
+import { withConditions } from '../../operator/rules/conditions.ts';
+import { type ReportedCondition, verdict } from '../../operator/rules/types.ts';
 import { addressOf, type LabSettings, MASTERS, WORKER } from '../../settings.ts';
-import { MACHINE_NAMESPACE, machineAddresses, MACHINES } from '../machines.ts';
+import { MACHINE_NAMESPACE, machineAddresses } from '../machines.ts';
 import { infrastructureName } from './cluster.ts';
-import { collection, type PlatformObject } from './object.ts';
+import { customObject, type PlatformObject } from './object.ts';
 
-const MACHINE = 'machine.openshift.io';
 const POOL = 'machineconfiguration.openshift.io';
 const ROLE = 'machine.openshift.io/cluster-api-machine-role';
 const MASTER_ROLE = { [ROLE]: 'master' };
@@ -31,28 +30,23 @@ function machineOf(
   role: 'master' | 'worker',
   spec: object,
 ): PlatformObject {
-  return {
-    path: MACHINES,
-    body: {
-      apiVersion: `${MACHINE}/v1beta1`,
-      kind: 'Machine',
-      metadata: {
-        name: machineName(settings, node),
-        namespace: MACHINE_NAMESPACE,
-        labels: { [ROLE]: role, 'machine.openshift.io/cluster-api-cluster': infrastructureName(settings) },
-        finalizers: ['machine.machine.openshift.io'],
-      },
-      spec: { ...spec, metadata: {}, providerSpec: {} },
-      status: {
-        phase: 'Running',
-        addresses: machineAddresses([
-          { type: 'InternalIP', address: addressOf(settings, node) },
-          { type: 'Hostname', address: node },
-        ]),
-        nodeRef: { kind: 'Node', name: node, uid },
-      },
+  return customObject('Machine', {
+    metadata: {
+      name: machineName(settings, node),
+      namespace: MACHINE_NAMESPACE,
+      labels: { [ROLE]: role, 'machine.openshift.io/cluster-api-cluster': infrastructureName(settings) },
+      finalizers: ['machine.machine.openshift.io'],
     },
-  };
+    spec: { ...spec, metadata: {}, providerSpec: {} },
+    status: {
+      phase: 'Running',
+      addresses: machineAddresses([
+        { type: 'InternalIP', address: addressOf(settings, node) },
+        { type: 'Hostname', address: node },
+      ]),
+      nodeRef: { kind: 'Node', name: node, uid },
+    },
+  });
 }
 
 /** Deliberately differs from the node name, as it does on most providers. */
@@ -66,43 +60,33 @@ export function machineName(settings: LabSettings, node: string): string {
  */
 export function remediators(): PlatformObject[] {
   return [
-    {
-      path: collection(MACHINE, 'v1beta1', 'machinehealthchecks', MACHINE_NAMESPACE),
-      body: {
-        apiVersion: `${MACHINE}/v1beta1`,
-        kind: 'MachineHealthCheck',
-        metadata: { name: 'control-plane', namespace: MACHINE_NAMESPACE },
-        spec: {
-          selector: { matchLabels: MASTER_ROLE },
-          maxUnhealthy: 1,
-          nodeStartupTimeout: '10m',
-          unhealthyConditions: [
-            { type: 'Ready', status: 'Unknown', timeout: '300s' },
-            { type: 'Ready', status: 'False', timeout: '300s' },
-          ],
-        },
-        status: { expectedMachines: 3, currentHealthy: 3, remediationsAllowed: 1 },
+    customObject('MachineHealthCheck', {
+      metadata: { name: 'control-plane', namespace: MACHINE_NAMESPACE },
+      spec: {
+        selector: { matchLabels: MASTER_ROLE },
+        maxUnhealthy: 1,
+        nodeStartupTimeout: '10m',
+        unhealthyConditions: [
+          { type: 'Ready', status: 'Unknown', timeout: '300s' },
+          { type: 'Ready', status: 'False', timeout: '300s' },
+        ],
       },
-    },
-    {
-      path: collection('remediation.medik8s.io', 'v1alpha1', 'nodehealthchecks'),
-      body: {
-        apiVersion: 'remediation.medik8s.io/v1alpha1',
-        kind: 'NodeHealthCheck',
-        metadata: { name: 'control-plane' },
-        spec: {
-          selector: {
-            matchExpressions: [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }],
-          },
-          minHealthy: '51%',
-          unhealthyConditions: [
-            { type: 'Ready', status: 'Unknown', duration: '300s' },
-            { type: 'Ready', status: 'False', duration: '300s' },
-          ],
+      status: { expectedMachines: 3, currentHealthy: 3, remediationsAllowed: 1 },
+    }),
+    customObject('NodeHealthCheck', {
+      metadata: { name: 'control-plane' },
+      spec: {
+        selector: {
+          matchExpressions: [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }],
         },
-        status: { phase: 'Enabled', observedNodes: 3, healthyNodes: 3 },
+        minHealthy: '51%',
+        unhealthyConditions: [
+          { type: 'Ready', status: 'Unknown', duration: '300s' },
+          { type: 'Ready', status: 'False', duration: '300s' },
+        ],
       },
-    },
+      status: { phase: 'Enabled', observedNodes: 3, healthyNodes: 3 },
+    }),
   ];
 }
 
@@ -116,11 +100,8 @@ export function machineConfigPools(now: Date): PlatformObject[] {
   return [
     { name: 'master', count: MASTERS.length },
     { name: 'worker', count: 0 },
-  ].map(({ name, count }) => ({
-    path: collection(POOL, 'v1', 'machineconfigpools'),
-    body: {
-      apiVersion: `${POOL}/v1`,
-      kind: 'MachineConfigPool',
+  ].map(({ name, count }) =>
+    customObject('MachineConfigPool', {
       metadata: { name, labels: { [`pools.operator.${POOL}/${name}`]: '' } },
       spec: {
         paused: false,
@@ -135,25 +116,16 @@ export function machineConfigPools(now: Date): PlatformObject[] {
         updatedMachineCount: count,
         unavailableMachineCount: 0,
         degradedMachineCount: 0,
-        conditions: poolConditions(name, now),
+        conditions: withConditions([], poolConditions(name), now),
       },
-    },
-  }));
+    }),
+  );
 }
 
-function poolConditions(name: string, now: Date): Condition[] {
-  const condition = (type: string, status: Condition['status'], message = ''): Condition => ({
-    type,
-    status,
-    reason: '',
-    message,
-    lastTransitionTime: seconds(now),
-  });
+function poolConditions(name: string): ReportedCondition[] {
   return [
-    condition('RenderDegraded', 'False'),
-    condition('NodeDegraded', 'False'),
-    condition('Degraded', 'False'),
-    condition('Updated', 'True', `All nodes are updated with ${renderedConfig(name)}`),
-    condition('Updating', 'False'),
+    ...['RenderDegraded', 'NodeDegraded', 'Degraded'].map((type) => verdict(type, 'False', '', '')),
+    verdict('Updated', 'True', '', `All nodes are updated with ${renderedConfig(name)}`),
+    verdict('Updating', 'False', '', ''),
   ];
 }

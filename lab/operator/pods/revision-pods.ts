@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { variableOf } from '../../cluster/static-pods/pod.ts';
 import { installerName } from '../rules/installer.ts';
 import { REVISIONED } from '../rules/revisions.ts';
 import type { NodeStatus } from '../rules/types.ts';
-import { variableOf } from './etcd-pod.ts';
 
 const SCRIPT = join(import.meta.dirname, 'install.sh');
 
@@ -14,11 +14,8 @@ const CURRENT = [
   { kind: 'secret', name: 'etcd-all-certs' },
 ] as const;
 
-export interface InstallerInput {
+interface InstallerInput extends Pick<NodeJob, 'image' | 'owner'> {
   status: NodeStatus;
-  image: string;
-  /** UID of `revision-status-N`, which owns the pod. */
-  owner: string;
   /** Seconds to sleep before installing. */
   wait: number;
 }
@@ -42,34 +39,71 @@ export function installerPod({ status, image, owner, wait }: InstallerInput): ob
     NODE_ENVVAR_NAME: variableOf(nodeName),
     WAIT: String(wait),
   };
+  const script = readFileSync(SCRIPT, 'utf8');
+  const job = { app: 'installer', name: installerName(status), node: nodeName, revision: targetRevision };
+  return nodeJob({ ...job, image, owner, script, env, sources }, { terminationGracePeriodSeconds: 30 });
+}
+
+interface PrunerInput extends Pick<NodeJob, 'node' | 'revision' | 'image' | 'owner'> {
+  /** Revisions whose files stay on the node. */
+  kept: readonly number[];
+}
+
+const PRUNE = `cd /etc/kubernetes/static-pod-resources || exit 1
+for dir in etcd-pod-*; do
+  case " $KEPT " in *" \${dir#etcd-pod-} "*) ;; *) echo "pruning $dir"; rm -rf "$dir" ;; esac
+done`;
+
+/** Deletes the files of old revisions from a node. */
+export function prunerPod({ kept, ...job }: PrunerInput): object {
+  const name = prunerName(job.revision, job.node);
+  return nodeJob({ ...job, app: 'pruner', name, script: PRUNE, env: { KEPT: kept.join(' ') } });
+}
+
+export function prunerName(revision: number, node: string): string {
+  return `revision-pruner-${revision}-${node}`;
+}
+
+interface NodeJob {
+  app: string;
+  name: string;
+  node: string;
+  revision: number;
+  image: string;
+  /** UID of `revision-status-N`, which owns the pod. */
+  owner: string;
+  script: string;
+  env: Record<string, string>;
+  sources?: ReturnType<typeof source>[];
+}
+
+/** A pod that runs a script once, as root, with access to the node's /etc/kubernetes. */
+function nodeJob(job: NodeJob, spec: object = {}): object {
+  const { app, name, node, revision, image, owner, script, env, sources = [] } = job;
+  const ownerReferences = [
+    { apiVersion: 'v1', kind: 'ConfigMap', name: `revision-status-${revision}`, uid: owner },
+  ];
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: {
-      name: installerName(status),
-      namespace: 'openshift-etcd',
-      labels: { app: 'installer' },
-      ownerReferences: [
-        { apiVersion: 'v1', kind: 'ConfigMap', name: `revision-status-${targetRevision}`, uid: owner },
-      ],
-    },
+    metadata: { name, namespace: 'openshift-etcd', labels: { app }, ownerReferences },
     spec: {
-      nodeName,
+      ...spec,
+      nodeName: node,
       serviceAccountName: 'installer-sa',
       automountServiceAccountToken: false,
       priorityClassName: 'system-node-critical',
       restartPolicy: 'Never',
-      terminationGracePeriodSeconds: 30,
       tolerations: [{ operator: 'Exists' }],
       securityContext: { runAsUser: 0 },
       containers: [
         {
-          name: 'installer',
+          name: app,
           image,
           imagePullPolicy: 'IfNotPresent',
           terminationMessagePolicy: 'FallbackToLogsOnError',
-          command: ['/bin/sh', '-c', readFileSync(SCRIPT, 'utf8')],
-          env: Object.entries(env).map(([name, value]) => ({ name, value })),
+          command: ['/bin/sh', '-c', script],
+          env: Object.entries(env).map(([key, value]) => ({ name: key, value })),
           resources: { requests: { cpu: '10m', memory: '20M' } },
           volumeMounts: [
             { name: 'kubelet-dir', mountPath: '/etc/kubernetes/' },
