@@ -19,6 +19,8 @@ export interface Fault {
   healByForce(lab: Lab, node: string, options: FaultOptions): Promise<void>;
 }
 
+export type FaultTexts = Pick<Fault, 'name' | 'sentence' | 'symptom'>;
+
 export interface FaultOptions extends TaskOptions {
   /** Also wait until the Node is no longer Ready, which takes about 45 s. */
   untilNodeNotReady?: boolean;

@@ -1,8 +1,10 @@
-import { etcdAddressChangeFast, etcdAddressChangeMidRollout } from './etcd/address-change-timing.ts';
-import { etcdAddressChange } from './etcd/address-change.ts';
+import {
+  etcdAddressChange,
+  etcdAddressChangeFast,
+  etcdAddressChangeMidRollout,
+} from './etcd/address-change.ts';
 import { allAddressesChanged } from './etcd/all-addresses.ts';
-import { etcdBadCertificate } from './etcd/bad-certificate.ts';
-import { etcdBadManifest } from './etcd/bad-manifest.ts';
+import { etcdBadCertificate, etcdBadManifest } from './etcd/bad-files.ts';
 import { etcdDataCorrupt, etcdDataLost } from './etcd/data.ts';
 import { etcdFull, etcdFullOfObjects } from './etcd/full.ts';
 import { etcdMemberStopped } from './etcd/member-stopped.ts';
@@ -12,8 +14,7 @@ import { powerCutOneDisk, powerCutTwoDisks } from './etcd/power-cut.ts';
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
 import { kubeletAdminIdentity } from './kubelet/admin-identity.ts';
-import { allMastersExpired } from './kubelet/all-masters-expired.ts';
-import { allMastersOff, clusterOff } from './kubelet/all-masters-off.ts';
+import { allMastersExpired, allMastersOff, clusterOff } from './kubelet/all-expired.ts';
 import { kubeletAnonymous } from './kubelet/anonymous.ts';
 import { apiUnreachableFaults } from './kubelet/api-unreachable.ts';
 import { bootstrapAbsent, bootstrapRejected } from './kubelet/bootstrap-credential.ts';
@@ -21,19 +22,15 @@ import { bootstrapSecretMissing } from './kubelet/bootstrap-secret-missing.ts';
 import { kubeletBusy } from './kubelet/busy.ts';
 import { kubeletCertificates } from './kubelet/certificates.ts';
 import { apiConnectionFrozen } from './kubelet/connection-frozen.ts';
-import { kubeletMasked } from './kubelet/masked.ts';
 import { kubeletRequestsPending } from './kubelet/requests-pending.ts';
 import { foreignCsr, rivalCsr, workerRequestPending } from './kubelet/rival-csr.ts';
 import { kubeletServingPending } from './kubelet/serving-pending.ts';
 import { signerStopped } from './kubelet/signer-stopped.ts';
-import { kubeletStopped } from './kubelet/stopped.ts';
+import { kubeletMasked, kubeletStopped } from './kubelet/stopped.ts';
 import { apiEndpointDown, apiEndpointFlapping, endpointFlaky, endpointOnNode } from './node/endpoint.ts';
 import { kubeletHung, runtimeHung } from './node/hung.ts';
-import { nodeFrozen } from './node/node-frozen.ts';
-import { nodeOff } from './node/node-off.ts';
-import { sshClosed } from './node/ssh-closed.ts';
-import { hostStates } from './platform/hosts.ts';
-import { machineStatusStuck } from './platform/machine-status-stuck.ts';
+import { nodeFrozen, nodeOff, sshClosed } from './node/unreachable.ts';
+import { hostStates, machineStatusStuck } from './platform/hosts.ts';
 import { operatorReports } from './platform/operators.ts';
 import { platformStates } from './platform/platform-objects.ts';
 import { nodesWithStaleRequests } from './platform/stale-requests.ts';

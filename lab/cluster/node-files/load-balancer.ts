@@ -16,7 +16,7 @@ export function endpointFiles(settings: LabSettings): NodeFile[] {
   ];
 }
 
-interface Endpoint {
+export interface Endpoint {
   /** Default: all masters. */
   masters?: readonly string[];
   /** Drops one in N new connections. */

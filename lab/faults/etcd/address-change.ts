@@ -1,10 +1,9 @@
 import { sleep } from '../../../lib/wait.ts';
+import { internalAddresses, type NodeObject, type PodObject } from '../../cluster/api/objects.ts';
 import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import { setLinkState } from '../../node/network.ts';
-import { cutPower, startNode } from '../../node/node.ts';
 import { waitForSsh } from '../../node/ssh.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
@@ -18,10 +17,14 @@ import {
 } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { moveNode } from '../shared/move-node.ts';
-import { crictl, untilHealthy } from '../shared/node-health.ts';
+import { crictl, on, untilHealthy } from '../shared/node-health.ts';
+import { powerOff, switchOn } from '../shared/power.ts';
+import { startRollout } from '../shared/rollout.ts';
 import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
 const NAME = 'etcd-address-change';
+const HEAL =
+  "Restore the node's original address and its member's files; replace the member if it was removed.";
 /**
  * Long enough for the operator to detect the outage (30 to 90 s), so the quorum guard is blocking when the node
  * returns. After only a few seconds, the `main` operator would still count three members and recover automatically.
@@ -36,10 +39,53 @@ export const etcdAddressChange: Fault = {
   symptom:
     "The etcd pod's configured IP differs from the Node's InternalIP: etcd-ensure-env-vars fails, and etcd does not " +
     'start. Its peers list the old address; two of three members are healthy, and the API is available.',
-  heal: "Restore the node's original address and its member's files; replace the member if it was removed.",
+  heal: HEAL,
 
   async break(lab, node, options) {
     await changeAddress(lab, node, { ...options, downMs: lab.platform === 'none' ? 0 : DOWN_MS });
+  },
+  healByForce,
+};
+
+/** Too short for the operator to detect: its member cache still has three healthy members when the node returns. */
+const UNNOTICED_MS = 5_000;
+
+/** The `main` operator repairs this automatically within minutes, and a recovery must detect that. */
+export const etcdAddressChangeFast: Fault = {
+  name: 'etcd-address-change-fast',
+  sentence:
+    'The node returned with a new address within seconds, before the etcd operator detected the outage.',
+  symptom:
+    'Initially the same as etcd-address-change; on platform main the operator may replace the member automatically within minutes.',
+  heal: HEAL,
+  break: (lab, node, options) => changeAddress(lab, node, { ...options, downMs: UNNOTICED_MS }),
+  healByForce,
+};
+
+/** Deadlock: certificate renewal and member removal wait for a rollout, which waits for the member. */
+export const etcdAddressChangeMidRollout: Fault = {
+  name: 'etcd-address-change-mid-roll-out',
+  sentence:
+    "The node's address changed during a revision rollout, and its certificates still have the old address.",
+  symptom:
+    'The pod is configured for the new address, but the certificates in etcd-all-certs have the old address; the operator skips ' +
+    'certificate renewal and member removal "due to revision in progress", and the rollout never completes.',
+  heal: HEAL,
+
+  async break(lab, node, options) {
+    const { progress, signal } = options;
+    if (lab.platform !== 'main')
+      throw new Error('This fault requires platform main. Start the lab with --platform main.');
+    if (lab.address(node) === addressOf(lab.settings, node)) {
+      const text = 'rollout in progress';
+      await during(progress, text, () => startRollout(lab, node, signal), { usually: '30 s' });
+    }
+    await changeAddress(lab, node, { ...options, downMs: UNNOTICED_MS });
+    const text = `${node}: etcd pod configured for the new address`;
+    const isConfigured = async () =>
+      (await on(lab, node, 'cat', `${MANIFESTS}/etcd-pod.yaml`)).includes(`"${lab.address(node)}"`) ||
+      'not yet';
+    await showWaiting(progress, text, isConfigured, { withinMs: 10 * 60_000, signal, usually: '3 min' });
   },
   healByForce,
 };
@@ -71,11 +117,7 @@ export async function rebootAs(
   node: string,
   { progress, signal, downMs, to }: FaultOptions & { downMs: number; to: string },
 ): Promise<void> {
-  await during(progress, `${node}: powered off`, async () => {
-    await cutPower(lab.settings, node);
-    // The network namespace survives, so the kernel would still respond at the node's address.
-    await setLinkState(lab.settings, node, 'down');
-  });
+  await during(progress, `${node}: powered off`, () => powerOff(lab, [node]));
   if (downMs > 0) {
     const text = `${node}: powered off until the outage is detected`;
     await during(progress, text, () => sleep(downMs, signal), {
@@ -84,38 +126,25 @@ export async function rebootAs(
   }
   await during(progress, `${node}: powered on at ${to}`, async () => {
     await moveNode(lab, node, to);
-    await setLinkState(lab.settings, node, 'up');
-    await startNode(lab.settings, node);
+    await switchOn(lab, node);
     await waitForSsh(lab.settings, node, signal);
   });
-}
-
-interface NodeObject {
-  status: { addresses?: { type: string; address: string }[] };
-}
-
-interface EtcdPod {
-  status?: { initContainerStatuses?: { name: string; state: ContainerState; lastState: ContainerState }[] };
-}
-
-interface ContainerState {
-  terminated?: { exitCode: number };
 }
 
 /** True if the init container failed because of the address and etcd is not running. */
 async function hasSymptom(lab: Lab, node: string): Promise<true | string> {
   const { status } = await lab.api.get<NodeObject>(`/api/v1/nodes/${node}`);
-  const internal = status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+  const [internal] = internalAddresses(status?.addresses);
   if (internal !== lab.address(node)) return `the Node reports ${internal}`;
   if (await etcdContainer(lab, node)) {
     await restartPod(lab, node);
     return 'etcd is running';
   }
-  const pod = await lab.api.get<EtcdPod>(`/api/v1/namespaces/openshift-etcd/pods/etcd-${node}`);
+  const pod = await lab.api.get<PodObject>(`/api/v1/namespaces/openshift-etcd/pods/etcd-${node}`);
   return hasInitFailed(pod) || 'etcd-ensure-env-vars has not failed yet';
 }
 
-function hasInitFailed({ status }: EtcdPod): boolean {
+function hasInitFailed({ status }: PodObject): boolean {
   const init = status?.initContainerStatuses?.find(({ name }) => name === 'etcd-ensure-env-vars');
   return [init?.state, init?.lastState].some((state) => (state?.terminated?.exitCode ?? 0) !== 0);
 }
@@ -133,8 +162,7 @@ async function healByForce(lab: Lab, node: string, { progress, signal }: FaultOp
   const since = new Date();
   const old = addressOf(lab.settings, node);
   // An interrupted `lab break` may have left the node powered off.
-  await setLinkState(lab.settings, node, 'up');
-  await startNode(lab.settings, node);
+  await switchOn(lab, node);
   if (lab.address(node) !== old && !(await isEtcdHealthy(lab, node))) {
     await rebootAs(lab, node, { progress, signal, downMs: 0, to: old });
     const text = `${node}: etcd healthy at ${old}`;

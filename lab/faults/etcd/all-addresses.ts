@@ -2,12 +2,11 @@ import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import { setLinkState } from '../../node/network.ts';
-import { startNode } from '../../node/node.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault } from '../fault.ts';
-import { etcdContainer, isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
+import { etcdContainer, isEtcdHealthy, untilAllEtcdHealthy } from '../shared/etcd-members.ts';
 import { untilHealthy } from '../shared/node-health.ts';
+import { switchOn } from '../shared/power.ts';
 import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { otherAddress, rebootAs, restartPod } from './address-change.ts';
 
@@ -37,23 +36,18 @@ export const allAddressesChanged: Fault = {
     const since = new Date();
     for (const master of lab.masters) {
       // An interrupted `lab break` may have left the master powered off.
-      await setLinkState(lab.settings, master, 'up');
-      await startNode(lab.settings, master);
+      await switchOn(lab, master);
       const old = addressOf(lab.settings, master);
       if (lab.address(master) !== old) await rebootAs(lab, master, { progress, signal, downMs: 0, to: old });
     }
-    await during(
-      progress,
-      'etcd healthy on every master',
-      async () => {
-        for (const master of lab.masters) {
-          const isBroken = isSaved(lab, NAME, master) && !(await isEtcdHealthy(lab, master));
-          if (isBroken) await restoreFiles(lab, NAME, master);
-        }
-        for (const master of lab.masters) await untilEtcdHealthy(lab, master, signal);
-      },
-      { usually: '30 s' },
-    );
+    const restore = async () => {
+      for (const master of lab.masters) {
+        const isBroken = isSaved(lab, NAME, master) && !(await isEtcdHealthy(lab, master));
+        if (isBroken) await restoreFiles(lab, NAME, master);
+      }
+      await untilAllEtcdHealthy(lab, signal);
+    };
+    await during(progress, 'etcd healthy on every master', restore, { usually: '30 s' });
     for (const master of lab.masters) {
       await untilHealthy(lab, master, since, { progress, signal });
       deleteSavedFiles(lab, NAME, master);

@@ -1,11 +1,13 @@
+import { listOf } from '../../cluster/api/client.ts';
+import type { PodObject } from '../../cluster/api/objects.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import type { Fault, FaultOptions } from '../fault.ts';
+import type { Fault, FaultOptions, FaultTexts } from '../fault.ts';
 import { isEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { removeManifest, restoreManifest } from '../shared/manifest.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { etcdManifest, whileStopped } from '../shared/manifest.ts';
+import { on, repairing } from '../shared/node-health.ts';
 
 /** Shell command for a node whose etcd is stopped. */
 export const OVERWRITE_DATABASE =
@@ -31,40 +33,30 @@ export const etcdDataCorrupt: Fault = dataFault({
   spoil: OVERWRITE_DATABASE,
 });
 
-interface DataFault {
-  name: string;
-  sentence: string;
-  symptom: string;
+interface DataFault extends FaultTexts {
   /** Shell command that runs on the node while etcd is stopped. */
   spoil: string;
 }
 
-function dataFault({ name, sentence, symptom, spoil }: DataFault): Fault {
+function dataFault({ spoil, ...texts }: DataFault): Fault {
   return {
-    name,
-    sentence,
-    symptom,
+    ...texts,
     heal: 'Remove the member, empty its data directory, and add it again so that it replicates from its peers.',
 
     async break(lab, node, { progress, signal }) {
       if (!(await isEtcdHealthy(lab, node))) await requireNoOtherFault(lab, node);
-      const manifest = { fault: name, file: 'etcd-pod.yaml', container: 'etcd', signal };
-      await during(progress, `${node}: etcd stopped, data damaged, etcd restarted`, async () => {
-        await removeManifest(lab, node, manifest);
-        await on(lab, node, 'sh', '-c', spoil);
-        await restoreManifest(lab, node, manifest);
-      });
+      await during(progress, `${node}: etcd stopped, data damaged, etcd restarted`, () =>
+        whileStopped(lab, [node], etcdManifest(texts.name, signal), () => on(lab, node, 'sh', '-c', spoil)),
+      );
       await untilCannotStart(lab, node, { progress, signal });
     },
 
-    async healByForce(lab, node, { progress, signal }) {
-      const since = new Date();
+    healByForce: repairing(async (lab, node, { progress, signal }) => {
       if (!(await isEtcdHealthy(lab, node))) {
         const text = `${node}: member replaced manually`;
-        await during(progress, text, () => rejoin(lab, node, name, signal), { usually: '15 s' });
+        await during(progress, text, () => rejoin(lab, node, texts.name, signal), { usually: '15 s' });
       }
-      await untilHealthy(lab, node, since, { progress, signal });
-    },
+    }),
   };
 }
 
@@ -88,25 +80,14 @@ export async function untilCannotStart(
 
 /** True when the etcd container has failed more than once. */
 async function hasFailedToStart(lab: Lab, node: string): Promise<true | string> {
-  const { items } = await lab.api.get<{ items: EtcdPod[] }>(
-    `/api/v1/namespaces/openshift-etcd/pods?labelSelector=app%3Detcd&fieldSelector=spec.nodeName%3D${node}`,
+  const path = `/api/v1/namespaces/openshift-etcd/pods?labelSelector=app%3Detcd&fieldSelector=spec.nodeName%3D${node}`;
+  const statuses = (await listOf<PodObject>(lab.api, path)).flatMap(
+    ({ status }) => status?.containerStatuses ?? [],
   );
-  const statuses = items.flatMap(({ status }) => status?.containerStatuses ?? []);
   const etcd = statuses.find(({ name }) => name === 'etcd');
   if (!etcd) return 'etcd mirror pod not found';
-  const code = etcd.state?.terminated?.exitCode ?? etcd.lastState?.terminated?.exitCode ?? 0;
-  if (!etcd.ready && etcd.restartCount > 0 && code !== 0) return true;
-  return `the etcd container restarted ${etcd.restartCount} times and is ${etcd.ready ? '' : 'not '}ready`;
-}
-
-interface EtcdPod {
-  status?: {
-    containerStatuses?: {
-      name: string;
-      ready: boolean;
-      restartCount: number;
-      state?: { terminated?: { exitCode: number } };
-      lastState?: { terminated?: { exitCode: number } };
-    }[];
-  };
+  const { ready, restartCount = 0, state, lastState } = etcd;
+  const code = state?.terminated?.exitCode ?? lastState?.terminated?.exitCode ?? 0;
+  if (!ready && restartCount > 0 && code !== 0) return true;
+  return `the etcd container restarted ${restartCount} times and is ${ready ? '' : 'not '}ready`;
 }

@@ -1,11 +1,11 @@
-import { ApiError, create, remove } from '../../cluster/api/client.ts';
+import { ApiError, create, listOf, remove } from '../../cluster/api/client.ts';
 import { ETCD_SCRIPTS } from '../../cluster/static-pods/etcd.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { etcdContainer } from '../shared/etcd-members.ts';
-import { crictl, on, untilHealthy } from '../shared/node-health.ts';
+import { crictl, on, repairing } from '../shared/node-health.ts';
 
 const QUOTA = 64 * 1024 ** 2;
 /** Inserted after line 1 of etcd's start script. The last flag wins, but etcd rejects flag and variable together. */
@@ -35,9 +35,7 @@ export const etcdFullOfObjects: Fault = fullFault({
     ),
 });
 
-interface QuotaFault {
-  name: string;
-  sentence: string;
+interface QuotaFault extends Pick<Fault, 'name' | 'sentence'> {
   /** Returns a function that performs one write. */
   fill: (api: Lab['api']) => Promise<(number: number) => Promise<unknown>>;
 }
@@ -46,10 +44,9 @@ interface QuotaFault {
  * Only this node's member gets a small quota, because 2 GB per member would also fill the host's disk. One full member
  * blocks writes on all members.
  */
-function fullFault({ name, sentence, fill }: QuotaFault): Fault {
+function fullFault({ fill, ...texts }: QuotaFault): Fault {
   return {
-    name,
-    sentence,
+    ...texts,
     symptom:
       'Every API write fails with "etcdserver: mvcc: database space exceeded"; etcdctl alarm list shows NOSPACE, and the alarm ' +
       'returns after it is disarmed; reads work, and Nodes stay Ready.',
@@ -63,12 +60,10 @@ function fullFault({ name, sentence, fill }: QuotaFault): Fault {
       await during(progress, `${node}: etcd filled to its quota`, work, { usually: '20 s' });
     },
 
-    async healByForce(lab, node, { progress, signal }) {
-      const since = new Date();
+    healByForce: repairing(async (lab, node, { progress, signal }) => {
       await during(progress, 'etcd space reclaimed', () => reclaimSpace(lab));
       await during(progress, `${node}: etcd quota restored`, () => restoreQuota(lab, node, signal));
-      await untilHealthy(lab, node, since, { progress, signal });
-    },
+    }),
   };
 }
 
@@ -124,8 +119,7 @@ async function fillUp(
 }
 
 async function reclaimSpace(lab: Lab): Promise<void> {
-  const { items } = await lab.api.get<{ items: { metadata: { name: string } }[] }>(CONFIG_MAPS);
-  for (const { metadata } of items)
+  for (const { metadata } of await listOf(lab.api, CONFIG_MAPS))
     if (metadata.name.startsWith(PREFIX)) await remove(lab.api, `${CONFIG_MAPS}/${metadata.name}`);
   const [first = ''] = lab.masters;
   const status = await lab.etcdctl(first, ['endpoint', 'status', '-w', 'fields']);

@@ -2,10 +2,10 @@ import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
+import { etcdManifest, removeManifest, restoreManifest } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
-const MANIFEST: ManifestFault = { fault: 'etcd-member-stopped', file: 'etcd-pod.yaml', container: 'etcd' };
+const MANIFEST = etcdManifest('etcd-member-stopped');
 
 export const etcdMemberStopped: Fault = {
   name: MANIFEST.fault,

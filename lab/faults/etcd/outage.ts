@@ -1,7 +1,7 @@
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
-import { showWaiting } from '../../host/wait.ts';
-import type { Fault, FaultOptions } from '../fault.ts';
+import { showWaiting, succeeds } from '../../host/wait.ts';
+import type { Fault, FaultTexts } from '../fault.ts';
 import {
   backUpData,
   deleteDataBackup,
@@ -9,8 +9,8 @@ import {
   restoreData,
   stillDamaged,
 } from '../shared/data-backup.ts';
-import { isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
+import { isEtcdHealthy, untilAllEtcdHealthy } from '../shared/etcd-members.ts';
+import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 
@@ -38,7 +38,7 @@ export const etcdAllCorrupt: Fault = outage({
   shows: () => Promise.resolve(true),
 });
 
-interface Outage extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
+interface Outage extends FaultTexts {
   /** The masters whose data is damaged. */
   victims: (lab: Lab, node: string) => readonly string[];
   /** Shell command that runs on each victim while its etcd is stopped. */
@@ -47,12 +47,10 @@ interface Outage extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
   shows: (lab: Lab, node: string) => Promise<true | string>;
 }
 
-function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fault {
-  const manifest = { fault: name, file: 'etcd-pod.yaml', container: 'etcd' };
+function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
+  const { name } = texts;
   return {
-    name,
-    sentence,
-    symptom,
+    ...texts,
     heal: 'Stop the damaged members, restore their data from the off-node backups, and start them.',
 
     async break(lab, node, { progress, signal }) {
@@ -61,7 +59,7 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
       await stillDamaged(lab, name, damaged);
       for (const master of damaged) await requireValidData(lab, name, master);
       await during(progress, `${damaged.join(', ')}: etcd data damaged`, async () => {
-        await whileStopped(lab, damaged, { ...manifest, signal }, async (master) => {
+        await whileStopped(lab, damaged, etcdManifest(name, signal), async (master) => {
           await backUpData(lab, name, master);
           await on(lab, master, 'sh', '-c', spoil);
         });
@@ -71,7 +69,8 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
         for (const master of damaged)
           if (!(await hasExited(lab, master, since))) return `${master}: etcd is running`;
         const shown = await shows(lab, node);
-        return shown === true ? isApiDown(lab) : shown;
+        if (shown !== true) return shown;
+        return !(await succeeds(lab.api.get('/readyz'))) || 'the API still responds';
       };
       await showWaiting(progress, text, probe, { withinMs: 3 * 60_000, signal, usually: '40 s' });
     },
@@ -80,25 +79,13 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
       const since = new Date();
       const damaged = await stillDamaged(lab, name, victims(lab, node));
       await during(progress, `${damaged.join(', ')}: data restored`, () =>
-        whileStopped(lab, damaged, { ...manifest, signal }, (master) => restoreData(lab, name, master)),
+        whileStopped(lab, damaged, etcdManifest(name, signal), (master) => restoreData(lab, name, master)),
       );
-      await during(progress, 'etcd healthy', () => untilAllHealthy(lab, signal), { usually: '20 s' });
+      await during(progress, 'etcd healthy', () => untilAllEtcdHealthy(lab, signal), { usually: '20 s' });
       for (const master of lab.masters) await untilHealthy(lab, master, since, { progress, signal });
       for (const master of damaged) deleteDataBackup(lab, name, master);
     },
   };
-}
-
-/** Stops all members at the same time. Otherwise the remaining members would keep writing. */
-async function whileStopped(
-  lab: Lab,
-  masters: readonly string[],
-  manifest: ManifestFault,
-  work: (master: string) => Promise<void>,
-): Promise<void> {
-  await Promise.all(masters.map((master) => removeManifest(lab, master, manifest)));
-  await Promise.all(masters.map(work));
-  await Promise.all(masters.map((master) => restoreManifest(lab, master, manifest)));
 }
 
 /** Otherwise data that another fault damaged would be backed up as valid. */
@@ -118,15 +105,4 @@ async function hasExited(lab: Lab, master: string, sinceMs: number): Promise<boo
   return (
     newest !== undefined && newest.state === 'CONTAINER_EXITED' && Number(newest.createdAt) / 1e6 > sinceMs
   );
-}
-
-function isApiDown({ api }: Lab): Promise<true | string> {
-  return api.get('/readyz').then(
-    () => 'the API still responds',
-    () => true as const,
-  );
-}
-
-async function untilAllHealthy(lab: Lab, signal: FaultOptions['signal']): Promise<void> {
-  for (const master of lab.masters) await untilEtcdHealthy(lab, master, signal);
 }

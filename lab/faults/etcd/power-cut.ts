@@ -1,6 +1,6 @@
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault, FaultTexts } from '../fault.ts';
 import { backUpData, deleteDataBackup, eraseData, restoreData, stillDamaged } from '../shared/data-backup.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { powerOff, powerOn } from '../shared/power.ts';
@@ -19,10 +19,7 @@ export const powerCutTwoDisks = powerCut(({ masters }, node) => masters.filter((
     'etcd on the node is running but unresponsive; etcd on the other two and all API servers exit on startup.',
 });
 
-function powerCut(
-  victims: (lab: Lab, node: string) => string[],
-  description: Pick<Fault, 'name' | 'sentence' | 'symptom'>,
-): Fault {
+function powerCut(victims: (lab: Lab, node: string) => string[], description: FaultTexts): Fault {
   const { name } = description;
   return {
     ...description,

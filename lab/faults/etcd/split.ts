@@ -4,16 +4,16 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { isEtcdHealthy, parseMembers, peerUrlOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
+import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
-const MANIFEST: ManifestFault = { fault: 'etcd-split', file: 'etcd-pod.yaml', container: 'etcd' };
+const NAME = 'etcd-split';
 const SNAPSHOT = '/run/lab-snapshot.db';
 const RESTORED = '/var/lib/etcd/lab-restored';
 
 /** Simulates a single-master restore that was performed while the other two members were still running. */
 export const etcdSplit: Fault = {
-  name: MANIFEST.fault,
+  name: NAME,
   sentence:
     'A snapshot was restored on this node only: its etcd member forms a separate cluster that accepts writes.',
   symptom:
@@ -25,9 +25,9 @@ export const etcdSplit: Fault = {
     if (await isAlone(lab, node)) return;
     await during(progress, `${node}: snapshot restored on this node only`, async () => {
       await lab.etcdctl(node, ['snapshot', 'save', SNAPSHOT]);
-      await removeManifest(lab, node, { ...MANIFEST, signal });
-      await on(lab, node, 'sh', '-ec', restore(lab, node));
-      await restoreManifest(lab, node, MANIFEST);
+      await whileStopped(lab, [node], etcdManifest(NAME, signal), () =>
+        on(lab, node, 'sh', '-ec', restore(lab, node)),
+      );
     });
     const probe = async () => (await isAlone(lab, node)) || 'etcd is down or has other members';
     const text = `${node}: etcd forms a separate cluster`;
@@ -38,7 +38,7 @@ export const etcdSplit: Fault = {
     const since = new Date();
     if ((await isAlone(lab, node)) || !(await isEtcdHealthy(lab, node))) {
       const text = `${node}: member rejoined the cluster`;
-      await during(progress, text, () => rejoin(lab, node, MANIFEST.fault, signal), { usually: '15 s' });
+      await during(progress, text, () => rejoin(lab, node, NAME, signal), { usually: '15 s' });
       await restartApiServers(lab, signal);
     }
     for (const master of lab.masters) await untilHealthy(lab, master, since, { progress, signal });

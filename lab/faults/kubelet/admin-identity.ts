@@ -1,3 +1,4 @@
+import { pairOf } from '../../cluster/certificates/cluster-pki.ts';
 import { KUBELET_KUBECONFIG, KUBELET_PKI, NODE_KUBECONFIGS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
@@ -11,7 +12,7 @@ import {
 } from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { readText, writeSecret } from '../shared/node-files.ts';
-import { leaseOf, on } from '../shared/node-health.ts';
+import { on, renewsItsLease } from '../shared/node-health.ts';
 
 /** A common but unsafe workaround for the incident. */
 export const kubeletAdminIdentity: Fault = {
@@ -33,8 +34,8 @@ export const kubeletAdminIdentity: Fault = {
     });
     const text = `${node}: the kubelet is using the admin key`;
     const works = async (): Promise<true | string> => {
-      const { renewTime } = await leaseOf(lab, 'kube-node-lease', node);
-      if (renewTime === undefined || new Date(renewTime) < since) return 'the lease has not been renewed';
+      const renewed = await renewsItsLease(lab, node, since);
+      if (renewed !== true) return renewed;
       return (
         (await on(lab, node, 'ls', KUBELET_PKI)).includes('kubelet-client-current.pem') ||
         'no certificate yet'
@@ -60,7 +61,6 @@ async function adminKubeconfig(lab: Lab, node: string): Promise<string> {
 async function leaveKeyBehind(lab: Lab, node: string): Promise<void> {
   const script = `for f in ${KUBELET_PKI}/kubelet-client-*.pem; do openssl x509 -noout -subject -in "$f"; done`;
   if ((await on(lab, node, 'sh', '-c', script)).includes('system:masters')) return;
-  const { pki } = lab;
-  const content = `${pki.read('node-system-admin.crt')}${pki.read('node-system-admin.key')}`;
-  await writeSecret(lab, node, pemPath('2026-01-02-03-04-05'), content);
+  const { cert, key } = pairOf(lab.pki, 'node-system-admin');
+  await writeSecret(lab, node, pemPath('2026-01-02-03-04-05'), `${cert}${key}`);
 }

@@ -5,14 +5,14 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
+import { CURRENT_PEM, removeCertificates } from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { kubeletJournal } from '../shared/node-files.ts';
-import { on, showNodeNotReady, untilKubeletHealthy } from '../shared/node-health.ts';
+import { showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
 import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { writeRejectedBootstrapFile } from './bootstrap-credential.ts';
 
 const NAME = 'kubelet-anonymous';
-const CLIENT_CERTIFICATE = `${KUBELET_PKI}/kubelet-client-current.pem`;
 
 /** The incident that motivated this project. */
 export const kubeletAnonymous: Fault = {
@@ -44,7 +44,7 @@ async function breakKubelet(lab: Lab, node: string, options: FaultOptions): Prom
 }
 
 async function removeCredentials(lab: Lab, node: string): Promise<void> {
-  const { code } = await lab.sh(node, ['test', '-e', CLIENT_CERTIFICATE]);
+  const { code } = await lab.sh(node, ['test', '-e', CURRENT_PEM]);
   // Injecting the fault a second time must not overwrite the backup.
   if (code === 0) {
     await saveFiles(lab, NAME, node, [
@@ -54,7 +54,7 @@ async function removeCredentials(lab: Lab, node: string): Promise<void> {
     ]);
   }
   await stopKubelet(lab, node);
-  await on(lab, node, 'sh', '-c', `rm -f ${KUBELET_PKI}/kubelet-client*`);
+  await removeCertificates(lab, node);
   await writeRejectedBootstrapFile(lab, node);
 }
 
@@ -80,13 +80,14 @@ async function healByForce(lab: Lab, node: string, options: FaultOptions): Promi
   if (isSaved(lab, NAME, node)) {
     await during(options.progress, `${node}: credentials restored`, () => restoreCredentials(lab, node));
   }
-  await untilKubeletHealthy(lab, node, since, options);
+  // A crash-looping pod is caused by another fault.
+  await untilHealthy(lab, node, since, { ...options, isPodHealthy: ({ ready, loops }) => ready || loops });
   deleteSavedFiles(lab, NAME, node);
 }
 
 async function restoreCredentials(lab: Lab, node: string): Promise<void> {
   await stopKubelet(lab, node);
-  await on(lab, node, 'sh', '-c', `rm -f ${KUBELET_PKI}/kubelet-client*`);
+  await removeCertificates(lab, node);
   await restoreFiles(lab, NAME, node);
   await startKubelet(lab, node);
 }

@@ -3,9 +3,9 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import { apiIntName, INFRA } from '../../settings.ts';
-import type { Fault } from '../fault.ts';
-import { kubeletJournal, overwrite } from '../shared/node-files.ts';
-import { on, showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
+import type { Fault, FaultTexts } from '../fault.ts';
+import { journalShows, overwrite } from '../shared/node-files.ts';
+import { on, repairing, showNodeNotReady } from '../shared/node-health.ts';
 
 /** Tags the lab's rules so that `lab heal` can find them. */
 const MARK = 'lab-fault';
@@ -51,7 +51,7 @@ export const apiUnreachableFaults: readonly Fault[] = [
 
 const REFUSE = ['REJECT', '--reject-with', 'tcp-reset'];
 
-interface UnreachableFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
+interface UnreachableFault extends FaultTexts {
   cut: (lab: Lab, node: string) => Promise<void>;
   /** The resulting message in the kubelet journal. */
   shown: RegExp;
@@ -72,20 +72,17 @@ function unreachableFault({ cut, shown, afterwards, ...texts }: UnreachableFault
         await removeRules(lab, node);
         await cut(lab, node);
       });
-      const probe = async () =>
-        shown.test(await kubeletJournal(lab, node, since)) || `no match for ${shown} in the journal yet`;
+      const probe = () => journalShows(lab, node, shown, since);
       const text = `${node}: the kubelet cannot reach the API`;
       await showWaiting(progress, text, probe, { withinMs: 2 * 60_000, signal, usually: '10 s' });
       await afterwards?.(lab, node);
       await showNodeNotReady(lab, node, options);
     },
 
-    async healByForce(lab, node, options) {
-      const since = new Date();
+    healByForce: repairing(async (lab, node) => {
       await overwrite(lab, node, HOSTS, hosts(lab.settings));
       await removeRules(lab, node);
-      await untilHealthy(lab, node, since, options);
-    },
+    }),
   };
 }
 

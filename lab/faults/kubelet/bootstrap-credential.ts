@@ -3,6 +3,7 @@ import {
   BOOTSTRAPPER,
   BOOTSTRAPPER_NAMESPACE,
   BOOTSTRAPPER_USER,
+  SERVER_CA,
 } from '../../cluster/certificates/cluster-pki.ts';
 import { kubeconfig } from '../../cluster/node-files/kubeconfig.ts';
 import { BOOTSTRAP_KUBECONFIG } from '../../cluster/node-files/paths.ts';
@@ -88,7 +89,7 @@ async function whoAmI(lab: Lab, node: string): Promise<string> {
 export async function writeRejectedBootstrapFile(lab: Lab, node: string): Promise<void> {
   const content = kubeconfig({
     server: `https://${apiIntName(lab.settings)}:6443`,
-    ca: lab.pki.read('kube-apiserver-server-ca.crt'),
+    ca: lab.pki.read(SERVER_CA),
     user: 'kubelet',
     credential: { token: rejectedToken() },
   });

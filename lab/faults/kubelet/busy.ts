@@ -2,7 +2,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { on, repairing } from '../shared/node-health.ts';
 
 /** Number of processes that compete with the kubelet for CPU, each in its own unit. */
 const CPU_HOGS = 4;
@@ -47,11 +47,7 @@ export const kubeletBusy: Fault = {
     await showWaiting(progress, text, slow, { withinMs: 60_000, signal, usually: '5 s' });
   },
 
-  async healByForce(lab, node, options) {
-    const since = new Date();
-    await unthrottle(lab, node);
-    await untilHealthy(lab, node, since, options);
-  },
+  healByForce: repairing(unthrottle),
 };
 
 async function unthrottle(lab: Lab, node: string): Promise<void> {

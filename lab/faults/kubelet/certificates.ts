@@ -1,3 +1,4 @@
+import { pairOf } from '../../cluster/certificates/cluster-pki.ts';
 import {
   issue,
   type KeyPair,
@@ -8,7 +9,8 @@ import {
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import type { Fault, FaultOptions } from '../fault.ts';
+import type { Fault, FaultTexts } from '../fault.ts';
+import { survivorOf } from '../shared/etcd-members.ts';
 import {
   CURRENT_PEM,
   pemPath,
@@ -18,23 +20,31 @@ import {
   saveCredential,
 } from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
-import { kubeletJournal, readText, writeSecret } from '../shared/node-files.ts';
-import { leaseOf, on, showNodeNotReady } from '../shared/node-health.ts';
+import { journalShows, readText, writeSecret } from '../shared/node-files.ts';
+import { on, renewsItsLease, showNodeNotReady } from '../shared/node-health.ts';
 
 /** One way for a kubelet to lose its client certificate. */
-interface CertificateFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
+interface CertificateFault extends FaultTexts {
   /** Changes files while the kubelet is stopped. */
-  spoil(lab: Lab, node: string): Promise<void>;
+  spoil: (lab: Lab, node: string) => Promise<unknown>;
   /** The resulting message in the kubelet journal, or `renewsItsLease` if the kubelet keeps working. */
   seen: RegExp | typeof renewsItsLease;
   /** The kubelet keeps running while the files change. */
   running?: true;
 }
 
-const HEAL = 'Restore the certificate and kubeconfig from the off-node backup; restart the kubelet.';
 /** Which message appears depends on the bootstrap credential. */
 const NO_IDENTITY = /User "system:anonymous" cannot|unable to load bootstrap kubeconfig/;
-const DAY_MS = 24 * 3600 * 1000;
+export const DAY_MS = 24 * 3600 * 1000;
+
+const EXPIRED: CertificateFault = {
+  name: 'kubelet-certificate-expired',
+  sentence: "The kubelet's client certificate has expired.",
+  symptom:
+    'The kubelet logs "part of the existing bootstrap client certificate … is expired", then behaves as if it had no certificate.',
+  spoil: async (lab, node) => putCertificate(lab, node, pem(await expired(lab, node))),
+  seen: /existing bootstrap client certificate.* is expired/,
+};
 
 const variants: readonly CertificateFault[] = [
   {
@@ -46,14 +56,7 @@ const variants: readonly CertificateFault[] = [
     spoil: removeCertificates,
     seen: NO_IDENTITY,
   },
-  {
-    name: 'kubelet-certificate-expired',
-    sentence: "The kubelet's client certificate has expired.",
-    symptom:
-      'The kubelet logs "part of the existing bootstrap client certificate … is expired", then behaves as if it had no certificate.',
-    spoil: async (lab, node) => putCertificate(lab, node, pem(await expired(lab, node))),
-    seen: /existing bootstrap client certificate.* is expired/,
-  },
+  EXPIRED,
   {
     name: 'kubelet-certificate-foreign-ca',
     sentence: "The kubelet's client certificate is signed by a CA that the API does not trust.",
@@ -97,7 +100,8 @@ const variants: readonly CertificateFault[] = [
     name: 'kubelet-certificate-other-node',
     sentence: "The kubelet's client certificate was issued for another node.",
     symptom: "Every request is forbidden under the other node's name, including the kubelet's own CSR.",
-    spoil: async (lab, node) => putCertificate(lab, node, pem(await issueForNode(lab, otherThan(lab, node)))),
+    spoil: async (lab, node) =>
+      putCertificate(lab, node, pem(await issueForNode(lab, survivorOf(lab, node)))),
     seen: /is not allowed to modify node|User "system:node:[^"]*" cannot/,
   },
   {
@@ -105,8 +109,7 @@ const variants: readonly CertificateFault[] = [
     sentence:
       "The kubelet's client certificate symlink is dangling, but a valid certificate is still in the same directory.",
     symptom: 'The same as with no certificate, but an older kubelet-client-….pem is valid.',
-    spoil: (lab, node) =>
-      on(lab, node, 'ln', '-sfn', pemPath('2026-12-31-23-59-59'), CURRENT_PEM).then(nothing),
+    spoil: (lab, node) => on(lab, node, 'ln', '-sfn', pemPath('2026-12-31-23-59-59'), CURRENT_PEM),
     seen: NO_IDENTITY,
   },
   {
@@ -120,49 +123,33 @@ const variants: readonly CertificateFault[] = [
 ];
 
 /** All client certificate faults. The kubelet's reaction depends on its bootstrap credential, a separate fault. */
-export const kubeletCertificates: readonly Fault[] = variants.map((variant) => ({
-  name: variant.name,
-  onWorkers: true,
-  sentence: variant.sentence,
-  symptom: variant.symptom,
-  heal: HEAL,
-  break: (lab, node, options) => breakCertificate(lab, node, variant, options),
-  healByForce: restoreCredential,
-}));
+export const kubeletCertificates: readonly Fault[] = variants.map(certificateFault);
+export const certificateExpired = certificateFault(EXPIRED);
 
-async function breakCertificate(
-  lab: Lab,
-  node: string,
-  variant: CertificateFault,
-  options: FaultOptions,
-): Promise<void> {
-  const { progress, signal } = options;
-  const since = new Date();
-  await during(progress, `${node}: client certificate modified`, async () => {
-    await saveCredential(lab, node);
-    if (!variant.running) await stopKubelet(lab, node);
-    await variant.spoil(lab, node);
-    if (!variant.running) await startKubelet(lab, node);
-  });
-  const text = `${node}: symptom of ${variant.name} observed`;
-  const probe = () => symptom(lab, node, variant.seen, since);
-  await showWaiting(progress, text, probe, { withinMs: 2 * 60_000, signal, usually: '10 s' });
-  if (variant.seen !== renewsItsLease) await showNodeNotReady(lab, node, options);
-}
+function certificateFault({ spoil, seen, running, ...texts }: CertificateFault): Fault {
+  return {
+    ...texts,
+    onWorkers: true,
+    heal: 'Restore the certificate and kubeconfig from the off-node backup; restart the kubelet.',
 
-async function symptom(
-  lab: Lab,
-  node: string,
-  seen: CertificateFault['seen'],
-  since: Date,
-): Promise<true | string> {
-  if (typeof seen === 'function') return seen(lab, node, since);
-  return seen.test(await kubeletJournal(lab, node, since)) || `no match for ${seen} in the journal yet`;
-}
+    async break(lab, node, options) {
+      const { progress, signal } = options;
+      const since = new Date();
+      await during(progress, `${node}: client certificate modified`, async () => {
+        await saveCredential(lab, node);
+        if (!running) await stopKubelet(lab, node);
+        await spoil(lab, node);
+        if (!running) await startKubelet(lab, node);
+      });
+      const text = `${node}: symptom of ${texts.name} observed`;
+      const probe = () =>
+        seen instanceof RegExp ? journalShows(lab, node, seen, since) : seen(lab, node, since);
+      await showWaiting(progress, text, probe, { withinMs: 2 * 60_000, signal, usually: '10 s' });
+      if (seen !== renewsItsLease) await showNodeNotReady(lab, node, options);
+    },
 
-async function renewsItsLease(lab: Lab, node: string, since: Date): Promise<true | string> {
-  const { renewTime } = await leaseOf(lab, 'kube-node-lease', node);
-  return (renewTime !== undefined && new Date(renewTime) > since) || 'the lease has not been renewed';
+    healByForce: restoreCredential,
+  };
 }
 
 function requestOf(node: string): Request {
@@ -170,12 +157,11 @@ function requestOf(node: string): Request {
 }
 
 /** Issues a node certificate with the cluster's own signer. */
-async function issueForNode(lab: Lab, node: string, dates: Partial<Request> = {}): Promise<KeyPair> {
-  const pair = { cert: lab.pki.read('csr-signer.crt'), key: lab.pki.read('csr-signer.key') };
-  return issue(await loadSigner(pair), { ...requestOf(node), ...dates });
+export async function issueForNode(lab: Lab, node: string, fields: Partial<Request> = {}): Promise<KeyPair> {
+  return issue(await loadSigner(pairOf(lab.pki, 'csr-signer')), { ...requestOf(node), ...fields });
 }
 
-/** Backdates the certificate, because the nodes share the host's clock. */
+/** Backfields the certificate, because the nodes share the host's clock. */
 function expired(lab: Lab, node: string): Promise<KeyPair> {
   const now = Date.now();
   return issueForNode(lab, node, {
@@ -184,13 +170,7 @@ function expired(lab: Lab, node: string): Promise<KeyPair> {
   });
 }
 
-function otherThan(lab: Lab, node: string): string {
-  return lab.masters.find((master) => master !== node) ?? '';
-}
-
 /** In the kubelet's order. */
 function pem({ cert, key }: KeyPair): string {
   return `${cert}${key}`;
 }
-
-function nothing(): void {}

@@ -3,7 +3,7 @@ import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { kubeletJournal } from '../shared/node-files.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { on, repairing } from '../shared/node-health.ts';
 
 /** Contains only the lab's rules, so that `lab heal` can remove them all. */
 const CHAIN = 'LAB-FROZEN';
@@ -36,11 +36,7 @@ export const apiConnectionFrozen: Fault = {
     await showWaiting(progress, text, fails, { withinMs: 60_000, signal, usually: '20 s' });
   },
 
-  async healByForce(lab, node, options) {
-    const since = new Date();
-    await removeRules(lab, node);
-    await untilHealthy(lab, node, since, options);
-  },
+  healByForce: repairing(removeRules),
 };
 
 /** Local ports of the kubelet's existing connections. New connections are not affected. */

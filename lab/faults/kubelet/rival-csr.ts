@@ -2,10 +2,12 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ApiCredential, openApi } from '../../cluster/api/client.ts';
 import { CSRS, listCsrs } from '../../cluster/api/signing-requests.ts';
+import { pairOf, SERVER_CA } from '../../cluster/certificates/cluster-pki.ts';
+import { binding } from '../../cluster/initial-objects.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault, FaultTexts } from '../fault.ts';
 import { clientRequest } from '../shared/client-request.ts';
 import { deleteSavedFiles, savedDir } from '../shared/saved-files.ts';
 
@@ -34,19 +36,18 @@ export const workerRequestPending: Fault = csrFault({
       fault: 'worker-request-pending',
       brokenOn: node,
       subject: 'worker-9',
-      as: bootstrapperOf(lab),
+      as: pairOf(lab.pki, 'node-bootstrapper'),
     }),
 });
 
-interface CsrFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
+interface CsrFault extends FaultTexts {
   file: typeof submitRivalCsr;
 }
 
-function csrFault({ name, sentence, symptom, file }: CsrFault): Fault {
+function csrFault({ file, ...texts }: CsrFault): Fault {
+  const { name } = texts;
   return {
-    name,
-    sentence,
-    symptom,
+    ...texts,
     heal: 'Delete these CSRs.',
 
     async break(lab, node, { progress, signal }) {
@@ -78,11 +79,12 @@ interface SubmittedCsr {
 
 /** Submits a CSR that differs from the kubelet's only in its key. Can be called repeatedly. */
 export function submitRivalCsr(lab: Lab, node: string): Promise<SubmittedCsr> {
-  return submitCsr(lab, { fault: 'rival-csr', brokenOn: node, subject: node, as: bootstrapperOf(lab) });
-}
-
-function bootstrapperOf({ pki }: Lab): ApiCredential {
-  return { cert: pki.read('node-bootstrapper.crt'), key: pki.read('node-bootstrapper.key') };
+  return submitCsr(lab, {
+    fault: 'rival-csr',
+    brokenOn: node,
+    subject: node,
+    as: pairOf(lab.pki, 'node-bootstrapper'),
+  });
 }
 
 /** The account has the same permissions as the bootstrap account. Its CSR is not approved automatically. */
@@ -98,17 +100,11 @@ const FOREIGN_ACCOUNT = JSON.stringify({
   kind: 'List',
   items: [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'somebody', namespace: 'default' } },
-    {
-      apiVersion: 'rbac.authorization.k8s.io/v1',
-      kind: 'ClusterRoleBinding',
-      metadata: { name: 'somebody-files-requests' },
-      roleRef: {
-        apiGroup: 'rbac.authorization.k8s.io',
-        kind: 'ClusterRole',
-        name: 'system:node-bootstrapper',
-      },
-      subjects: [{ kind: 'ServiceAccount', name: 'somebody', namespace: 'default' }],
-    },
+    binding('somebody-files-requests', 'system:node-bootstrapper', {
+      kind: 'ServiceAccount',
+      name: 'somebody',
+      namespace: 'default',
+    }),
   ],
 });
 
@@ -122,7 +118,7 @@ interface CsrSubmission {
 }
 
 async function submitCsr(lab: Lab, { fault, brokenOn, subject, as }: CsrSubmission): Promise<SubmittedCsr> {
-  const requester = openApi(lab.settings, lab.pki.read('kube-apiserver-server-ca.crt'), as);
+  const requester = openApi(lab.settings, lab.pki.read(SERVER_CA), as);
   const { metadata } = await requester.send<{ metadata: SubmittedCsr }>(
     'POST',
     CSRS,

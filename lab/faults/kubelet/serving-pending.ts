@@ -2,7 +2,7 @@ import { listCsrs, SERVING_SIGNER } from '../../cluster/api/signing-requests.ts'
 import { KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
-import { showWaiting } from '../../host/wait.ts';
+import { showWaiting, succeeds } from '../../host/wait.ts';
 import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import type { Fault } from '../fault.ts';
 import { deletePending } from '../shared/kubelet-credential.ts';
@@ -44,9 +44,8 @@ async function isWaiting(lab: Lab, node: string): Promise<boolean> {
   return all.some((csr) => csr.pending && csr.node === node && csr.signerName === SERVING_SIGNER);
 }
 
-function noLogs(lab: Lab, node: string): Promise<true | string> {
-  return lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`).then(
-    () => 'the kubelet is still serving',
-    () => true as const,
+async function noLogs(lab: Lab, node: string): Promise<true | string> {
+  return (
+    !(await succeeds(lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`))) || 'the kubelet is still serving'
   );
 }

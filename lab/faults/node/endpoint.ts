@@ -1,11 +1,10 @@
 import { notReady } from '../../cluster/api/health.ts';
-import { HAPROXY_CONFIG, haproxyConfig } from '../../cluster/node-files/load-balancer.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
-import { waitUntil } from '../../host/wait.ts';
+import { succeeds, waitUntil } from '../../host/wait.ts';
 import { INFRA } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
-import { overwrite } from '../shared/node-files.ts';
+import { configureEndpoint } from '../shared/move-node.ts';
 import { on } from '../shared/node-health.ts';
 
 const HEAL = 'Restore the load balancer configuration.';
@@ -18,7 +17,9 @@ export const endpointOnNode: Fault = {
   symptom: "None while this master's API server is healthy; every request appears in its log.",
   heal: HEAL,
   break: (lab, node, { progress }) =>
-    during(progress, `the endpoint routes only to ${node}`, () => configure(lab, { masters: [node] })),
+    during(progress, `the endpoint routes only to ${node}`, () =>
+      configureEndpoint(lab, { masters: [node] }),
+    ),
   healByForce,
 };
 
@@ -29,7 +30,7 @@ export const endpointFlaky: Fault = {
   heal: HEAL,
   async break(lab, _node, { progress, signal }) {
     await during(progress, 'the endpoint drops connections', async () => {
-      await configure(lab, { dropsOneIn: DROPS_ONE_IN });
+      await configureEndpoint(lab, { dropsOneIn: DROPS_ONE_IN });
       await waitUntil('a dropped connection', refused(lab), { withinMs: 30_000, everyMs: 50, signal });
     });
   },
@@ -65,17 +66,8 @@ export const apiEndpointFlapping: Fault = {
     await during(progress, 'the endpoint is flapping', async () => {
       const loop = `while :; do systemctl stop haproxy; sleep ${DOWN_S}; systemctl start haproxy; sleep ${UP_S}; done`;
       await lab.sh(INFRA, ['systemctl', 'stop', FLAPPING_UNIT]);
-      await on(
-        lab,
-        INFRA,
-        'systemd-run',
-        '--quiet',
-        '--collect',
-        `--unit=${FLAPPING_UNIT}`,
-        'sh',
-        '-c',
-        loop,
-      );
+      const systemdRun = ['systemd-run', '--quiet', '--collect', `--unit=${FLAPPING_UNIT}`];
+      await on(lab, INFRA, ...systemdRun, 'sh', '-c', loop);
       await waitUntil('a refused connection', refused(lab), { withinMs: 60_000, everyMs: 200, signal });
     });
   },
@@ -83,11 +75,7 @@ export const apiEndpointFlapping: Fault = {
 };
 
 function refused(lab: Lab): () => Promise<true | string> {
-  return () =>
-    lab.api.get('/readyz').then(
-      () => 'the endpoint responded',
-      (): true => true,
-    );
+  return async () => !(await succeeds(lab.api.get('/readyz'))) || 'the endpoint responded';
 }
 
 /** Waits only for the other nodes, because this node's kubelet may have another fault. */
@@ -103,11 +91,5 @@ async function startAgain(lab: Lab, node: string, { progress, signal }: FaultOpt
 }
 
 async function healByForce(lab: Lab, _node: string, { progress }: FaultOptions): Promise<void> {
-  await during(progress, 'the endpoint routes to all three masters', () => configure(lab, {}));
-}
-
-/** A reload keeps open connections. Both faults affect only new connections. */
-async function configure(lab: Lab, endpoint: Parameters<typeof haproxyConfig>[1]): Promise<void> {
-  await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(lab.settings, endpoint));
-  await on(lab, INFRA, 'systemctl', 'reload', 'haproxy');
+  await during(progress, 'the endpoint routes to all three masters', () => configureEndpoint(lab));
 }

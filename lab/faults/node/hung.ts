@@ -3,7 +3,7 @@ import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { restartKubelet } from '../shared/kubelet-unit.ts';
-import { on, showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
+import { on, repairing, showNodeNotReady } from '../shared/node-health.ts';
 
 /** Exit code of `timeout` when the command times out. */
 const TIMED_OUT = 124;
@@ -60,10 +60,6 @@ function hung({ unit, probeCommand, restart, ...texts }: Hung): Fault {
       await showNodeNotReady(lab, node, options);
     },
 
-    async healByForce(lab, node, options) {
-      const since = new Date();
-      await restart(lab, node);
-      await untilHealthy(lab, node, since, options);
-    },
+    healByForce: repairing(restart),
   };
 }

@@ -1,4 +1,5 @@
 import { seconds } from '../../operator/rules/conditions.ts';
+import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import { HOSTS, hostStatus } from '../../platform/objects/bare-metal-hosts.ts';
 import { makeCordonedWorker, removeWorker } from '../../platform/workers.ts';
 import type { Fault } from '../fault.ts';
@@ -37,3 +38,14 @@ export const hostStates: readonly Fault[] = [
     back: ({ api }) => removeWorker(api, WORKER),
   }),
 ];
+
+export const machineStatusStuck = platformState({
+  name: 'machine-status-stuck',
+  sentence: "Machines no longer sync their nodes' addresses, as when the provider does not detect a change.",
+  symptom:
+    "After an address change the Machine keeps the old address: the etcd operator adds no member for the node, and the kubelet's " +
+    'new serving certificate stays unsigned.',
+  heal: 'Resume syncing addresses to the Machines.',
+  to: async ({ settings }) => changeDelays(settings, { machineFollowsAfterSeconds: 'never' }),
+  back: async ({ settings }) => resetDelays(settings, 'machineFollowsAfterSeconds'),
+});

@@ -1,8 +1,9 @@
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
-import { waitUntil } from '../../host/wait.ts';
+import { showWaiting } from '../../host/wait.ts';
+import type { ClusterOperator } from '../../operator/controllers/status.ts';
 import { seconds, withCondition } from '../../operator/rules/conditions.ts';
-import type { Condition, ReportedCondition } from '../../operator/rules/types.ts';
+import type { ReportedCondition } from '../../operator/rules/types.ts';
 import { untilOperatorSettled } from '../../operator/settled.ts';
 import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import { CLUSTER_OPERATORS } from '../../platform/objects/cluster.ts';
@@ -42,14 +43,14 @@ export const operatorReports: readonly Fault[] = [
       const isReported = async () =>
         (await etcdDegradedMessage(lab)).includes(SLOW) || 'the operator has not reported slow disks yet';
       const text = 'the etcd operator reports slow disks';
-      await during(progress, text, () => waitUntil(text, isReported, { withinMs: 60_000, signal }));
+      await showWaiting(progress, text, isReported, { withinMs: 60_000, signal });
     },
     async back(lab, _node, { progress, signal }) {
       resetDelays(lab.settings, 'fsyncSeconds', 'degradedAfterSeconds');
       const isCleared = async () =>
         !(await etcdDegradedMessage(lab)).includes(SLOW) || 'the operator still reports slow disks';
       const text = 'the etcd operator no longer reports slow disks';
-      await during(progress, text, () => waitUntil(text, isCleared, { withinMs: 60_000, signal }));
+      await showWaiting(progress, text, isCleared, { withinMs: 60_000, signal });
     },
   }),
   platformState({
@@ -64,19 +65,15 @@ export const operatorReports: readonly Fault[] = [
   }),
 ];
 
-interface ClusterOperator {
-  status: { conditions: Condition[] };
-}
-
 /** Backdates the condition by an hour. */
 async function report({ api }: Lab, verdict: ReportedCondition): Promise<void> {
   const { status } = await api.get<ClusterOperator>(AUTHENTICATION);
   const since = seconds(new Date(Date.now() - AN_HOUR_MS));
-  const conditions = withCondition(status.conditions, verdict, since);
+  const conditions = withCondition(status?.conditions ?? [], verdict, since);
   await api.send('PATCH', `${AUTHENTICATION}/status`, { status: { conditions } });
 }
 
 async function etcdDegradedMessage({ api }: Lab): Promise<string> {
   const { status } = await api.get<ClusterOperator>(`${CLUSTER_OPERATORS}/etcd`);
-  return status.conditions.find(({ type }) => type === 'Degraded')?.message ?? '';
+  return status?.conditions?.find(({ type }) => type === 'Degraded')?.message ?? '';
 }

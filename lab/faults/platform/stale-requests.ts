@@ -1,6 +1,8 @@
 import { Agent } from 'node:https';
-import { type Api, create, openApi, remove } from '../../cluster/api/client.ts';
+import { forEachConcurrently } from '../../../lib/for-each-concurrently.ts';
+import { type Api, create, listOf, openApi, remove } from '../../cluster/api/client.ts';
 import { CSRS } from '../../cluster/api/signing-requests.ts';
+import { pairOf, SERVER_CA } from '../../cluster/certificates/cluster-pki.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
@@ -26,30 +28,23 @@ export const nodesWithStaleRequests: Fault = {
     withClients(lab, async ({ admin, bootstrapper }) => {
       const { subnet } = lab.settings;
       const names = Array.from({ length: NODES }, (_, index) => `gone-${String(index).padStart(3, '0')}`);
-      const nodes = names.map(
-        (name, index) => () => makeNode(admin, name, `${subnet}.${FIRST_ADDRESS + index}`),
-      );
-      await during(progress, `${NODES} Nodes without a machine`, () => runConcurrently(nodes, signal));
-      const requests = names.map((name) => () => submitCsrs(bootstrapper, name));
-      await during(progress, `${NODES * CSRS_PER_NODE} CSRs`, () => runConcurrently(requests, signal));
+      const addNode = (name: string) =>
+        makeNode(admin, name, `${subnet}.${FIRST_ADDRESS + names.indexOf(name)}`);
+      await during(progress, `${NODES} Nodes without a machine`, () => forEach(names, addNode, signal));
+      const submit = (name: string) => submitCsrs(bootstrapper, name);
+      await during(progress, `${NODES * CSRS_PER_NODE} CSRs`, () => forEach(names, submit, signal));
     }),
 
   healByForce: (lab, _node, { progress, signal }) =>
     withClients(lab, async ({ admin }) => {
       for (const path of [CSRS, '/api/v1/nodes']) {
-        const marked = await admin.get<List>(`${path}?labelSelector=${encodeURIComponent(MARK)}`);
-        const names = marked.items.map(({ metadata }) => metadata.name);
-        const deletions = names.map((name) => () => remove(admin, `${path}/${name}`));
-        await during(progress, `${names.length} objects deleted from ${path}`, () =>
-          runConcurrently(deletions, signal),
+        const marked = await listOf(admin, `${path}?labelSelector=${encodeURIComponent(MARK)}`);
+        await during(progress, `${marked.length} objects deleted from ${path}`, () =>
+          forEach(marked, ({ metadata }) => remove(admin, `${path}/${metadata.name}`), signal),
         );
       }
     }),
 };
-
-interface List {
-  items: { metadata: { name: string } }[];
-}
 
 interface Clients {
   admin: Api;
@@ -59,10 +54,7 @@ interface Clients {
 /** Reuses connections, because thousands of TLS handshakes would take longer than the requests. */
 async function withClients({ pki, settings }: Lab, work: (callers: Clients) => Promise<void>): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: CONCURRENCY });
-  const open = (user: string) => {
-    const credential = { cert: pki.read(`${user}.crt`), key: pki.read(`${user}.key`) };
-    return openApi(settings, pki.read('kube-apiserver-server-ca.crt'), credential, agent);
-  };
+  const open = (user: string) => openApi(settings, pki.read(SERVER_CA), pairOf(pki, user), agent);
   try {
     await work({ admin: open('admin'), bootstrapper: open('node-bootstrapper') });
   } finally {
@@ -90,16 +82,9 @@ async function submitCsrs(api: Api, node: string): Promise<void> {
   for (let made = 0; made < CSRS_PER_NODE; made++) await api.send('POST', CSRS, request);
 }
 
-async function runConcurrently(
-  work: readonly (() => Promise<void>)[],
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const left = [...work];
-  const one = async () => {
-    for (let next = left.shift(); next; next = left.shift()) {
-      signal?.throwIfAborted();
-      await next();
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENCY }, one));
+function forEach<T>(items: T[], work: (item: T) => Promise<void>, signal?: AbortSignal): Promise<void> {
+  return forEachConcurrently(items, CONCURRENCY, async (item) => {
+    signal?.throwIfAborted();
+    await work(item);
+  });
 }

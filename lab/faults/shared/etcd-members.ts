@@ -1,5 +1,5 @@
-import type { Lab } from '../../handle.ts';
-import { waitUntil } from '../../host/wait.ts';
+import type { Container, Lab } from '../../handle.ts';
+import { succeeds, waitUntil } from '../../host/wait.ts';
 
 export interface EtcdMember {
   /** Hexadecimal, as for etcdctl. */
@@ -37,24 +37,19 @@ export function survivorOf(lab: Lab, node: string): string {
 
 /** Waits until the node's member serves a linearizable read. */
 export async function untilEtcdHealthy(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
-  const healthy = async (): Promise<true> => {
-    await lab.etcdctl(node, ['endpoint', 'health']);
-    return true;
-  };
+  const healthy = () => lab.etcdctl(node, ['endpoint', 'health']).then((): true => true);
   await waitUntil(`${node}: etcd healthy`, healthy, { withinMs: 5 * 60_000, everyMs: 1000, signal });
 }
 
+export async function untilAllEtcdHealthy(lab: Lab, signal?: AbortSignal): Promise<void> {
+  for (const master of lab.masters) await untilEtcdHealthy(lab, master, signal);
+}
+
 export async function isEtcdHealthy(lab: Lab, node: string): Promise<boolean> {
-  return lab.etcdctl(node, ['endpoint', 'health']).then(
-    () => true,
-    () => false,
-  );
+  return succeeds(lab.etcdctl(node, ['endpoint', 'health']));
 }
 
 /** The node's etcd container, if it is running. */
-export async function etcdContainer(
-  lab: Lab,
-  node: string,
-): Promise<{ id: string; restarts: number } | undefined> {
+export async function etcdContainer(lab: Lab, node: string): Promise<Container | undefined> {
   return (await lab.containers(node)).find(({ name, pod }) => name === 'etcd' && pod.startsWith('etcd-'));
 }

@@ -1,21 +1,18 @@
 import { sleep } from '../../../lib/wait.ts';
 import type { Lab } from '../../handle.ts';
 import { membersWithout, peerUrlOf, survivorOf, untilEtcdHealthy } from './etcd-members.ts';
-import { type ManifestFault, removeManifest, restoreManifest } from './manifest.ts';
+import { etcdManifest, whileStopped } from './manifest.ts';
 import { on } from './node-health.ts';
-
-const DATA = '/var/lib/etcd';
 
 /**
  * Replaces the node's member manually: removes it, deletes its data, and adds it again with the same address. Normally
  * takes seven seconds. The operator may remove and add the member first.
  */
 export async function rejoin(lab: Lab, node: string, fault: string, signal?: AbortSignal): Promise<void> {
-  const manifest: ManifestFault = { fault, file: 'etcd-pod.yaml', container: 'etcd', signal };
-  await removeManifest(lab, node, manifest);
-  await on(lab, node, 'sh', '-c', `rm -rf ${DATA}/*`);
-  await replaceMember(lab, node, signal);
-  await restoreManifest(lab, node, manifest);
+  await whileStopped(lab, [node], etcdManifest(fault, signal), async () => {
+    await on(lab, node, 'sh', '-c', 'rm -rf /var/lib/etcd/*');
+    await replaceMember(lab, node, signal);
+  });
   await untilEtcdHealthy(lab, node, signal);
 }
 
@@ -30,13 +27,12 @@ async function replaceMember(lab: Lab, node: string, signal?: AbortSignal): Prom
   for (let attempt = 0; ; attempt++) {
     const isMember = (await membersWithout(lab, node)).some((member) => member.peerUrl === peerUrl);
     if (isMember) return;
-    const adding = lab.etcdctl(survivor, ['member', 'add', node, `--peer-urls=${peerUrl}`]);
-    const error = await adding.then(
-      () => undefined,
-      (reason: unknown) => reason,
-    );
-    if (error === undefined) return;
-    if (attempt === 20) throw error;
+    try {
+      await lab.etcdctl(survivor, ['member', 'add', node, `--peer-urls=${peerUrl}`]);
+      return;
+    } catch (error) {
+      if (attempt === 20) throw error;
+    }
     await sleep(1000, signal);
   }
 }

@@ -38,6 +38,22 @@ export async function restoreManifest(lab: Lab, node: string, { fault }: Manifes
   deleteSavedFiles(lab, fault, node);
 }
 
+export function etcdManifest(fault: string, signal?: AbortSignal): ManifestFault {
+  return { fault, file: 'etcd-pod.yaml', container: 'etcd', signal };
+}
+
+/** Stops the pod on all the nodes at the same time. Otherwise the remaining etcd members would keep writing. */
+export async function whileStopped(
+  lab: Lab,
+  nodes: readonly string[],
+  manifest: ManifestFault,
+  work: (node: string) => Promise<unknown>,
+): Promise<void> {
+  await Promise.all(nodes.map((node) => removeManifest(lab, node, manifest)));
+  await Promise.all(nodes.map(work));
+  await Promise.all(nodes.map((node) => restoreManifest(lab, node, manifest)));
+}
+
 export interface ManifestFault {
   fault: string;
   file: string;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { HAPROXY_CONFIG, haproxyConfig } from '../../cluster/node-files/load-balancer.ts';
+import { type Endpoint, HAPROXY_CONFIG, haproxyConfig } from '../../cluster/node-files/load-balancer.ts';
 import { hosts } from '../../cluster/node-files/node-files.ts';
 import type { Lab } from '../../handle.ts';
 import { recordAddress } from '../../node/address.ts';
@@ -25,6 +25,11 @@ export async function moveNode(lab: Lab, node: string, to: string): Promise<void
   for (const other of [...lab.masters, ...lab.workers, INFRA]) {
     if (other !== node) await overwrite(lab, other, '/etc/hosts', hosts(settings));
   }
-  await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(settings));
+  await configureEndpoint(lab);
+}
+
+/** Reloads the load balancer. Open connections are not affected. */
+export async function configureEndpoint(lab: Lab, endpoint?: Endpoint): Promise<void> {
+  await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(lab.settings, endpoint));
   await on(lab, INFRA, 'systemctl', 'reload', 'haproxy');
 }

@@ -27,3 +27,12 @@ export async function kubeletJournal(lab: Lab, node: string, since: Date): Promi
   const { stdout } = await lab.sh(node, ['journalctl', '-u', 'kubelet', `--since=@${seconds}`, '-o', 'cat']);
   return stdout;
 }
+
+export async function journalShows(
+  lab: Lab,
+  node: string,
+  message: RegExp,
+  since: Date,
+): Promise<true | string> {
+  return message.test(await kubeletJournal(lab, node, since)) || `no match for ${message} in the journal yet`;
+}

@@ -1,10 +1,11 @@
 import { type MirrorPod, missingMirrorPods, notReady } from '../../cluster/api/health.ts';
+import { isReady, type NodeObject } from '../../cluster/api/objects.ts';
 import { approvePending } from '../../cluster/api/signing-requests.ts';
 import { MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { silentProgress } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import type { FaultOptions } from '../fault.ts';
+import type { Fault, FaultOptions } from '../fault.ts';
 
 /** A kubelet with a new certificate may take a minute to sync its Node, and 90 s to recreate a mirror pod. */
 const HEALTHY_MS = 5 * 60_000;
@@ -13,67 +14,49 @@ interface Lease {
   spec: { holderIdentity?: string; renewTime?: string; leaseDurationSeconds?: number };
 }
 
-interface NodeObject {
-  status: { conditions: { type: string; status: string }[] };
+interface HealthOptions extends Partial<FaultOptions> {
+  /** Default: the pod is Ready. */
+  isPodHealthy?: (pod: MirrorPod) => boolean;
 }
 
 /**
  * Waits until a node is healthy, using only what its kubelet reported after `since`, because a dead kubelet leaves
  * stale conditions and mirror pods. Approves this node's CSRs.
  */
-export function untilHealthy(
+export async function untilHealthy(
   lab: Lab,
   node: string,
   since: Date,
-  options?: Partial<FaultOptions>,
-): Promise<void> {
-  return until(lab, node, { since, isPodHealthy: ({ ready }) => ready }, options);
-}
-
-/** Waits only until the kubelet has created every pod. A crash-looping pod is caused by another fault. */
-export function untilKubeletHealthy(
-  lab: Lab,
-  node: string,
-  since: Date,
-  options: FaultOptions,
-): Promise<void> {
-  return until(lab, node, { since, isPodHealthy: ({ ready, loops }) => ready || loops }, options);
-}
-
-interface HealthCriteria {
-  since: Date;
-  isPodHealthy: (pod: MirrorPod) => boolean;
-}
-
-async function until(
-  lab: Lab,
-  node: string,
-  criteria: HealthCriteria,
-  { progress = silentProgress(), signal }: Partial<FaultOptions> = {},
+  { progress = silentProgress(), signal, isPodHealthy }: HealthOptions = {},
 ): Promise<void> {
   const probe = async (): Promise<true | string> => {
     await approvePending(lab.api, { clientsOf: [node] });
-    return isHealthy(lab, node, criteria);
+    const renewed = await renewsItsLease(lab, node, since);
+    if (renewed !== true) return renewed;
+    const ready = await notReady(lab.api, [node]);
+    if (ready !== true) return ready;
+    // Another fault may have removed a manifest: do not wait for its pod.
+    const manifests = (await on(lab, node, 'ls', MANIFESTS)).split('\n').filter(Boolean);
+    const pods = await missingMirrorPods(lab.api, manifests.length, node, isPodHealthy);
+    if (pods !== true) return pods;
+    await lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`);
+    return true;
   };
-  const options = { withinMs: HEALTHY_MS, signal, usually: '10 s' };
-  await showWaiting(progress, `${node}: healthy`, probe, options);
+  await showWaiting(progress, `${node}: healthy`, probe, { withinMs: HEALTHY_MS, signal, usually: '10 s' });
 }
 
-async function isHealthy(
-  lab: Lab,
-  node: string,
-  { since, isPodHealthy }: HealthCriteria,
-): Promise<true | string> {
-  const lease = await leaseOf(lab, 'kube-node-lease', node);
-  if (!lease.renewTime || new Date(lease.renewTime) < since) return 'the lease has not been renewed';
-  const ready = await notReady(lab.api, [node]);
-  if (ready !== true) return ready;
-  // Another fault may have removed a manifest: do not wait for its pod.
-  const manifests = (await on(lab, node, 'ls', MANIFESTS)).split('\n').filter(Boolean);
-  const pods = await missingMirrorPods(lab.api, manifests.length, node, isPodHealthy);
-  if (pods !== true) return pods;
-  await lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`);
-  return true;
+/** A `healByForce` that runs `repair`, then waits until the node is healthy. */
+export function repairing(repair: Fault['healByForce']): Fault['healByForce'] {
+  return async (lab, node, options) => {
+    const since = new Date();
+    await repair(lab, node, options);
+    await untilHealthy(lab, node, since, options);
+  };
+}
+
+export async function renewsItsLease(lab: Lab, node: string, since: Date): Promise<true | string> {
+  const { renewTime = '' } = await leaseOf(lab, 'kube-node-lease', node);
+  return new Date(renewTime) >= since || 'the lease has not been renewed';
 }
 
 export async function leaseOf(lab: Lab, namespace: string, name: string): Promise<Lease['spec']> {
@@ -91,11 +74,8 @@ export async function showNodeNotReady(
   { progress, signal, untilNodeNotReady }: FaultOptions,
 ): Promise<void> {
   if (!untilNodeNotReady) return;
-  const probe = async (): Promise<true | string> => {
-    const { status } = await lab.api.get<NodeObject>(`/api/v1/nodes/${node}`);
-    const ready = status.conditions.find(({ type }) => type === 'Ready')?.status ?? 'missing';
-    return ready !== 'True' || 'Ready is True';
-  };
+  const probe = async () =>
+    !isReady(await lab.api.get<NodeObject>(`/api/v1/nodes/${node}`)) || 'Ready is True';
   const options = { withinMs: 4 * 60_000, everyMs: 1000, signal, usually: '45 s' };
   await showWaiting(progress, `${node}: the Node is not Ready`, probe, options);
 }

@@ -20,3 +20,9 @@ export async function powerOn(lab: Lab, nodes: readonly string[], signal?: Abort
     await waitUntil(`${node}: kubelet running`, runs, { withinMs: 4 * 60_000, everyMs: 1000, signal });
   }
 }
+
+/** Boots a node unless it is running, and does not wait for it. */
+export async function switchOn({ settings }: Lab, node: string): Promise<void> {
+  await setLinkState(settings, node, 'up');
+  await startNode(settings, node);
+}

@@ -1,4 +1,3 @@
-import { issue, loadSigner } from '../../cluster/certificates/issue.ts';
 import { KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { changeDelays, resetDelays } from '../../platform/delays.ts';
@@ -6,9 +5,9 @@ import type { Fault } from '../fault.ts';
 import { restoreCredential } from '../shared/kubelet-credential.ts';
 import { writeSecret } from '../shared/node-files.ts';
 import { on } from '../shared/node-health.ts';
-import { kubeletCertificates } from './certificates.ts';
+import { bootstrapRejected } from './bootstrap-credential.ts';
+import { certificateExpired, DAY_MS, issueForNode } from './certificates.ts';
 
-const DAY_MS = 24 * 3600 * 1000;
 const SERVING_PEM = `${KUBELET_PKI}/kubelet-server-2026-01-02-03-04-05.pem`;
 
 /** The kubelets recover once their CSRs are approved, client CSRs first. */
@@ -49,11 +48,10 @@ function offForWeeks({ nodesOf, ...texts }: OffForWeeks): Fault {
       const nodes = nodesOf(lab);
       // In such a cluster machine-approver does not run: its pod waits for a kubelet.
       changeDelays(lab.settings, { servingApprovedAfterSeconds: 'never' });
-      const expired = kubeletCertificates.find(({ name }) => name === 'kubelet-certificate-expired');
       await Promise.all(
         nodes.map(async (node) => {
           await expireServingCertificate(lab, node);
-          await expired?.break(lab, node, options);
+          await certificateExpired.break(lab, node, options);
         }),
       );
     },
@@ -68,13 +66,7 @@ function offForWeeks({ nodesOf, ...texts }: OffForWeeks): Fault {
 /** Takes effect at the kubelet's next start. */
 async function expireServingCertificate(lab: Lab, node: string): Promise<void> {
   const now = Date.now();
-  const signer = await loadSigner({
-    cert: lab.pki.read('csr-signer.crt'),
-    key: lab.pki.read('csr-signer.key'),
-  });
-  const { cert, key } = await issue(signer, {
-    commonName: `system:node:${node}`,
-    organizations: ['system:nodes'],
+  const { cert, key } = await issueForNode(lab, node, {
     use: ['server'],
     dnsNames: [node],
     addresses: [lab.address(node)],
@@ -84,3 +76,24 @@ async function expireServingCertificate(lab: Lab, node: string): Promise<void> {
   await writeSecret(lab, node, SERVING_PEM, `${cert}${key}`);
   await on(lab, node, 'ln', '-sfn', SERVING_PEM, `${KUBELET_PKI}/kubelet-server-current.pem`);
 }
+
+/** Simulates a weekend without a working signer. */
+export const allMastersExpired: Fault = {
+  name: 'all-masters-expired',
+  sentence:
+    'The client certificates of all three kubelets have expired, and their bootstrap tokens are rejected.',
+  symptom:
+    'All three Nodes become Unknown; etcd and the API keep running, but no pod can be started or stopped on any node.',
+  heal: "Restore each master's certificate, kubeconfig and bootstrap kubeconfig from the off-node backup.",
+
+  async break(lab, _node, options) {
+    for (const fault of [bootstrapRejected, certificateExpired]) {
+      await Promise.all(lab.masters.map((master) => fault.break(lab, master, options)));
+    }
+  },
+
+  async healByForce(lab, _node, options) {
+    for (const master of lab.masters) await bootstrapRejected.healByForce(lab, master, options);
+    await Promise.all(lab.masters.map((master) => restoreCredential(lab, master, options)));
+  },
+};

@@ -1,0 +1,88 @@
+import { during } from '../../host/progress.ts';
+import { waitUntil } from '../../host/wait.ts';
+import { hierarchies, setFrozen } from '../../node/cgroups.ts';
+import type { Fault } from '../fault.ts';
+import { on, repairing, showNodeNotReady } from '../shared/node-health.ts';
+import { powerOff, switchOn } from '../shared/power.ts';
+
+export const nodeOff: Fault = {
+  name: 'node-off',
+  onWorkers: true,
+  sentence: 'The node lost power: nothing runs on it, and its address is unreachable.',
+  symptom:
+    'ssh fails with "No route to host"; the Node becomes Unknown after 45 s and its mirror pods stay Running; ' +
+    'etcd has two of three members.',
+  heal: 'Power the node on; data that was synced to its disk is preserved.',
+
+  async break(lab, node, options) {
+    const { progress, signal } = options;
+    await during(progress, `${node}: powered off`, async () => {
+      await powerOff(lab, [node]);
+      const probe = async () =>
+        (await lab.ssh(node, ['true'], { signal })).code === 255 || 'SSH still responds';
+      await waitUntil(`${node}: powered off`, probe, { withinMs: 30_000, signal });
+    });
+    await showNodeNotReady(lab, node, options);
+  },
+
+  healByForce: repairing(switchOn),
+};
+
+export const nodeFrozen: Fault = {
+  name: 'node-frozen',
+  onWorkers: true,
+  sentence: 'The node is hung: all its processes are frozen, but its address still accepts connections.',
+  symptom:
+    'ssh hangs until it times out; the Node becomes Unknown after 45 s; etcd has two of three members.',
+  heal: 'Unfreeze the processes.',
+
+  async break(lab, node, options) {
+    const { progress, signal } = options;
+    await during(progress, `${node}: frozen`, async () => {
+      setFrozen(hierarchies(), lab.settings.prefix, node, true);
+      const cut = async () =>
+        lab.ssh(node, ['true'], { signal, timeoutMs: 2000 }).then(
+          ({ code }) => code === 255 || 'SSH still responds',
+          () => true as const,
+        );
+      await waitUntil(`${node}: ssh hangs`, cut, { withinMs: 30_000, signal });
+    });
+    await showNodeNotReady(lab, node, options);
+  },
+
+  healByForce: repairing(async ({ settings }, node) =>
+    setFrozen(hierarchies(), settings.prefix, node, false),
+  ),
+};
+
+export const sshClosed: Fault = {
+  name: 'ssh-closed',
+  onWorkers: true,
+  sentence: "The node's SSH port is closed; everything else on the node is healthy.",
+  symptom: 'ssh fails with "Connection refused" and exit code 255; the Node stays Ready.',
+  heal: 'Start sshd on the node.',
+
+  async break(lab, node, { progress, signal }) {
+    await during(progress, `${node}: SSH port closed`, async () => {
+      await on(lab, node, 'systemctl', 'stop', 'ssh.socket', 'ssh.service');
+      // An open shared connection would still work.
+      await lab.sh(node, ['pkill', '-KILL', 'sshd-session']);
+      const probe = async () => {
+        const { code } = await lab.ssh(node, ['true'], { signal });
+        return code === 255 || `ssh exited with code ${code}`;
+      };
+      await waitUntil(`${node}: SSH connection refused`, probe, { withinMs: 30_000, signal });
+    });
+  },
+
+  async healByForce(lab, node, { progress, signal }) {
+    await during(progress, `${node}: SSH is reachable`, async () => {
+      await on(lab, node, 'systemctl', 'start', 'ssh.service');
+      const probe = async () => {
+        const { code, stderr } = await lab.ssh(node, ['true'], { signal });
+        return code === 0 || stderr.trim();
+      };
+      await waitUntil(`${node}: SSH is reachable`, probe, { withinMs: 30_000, signal });
+    });
+  },
+};
