@@ -7,7 +7,7 @@ import { sshConfigPath } from '../node/ssh.ts';
 import { addressOf, type LabSettings, LOGIN_USER, MASTERS } from '../settings.ts';
 import { type Api, mintToken } from './api/client.ts';
 import type { ClusterPki } from './certificates/cluster-pki.ts';
-import { hostKubeconfig, kubeconfig } from './node-files/kubeconfig.ts';
+import { hostKubeconfig } from './node-files/kubeconfig.ts';
 
 /** The only identity that the runbooks use; its roles are in deploy/rbac. */
 const CPR_NAMESPACE = 'control-plane-recovery';

@@ -87,7 +87,7 @@ async function hasFailedToStart(lab: Lab, node: string): Promise<true | string> 
   const etcd = statuses.find(({ name }) => name === 'etcd');
   if (!etcd) return 'etcd mirror pod not found';
   const { ready, restartCount = 0, state, lastState } = etcd;
-  const code = state?.terminated?.exitCode ?? lastState?.terminated?.exitCode ?? 0;
-  if (!ready && restartCount > 0 && code !== 0) return true;
+  const { exitCode = 0 } = state?.terminated ?? lastState?.terminated ?? {};
+  if (!ready && restartCount > 0 && exitCode !== 0) return true;
   return `the etcd container restarted ${restartCount} times and is ${ready ? '' : 'not '}ready`;
 }

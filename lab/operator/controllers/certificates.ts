@@ -1,6 +1,5 @@
 import { etcdRequest } from '../../cluster/certificates/cluster-pki.ts';
 import { issue, type KeyPair, loadSigner, type Signer } from '../../cluster/certificates/issue.ts';
-import { base64 } from '../../cluster/node-files/kubeconfig.ts';
 import { certificateAnnotations, tlsData } from '../../platform/objects/etcd-installation.ts';
 import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply, type DataObject } from '../objects.ts';

@@ -2,7 +2,7 @@
 export const NODE_CERTIFICATES = ['etcd-peer', 'etcd-serving', 'etcd-serving-metrics'] as const;
 
 export const HOSTNAMES = 'auth.openshift.io/certificate-hostnames';
-export const NOT_AFTER = 'auth.openshift.io/certificate-not-after';
+const NOT_AFTER = 'auth.openshift.io/certificate-not-after';
 
 const SERVICE_NAMES = [
   'etcd.kube-system.svc',
