@@ -148,7 +148,7 @@ test('docs/approvals.md lists each refusal of an approval, decision or pause onc
       ...signatureRefusals,
       ...verificationRefusals,
     ],
-    'Why a vote did not count': approvalRefusals.filter((name) => !decisions.has(name)),
+    'Why an approval did not count': approvalRefusals.filter((name) => !decisions.has(name)),
     'Why a decision did not count': commandRefusals.filter((name) => !votes.has(name)),
     'Why a pause or a resume did not count': Object.keys(pauseOnlyRefusals),
   };

@@ -39,7 +39,7 @@ export function serveClusters(
   before(async () => {
     temporal = await startTestTemporal(settings);
     workers = await startWorkers({
-      activities: { ...simulated(simulators), ...temporalActivities, ...substitutes } as Activities,
+      activities: { ...simulated(simulators), ...temporalActivities, ...substitutes },
       inventory: testInventory(names),
       bundle: await workflowBundle(),
       connection: temporal.nativeConnection,

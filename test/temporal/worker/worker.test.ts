@@ -83,7 +83,8 @@ describe('The worker', () => {
       });
       const failures = await tasksFailedOf(spinning);
       assert.notDeepEqual(failures, []);
-      for (const failure of failures) assert.match(failure, /Script execution timed out after 5000ms/);
+      for (const failure of failures)
+        assert.match(String(failure), /Script execution timed out after 5000ms/);
       await spinning.terminate();
       await waiting.signal(go);
       assert.equal(await waiting.result(), '0 findings; attempt 1 did it');
