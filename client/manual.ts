@@ -10,8 +10,6 @@ export interface Topic {
   /** Markdown. */
   text: string;
   isPage?: true;
-  /** Names of the topics of earlier releases that this topic replaced. */
-  formerNames?: string[];
 }
 
 /** If several pages cover a name, they are shown in this order. */
@@ -27,27 +25,7 @@ const pages = [
 
 export function readManual(): Topic[] {
   const files = new Set(pages.flatMap((page) => globSync(page, { cwd: root }).toSorted()));
-  const manual = [...files].flatMap((file) => topicsOf(pageAt(file), readFileSync(join(root, file), 'utf8')));
-  addFormerNames(manual);
-  return manual;
-}
-
-/** Each row of docs/renamed-topics.md has a former name and links to its replacements. */
-function addFormerNames(manual: readonly Topic[]): void {
-  const { page = '', text = '' } = manual.find((topic) => topic.page === 'renamed-topics') ?? {};
-  for (const [, name = '', links = ''] of text.matchAll(/^\| (.*) \| (.*) \|$/gm)) {
-    for (const [, target = ''] of links.matchAll(/\]\(([^)]*)\)/g)) {
-      const topic = topicAt(manual, page, target);
-      if (topic) (topic.formerNames ??= []).push(name);
-    }
-  }
-}
-
-/** The topic that a link on `page` points to. */
-function topicAt(manual: readonly Topic[], page: string, target: string): Topic | undefined {
-  const [path = '', anchor = ''] = target.split('#');
-  const on = manual.filter((topic) => topic.page === (path === '' ? page : pageAt(path)));
-  return on.find(({ name }) => keyOf(name) === keyOf(anchor)) ?? on.find(({ isPage }) => isPage);
+  return [...files].flatMap((file) => topicsOf(pageAt(file), readFileSync(join(root, file), 'utf8')));
 }
 
 /** A README is named after its folder. */
@@ -92,11 +70,17 @@ function rowsOf(page: string, text: string): Topic[] {
 export function findTopics(manual: readonly Topic[], wanted: string): Topic[] {
   const named = (name: string) => manual.filter((topic) => sameKey(topic, name));
   const found = ['', 'cpr ', 'a '].map((before) => named(`${before}${wanted}`));
-  return found.find(({ length }) => length > 0) ?? [];
+  return found.find(({ length }) => length > 0) ?? manual.filter((topic) => definesStoredName(topic, wanted));
 }
 
-function sameKey({ name, page, isPage, formerNames = [] }: Topic, wanted: string): boolean {
-  return [name, ...(isPage ? [page] : []), ...formerNames].map(keyOf).includes(keyOf(wanted));
+/** JSON output and signals use names such as `gate`, which one table explains. */
+function definesStoredName({ name, text }: Topic, wanted: string): boolean {
+  return name === 'Stored names' && text.toLowerCase().includes(`\`${wanted.toLowerCase()}\``);
+}
+
+function sameKey({ name, page, isPage }: Topic, wanted: string): boolean {
+  const key = keyOf(wanted);
+  return keyOf(name) === key || (isPage === true && keyOf(page) === key);
 }
 
 function keyOf(name: string): string {
@@ -108,7 +92,8 @@ export function linkFrom(manual: readonly Topic[], page: string) {
   return (target: string, linkText: string, before = ''): string | undefined => {
     if (/^https?:/.test(target)) return `${linkText} (${target})`;
     const [path = '', anchor = ''] = target.split('#');
-    const topic = topicAt(manual, page, target);
+    const on = manual.filter((topic) => topic.page === (path === '' ? page : pageAt(path)));
+    const topic = on.find(({ name }) => keyOf(name) === keyOf(anchor)) ?? on.find(({ isPage }) => isPage);
     if (!topic) return undefined;
     const name = /^[\w-]+$/.test(topic.name) ? topic.name : anchor;
     const isOnlyName = linkText === path || (linkText === topic.name && /[a-z][A-Z]/.test(linkText));

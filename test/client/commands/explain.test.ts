@@ -38,22 +38,9 @@ describe('cpr explain', () => {
     assert.deepEqual(unknown, []);
   });
 
-  it('resolves every topic of the previous release (9e988c53), also without a leading `cpr` or `a`', () => {
-    const released = readFileSync(join(import.meta.dirname, 'released-topics.txt'), 'utf8')
-      .trim()
-      .split('\n');
-    const names = released.flatMap((name) => [name, name.replace(/^(cpr|a) /i, '')]);
-    assert.deepEqual(
-      names.filter((name) => findTopics(manual, name).length === 0),
-      [],
-    );
-  });
-
-  it('shows the replacement of a renamed topic', async () => {
-    for (const name of ['gate', 'vote', 'brake', 'graduation'])
+  it('explains the names that only JSON output and signals use', async () => {
+    for (const name of ['gate', 'vote', 'brake', 'rung'])
       assert.match((await cpr(`explain ${name}`)).out, /^Stored names /, name);
-    assert.match((await cpr('explain the ladder')).out, /^Strategies \(kubelet-auth-recovery\)/);
-    assert.match((await cpr('explain approvals')).out, /^Approvals\n[^]+\nApproval mode \(configuration\)/);
   });
 
   it('matches case-insensitively, and shows both a finding and a refusal with the same name', async () => {
