@@ -7,7 +7,7 @@ import { healthyCluster } from '../../simulator/state.ts';
 import { isMutating } from '../../support/mutating-activities.ts';
 import { resolveStep, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { type Incident, incidents } from '../support/incidents.ts';
-import { type Runbook, untilApprovalRequest, untilState } from '../support/recoveries.ts';
+import { type Runbook, untilApprovalRequest, untilBlockedOrFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 type Name = keyof Simulator['activities'];
@@ -50,10 +50,7 @@ describe('the end state after every mutating activity has failed', { concurrency
     for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded))
       await sendResponse(recovery, unsignedResponse(gate!, by));
     for (;;) {
-      const { blocked } = await untilState(
-        recovery,
-        (state) => Boolean(state.blocked) || state.phase === 'closed',
-      );
+      const { blocked } = await untilBlockedOrFinished(recovery);
       if (!blocked) break;
       const isAbort = blocked.error.includes('injected: PreconditionFailed');
       assert.ok(

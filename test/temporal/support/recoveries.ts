@@ -42,6 +42,7 @@ const TIMEOUT_MS = 120_000;
 export async function untilState(
   recovery: Pick<Recovery, 'query'> & Partial<Pick<Recovery, 'describe'>>,
   holds: (state: RunState) => boolean,
+  signal?: AbortSignal,
 ): Promise<RunState> {
   let state: RunState | undefined;
   let error: unknown;
@@ -54,7 +55,7 @@ export async function untilState(
       error = failure;
     }
     if (state && !error && holds(state)) return state;
-    await sleep(delayMs);
+    await sleep(delayMs, undefined, { signal });
   }
   // The last state can be stale, so also report what the server is waiting for.
   const { pendingWorkflowTask, pendingActivities, pendingChildren } =
@@ -66,12 +67,21 @@ export async function untilState(
   );
 }
 
+/**
+ * Reads a finished run from its result. A query would replay its whole history each time, which a busy worker cannot do
+ * before the query expires, so the run would appear to stay on its last step.
+ */
+export async function untilBlockedOrFinished(recovery: Recovery): Promise<RunState> {
+  const done = new AbortController();
+  return await Promise.race([
+    recovery.result().then(({ state }) => state),
+    untilState(recovery, ({ blocked }) => blocked !== undefined, done.signal),
+  ]).finally(() => done.abort());
+}
+
 /** Waits for the result. Fails immediately if a step blocks, so that the test does not hang. */
 export async function untilFinished(recovery: Recovery): Promise<RecoveryResult> {
-  const state = await untilState(
-    recovery,
-    ({ blocked, phase }) => blocked !== undefined || phase === 'closed',
-  );
+  const state = await untilBlockedOrFinished(recovery);
   if (state.blocked) throw new Error(`blocked at ${state.blocked.stepId}: ${state.blocked.error}`);
   return await recovery.result();
 }
