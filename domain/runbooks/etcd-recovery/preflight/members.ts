@@ -202,5 +202,7 @@ export function checkSurvivorsResponded(assessment: Assessment): EtcdPreflightFa
 }
 
 export function nodeFact({ name, node }: Assessment['observation']['masters'][number]): Evidence {
-  return factOf(node, `Node ${name}`, ({ ready, readyReason }) => `Ready=${ready} (${readyReason})`);
+  return factOf(node, `Node ${name}`, ({ ready, readyReason }) =>
+    readyReason === '' ? `Ready=${ready}` : `Ready=${ready} (${readyReason})`,
+  );
 }
