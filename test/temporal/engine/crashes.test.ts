@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { ApplicationFailure } from '@temporalio/common';
 import { failure } from '../../../activities/failure.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { type Interception, simulate, type Simulator } from '../../simulator/simulator.ts';
@@ -13,11 +14,15 @@ import { serveClusters } from '../support/served-clusters.ts';
 type Name = keyof Simulator['activities'];
 const mutating = (Object.keys(simulate(healthyCluster('any')).activities) as Name[]).filter(isMutating);
 
+/** Skips the backoff, but not the limit on attempts. */
+const injectedCrash = (when: string) =>
+  ApplicationFailure.create({ message: `injected crash ${when} the effect`, nextRetryDelay: '10ms' });
+
 /** Each use of an activity fails before its effect, fails again after it, and succeeds on Temporal's second retry. */
 const crash: Interception = async (perform, call) => {
-  if (call % 3 === 1) throw new Error('injected crash before the effect');
+  if (call % 3 === 1) throw injectedCrash('before');
   const result = await perform();
-  if (call % 3 === 2) throw new Error('injected crash after the effect');
+  if (call % 3 === 2) throw injectedCrash('after');
   return result;
 };
 
