@@ -22,6 +22,9 @@ export async function workflowBundle(logger: Logger = new DefaultLogger('WARN'))
   const directory = join(cacheDirectory(), 'bundles');
   const codePath = join(directory, `workflows-${await sourcesDigest()}.js`);
   if (await exists(codePath)) return { codePath };
+  // The SDK's bundler copies deprecated constants of node:fs, and Node would print a warning that nobody can act on.
+  const { noDeprecation = false } = process;
+  process.noDeprecation = true;
   const { code } = await bundleWorkflowCode({
     workflowsPath: join(root, 'workflows', 'index.ts'),
     payloadConverterPath: join(root, 'workflows', 'payload-converter.ts'),
@@ -32,7 +35,7 @@ export async function workflowBundle(logger: Logger = new DefaultLogger('WARN'))
       context: root,
       output: { ...output, devtoolModuleFilenameTemplate: '[resource-path]' },
     }),
-  });
+  }).finally(() => (process.noDeprecation = noDeprecation));
   await mkdir(directory, { recursive: true });
   await replaceFile(codePath, code);
   return { codePath };
