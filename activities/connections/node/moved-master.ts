@@ -94,7 +94,7 @@ function hasNoResponse({ code, cut }: CommandResult): boolean {
 /** `expect_node` found a different node name and did nothing: the address now belongs to another machine. */
 function isOtherMachine({ stdout }: CommandResult): boolean {
   const [, encoded = ''] = /^@@cpr-result \S+ \S+ \S+ precondition (\S*)\r?$/m.exec(stdout) ?? [];
-  return Buffer.from(encoded, 'base64')
-    .toString('utf8')
-    .startsWith("error=the machine at this address calls itself '");
+  // An open run may still use the script of an earlier release, with the second wording.
+  const wrongName = /^error=the machine at this address (is named|calls itself) '/;
+  return wrongName.test(Buffer.from(encoded, 'base64').toString('utf8'));
 }

@@ -98,7 +98,7 @@ own_name() { # sets name, and unit to the kubelet unit's systemd properties
 expect_node() {
     local name
     own_name
-    [ "$name" = "$1" ] || precondition "the machine at this address calls itself '$name', not '$1'"
+    [ "$name" = "$1" ] || precondition "the machine at this address is named '$name', not '$1'"
 }
 
 hash_of() { # FILE

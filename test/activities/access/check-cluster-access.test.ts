@@ -127,7 +127,7 @@ Host key verification failed.' >&2; exit 255`,
     const found = onlyProblem(
       await check(t, ({ node }) => node.unit({ Environment: 'KUBELET_NODE_NAME=worker-7' })),
     );
-    assert.match(found.sentence, /calls itself 'worker-7', not 'master-1'/);
+    assert.match(found.sentence, /is named 'worker-7', not 'master-1'/);
   });
 
   it('reports a master that cannot run a pod, and points to the requirements', async (t) => {

@@ -157,9 +157,6 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     const on = await stalledNode(t, (each) =>
       each.set('kubelet', { Environment: 'KUBELET_NODE_NAME=master-2' }),
     );
-    await assert.rejects(
-      on.run('examine-kubelet.sh'),
-      fails('PreconditionFailed', /calls itself 'master-2'/),
-    );
+    await assert.rejects(on.run('examine-kubelet.sh'), fails('PreconditionFailed', /is named 'master-2'/));
   });
 });

@@ -283,7 +283,7 @@ describe('observeNode', { concurrency: 4 }, () => {
   it('refuses a host with a different node name', async (t) => {
     const node = fakeNode(t);
     node.unit({ Environment: 'KUBELET_NODE_NAME=master-2' });
-    await assert.rejects(observe(node), /calls itself 'master-2'/);
+    await assert.rejects(observe(node), /is named 'master-2'/);
   });
 
   it('reads the node name from the environment file of the unit, even while the kubelet is stopped', async (t) => {
@@ -291,7 +291,7 @@ describe('observeNode', { concurrency: 4 }, () => {
     node.unit({
       Environment: 'KUBELET_NODE_NAME=ip-10-0-0-12 HTTPS_PROXY=http://user:password@proxy.lab.test',
     });
-    await assert.rejects(observe(node), /calls itself 'ip-10-0-0-12'/);
+    await assert.rejects(observe(node), /is named 'ip-10-0-0-12'/);
     node.write('etc/kubernetes/node.env', 'KUBELET_NODE_NAME="master-1"\n');
     assert.doesNotMatch(JSON.stringify(await observe(node)), /password/);
   });

@@ -102,7 +102,7 @@ describe('back-up-kubelet.sh', { concurrency }, () => {
   it('refuses a host with a different node name', async (t) => {
     const on = fakeNode(t);
     on.unit({ Environment: 'KUBELET_NODE_NAME=master-2' });
-    await assert.rejects(run(on, 'back-up-kubelet.sh'), /calls itself 'master-2', not 'master-1'/);
+    await assert.rejects(run(on, 'back-up-kubelet.sh'), /is named 'master-2', not 'master-1'/);
     assert.equal(on.has('var/lib/kubelet-recovery'), false);
   });
 
