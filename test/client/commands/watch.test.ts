@@ -33,6 +33,13 @@ describe('a followed recovery', () => {
     what: 'No worker responded.',
     next: 'Run `cpr worker` to start one.',
   });
+  it('ends with the stored result if the run has finished but no worker answers queries', async () => {
+    const gateway = { ...runThrough(ended('healed')), state: () => Promise.reject(noWorker) };
+    const { code, out } = await cpr('recover lab --runbook KubeletAuthRecovery --wait', gateway);
+    assert.equal(code, 0);
+    assert.match(out, /^lab: recovered/m);
+  });
+
   for (const [what, error, newestRun] of [
     ['server', unreachable, () => Promise.reject(unreachable)],
     ['worker', noWorker, runThrough(waiting()).newestRun!],
