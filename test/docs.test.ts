@@ -143,7 +143,7 @@ test('docs/approvals.md lists each refusal of an approval, decision or pause onc
   const votes = new Set<string>(approvalRefusals);
   const decisions = new Set<string>(commandRefusals);
   const expected = {
-    'Why it did not count': [
+    'Why a message did not count': [
       ...approvalRefusals.filter((name) => decisions.has(name)),
       ...signatureRefusals,
       ...verificationRefusals,
