@@ -73,10 +73,14 @@ export async function untilState(
  */
 export async function untilBlockedOrFinished(recovery: Recovery): Promise<RunState> {
   const done = new AbortController();
-  return await Promise.race([
-    recovery.result().then(({ state }) => state),
-    untilState(recovery, ({ blocked }) => blocked !== undefined, done.signal),
-  ]).finally(() => done.abort());
+  const blocked = untilState(recovery, (state) => state.blocked !== undefined, done.signal);
+  try {
+    return await Promise.race([recovery.result().then(({ state }) => state), blocked]);
+  } finally {
+    done.abort();
+    // The SDK throws outside any promise if it retries a query after the test has closed its connection.
+    await Promise.allSettled([blocked]);
+  }
 }
 
 /** Waits for the result. Fails immediately if a step blocks, so that the test does not hang. */
