@@ -39,7 +39,7 @@ const POSTGRES: HostCommand = {
 };
 
 /** The folders of test/temporal that `npm test` runs. The tier `integrations` runs all others. */
-const CORE = 'approvals|engine|health-check|runbooks';
+const CORE = 'approvals|engine|runbooks';
 
 /** The files of test/lab that the end-to-end tier also runs. */
 const LAB_ESSENTIALS = 'test/lab/{crictl-contract,etcd-files,cleanup,signed-approval,web-ui}.test.ts';
@@ -85,8 +85,7 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'integrations',
-    description:
-      'the CLI, worker, watchdogs, triggers, notifications and generated inputs on a real Temporal server',
+    description: 'the CLI, worker, other workflows, triggers and generated inputs on a real Temporal server',
     onRequest: true,
     run: onTemporal(`test/temporal/!(${CORE})/**/*.test.ts`),
   },
