@@ -1,7 +1,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Client, Connection, type WorkflowClientInterceptor } from '@temporalio/client';
+import {
+  Client,
+  Connection,
+  defaultGrpcRetryOptions,
+  makeGrpcRetryInterceptor,
+  type WorkflowClientInterceptor,
+} from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
 import { withResend } from '../../../client/temporal/messaging.ts';
 import { terminalProgress } from '../../../lab/host/progress.ts';
@@ -29,7 +35,14 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
   let server = await startTemporalServer(options);
   const { address, uiUrl } = server;
   const ports = { grpc: Number(new URL(`tcp://${address}`).port), ui: Number(new URL(uiUrl).port) };
-  const connection = await Connection.connect({ address });
+  let isClosed = false;
+  const retries = defaultGrpcRetryOptions();
+  const retryWhileOpen = makeGrpcRetryInterceptor({
+    ...retries,
+    // A long poll can outlive its test, and the SDK throws outside any promise if it retries on a closed connection.
+    retryableDecider: (attempt, status) => !isClosed && retries.retryableDecider(attempt, status),
+  });
+  const connection = await Connection.connect({ address, interceptors: [retryWhileOpen] });
   // Only once the server is running: the SDK runtime keeps the process alive, so a failed start would hang.
   installQuietRuntime();
   const nativeConnection = await NativeConnection.connect({ address });
@@ -51,6 +64,7 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
       server = await startTemporalServer({ ...options, ports });
     },
     async close() {
+      isClosed = true;
       await connection.close();
       await nativeConnection.close();
       await server.stop();
