@@ -19,10 +19,8 @@ describe('running a command', () => {
   });
 
   it('reports that the command is not installed', async () => {
-    await assert.rejects(
-      run(['no-such-command-anywhere']),
-      /^Error: no-such-command-anywhere is not installed$/,
-    );
+    // An absolute path, because an unreadable directory on the PATH turns ENOENT into EACCES.
+    await assert.rejects(run(['/no-such-command']), /^Error: \/no-such-command is not installed$/);
   });
 
   it('streams output lines', async () => {
