@@ -47,13 +47,12 @@ export interface ApprovalScope {
  */
 export async function approvePending(api: Api, scope: ApprovalScope): Promise<string[]> {
   const approved: string[] = [];
-  const seen = new Set<string>();
+  const newest = new Map<string, string>();
   for (const csr of await listCsrs(api)) {
-    // The kubelet waits only for its newest CSR.
+    // The kubelet waits only for its newest CSR. Timestamps have whole seconds, so after a restart two can be newest.
     const kind = `${csr.signerName} ${csr.node}`;
-    const newest = !seen.has(kind);
-    seen.add(kind);
-    if (!newest || !csr.pending || !mayApprove(csr, scope)) continue;
+    if (!newest.has(kind)) newest.set(kind, csr.createdAt);
+    if (csr.createdAt !== newest.get(kind) || !csr.pending || !mayApprove(csr, scope)) continue;
     await approve(api, csr);
     approved.push(csr.name);
   }
