@@ -136,15 +136,20 @@ export async function whileEtcdBroken<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const known = faultNamed(fault);
-  let done = false;
+  const heal = () => known.healByForce(lab, node, options);
+  let result: T;
   try {
     await known.break(lab, node, options);
-    const result = await work();
-    done = true;
-    return result;
-  } finally {
-    if (!done || !(await isEtcdHealthy(lab, node))) await known.healByForce(lab, node, options);
+    result = await work();
+  } catch (error) {
+    // A failed cleanup must not hide why the test failed.
+    await heal().catch((cleanup: unknown) => {
+      throw new AggregateError([error, cleanup], `${fault} could not be reverted after a failure`);
+    });
+    throw error;
   }
+  if (!(await isEtcdHealthy(lab, node))) await heal();
+  return result;
 }
 
 /**
