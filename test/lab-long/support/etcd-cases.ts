@@ -144,7 +144,7 @@ export async function whileEtcdBroken<T>(
   } catch (error) {
     // A failed cleanup must not hide why the test failed.
     await heal().catch((cleanup: unknown) => {
-      throw new AggregateError([error, cleanup], `${fault} could not be reverted after a failure`);
+      throw new Error(`${fault} could not be reverted: ${String(cleanup)}`, { cause: error });
     });
     throw error;
   }
