@@ -1,5 +1,4 @@
 import { access, constants, open as openFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { unknown } from '../domain/cluster/reading.ts';
 import { diagnose } from '../domain/diagnosis/diagnose.ts';
 import { gapsIn } from './gaps.ts';
@@ -84,7 +83,7 @@ async function isDirectory(path: string): Promise<boolean> {
 }
 
 async function requireOne(path: string, collected: Collected, damage: string[]): Promise<void> {
-  const { gatherings, clusters, archive } = collected;
+  const { gatherings, clusters } = collected;
   const several = gatherings.size > 1 ? [...gatherings] : [...clusters.values()];
   if (several.length > 1)
     throw mustGatherError(
@@ -94,7 +93,7 @@ async function requireOne(path: string, collected: Collected, damage: string[]):
   if (!isEmpty(collected)) return;
   const unpack = await unpackerOf(path);
   const because = damage[0] === undefined ? '' : ` (${damage[0]})`;
-  const inner = archive && join(path, archive);
+  const inner = undefined;
   throw mustGatherError(`No must-gather found in ${path}${because}.`, nextStepFor(unpack, inner));
 }
 

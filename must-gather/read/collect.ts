@@ -3,8 +3,9 @@ import type { Entry } from './entry.ts';
 import { keepLast } from './etcd-log.ts';
 import { type FileRole, fileRoleOf } from './file-roles.ts';
 import { countLine, type KubeletLog } from './kubelet-log.ts';
-import { isAlreadyLoaded, keepNewest, type ObjectsByKind } from './newest.ts';
-import { objectsIn } from './objects.ts';
+import { dropUnusedFields } from './needed-fields.ts';
+import { keepNewest, type ObjectsByKind } from './newest.ts';
+import { forEachObject, type KubernetesObject } from './objects.ts';
 import { type OperatorLog, recordOperatorLine } from './operator-log.ts';
 import { forEachLine, textOf } from './text.ts';
 import { recordGatherTime, recordTimes, type Times } from './time.ts';
@@ -24,9 +25,9 @@ export interface Collected {
   /** The observation saved by `cpr gather`. */
   look?: string;
   times: Times;
-  /** One of the nested archives, which are not read. */
-  archive?: string;
-  /** The directories that `oc` creates, one per must-gather. */
+  /** An Insights archive has only some of the pods, so an absent pod is not a missing one. */
+  isInsights?: true;
+  /** One directory or inner archive per must-gather. */
   gatherings: Set<string>;
   /** Each cluster's directory, by the UID of its ClusterVersion. */
   clusters: Map<string, string>;
@@ -49,12 +50,12 @@ export async function collect(
   };
   for await (const entry of entries) {
     const place = fileRoleOf(entry.path);
-    if (/\.(tar|tgz|tar\.gz)$/.test(entry.path)) found.archive ??= entry.path;
     if (place === undefined) continue;
     found.times.writtenMs = Math.max(found.times.writtenMs, entry.changedMs);
     // `oc` creates this directory, with one subdirectory per image.
     const [folder] = /^(?:.*\/)?must-gather\.local\.[^/]+(?=\/)/.exec(entry.path) ?? [];
-    if (folder !== undefined) found.gatherings.add(folder);
+    const gathering = folder ?? (place.holds === 'timestamp' ? undefined : entry.archive);
+    if (gathering !== undefined) found.gatherings.add(gathering);
     try {
       await collectEntry(found, entry, place);
     } catch (error) {
@@ -70,13 +71,14 @@ export function isEmpty({ look, objects, etcd, kubeletLogs, etcdLogs }: Collecte
 }
 
 async function collectEntry(found: Collected, entry: Entry, place: FileRole): Promise<void> {
+  if (place.holds === 'objects')
+    return forEachObject(entry, (object) => collectObject(found, { kind: place.kind, ...object }, entry));
   const useLine = lineReader(found, entry.path, place);
   if (useLine) return forEachLine(entry, useLine);
   const text = await textOf(entry);
   if (text === undefined) throw new Error('the file is too large to read');
   // The command returned nothing during collection.
   if (text.trim() === '') return;
-  if (place.holds === 'objects') collectObjects(found, text, entry.path);
   if (place.holds === 'etcd') found.etcd.set(place.answer, text);
   if (place.holds === 'look') found.look = text;
   if (place.holds === 'timestamp') recordGatherTime(found.times, text);
@@ -101,14 +103,14 @@ function lineReader(found: Collected, path: string, place: FileRole): ((line: st
   return (line) => keepLast(lines, line);
 }
 
-function collectObjects({ objects, times, clusters }: Collected, text: string, path: string): void {
-  if (isAlreadyLoaded(objects, text)) return;
-  const found = objectsIn(text);
-  recordTimes(times, text);
-  for (const object of found) {
-    const { kind, metadata } = object;
-    if (kind === 'ClusterVersion')
-      clusters.set(metadata?.uid ?? '', path.replace(/\/?cluster-scoped-resources\/.*/, ''));
-    keepNewest(objects, object);
-  }
+function collectObject(found: Collected, object: KubernetesObject, { path, archive }: Entry): void {
+  dropUnusedFields(object);
+  recordTimes(found.times, object);
+  keepNewest(found.objects, object);
+  if (object.kind !== 'ClusterVersion' || object.metadata === undefined) return;
+  const folder = path.replace(/\/?(?:cluster-scoped-resources\/.*|config\/version\.json)$/, '');
+  found.clusters.set(object.metadata.uid ?? '', folder);
+  if (!path.endsWith('config/version.json')) return;
+  found.isInsights = true;
+  found.gatherings.add(archive ?? folder);
 }

@@ -4,6 +4,8 @@ import { createReadStream } from 'node:fs';
 export interface Entry {
   /** The path in the archive, or relative to the directory. It is never used for writing. */
   path: string;
+  /** The path of the inner archive that contains the file, if any. It is a prefix of `path`. */
+  archive?: string;
   /** Modification time in ms. */
   changedMs: number;
   /** Read this before requesting the next entry, or skip it. Never throws: the stream ends at damaged data. */

@@ -2,7 +2,8 @@ import { observationFile } from '../gathered-observation.ts';
 
 /** The must-gather files that a diagnosis needs. All other files, mostly logs, are skipped. */
 export type FileRole =
-  | { holds: 'objects' }
+  /** `kind` applies to objects that do not state theirs. */
+  | { holds: 'objects'; kind: string }
   /** `member_list`, `endpoint_status`, `endpoint_health`, `alarm_list`. */
   | { holds: 'etcd'; answer: string }
   | { holds: 'kubelet log' }
@@ -24,29 +25,50 @@ const podNamespaces = [
   'openshift-machine-api',
 ].join('|');
 
-const clusterScoped = [
-  'certificates.k8s.io/certificatesigningrequests',
-  'config.openshift.io/(?:clusteroperators|clusterversions|infrastructures)',
-  'core/nodes',
-  'machineconfiguration.openshift.io/machineconfigpools',
-  'operator.openshift.io/(?:etcds|kubeapiservers|kubecontrollermanagers|kubeschedulers)',
-  'remediation.medik8s.io/nodehealthchecks',
-].join('|');
+/** Each path is either one file with a list, or a directory with one file per object. */
+const pathsByKind = {
+  BareMetalHost: 'namespaces/openshift-machine-api/metal3.io/baremetalhosts',
+  CertificateSigningRequest: 'cluster-scoped-resources/certificates.k8s.io/certificatesigningrequests',
+  ClusterOperator: 'cluster-scoped-resources/config.openshift.io/clusteroperators',
+  ClusterVersion: 'cluster-scoped-resources/config.openshift.io/clusterversions',
+  Deployment: 'namespaces/openshift-machine-api/apps/deployments',
+  Etcd: 'cluster-scoped-resources/operator.openshift.io/etcds',
+  Infrastructure: 'cluster-scoped-resources/config.openshift.io/infrastructures',
+  KubeAPIServer: 'cluster-scoped-resources/operator.openshift.io/kubeapiservers',
+  KubeControllerManager: 'cluster-scoped-resources/operator.openshift.io/kubecontrollermanagers',
+  KubeScheduler: 'cluster-scoped-resources/operator.openshift.io/kubeschedulers',
+  Machine: 'namespaces/openshift-machine-api/machine.openshift.io/machines',
+  MachineConfigPool: 'cluster-scoped-resources/machineconfiguration.openshift.io/machineconfigpools',
+  MachineHealthCheck: 'namespaces/openshift-machine-api/machine.openshift.io/machinehealthchecks',
+  Node: 'cluster-scoped-resources/core/nodes',
+  NodeHealthCheck: 'cluster-scoped-resources/remediation.medik8s.io/nodehealthchecks',
+  Pod: `namespaces/(?:${podNamespaces})/core/pods`,
+};
 
-const namespaced = [
-  `(?:${podNamespaces})/core/pods`,
-  'openshift-machine-api/apps/deployments',
-  'openshift-machine-api/machine.openshift.io/(?:machines|machinehealthchecks)',
-  'openshift-machine-api/metal3.io/baremetalhosts',
-].join('|');
+/**
+ * An Insights archive has one JSON file per object, and only some of the pods. Its static pod operators have no status
+ * and its certificate signing requests are anonymized, so neither is read.
+ */
+const insightsPathsByKind = {
+  ClusterOperator: 'clusteroperator/[^/]+',
+  ClusterVersion: 'version',
+  Infrastructure: 'infrastructure',
+  Machine: 'machines/openshift-machine-api/[^/]+',
+  MachineConfigPool: 'machineconfigpools/[^/]+',
+  MachineHealthCheck: 'machinehealthchecks/openshift-machine-api/[^/]+',
+  Node: 'node/[^/]+',
+  Pod: `pod/(?:${podNamespaces})/[^/]+`,
+};
 
-/** Either one file with a list, or a directory with one file per object. */
-const objects = new RegExp(
-  `^(?:cluster-scoped-resources/(?:${clusterScoped})|namespaces/(?:${namespaced}))(?:/[^/]+)?\\.yaml$`.replaceAll(
-    '.openshift.io',
-    '\\.openshift\\.io',
-  ),
-);
+type Rule = [RegExp, (...parts: string[]) => FileRole];
+
+function objectRules(paths: Record<string, string>, patternOf: (path: string) => string): Rule[] {
+  return Object.entries(paths).map(([kind, path]) => [
+    new RegExp(`^${patternOf(path.replaceAll('.', '\\.'))}$`),
+    () => ({ holds: 'objects', kind }),
+  ]);
+}
+
 const singlePod = new RegExp(`^namespaces/(?:${podNamespaces})/pods/([^/]+)/\\1\\.yaml$`);
 
 /** The top-level data directories, after an arbitrary path prefix. */
@@ -56,14 +78,22 @@ const data =
 const etcdLog =
   /^namespaces\/openshift-etcd\/pods\/([^/]+)\/(?:etcd\/etcd\/logs\/(?:previous|current)|etcd-ensure-env-vars\/etcd-ensure-env-vars\/logs\/current)\.log$/;
 
-const rolesByPattern: [RegExp, (...parts: string[]) => FileRole][] = [
-  [objects, () => ({ holds: 'objects' })],
-  [singlePod, () => ({ holds: 'objects' })],
+/** The same for an Insights archive. Those in a must-gather's `insights-data` show earlier states of the cluster. */
+const insightsData = /^(?!(?:.*\/)?insights-data\/)(?:.*?\/)??(config\/.+)$/;
+
+const rolesByPattern: Rule[] = [
+  ...objectRules(pathsByKind, (path) => `${path}(?:/[^/]+)?\\.(?:yaml|json)`),
+  ...objectRules(insightsPathsByKind, (path) => `config/${path}\\.json`),
+  [singlePod, () => ({ holds: 'objects', kind: 'Pod' })],
   [/^etcd_info\/(\w+)\.json$/, (answer = '') => ({ holds: 'etcd', answer })],
   [/^host_service_logs\/masters\/kubelet_service\.log$/, () => ({ holds: 'kubelet log' })],
   [/^nodes\/([^/]+)\/\1_logs_kubelet$/, () => ({ holds: 'kubelet log' })],
   [/^nodes\/([^/]+)\/pods_info\.json$/, (node = '') => ({ holds: 'pods of a node', node })],
   [etcdLog, (pod = '') => ({ holds: 'log of etcd', pod })],
+  [
+    /^config\/pod\/openshift-etcd\/logs\/([^/]+)\/etcd_(?:previous|current)\.log$/,
+    (pod = '') => ({ holds: 'log of etcd', pod }),
+  ],
   [
     /^namespaces\/openshift-etcd-operator\/pods\/[^/]+\/etcd-operator\/etcd-operator\/logs\/current\.log$/,
     () => ({ holds: 'log of etcd operator' }),
@@ -73,9 +103,12 @@ const rolesByPattern: [RegExp, (...parts: string[]) => FileRole][] = [
 /** Undefined if a diagnosis does not need the file. */
 export function fileRoleOf(path: string): FileRole | undefined {
   const name = path.slice(path.lastIndexOf('/') + 1);
+  // macOS stores each file's attributes in a second file with this prefix.
+  if (name.startsWith('._')) return undefined;
   if (name === 'timestamp') return { holds: 'timestamp' };
   if (name === observationFile) return { holds: 'look' };
-  const inner = data.exec(path)?.[1] ?? '';
+  const inner = (data.exec(path) ?? insightsData.exec(path))?.[1];
+  if (inner === undefined) return undefined;
   for (const [pattern, place] of rolesByPattern) {
     const match = pattern.exec(inner);
     if (match) return place(...match.slice(1));

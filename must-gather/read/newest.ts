@@ -1,3 +1,4 @@
+import { maxObjectsPerKind } from './limits.ts';
 import type { KubernetesObject } from './objects.ts';
 
 /** By kind, then by namespace and name. */
@@ -11,6 +12,8 @@ export function keepNewest(objects: ObjectsByKind, object: KubernetesObject): vo
   const ofKind = objects.get(kind) ?? new Map<string, KubernetesObject>();
   objects.set(kind, ofKind);
   const other = ofKind.get(key);
+  if (!other && ofKind.size >= maxObjectsPerKind)
+    throw new Error(`only the first ${maxObjectsPerKind} objects of kind ${kind} were read`);
   if (!other || versionOf(object) > versionOf(other)) ofKind.set(key, object);
 }
 
@@ -22,15 +25,4 @@ function keyOf({ metadata }: KubernetesObject): string | undefined {
 function versionOf({ metadata }: KubernetesObject): bigint {
   const written = String(metadata?.resourceVersion);
   return /^\d{1,30}$/.test(written) ? BigInt(written) : 0n;
-}
-
-/** Detects a file whose single object is already loaded. Reparsing such files would dominate the run time. */
-export function isAlreadyLoaded(objects: ObjectsByKind, text: string): boolean {
-  const written = (pattern: RegExp) => pattern.exec(text)?.[1];
-  const version = written(/^  resourceVersion: "(\d+)"$/m);
-  const name = written(/^  name: (\S+)$/m);
-  const ofKind = objects.get(written(/^kind: (\w+)$/m) ?? '');
-  if (version === undefined || name === undefined || !ofKind) return false;
-  const key = `${written(/^  namespace: (\S+)$/m) ?? ''}/${name}`;
-  return ofKind.get(key)?.metadata?.resourceVersion === version;
 }

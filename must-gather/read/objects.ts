@@ -1,5 +1,9 @@
-import { parseDocument } from 'yaml';
 import type { ObjectMeta } from '../../activities/connections/objects/objects.ts';
+import type { Entry } from './entry.ts';
+import type { ItemSink } from './items.ts';
+import { createJsonParser } from './json-items.ts';
+import { chunksOf, type Parser } from './text.ts';
+import { createYamlParser } from './yaml-items.ts';
 
 /** A Kubernetes object. Consumers validate all other fields. */
 export interface KubernetesObject {
@@ -7,59 +11,46 @@ export interface KubernetesObject {
   metadata?: ObjectMeta;
 }
 
-/** How many times a malformed file is shortened and reparsed. */
-const attempts = 20;
-
 /**
- * Parses a file that contains a single object or a list. Throws if nothing is readable.
+ * Streams the objects of a YAML or JSON file that contains one object or a list. Only one is in memory at a time. The
+ * items of some lists have no `kind`. An empty file has no objects.
  *
- * An overwritten file can end with remnants of its longer first version, so the unparsable tail is dropped. A file that
- * ends mid-line is truncated; its last object is dropped, because missing fields would look like a cluster fault.
+ * If part of the file is unreadable, this throws after passing on all complete objects.
  */
-export function objectsIn(text: string): KubernetesObject[] {
-  const whole = withoutUnusedFields(text);
-  const isTruncated = !whole.endsWith('\n');
-  let rest = isTruncated ? whole.slice(0, whole.lastIndexOf('\n') + 1) : whole;
-  for (let attempt = 0; attempt < attempts && rest !== ''; attempt += 1) {
-    const document = parseDocument(rest, { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' });
-    const [error] = document.errors;
-    if (!error) return objectsOf(document.toJS({ reviver: withoutNull }), isTruncated);
-    rest = rest.slice(0, rest.lastIndexOf('\n', Math.min(error.pos[0], rest.length - 1) - 1) + 1);
+export async function forEachObject(entry: Entry, use: (object: KubernetesObject) => void): Promise<void> {
+  let problem: string | undefined;
+  const sink: ItemSink = {
+    item(value) {
+      // Parsed strings are substrings, which would keep the whole source text in memory.
+      if (isObject(value)) use(structuredClone(withoutNull(value)) as KubernetesObject);
+      else if (value !== null) problem ??= 'the file contains something that is not an object';
+    },
+    skipped: (why) => void (problem ??= why),
+  };
+  let parser: Parser | undefined;
+  for await (const chunk of chunksOf(entry)) {
+    parser ??= parserFor(chunk, sink);
+    parser?.write(chunk);
   }
-  throw new Error('the file is empty or not YAML');
+  parser?.end();
+  if (problem !== undefined) throw new Error(problem);
+}
+
+/** Undefined while the file has only white space. */
+function parserFor(start: Buffer, sink: ItemSink): Parser | undefined {
+  const first = /\S/.exec(start.toString('utf8'))?.[0];
+  if (first === undefined) return undefined;
+  return first === '{' || first === '[' ? createJsonParser(sink) : createYamlParser(sink);
 }
 
 /** The API server treats null fields as absent, and its lists never contain null items. */
-function withoutNull(_: unknown, value: unknown): unknown {
-  if (value === null) return undefined;
-  // Null items have already become holes, which `filter` removes.
-  return Array.isArray(value) ? value.filter(() => true) : value;
+function withoutNull(value: unknown): unknown {
+  if (Array.isArray(value)) return value.filter((one) => one !== null).map(withoutNull);
+  if (!isObject(value)) return value;
+  const fields = Object.entries(value).filter(([, one]) => one !== null);
+  return Object.fromEntries(fields.map(([key, one]) => [key, withoutNull(one)]));
 }
 
-function objectsOf(value: unknown, isTruncated: boolean): KubernetesObject[] {
-  if (!isObject(value)) throw new Error('the file contains no object');
-  if (!value.kind?.endsWith('List')) return isTruncated ? [] : [value];
-  const { items } = value as { items?: unknown };
-  const objects = Array.isArray(items) ? items.filter(isObject) : [];
-  // The items of some lists do not repeat their kind.
-  for (const object of objects) object.kind ??= value.kind.slice(0, -'List'.length);
-  return isTruncated ? objects.slice(0, -1) : objects;
-}
-
-function isObject(value: unknown): value is KubernetesObject {
+function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Strips managed fields and node image lists, which make up most of the text and are not needed. */
-function withoutUnusedFields(text: string): string {
-  let skippedIndent = -1;
-  const isKept = (line: string) => {
-    const indent = line.search(/\S/);
-    // List items have the same indentation as their key.
-    if (skippedIndent >= 0 && (indent < 0 || indent > skippedIndent || line.startsWith('- ', skippedIndent)))
-      return false;
-    skippedIndent = /^ +(?:fieldsV1|images):$/.test(line) ? indent : -1;
-    return skippedIndent < 0;
-  };
-  return text.split('\n').filter(isKept).join('\n');
 }

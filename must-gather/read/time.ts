@@ -10,18 +10,25 @@ export interface Times {
   writtenMs: number;
 }
 
-/** Parses `2023-11-10 14:17:41.900439 +0000 UTC m=+0.17`. There is one line for the start and one for the end. */
+/**
+ * Parses `2023-11-10 14:17:41.900439 +0100 CET m=+0.17`, which `oc` writes in the user's time zone. There is one line
+ * for the start and one for the end.
+ */
 export function recordGatherTime(times: Times, text: string): void {
-  for (const [, day, clock] of text.matchAll(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)\S* \+0000/gm))
-    times.gatheredAt = later(times.gatheredAt, `${day}T${clock}Z`);
+  const written = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)\S* ([+-]\d\d)(\d\d)/gm;
+  for (const [, day, clock, hours, minutes] of text.matchAll(written)) {
+    const ms = Date.parse(`${day}T${clock}${hours}:${minutes}`);
+    if (!Number.isNaN(ms)) times.gatheredAt = later(times.gatheredAt, new Date(ms).toISOString());
+  }
 }
 
 /** Timestamps of past events only, not expiry times. */
 const seenAt =
-  /\b(?:time|lastTransitionTime|lastHeartbeatTime|startedAt|finishedAt|creationTimestamp): "?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/g;
+  /"(?:time|lastTransitionTime|lastHeartbeatTime|startedAt|finishedAt|creationTimestamp)":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/g;
 
-export function recordTimes(times: Times, text: string): void {
-  for (const [, time = ''] of text.matchAll(seenAt)) times.newestAt = later(times.newestAt, time);
+export function recordTimes(times: Times, object: object): void {
+  for (const [, time = ''] of JSON.stringify(object).matchAll(seenAt))
+    times.newestAt = later(times.newestAt, time);
 }
 
 function later(one: string, other: string): string {

@@ -125,7 +125,7 @@ describe('in a damaged must-gather', () => {
   });
 
   it('an oversized file is skipped and reported', async (t) => {
-    const long = 'namespaces/openshift-etcd/core/pods.yaml.gz';
+    const long = 'etcd_info/object_count.json.gz';
     const files: Files = [...standardFiles(), [long, gzipSync(Buffer.alloc(17 * 1024 * 1024, '# \n'))]];
     const { damage } = await readGathered(inDirectory(t, files));
     assert.deepEqual(damage, [`${long}: the file is too large to read`]);
@@ -155,14 +155,6 @@ describe('reading a must-gather fails', () => {
   it('if the directory contains two of them', async (t) => {
     const two = [...below('must-gather.local.1/a'), ...below('must-gather.local.2/a')];
     await assert.rejects(readGathered(inDirectory(t, two)), /more than one must-gather/);
-  });
-
-  it('if the directory contains only an archive, which the error names', async (t) => {
-    const directory = inDirectory(t, [
-      ['case/must-gather.tar.gz', gzipSync('')],
-      ['case/timestamp', 'x'],
-    ]);
-    await assert.rejects(readGathered(directory), { next: /case\/must-gather\.tar\.gz/ });
   });
 
   it('for a missing or empty directory', async (t) => {
