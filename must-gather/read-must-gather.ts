@@ -1,4 +1,5 @@
-import { access, constants, open as openFile, stat } from 'node:fs/promises';
+import { access, constants } from 'node:fs/promises';
+import { join } from 'node:path';
 import { unknown } from '../domain/cluster/reading.ts';
 import { diagnose } from '../domain/diagnosis/diagnose.ts';
 import { gapsIn } from './gaps.ts';
@@ -10,10 +11,11 @@ import {
 import { dropBroken } from './observe/broken.ts';
 import { etcdObservationOf } from './observe/etcd.ts';
 import { observationOf } from './observe/observation.ts';
-import { entriesOfArchive } from './read/archive.ts';
-import { collect, type Collected, isEmpty } from './read/collect.ts';
-import { entriesOfDirectory } from './read/directory.ts';
+import { type Collected, isEmpty } from './read/collect.ts';
 import type { ReadHooks } from './read/entry.ts';
+import { mustGatherError } from './read/error.ts';
+import { findMustGather, type Found } from './read/find.ts';
+import { defaultLimits } from './read/limits.ts';
 
 export interface MustGatherResult extends GatheredObservation {
   /** What could not be read, and why. */
@@ -22,31 +24,21 @@ export interface MustGatherResult extends GatheredObservation {
   bytes: number;
 }
 
-/** The path contains no must-gather, or more than one. */
-function mustGatherError(what: string, next: string): Error {
-  return Object.assign(new Error(what), { name: 'MustGatherError', next });
-}
-
 /** Reads a must-gather as an observation of its cluster. */
 export async function readMustGather(
   path: string,
-  { signal, progress }: Pick<ReadHooks, 'signal' | 'progress'>,
+  hooks: Pick<ReadHooks, 'signal' | 'progress'>,
+  limits = defaultLimits,
 ): Promise<MustGatherResult> {
-  const damage: string[] = [];
-  let bytes = 0;
-  const watch: ReadHooks = {
-    signal,
-    progress: (read, of) => progress((bytes = read), of),
-    damaged: (what) => void damage.push(what),
-  };
-  const entries = (await isDirectory(path)) ? entriesOfDirectory(path, watch) : entriesOfArchive(path, watch);
-  const collected = await collect(entries, watch.damaged);
-  await requireOne(path, collected, damage);
-  return { ...observationIn(collected, watch), damage, bytes };
+  await requireReadable(path);
+  const found = await findMustGather(path, hooks, limits);
+  requireOne(path, found);
+  const { collected, damage, bytes } = found;
+  return { ...observationIn(collected, (what) => void damage.push(what)), damage, bytes };
 }
 
 /** Uses the observation saved by `cpr gather`, if any. Otherwise builds one from the standard must-gather files. */
-function observationIn(collected: Collected, { damaged }: ReadHooks): GatheredObservation {
+function observationIn(collected: Collected, damaged: ReadHooks['damaged']): GatheredObservation {
   try {
     if (collected.look !== undefined) {
       const gathered = parseGatheredObservation(collected.look);
@@ -64,10 +56,9 @@ function observationIn(collected: Collected, { damaged }: ReadHooks): GatheredOb
   return { observation, open, ...(etcd ? { etcd } : {}) };
 }
 
-async function isDirectory(path: string): Promise<boolean> {
+async function requireReadable(path: string): Promise<void> {
   try {
     await access(path, constants.R_OK);
-    return (await stat(path)).isDirectory();
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (code === 'EACCES')
@@ -82,39 +73,30 @@ async function isDirectory(path: string): Promise<boolean> {
   }
 }
 
-async function requireOne(path: string, collected: Collected, damage: string[]): Promise<void> {
-  const { gatherings, clusters } = collected;
-  const several = gatherings.size > 1 ? [...gatherings] : [...clusters.values()];
-  if (several.length > 1)
+function requireOne(path: string, { collected, damage, unsupported }: Found): void {
+  const { gatherings, archives, clusters } = collected;
+  const several = [[...archives], [...gatherings], [...clusters.values()]].find(({ length }) => length > 1);
+  if (several)
     throw mustGatherError(
       `${path} contains more than one must-gather.`,
-      `Extract it if it is an archive, then specify one of these directories: ${several.slice(0, 5).join(', ')}.`,
+      `Extract it if it is an archive, then specify one of these: ${several.slice(0, 5).join(', ')}.`,
     );
   if (!isEmpty(collected)) return;
-  const unpack = await unpackerOf(path);
-  const because = damage[0] === undefined ? '' : ` (${damage[0]})`;
-  const inner = undefined;
-  throw mustGatherError(`No must-gather found in ${path}${because}.`, nextStepFor(unpack, inner));
+  if (unsupported) throw unsupportedError(path, unsupported);
+  throw mustGatherError(
+    `No must-gather found in ${path}${damage[0] === undefined ? '' : ` (${damage[0]})`}.`,
+    'A must-gather has directories such as cluster-scoped-resources and namespaces. Create one with `oc adm must-gather`.',
+  );
 }
 
-function nextStepFor(unpack: string | undefined, archive: string | undefined): string {
-  if (unpack !== undefined) return `Extract it with \`${unpack}\`, then specify the directory.`;
-  if (archive !== undefined) return `Specify an archive inside it, such as ${archive}.`;
-  return 'A must-gather has directories such as cluster-scoped-resources and namespaces. Create one with `oc adm must-gather`.';
-}
-
-/** Magic bytes of the archive formats that need an external program. */
-const externalFormats: [magic: string, command: string][] = [
-  ['fd377a585a00', 'tar -xJf'],
-  ['425a68', 'tar -xjf'],
-  ['28b52ffd', 'tar --zstd -xf'],
-  ['504b0304', 'unzip'],
-];
-
-async function unpackerOf(path: string): Promise<string | undefined> {
-  if (await isDirectory(path)) return undefined;
-  await using file = await openFile(path);
-  const { buffer } = await file.read(Buffer.alloc(6), 0, 6, 0);
-  const [, command] = externalFormats.find(([magic]) => buffer.toString('hex').startsWith(magic)) ?? [];
-  return command && `${command} ${path}`;
+/** The name of an inner file comes from the archive, so it stays out of the command that users paste. */
+function unsupportedError(path: string, { path: inner, error }: NonNullable<Found['unsupported']>): Error {
+  const how =
+    inner === ''
+      ? `Extract it with \`${error.command} ${path}\``
+      : `Extract any archive around it, and that file with \`${error.command}\``;
+  return mustGatherError(
+    `${join(path, inner)} cannot be read: ${error.message}.`,
+    `${how}, then specify the directory.`,
+  );
 }

@@ -27,8 +27,10 @@ export interface Collected {
   times: Times;
   /** An Insights archive has only some of the pods, so an absent pod is not a missing one. */
   isInsights?: true;
-  /** One directory or inner archive per must-gather. */
+  /** One directory per must-gather. */
   gatherings: Set<string>;
+  /** The inner archives that contain required files. */
+  archives: Set<string>;
   /** Each cluster's directory, by the UID of its ClusterVersion. */
   clusters: Map<string, string>;
 }
@@ -46,6 +48,7 @@ export async function collect(
     etcdLogs: new Map(),
     times: { gatheredAt: '', newestAt: '', writtenMs: 0 },
     gatherings: new Set(),
+    archives: new Set(),
     clusters: new Map(),
   };
   for await (const entry of entries) {
@@ -54,8 +57,8 @@ export async function collect(
     found.times.writtenMs = Math.max(found.times.writtenMs, entry.changedMs);
     // `oc` creates this directory, with one subdirectory per image.
     const [folder] = /^(?:.*\/)?must-gather\.local\.[^/]+(?=\/)/.exec(entry.path) ?? [];
-    const gathering = folder ?? (place.holds === 'timestamp' ? undefined : entry.archive);
-    if (gathering !== undefined) found.gatherings.add(gathering);
+    if (folder !== undefined) found.gatherings.add(folder);
+    if (entry.archive !== undefined && place.holds !== 'timestamp') found.archives.add(entry.archive);
     try {
       await collectEntry(found, entry, place);
     } catch (error) {
@@ -103,7 +106,7 @@ function lineReader(found: Collected, path: string, place: FileRole): ((line: st
   return (line) => keepLast(lines, line);
 }
 
-function collectObject(found: Collected, object: KubernetesObject, { path, archive }: Entry): void {
+function collectObject(found: Collected, object: KubernetesObject, { path }: Entry): void {
   dropUnusedFields(object);
   recordTimes(found.times, object);
   keepNewest(found.objects, object);
@@ -112,5 +115,5 @@ function collectObject(found: Collected, object: KubernetesObject, { path, archi
   found.clusters.set(object.metadata.uid ?? '', folder);
   if (!path.endsWith('config/version.json')) return;
   found.isInsights = true;
-  found.gatherings.add(archive ?? folder);
+  found.gatherings.add(folder || '.');
 }

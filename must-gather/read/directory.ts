@@ -1,18 +1,25 @@
-import { opendir, stat } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { opendir } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { createFileReader, type Entry, type ReadHooks, untilDamaged } from './entry.ts';
+import { createFileReader, type ReadHooks } from './entry.ts';
+import type { ArchivedFile } from './formats/format.ts';
 
 /** Lists files recursively. Links are not followed, because an extracted archive may link outside its directory. */
-export async function* entriesOfDirectory(root: string, watch: ReadHooks): AsyncGenerator<Entry> {
+export async function* filesOfDirectory(root: string, watch: ReadHooks): AsyncGenerator<ArchivedFile> {
   const read = createFileReader(watch, 0);
-  for await (const file of filesBelow(root, watch)) {
-    watch.signal.throwIfAborted();
-    const path = relative(root, file);
+  // No size is declared, because skipping a large file costs nothing here.
+  for await (const file of filesBelow(root, watch))
+    yield { name: relative(root, file), changedMs: changedMsOf(file), size: 0, content: () => read(file) };
+}
+
+/** Synchronous, which is several times faster for many small files. */
+function changedMsOf(file: string): number {
+  try {
+    return statSync(file).mtimeMs;
+  } catch {
     // A file that was just deleted is reported only if its content is needed.
-    const changedMs = (await stat(file).catch(() => undefined))?.mtimeMs ?? 0;
-    yield { path, changedMs, content: () => untilDamaged(read(file), path, watch) };
+    return 0;
   }
-  watch.signal.throwIfAborted();
 }
 
 async function* filesBelow(directory: string, watch: ReadHooks): AsyncGenerator<string> {

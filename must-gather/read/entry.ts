@@ -1,4 +1,7 @@
 import { createReadStream } from 'node:fs';
+import { messageOf } from '../../activities/failure.ts';
+import { truncated } from './formats/bytes.ts';
+import { UnsupportedFormat } from './formats/format.ts';
 
 /** One file of a must-gather, in a directory or in an archive. */
 export interface Entry {
@@ -8,7 +11,10 @@ export interface Entry {
   archive?: string;
   /** Modification time in ms. */
   changedMs: number;
-  /** Read this before requesting the next entry, or skip it. Never throws: the stream ends at damaged data. */
+  /**
+   * Decompressed if the file is compressed. Read this before requesting the next entry, or skip it. Never throws: the
+   * stream ends at damaged data.
+   */
   content: () => AsyncIterable<Uint8Array>;
 }
 
@@ -19,19 +25,21 @@ export interface ReadHooks {
   progress: (bytes: number, of: number) => void;
   /** What could not be read, and why. */
   damaged: (what: string) => void;
+  /** The same for a file that another program can extract. `path` is empty for the outermost archive. */
+  unsupported: (path: string, error: UnsupportedFormat) => void;
 }
 
-/** Ends the stream and reports the error if `bytes` fails. */
-export async function* untilDamaged(
-  bytes: AsyncIterable<Uint8Array>,
-  name: string,
-  { signal, damaged }: ReadHooks,
-): AsyncGenerator<Uint8Array> {
-  try {
-    yield* bytes;
-  } catch (error) {
-    if (!signal.aborted) damaged(`${name}: ${error instanceof Error ? error.message : String(error)}`);
-  }
+/** Reports why a file could not be read, unless reading was stopped. */
+export function reportFailure(
+  path: string,
+  error: unknown,
+  { signal, damaged, unsupported }: ReadHooks,
+): void {
+  if (signal.aborted) return;
+  // This is how zlib reports the early end of its input.
+  const isTruncated = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
+  damaged(`${path || 'archive'}: ${messageOf(isTruncated ? truncated() : error)}`);
+  if (error instanceof UnsupportedFormat) unsupported(path, error);
 }
 
 /** Returns a function that streams a file. Progress is the sum over all its calls, out of `total` bytes. */

@@ -1,5 +1,4 @@
 import type { Entry } from './entry.ts';
-import { inflated } from './gzip.ts';
 import { maxFileBytes } from './limits.ts';
 
 /** Longer lines are truncated; no pattern matches that far into a line. */
@@ -32,8 +31,7 @@ export async function forEachLine(entry: Entry, use: (line: string) => void): Pr
 }
 
 export async function* chunksOf({ content }: Entry): AsyncGenerator<Buffer> {
-  for await (const chunk of inflated(content()))
-    yield Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+  for await (const chunk of content()) yield Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
 }
 
 /** Each line is decoded separately, because a substring would keep its whole chunk in memory. */

@@ -143,15 +143,6 @@ describe('in a damaged must-gather', () => {
 });
 
 describe('reading a must-gather fails', () => {
-  it('for an unsupported archive, and the error shows how to extract it', async (t) => {
-    const zip = Buffer.concat([Buffer.from('504b0304', 'hex'), Buffer.alloc(2000, 7)]);
-    await assert.rejects(readGathered(fileOf(t, zip, 'case.zip')), (error: Error & { next: string }) => {
-      assert.match(error.message, /No must-gather found in .*case\.zip/);
-      assert.match(error.next, /unzip .*case\.zip/);
-      return true;
-    });
-  });
-
   it('if the directory contains two of them', async (t) => {
     const two = [...below('must-gather.local.1/a'), ...below('must-gather.local.2/a')];
     await assert.rejects(readGathered(inDirectory(t, two)), /more than one must-gather/);

@@ -17,7 +17,7 @@ export const declareDiagnose: Declare = (parent) => {
     )
     .argument(
       '<cluster>',
-      'Cluster name from the inventory, or path to a must-gather (directory, .tar or .tar.gz)',
+      'Cluster name from the inventory, or path to a must-gather (a directory or an archive)',
     )
     .addOption(durationOption('--timeout <duration>', 'Maximum time to wait', `${DIAGNOSIS_MINUTES}m`))
     .examples(
@@ -48,7 +48,10 @@ export const declareDiagnose: Declare = (parent) => {
 
 /** Cluster names never match these patterns. `oc` names its directories `must-gather.local.…`. */
 function isPath(target: string): boolean {
-  return target.includes('/') || /^\.\.?$|^must-gather\b|\.(tar|tgz|tar\.\w+|zip)$/i.test(target);
+  return (
+    target.includes('/') ||
+    /^\.\.?$|^must-gather\b|^inspect\.local\.|\.(tar|t[gx]z|tbz2?|tzst|tar\.\w+|zip|7z|rar)$/i.test(target)
+  );
 }
 
 /** Notes do not count as findings, so that users are not pushed to delete intentionally kept files to exit with 0. */

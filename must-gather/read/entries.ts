@@ -1,0 +1,89 @@
+import { stat } from 'node:fs/promises';
+import { filesOfDirectory } from './directory.ts';
+import { createFileReader, type Entry, type ReadHooks, reportFailure } from './entry.ts';
+import { fileRoleOf } from './file-roles.ts';
+import { ByteReader } from './formats/bytes.ts';
+import { decompressed } from './formats/decompress.ts';
+import { type ArchivedFile, formatOf, magicLength, UnsupportedFormat } from './formats/format.ts';
+import { filesOfTar } from './formats/tar.ts';
+import { filesOfZip } from './formats/zip.ts';
+import type { Usage } from './usage.ts';
+
+/** One pass over a must-gather. */
+interface Pass {
+  hooks: ReadHooks;
+  usage: Usage;
+  /** How many archives may be open at once. */
+  maxDepth: number;
+}
+
+/** Streams the files of a directory or an archive, and of the archives inside it. Nothing is extracted to disk. */
+export async function* entriesOf(path: string, pass: Pass): AsyncGenerator<Entry> {
+  const { hooks } = pass;
+  const stats = await stat(path);
+  if (stats.isDirectory()) yield* entriesAmong(filesOfDirectory(path, hooks), '', 0, pass);
+  else {
+    const read = createFileReader(hooks, stats.size);
+    yield* entriesOfArchive(() => read(path), '', 1, pass);
+  }
+  hooks.signal.throwIfAborted();
+}
+
+async function* entriesAmong(
+  files: AsyncIterable<ArchivedFile>,
+  archive: string,
+  depth: number,
+  pass: Pass,
+): AsyncGenerator<Entry> {
+  for await (const { name, changedMs, size, content } of files) {
+    pass.hooks.signal.throwIfAborted();
+    pass.usage.addFile(size);
+    const path = archive === '' ? name : `${archive}/${name}`;
+    if (depth < pass.maxDepth && fileRoleOf(path) === undefined)
+      yield* entriesOfArchive(content, path, depth + 1, pass);
+    else
+      yield {
+        path,
+        changedMs,
+        content: () => untilDamaged(content, path, pass),
+        ...(archive && { archive }),
+      };
+  }
+}
+
+/** Yields nothing if an inner file is not an archive. `path` is empty for the outermost one. */
+async function* entriesOfArchive(
+  content: ArchivedFile['content'],
+  path: string,
+  depth: number,
+  pass: Pass,
+): AsyncGenerator<Entry> {
+  let bytes: AsyncGenerator<Uint8Array> | undefined;
+  try {
+    bytes = decompressed(content(), pass.usage.addBytes);
+    const reader = new ByteReader(bytes);
+    const format = formatOf(await reader.peek(magicLength));
+    if (format === '7z' || format === 'rar')
+      throw new UnsupportedFormat(
+        `${format} archives are not supported`,
+        format === 'rar' ? 'unrar x' : '7z x',
+      );
+    // The oldest tar format has no magic bytes, so the outermost file is tried as one regardless.
+    if (format !== 'zip' && format !== 'tar' && path !== '') return;
+    pass.usage.enterArchive(depth, path);
+    const files = format === 'zip' ? filesOfZip(reader, pass.usage.addBytes) : filesOfTar(reader.rest());
+    yield* entriesAmong(files, path, depth, pass);
+  } catch (error) {
+    reportFailure(path, error, pass.hooks);
+  } finally {
+    await bytes?.return(undefined);
+  }
+}
+
+async function* untilDamaged(content: ArchivedFile['content'], path: string, { hooks, usage }: Pass) {
+  try {
+    yield* decompressed(content(), usage.addBytes);
+  } catch (error) {
+    reportFailure(path, error, hooks);
+  }
+}
