@@ -10,6 +10,7 @@ import {
 } from './gathered-observation.ts';
 import { dropBroken } from './observe/broken.ts';
 import { etcdObservationOf } from './observe/etcd.ts';
+import { resolveObfuscation } from './observe/obfuscated.ts';
 import { observationOf } from './observe/observation.ts';
 import { type Collected, isEmpty } from './read/collect.ts';
 import type { ReadHooks } from './read/entry.ts';
@@ -50,6 +51,7 @@ function observationIn(collected: Collected, damaged: ReadHooks['damaged']): Gat
     damaged(`${observationFile}: not readable by this version of cpr, so the other files were used instead`);
   }
   dropBroken(collected, damaged);
+  resolveObfuscation(collected, damaged);
   const observation = observationOf(collected);
   const etcd = etcdObservationOf(collected, observation);
   const open = unknown('a must-gather does not show which recoveries are open', 'must-gather');
