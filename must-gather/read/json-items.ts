@@ -28,35 +28,41 @@ export function createJsonParser(sink: ItemSink): Parser {
     if (value === undefined) sink.skipped('an object is not valid JSON');
     else sink.item(value);
   };
+  /** Where the current object starts in the current chunk. */
+  let from = 0;
+  const readString = (byte: number) => {
+    if (isEscaped) isEscaped = false;
+    else if (byte === BACKSLASH) isEscaped = true;
+    else if (byte === QUOTE) inString = false;
+    else if (depth === 1 && key.length <= 'items'.length) key += String.fromCodePoint(byte);
+  };
+  const openObject = (at: number) => {
+    if (depth === 0) isList = false;
+    if (depth === (listDepth ?? 0)) [parts, bytes, from] = [[], 0, at];
+    depth += 1;
+  };
+  const openArray = () => {
+    if (listDepth === undefined && (depth === 0 || (depth === 1 && key === 'items')))
+      [listDepth, isList, parts] = [depth + 1, true, undefined];
+    depth += 1;
+  };
+  const close = (chunk: Buffer, at: number) => {
+    if (depth === listDepth) listDepth = undefined;
+    depth -= 1;
+    if (!parts || depth !== (isList ? listDepth : 0)) return;
+    keep(chunk.subarray(from, at + 1));
+    flush();
+  };
   return {
     write(chunk) {
-      let from = 0;
+      from = 0;
       for (let at = 0; at < chunk.length; at += 1) {
         const byte = chunk[at]!;
-        if (inString) {
-          if (isEscaped) isEscaped = false;
-          else if (byte === BACKSLASH) isEscaped = true;
-          else if (byte === QUOTE) inString = false;
-          else if (depth === 1 && key.length <= 'items'.length) key += String.fromCodePoint(byte);
-        } else if (byte === QUOTE) {
-          inString = true;
-          key = '';
-        } else if (byte === OPEN_OBJECT) {
-          if (depth === 0) isList = false;
-          if (depth === (listDepth ?? 0)) [parts, bytes, from] = [[], 0, at];
-          depth += 1;
-        } else if (byte === OPEN_ARRAY) {
-          if (listDepth === undefined && (depth === 0 || (depth === 1 && key === 'items')))
-            [listDepth, isList, parts] = [depth + 1, true, undefined];
-          depth += 1;
-        } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) {
-          if (depth === listDepth) listDepth = undefined;
-          depth -= 1;
-          if (parts && depth === (isList ? listDepth : 0)) {
-            keep(chunk.subarray(from, at + 1));
-            flush();
-          }
-        }
+        if (inString) readString(byte);
+        else if (byte === QUOTE) [inString, key] = [true, ''];
+        else if (byte === OPEN_OBJECT) openObject(at);
+        else if (byte === OPEN_ARRAY) openArray();
+        else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) close(chunk, at);
       }
       if (parts) keep(chunk.subarray(from));
     },

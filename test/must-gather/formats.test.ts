@@ -34,9 +34,19 @@ async function assertHealthy(path: string): Promise<void> {
 const needs = (program: string) => ({
   skip: spawnSync(program, ['-h']).error ? `${program} is not installed.` : false,
 });
-const withProgram = (program: string) => async (files: Files) =>
-  execFileSync(program, ['-1c'], { input: await tarOf(files) });
+const withProgram =
+  (program: string, ...flags: string[]) =>
+  async (files: Files) =>
+    execFileSync(program, ['-1c', ...flags], { input: await tarOf(files) });
 const asZip = (options: ZipOptions) => (files: Files) => Promise.resolve(zipOf(files, options));
+/** As `pzstd` writes them, each after a skippable frame. */
+const inFrames = (tar: Buffer) =>
+  Buffer.concat(
+    [tar.subarray(0, 3000), tar.subarray(3000)].flatMap((part) => [
+      Buffer.from('502a4d180400000000000000', 'hex'),
+      zstdCompressSync(part),
+    ]),
+  );
 const tarGzOf = async (files: Files) => gzipSync(await tarOf(files));
 
 /** Incompressible, and longer than the chunks in which files are read. */
@@ -48,6 +58,8 @@ const formats: [name: string, pack: (files: Files) => Promise<Buffer>, options?:
     ['tar.gz', tarGzOf],
     ['tar.gz that was compressed again', async (files) => gzipSync(await tarGzOf(files))],
     ['tar.zst', async (files) => zstdCompressSync(await tarOf(files))],
+    ['tar.zst with several frames', async (files) => inFrames(await tarOf(files))],
+    ['tar.xz with SHA-256', withProgram('xz', '--check=sha256'), needs('xz')],
     ['tar.xz', withProgram('xz'), needs('xz')],
     ['tar.bz2', withProgram('bzip2'), needs('bzip2')],
     ['zip', asZip({})],
@@ -168,14 +180,14 @@ describe('the error shows how to extract', () => {
   });
 });
 
-describe('a must-gather is refused beyond the limit', () => {
-  const readWithin = (path: string, limits: Partial<Limits>) =>
-    readMustGather(
-      path,
-      { signal: new AbortController().signal, progress: () => {} },
-      { ...defaultLimits, ...limits },
-    );
+const readWithin = (path: string, limits: Partial<Limits>) =>
+  readMustGather(
+    path,
+    { signal: new AbortController().signal, progress: () => {} },
+    { ...defaultLimits, ...limits },
+  );
 
+describe('a must-gather is refused beyond the limit', () => {
   it('for files', async (t) => {
     const files = standardFiles();
     for (const path of [inDirectory(t, files), await inArchive(t, files)]) {

@@ -50,7 +50,9 @@ export const declareDiagnose: Declare = (parent) => {
 function isPath(target: string): boolean {
   return (
     target.includes('/') ||
-    /^\.\.?$|^must-gather\b|^inspect\.local\.|\.(tar|t[gx]z|tbz2?|tzst|tar\.\w+|zip|7z|rar)$/i.test(target)
+    /^\.\.?$|^must-gather\b|^inspect\.local\.\d+$|\.(tar|t[gx]z|tbz2?|tzst|tar\.\w+|zip|7z|rar)$/i.test(
+      target,
+    )
   );
 }
 

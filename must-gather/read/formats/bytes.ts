@@ -1,5 +1,8 @@
 export type Bytes = AsyncIterable<Uint8Array>;
 
+/** For decompressors, whose default of 16 KiB is much slower. */
+export const chunkSize = 256 * 1024;
+
 /** Reads a stream in pieces of any size. It never closes the stream. */
 export class ByteReader {
   readonly #chunks: AsyncIterator<Uint8Array>;

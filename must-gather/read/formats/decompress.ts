@@ -1,18 +1,18 @@
 import { pipeline, Readable, type Transform } from 'node:stream';
-import { constants, createGunzip, createZstdDecompress } from 'node:zlib';
-import { ByteReader, type Bytes } from './bytes.ts';
+import { constants, createGunzip } from 'node:zlib';
+import { ByteReader, type Bytes, chunkSize } from './bytes.ts';
 import { type Format, formatOf, magicLength } from './format.ts';
 import { throughProgram } from './program.ts';
 import { fromXz } from './xz.ts';
+import { fromZstd } from './zstd.ts';
 
-export const chunkSize = 256 * 1024;
 /** Some web servers compress a compressed download again. */
 const maxLayers = 2;
 
 const decompressors: Partial<Record<Format, (bytes: Bytes) => Bytes>> = {
   // The flush mode returns as much of a truncated file as possible.
   gzip: (bytes) => through(createGunzip({ chunkSize, finishFlush: constants.Z_SYNC_FLUSH }), bytes),
-  zstd: (bytes) => through(createZstdDecompress({ chunkSize }), bytes),
+  zstd: fromZstd,
   xz: fromXz,
   bzip2: (bytes) => throughProgram('bzip2', bytes),
 };

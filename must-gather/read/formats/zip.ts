@@ -1,9 +1,10 @@
 import { crc32, createInflateRaw } from 'node:zlib';
-import { type ByteReader, type Bytes, skipRest, truncated, withoutClosing } from './bytes.ts';
-import { chunkSize, counted, through } from './decompress.ts';
+import { type ByteReader, type Bytes, chunkSize, skipRest, truncated, withoutClosing } from './bytes.ts';
+import { counted, through } from './decompress.ts';
 import { type ArchivedFile, UnsupportedFormat } from './format.ts';
+import { oneFrame } from './frame.ts';
 import { DEFLATED, readDescriptor, readHeader, STORED, type ZipHeader } from './zip-header.ts';
-import { inflatedUntilEnd, storedUntilDescriptor } from './zip-unknown-size.ts';
+import { storedUntilDescriptor } from './zip-stored.ts';
 
 /**
  * Streams the files of a zip archive from their local headers. Zip libraries start from the directory at the end of the
@@ -37,7 +38,10 @@ function ofKnownSize(stored: Bytes, { method, crc }: ZipHeader, count: (bytes: n
 
 function ofUnknownSize(reader: ByteReader, { method }: ZipHeader, count: (bytes: number) => void) {
   requireSupported(method);
-  const bytes = method === STORED ? storedUntilDescriptor(reader) : counted(inflatedUntilEnd(reader), count);
+  const bytes =
+    method === STORED
+      ? storedUntilDescriptor(reader)
+      : counted(oneFrame(reader, createInflateRaw({ chunkSize })), count);
   return verified(bytes, () => readDescriptor(reader));
 }
 
