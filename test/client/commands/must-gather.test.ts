@@ -73,7 +73,7 @@ describe('cpr diagnose of a must-gather', () => {
   it('explains why a file is not a must-gather', async (t) => {
     const cases: [string, RegExp][] = [
       ['', /No must-gather found in .* \(archive: the file is empty\)/],
-      ['clusters: {}\n', /No must-gather found in .* \(archive: not a tar archive\)/],
+      ['clusters: {}\n', /No must-gather found in .* \(archive: not a tar or zip archive\)/],
     ];
     for (const [text, message] of cases) {
       const { code, err } = await cpr(`diagnose ${fileOf(t, Buffer.from(text))}`);
