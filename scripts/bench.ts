@@ -4,6 +4,7 @@ import { terminalProgress } from '../lab/host/progress.ts';
 import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
+import { type ArchiveCost, measureArchives } from './bench/archive.ts';
 import { type CheckRates, measureChecks } from './bench/checks.ts';
 import type { Share } from './bench/etcd-shares.ts';
 import { type EtcdTimes, measureEtcd } from './bench/etcd.ts';
@@ -23,7 +24,7 @@ const { values, positionals } = parseArgs({
   options: { help: { type: 'boolean', short: 'h' }, output: { type: 'string', short: 'o' } },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|start|checks] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|start|checks|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -41,6 +42,9 @@ checks: Measure health checks per second for one worker, and the same API calls 
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
 The clusters are fake: one process serves all API servers, and a program with a canned response replaces ssh,
 so logins and work on the nodes are not measured.
+
+archive: Diagnose generated must-gathers of 375, 750 and 1500 MB as tar.gz files, and report the peak memory
+and the time per byte relative to the smallest. Needs no lab.
 
 start: Compare the CPU time of \`cpr --help\` from an installed package with that of Node alone. Needs no lab.
 
@@ -63,6 +67,10 @@ if (positionals[0] === 'start') {
 const progress = terminalProgress();
 const log = (text: string) => progress.say(text);
 const signal = abortOnInterrupt(() => log('Stopping and cleaning up.'));
+if (positionals[0] === 'archive') {
+  printArchives(await measureArchives({ say: log, signal }));
+  process.exit(0);
+}
 if (positionals[0] === 'checks') {
   printChecks(await measureChecks(await resolveTemporalBinary({ progress, signal }), { say: log, signal }));
   process.exit(0);
@@ -180,6 +188,22 @@ function printChecks({ looks, bare, apiCalls, bytes, findings }: CheckRates): vo
 ${(bytes / 1000).toFixed(0)} kB per check.${findings.length === 0 ? '' : ` Excludes checks that found ${findings.join(', ')}.`}
 Real: the worker and its activities, the Temporal dev server, TLS, one process per node script. All share this machine.
 Fake: the clusters. One process serves all API servers, and a canned response replaces ssh and the nodes.`);
+}
+
+function printArchives(costs: ArchiveCost[]): void {
+  if (values.output === 'json') {
+    console.log(JSON.stringify({ archives: costs }, null, 2));
+    return;
+  }
+  const rows = costs.map(({ megabytes, peakMegabytes, milliseconds, processorMs, ratio }) => [
+    megabytes.toFixed(0),
+    peakMegabytes.toFixed(0),
+    secondsOf(milliseconds),
+    secondsOf(processorMs),
+    ratio.toFixed(2),
+  ]);
+  for (const cells of [['size, MB', 'peak RSS, MB', 'seconds', 'CPU seconds', 'CPU per byte'], ...rows])
+    console.log(cells.map((cell) => cell.padStart(14)).join(''));
 }
 
 function row(what: string, one: string, other: string): void {
