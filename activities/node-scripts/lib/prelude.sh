@@ -41,14 +41,19 @@ died() { # an unexpected command failure, such as a full disk or a read-only fil
 }
 trap 'died $LINENO "$BASH_COMMAND"' ERR
 
-[ -d "$run_state" ] || mkdir -p "$run_state"
+# Without a work directory, there is no file in which to collect the result.
+cannot_start() { # ERROR
+    printf '@@cpr-result %s %s %s failed %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" "$(printf 'error=%s\0' "$1" | base64 -w0)" >&3
+    exit 0
+}
+[ -d "$run_state" ] || work=$(exec mkdir -p "$run_state" 2>&1) || cannot_start "$work"
 # A killed script could not clean up its work directory, which may contain a kubeconfig.
 for old in "$run_state"/work.*; do
     pid=${old##*/work.}
     [ ! -d "$old" ] || [ -d "/proc/${pid%%.*}" ] || rm -rf "$old"
 done
 # With a trap set, bash forks a subshell for each $(…) and another process for its command. exec saves one fork.
-work=$(exec mktemp -d "$run_state/work.$$.XXXXXX")
+work=$(exec mktemp -d "$run_state/work.$$.XXXXXX" 2>&1) || cannot_start "$work"
 : >"$work/values"
 unfinished=''
 exec 4>&2 2>"$work/stderr"
