@@ -47,6 +47,8 @@ export interface ObserveActivities {
   observeControlPlane(input: {
     cluster: string;
     briefIfWell?: boolean;
+    /** Anything that is not read by then is unknown. */
+    withinMs?: number;
     beforeRestartOf?: string;
   }): Promise<Observation>;
   /** Reads only the node's local state, over SSH. */

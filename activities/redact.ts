@@ -1,3 +1,5 @@
+import { cutMiddle } from '../domain/text.ts';
+
 /** Patterns that match only secrets. */
 const certainSecrets = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(-----END [A-Z ]*PRIVATE KEY-----|$)/g,
@@ -8,9 +10,13 @@ const secrets = [
   ...certainSecrets,
   // kubeadm-style bootstrap tokens.
   /\b[a-z0-9]{6}\.[a-z0-9]{16}\b/g,
-  /\b(Bearer|Basic)\s+[\w~+/.=-]+/gi,
+  /\b(Bearer|Basic)\s+(?!token\b[^-.])[\w~+/.=-]+/gi,
+  // OpenShift OAuth tokens.
+  /\bsha256~[\w-]{20,}/g,
+  // The password in a URL.
+  /(:\/\/[^\s:/@]{1,200}:)[^\s/@]{1,200}(?=@)/g,
   // The lookahead preserves HTTP statuses, as in `POST …/serviceaccounts/cpr/token: 403 …`.
-  /((?:token|password|client-key-data)"?\s*[:=]\s*"?)(?!\d{3} )[^\s",}]+/gi,
+  /((?:token|password|passwd|client[-_]?secret|(?:api|access|secret)[-_]?key|client-key-data)(?:"\s*[:=]\s*"|\s*[:=]\s*"?))(?!\d{3} )[^\s",}]+/gi,
   // A base64 blob: no legitimate word is this long.
   /[A-Za-z0-9+/=_-]{200,}/g,
 ];
@@ -28,7 +34,7 @@ function shorten(text: string, max: number, patterns: RegExp[]): string {
   let shown = text.slice(0, 100_000).replace(terminalSequences, '');
   for (const secret of patterns) shown = shown.replace(secret, (_, kept) => `${label(kept)}[redacted]`);
   shown = shown.replace(controlCharacters, ' ').replace(/ {2,}/g, ' ').trim();
-  return shown.length > max ? `${shown.slice(0, max - 1)}…` : shown;
+  return cutMiddle(shown, max);
 }
 
 /** Keeps the name before a secret: `token: [redacted]`. */

@@ -30,6 +30,13 @@ export function cut(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, Math.max(0, length - 1))}…`;
 }
 
+/** Like `cut`, but keeps the end, where a Go error has its cause. */
+export function cutMiddle(text: string, length: number): string {
+  if (text.length <= length) return text;
+  const head = Math.floor(length / 3);
+  return `${text.slice(0, head)}…${text.slice(text.length - (length - head - 1))}`;
+}
+
 /** Fills lines up to `width`. `indent` starts each line after the first. A word is never split. */
 export function wrapWords(
   [first = '', ...words]: string[],

@@ -28,6 +28,7 @@ import { requireEtcd } from './etcd/state.ts';
 import { simulatedKubeletRestart } from './kubelet-restart.ts';
 import { simulatedNodeCertificate } from './node-certificates.ts';
 import { kubeletOf, masterOf } from './observations/control-plane.ts';
+import { withFunctionalChecks } from './observations/host.ts';
 import { observationOf } from './observe.ts';
 import { simulatedOverrides } from './overrides.ts';
 import type { SimulatedCluster } from './state.ts';
@@ -52,7 +53,10 @@ export function activitiesOn(
 ): SimulatedActivities {
   const etcd = () => requireEtcd(cluster);
   return {
-    observeControlPlane: async () => observationOf(cluster, clock()),
+    observeControlPlane: async ({ briefIfWell }) => {
+      const observation = observationOf(cluster, clock());
+      return briefIfWell ? withFunctionalChecks(observation) : observation;
+    },
     observeKubelet: async ({ node }) => kubeletOf(observationOf(cluster, clock()), node),
     verifyKubeletRecovery: async (input) => verify(cluster, input, clock()),
     verifyPlatform: async ({ node }) => {

@@ -71,6 +71,8 @@ function fillRule(rule: Rule, own: OwnNames): Rule {
   if (!resourceNames) return rule;
   if (resources.includes('machinehealthchecks')) return { ...rule, resourceNames: own.machineHealthChecks };
   if (resources.includes('nodehealthchecks')) return { ...rule, resourceNames: own.nodeHealthChecks };
+  if (resources.includes('pods/log'))
+    return { ...rule, resourceNames: own.masters.map((name) => `openshift-kube-scheduler-${name}`) };
   if (!resourceNames.some((name) => exampleSecrets.includes(name))) return rule;
   const others = resourceNames.filter((name) => !exampleSecrets.includes(name));
   return { ...rule, resourceNames: [...others, ...own.masters.flatMap(certificateSecrets)] };

@@ -9,6 +9,7 @@ import { type Manifest, ownNamesOf, type Rule } from './own-names.ts';
 /** The effect of each optional manifest being absent. Every recovery needs all other manifests. */
 const optionalManifests: Record<string, string> = {
   '05-own-token.yaml': "the worker cannot renew cpr's own token",
+  '11-observe-health.yaml': 'a diagnosis reports some checks as unknown',
   '21-node-certificates.yaml': 'NodeCertificates cannot create a plan',
   '25-own-request.yaml': 'KubeletAuthRecovery cannot create a manual CSR',
   '30-override-lease.yaml': 'EtcdRecovery cannot set a temporary override if it needs one',
@@ -16,7 +17,7 @@ const optionalManifests: Record<string, string> = {
   '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates or pause health checks',
 };
 /** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */
-const readOnlyManifests = /^(05-|10-|15-|40-|pod-lane\/)/;
+const readOnlyManifests = /^(05-|10-|11-|15-|40-|pod-lane\/)/;
 const MAX_SHOWN = 3;
 
 interface Permission {

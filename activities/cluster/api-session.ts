@@ -1,11 +1,13 @@
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { untilAborted } from '../../lib/wait.ts';
 import type { Budget } from '../connections/api/budget.ts';
 import { connectTo } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { readVersion } from '../connections/objects/reads.ts';
+import { failure } from '../failure.ts';
 import { readingOf, unreadable } from './readings.ts';
 
 /** Per call. A busy API server is slow. */
@@ -88,14 +90,41 @@ export async function readUnlessBrief<T>(
  */
 export function withReadCache(api: Kubernetes, { fromMemory }: { fromMemory: boolean }): Kubernetes {
   const responses = new Map<string, Promise<unknown>>();
+  function cached<T>(request: unknown[], send: () => Promise<T>): Promise<T> {
+    const key = JSON.stringify(request);
+    const response = responses.get(key) ?? send();
+    responses.set(key, response);
+    return response as Promise<T>;
+  }
   return {
     ...api,
     get<T>(path: string, query?: Record<string, string>, accept?: string) {
       const params = fromMemory ? { ...query, resourceVersion: '0' } : query;
-      const key = JSON.stringify([path, params, accept]);
-      const response = responses.get(key) ?? api.get<T>(path, params, accept);
-      responses.set(key, response);
-      return response as Promise<T>;
+      return cached([path, params, accept], () => api.get<T>(path, params, accept));
     },
+    log: (path, query) => cached([path, query], () => api.log(path, query)),
+  };
+}
+
+/** An API server that has lost its etcd connection holds requests for a minute, and failover would retry each one. */
+const RESPONSE_LIMIT_MS = { first: 4000, later: 500 };
+
+/** For a diagnosis, which reports an unresponsive API instead of waiting for it. */
+export function withResponseLimit(api: Kubernetes): Kubernetes {
+  let limitMs = RESPONSE_LIMIT_MS.first;
+  async function limited<T>(what: string, call: Promise<T>): Promise<T> {
+    const waitMs = limitMs;
+    const response = await untilAborted(
+      call.then((value) => ({ value })),
+      AbortSignal.timeout(waitMs),
+    );
+    if (response) return response.value;
+    limitMs = RESPONSE_LIMIT_MS.later;
+    throw failure('ApiUnreachable', `${what}: no response within ${waitMs / 1000} s`);
+  }
+  return {
+    ...api,
+    get: (path, ...rest) => limited(`GET ${path}`, api.get(path, ...rest)),
+    review: (path, body) => limited(`POST ${path}`, api.review(path, body)),
   };
 }

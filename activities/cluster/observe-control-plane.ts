@@ -1,7 +1,8 @@
 import type { MasterObservation, Observation, OverridableSetting } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
-import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import { known, valueOf } from '../../domain/cluster/reading.ts';
+import { timedOut } from '../../domain/cluster/timed-out.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { activeTargets, isOverrideTarget, overrideTargets } from '../../domain/overrides/override.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
@@ -12,8 +13,6 @@ import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import { observeNode } from '../kubelet/observe-kubelet.ts';
-import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
 import { readPlatform } from '../platform/observe-platform.ts';
 import { readUnreached } from '../platform/read-unreached.ts';
 import {
@@ -23,24 +22,25 @@ import {
   read,
   readUnlessBrief,
   withReadCache,
+  withResponseLimit,
 } from './api-session.ts';
+import { createDeadline } from './deadline.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
-import { parseBootstrapSecret, parseMirrorPods, parseOperatorPods, parseSigner } from './parse-objects.ts';
+import { type NodeScripts, observeMaster, startScripts } from './observe-master.ts';
+import { parseBootstrapSecret, parseSigner } from './parse-objects.ts';
 import { readCsrs } from './read-csrs.ts';
-import { type NodeReadings, readNodes } from './read-nodes.ts';
+import { readFunctions } from './read-functions.ts';
+import { readNodes } from './read-nodes.ts';
 import { readPermissions } from './read-permissions.ts';
-import { mapReading, readingOf } from './readings.ts';
 
 /**
- * The budget for one observation. On three healthy masters a brief observation takes 15 calls and less than 200 KiB;
+ * The budget for one observation. On three healthy masters a brief observation takes 21 calls and less than 200 KiB;
  * the remainder is for reading abnormal objects individually.
  */
 const limits = {
-  brief: { apiCalls: 30, bytes: 512 * 1024, milliseconds: 10_000 },
+  brief: { apiCalls: 40, bytes: 512 * 1024, milliseconds: 10_000 },
   whole: { apiCalls: 100, bytes: 16 * 1024 * 1024, milliseconds: 20_000 },
 };
-/** Allows for a busy master. An unreachable one is detected sooner, because the script never starts. */
-const NODE_TIMEOUT_MS = 25_000;
 
 /** State of an observation in progress. */
 interface ObservationContext {
@@ -48,48 +48,55 @@ interface ObservationContext {
   at: string;
   budget: Budget;
   api: ApiSession;
-  /** Shared by a brief observation and the full one that follows, because the script is the main load on a master. */
-  nodes: Map<string, Promise<Reading<NodeObservation>>>;
+  /** Shared by a brief observation and the full one that follows, because the scripts are the main load on a master. */
+  nodes: Map<string, NodeScripts>;
   ownToken: OwnToken | undefined;
+  /** Whether to run the functional checks. */
+  forDiagnosis: boolean;
 }
 
 /**
- * Anything unreadable is returned as unknown, with the reason. Throws only if `signal` aborts. `briefIfWell`: start
- * with a brief observation, and read the rest only if it finds a problem.
+ * Anything unreadable is returned as unknown, with the reason. Throws only if `signal` aborts. `briefIfWell`: observe for
+ * a diagnosis, which starts with a brief observation and reads the rest only if it finds a problem. `withinMs`: anything
+ * not read by then is unknown.
  */
 export async function observeControlPlane(
   cluster: ClusterConnection,
   transport: NodeTransport,
   signal: AbortSignal,
-  { briefIfWell = false } = {},
+  { briefIfWell = false, withinMs }: { briefIfWell?: boolean; withinMs?: number } = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
   const budget = createBudget(briefIfWell ? limits.brief : limits.whole);
-  const { api, endpoint } = await openApiSession(cluster, transport, budget, signal);
+  using deadline = createDeadline(signal, withinMs);
+  const opened = await openApiSession(cluster, transport, budget, deadline.signal);
+  const api = opened.api && briefIfWell ? withResponseLimit(opened.api) : opened.api;
   const ownToken = await readOwnToken(cluster.api);
   const fromMemory = briefIfWell;
-  const newSession = () => ({ api: api && withReadCache(api, { fromMemory }), endpoint, fromMemory });
+  const newSession = () => ({ ...opened, api: api && withReadCache(api, { fromMemory }), fromMemory });
   let session: ApiSession = newSession();
-  // These promises never reject, so they can be awaited later.
   const nodes = new Map(
-    Object.keys(cluster.masters).map((name) => {
-      const observed = observeNode(transport, name, { signal, timeoutMs: NODE_TIMEOUT_MS });
-      return [name, readingOf(observed, `ssh ${name}: observe-kubelet.sh`)] as const;
-    }),
+    Object.keys(cluster.masters).map((name) => [
+      name,
+      startScripts(transport, name, deadline.signal, briefIfWell),
+    ]),
   );
-  const context = { cluster, at, budget, nodes, ownToken };
+  const context = { cluster, at, budget, nodes, ownToken, forDiagnosis: briefIfWell };
+  const finish = (observation: Observation) => {
+    signal.throwIfAborted();
+    return deadline.signal.aborted
+      ? { ...observation, cost: { ...observation.cost, cutShort: timedOut } }
+      : observation;
+  };
   try {
     if (briefIfWell) {
       const brief = await observe({ ...context, api: { ...session, isBrief: true } });
-      signal.throwIfAborted();
-      if (isHealthy(brief)) return brief;
+      if (deadline.signal.aborted || isHealthy(brief)) return finish(brief);
       // Retry the reads that the budget cut off.
       if (brief.cost.cutShort !== undefined) session = newSession();
       budget.allow(limits.whole);
     }
-    const full = await observe({ ...context, api: session });
-    signal.throwIfAborted();
-    return full;
+    return finish(await observe({ ...context, api: session }));
   } finally {
     api?.close();
   }
@@ -99,20 +106,40 @@ async function observe(context: ObservationContext): Promise<Observation> {
   const { cluster, at, budget, api: session } = context;
   const names = Object.keys(cluster.masters);
   const nodes = readNodes(session, names);
-  const observed = Promise.all(names.map((name) => observeMaster(context, name, nodes)));
+  const observed = Promise.all(
+    names.map((name) =>
+      observeMaster(
+        session,
+        { name, address: cluster.masters[name]!.address },
+        nodes,
+        context.nodes.get(name)!,
+      ),
+    ),
+  );
   const operators = readPlatform(session, names);
-  const [masters, signer, requests, bootstrapSecret, powers, platform, lentSettings, workers, unreached] =
-    await Promise.all([
-      observed,
-      readSigner(session),
-      readCsrs(session, names),
-      readUnlessBrief(session, 'GET secrets/node-bootstrapper-token', readSecret),
-      readUnlessBrief(session, 'POST selfsubjectreviews, selfsubjectaccessreviews', readPermissions),
-      operators,
-      readOverrides(session),
-      nodes.workers,
-      readUnreachedIfUnhealthy(session, operators, observed),
-    ]);
+  const [
+    masters,
+    signer,
+    requests,
+    bootstrapSecret,
+    powers,
+    platform,
+    lentSettings,
+    workers,
+    unreached,
+    functions,
+  ] = await Promise.all([
+    observed,
+    readSigner(session),
+    readCsrs(session, names),
+    readUnlessBrief(session, 'GET secrets/node-bootstrapper-token', readSecret),
+    readUnlessBrief(session, 'POST selfsubjectreviews, selfsubjectaccessreviews', readPermissions),
+    operators,
+    readOverrides(session),
+    nodes.workers,
+    readUnreachedIfUnhealthy(session, operators, observed),
+    context.forDiagnosis ? readFunctions(session) : undefined,
+  ]);
   return {
     cluster: cluster.name,
     at,
@@ -125,8 +152,12 @@ async function observe(context: ObservationContext): Promise<Observation> {
     platform: { ...platform, ...(unreached && { unreached }) },
     lentSettings,
     workers,
-    newestSnapshot: await newestSnapshot(cluster, await Promise.all(context.nodes.values())),
+    newestSnapshot: await newestSnapshot(
+      cluster,
+      await Promise.all([...context.nodes.values()].map(({ kubelet }) => kubelet)),
+    ),
     ...(context.ownToken && { ownToken: context.ownToken }),
+    ...(functions && { functions }),
     cost: budget.cost(),
   };
 }
@@ -144,41 +175,6 @@ async function readUnreachedIfUnhealthy(
   );
   if (!isOperatorUnhealthy && (await masters).every(({ etcd }) => valueOf(etcd)?.healthy)) return undefined;
   return read(session, 'etcd operator log', readUnreached);
-}
-
-async function observeMaster(
-  { cluster, api: session, nodes: nodeObservations }: ObservationContext,
-  name: string,
-  nodes: NodeReadings,
-): Promise<MasterObservation> {
-  const [node, mirrorPods, operatorPods, observed] = await Promise.all([
-    nodes.statusOf(name),
-    read(session, `GET pods on ${name}`, async (api) =>
-      parseMirrorPods(await reads.listMirrorPods(api, name)),
-    ),
-    readUnlessBrief(session, `GET guard and installer pods on ${name}`, async (api) =>
-      parseOperatorPods(await reads.listOperatorPods(api), name),
-    ),
-    nodeObservations.get(name)!,
-  ]);
-  const ofNode = <T>(pick: (own: NodeObservation) => T, what: string): Reading<T> => ({
-    ...mapReading(observed, pick),
-    source: `ssh ${name}: ${what}`,
-  });
-  const member = valueOf(observed)?.member;
-  return {
-    name,
-    address: cluster.masters[name]?.address ?? '',
-    node,
-    mirrorPods,
-    operatorPods,
-    kubelet: ofNode((own) => own.kubelet, 'observe-kubelet.sh'),
-    etcd: ofNode((own) => own.etcd, 'etcd health'),
-    apiServer: valueOf(node)?.isArbiter
-      ? known({ healthy: true, detail: 'arbiters have no API server' }, node.source)
-      : ofNode((own) => own.apiServer, 'API server /readyz'),
-    ...(member ? { member } : {}),
-  };
 }
 
 export function readSigner(session: ApiSession): Promise<Observation['signer']> {

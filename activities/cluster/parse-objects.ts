@@ -43,6 +43,13 @@ export function parseNode({ metadata = {}, status }: NodeObject, lease?: LeaseOb
   };
 }
 
+/** The pressure conditions that are True. */
+export function parsePressure({ status }: NodeObject): string[] {
+  return ['DiskPressure', 'MemoryPressure', 'PIDPressure'].filter(
+    (type) => conditionOf(status?.conditions, type)?.status === 'True',
+  );
+}
+
 /** Every Node that is not in `masters`. */
 export function parseWorkers(nodes: NodeObject[], masters: string[]): WorkerNode[] {
   return nodes.flatMap((node) => {

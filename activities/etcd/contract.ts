@@ -20,6 +20,8 @@ export interface EtcdObserveActivities {
     cluster: string;
     before?: Sighting;
     silent?: UnreachableEndpoints;
+    /** Wait less for an API server that holds requests, and for the members on `silent` masters. */
+    forDiagnosis?: boolean;
   }): Promise<EtcdObservation>;
   /**
    * Waits until `goal` is met; for `recovered`, until it has held for `soakMs`. After `timeoutMs`, throws

@@ -1,7 +1,8 @@
-# observe-etcd.sh NODE [member]: reports the local etcd member's responses and its files on disk; with `member`, only
-# the responses. Read-only, takes no lock. Returns addresses, IDs, dates, hashes and counts, never a key or any data.
+# observe-etcd.sh NODE [member|brief]: reports the local etcd member's responses and its files on disk; with `member`,
+# only the responses. With `brief`, waits less for the other members, because one is known to be unreachable.
+# Read-only, takes no lock. Returns addresses, IDs, dates, hashes and counts, never a key or any data.
 # uses: container etcd-gateway etcd-member
-node=$1 only=${2:-}
+node=$1 mode=${2:-}
 expect_node "$node"
 certificates=$resources/etcd-certs/secrets/etcd-all-certs
 
@@ -37,16 +38,17 @@ ask_member() {
 # Checks which members are reachable. An unresponsive member gets four seconds, since it may only be busy. A member that
 # refuses two connections is skipped, because nothing is listening.
 ask_reach() { # CONTAINER
-    local url alive code=0 said
+    local url alive code=0 said seconds=4
     { sed -n '/^@@ask members$/{n;p}' "$work/member" | jq -r '.members[].clientURLs // [] | .[]' |
         grep -xE 'https?://[][A-Za-z0-9./:_%-]+'; } >"$work/urls" 2>/dev/null || return 0
     : >"$work/refused"
-    while read -r url; do if refuses "$url"; then printf '%s\n' "$url" >>"$work/refused"; fi & done <"$work/urls"
+    if [ "$mode" = brief ]; then seconds=2
+    else while read -r url; do if refuses "$url"; then printf '%s\n' "$url" >>"$work/refused"; fi & done <"$work/urls"; fi
     wait
     alive=$(grep -vxFf "$work/refused" "$work/urls" | paste -sd, || :)
     echo '[]' >"$work/reach"
     if [ -n "$alive" ]; then
-        in_container "$1" 8 env "ETCDCTL_ENDPOINTS=$alive" etcdctl --command-timeout=4s --dial-timeout=2s -w json endpoint health \
+        in_container "$1" 8 env "ETCDCTL_ENDPOINTS=$alive" etcdctl "--command-timeout=${seconds}s" --dial-timeout=2s -w json endpoint health \
             >"$work/reach" 2>>"$work/member-error" || code=$?
     fi
     if [ -s "$work/refused" ]; then
@@ -81,7 +83,7 @@ say_member() {
     say memberError "$([ ! -s "$work/member-error" ] || last_error "$work/member-error")"
     end ok
 }
-if [ "$only" = member ]; then say_member; fi
+if [ "$mode" = member ]; then say_member; fi
 
 say nodeName "$node"
 say nodeTime "$(date -u +%FT%T.%3NZ)"

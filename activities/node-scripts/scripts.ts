@@ -5,6 +5,7 @@ import { releasedCode } from './released.ts';
 /** Every script that may run on a node. Those that observe, read or stream are read-only. */
 export const nodeScripts = [
   'observe-kubelet.sh',
+  'observe-host.sh',
   'read-bootstrap.sh',
   'observe-etcd.sh',
   'hash-etcd.sh',

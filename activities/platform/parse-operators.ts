@@ -4,8 +4,8 @@ import type {
   Metal3,
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
-import { conditionOf, timeOf } from '../cluster/parse-objects.ts';
-import type { PodObject } from '../connections/objects/objects.ts';
+import { conditionOf, parseCondition, timeOf } from '../cluster/parse-objects.ts';
+import type { Condition, PodObject } from '../connections/objects/objects.ts';
 import type {
   BareMetalHostObject,
   ClusterOperatorObject,
@@ -34,6 +34,9 @@ export function parseStaticPodOperator(
   };
 }
 
+/** An operator joins the messages of all its controllers. */
+const MESSAGE_LENGTH = 1500;
+
 /** The conditions of a settled operator. A missing condition counts as unhealthy. */
 const settled = { Available: 'True', Degraded: 'False', Progressing: 'False' };
 
@@ -48,9 +51,18 @@ export function parseClusterOperator({ metadata = {}, status = {} }: ClusterOper
     available: !isWrong('Available'),
     progressing: isWrong('Progressing'),
     degraded: isWrong('Degraded'),
-    message: wrong ? redact(condition?.message ?? `the condition ${wrong} is missing`, 500) : '',
+    message: wrong ? redact(condition?.message ?? `the condition ${wrong} is missing`, MESSAGE_LENGTH) : '',
     ...(since === '' ? {} : { since }),
+    ...(wrong === 'Available' && degradationIn(status.conditions)),
   };
+}
+
+function degradationIn(conditions: Condition[] | undefined): Pick<ClusterOperator, 'alsoDegraded'> {
+  const { status, since, message } = parseCondition(
+    conditionOf(conditions, 'Degraded') ?? {},
+    MESSAGE_LENGTH,
+  );
+  return status === 'True' ? { alsoDegraded: { since, message } } : {};
 }
 
 export function parseMetal3({ spec = {}, status = {} }: DeploymentObject, pods: PodObject[]): Metal3 {

@@ -65,7 +65,9 @@ export function parseConditions(conditions: Condition[] = []): OperatorCondition
 export function parseClusterVersion({ status = {} }: ClusterVersionObject): ClusterVersion {
   const [newest] = status.history ?? [];
   if (!newest?.version) throw new Error('the ClusterVersion history is empty');
+  const failing = parseCondition(conditionOf(status.conditions, 'Failing') ?? {}, 600);
   return {
+    ...(failing.status === 'True' && { failing: { since: failing.since, message: failing.message } }),
     version: verbatim(newest.version, 80),
     state: newest.state === 'Completed' ? 'Completed' : 'Partial',
     since: timeOf(newest.startedTime),

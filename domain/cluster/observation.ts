@@ -1,10 +1,13 @@
 import type { OverrideTargetName } from '../overrides/override.ts';
 import type { OverrideReading } from '../overrides/rules.ts';
 import type { MemberView } from './etcd/member.ts';
+import type { ControlPlaneFunctions, LeaderLease } from './functions.ts';
 import type { Health } from './health.ts';
+import type { HostState } from './host.ts';
 import type { ApiFaults, JournalCounts, KubeletEvidence } from './kubelet-evidence.ts';
 import type { OwnToken } from './own-token.ts';
 import type { OperatorPods, PlatformView } from './platform-view.ts';
+import type { Programs } from './programs.ts';
 import type { Reading } from './reading.ts';
 
 export type * from './health.ts';
@@ -45,6 +48,8 @@ export interface Observation {
   newestSnapshot?: Reading<Snapshot | 'none'>;
   /** The token used to read the API. Absent for other credential types and for tokens that never expire. */
   ownToken?: OwnToken;
+  /** Only read for a diagnosis, as are each master's `host`, `programs` and `podLogs`. */
+  functions?: ControlPlaneFunctions;
   cost: ObservationCost;
 }
 
@@ -127,6 +132,11 @@ export interface MasterObservation {
   member?: MemberView;
   /** The kubelet log from a must-gather, where the node itself cannot be inspected. */
   kubeletLog?: Reading<GatheredLog>;
+  /** Absent in an archive. */
+  host?: Reading<HostState>;
+  programs?: Reading<Programs>;
+  /** Whether the API server can get container logs from this master's kubelet. */
+  podLogs?: Reading<Health>;
 }
 
 export interface GatheredLog {
@@ -162,6 +172,10 @@ export interface NodeStatus {
   readyMessage: string;
   /** ISO 8601; the kubelet renews it every 10 s. Undefined when there is no lease. */
   leaseRenewedAt?: string;
+  /** When the kubelet last posted this status, ISO 8601. Only read from an archive, which has no Leases. */
+  heartbeatAt?: string;
+  /** The pressure conditions that are True, such as `DiskPressure`. Only read from an archive. */
+  pressure?: string[];
 }
 
 export interface MirrorPod {
@@ -177,12 +191,8 @@ export interface MirrorPod {
   terminating: boolean;
 }
 
-/** The kube-controller-manager, which signs client certificates. Source: its lease and the newest pods. */
-export interface Signer {
-  /** Lease `kube-system/kube-controller-manager`. */
-  leaseHolder: string;
-  leaseRenewedAt: string;
-  leaseDurationSeconds: number;
+/** The kube-controller-manager, which signs client certificates. Source: its Lease in `kube-system`. */
+export interface Signer extends LeaderLease {
   /** The lease was renewed within its duration, by the worker's clock with tolerance. */
   alive: boolean;
 }

@@ -55,6 +55,8 @@ export interface ClusterOperator {
   message: string;
   /** When that condition last changed, ISO 8601. Absent if not reported, or observed by an older worker. */
   since?: string;
+  /** Since when an unavailable operator has also been degraded, and why. Availability can flap while this persists. */
+  alsoDegraded?: { since: string; message: string };
 }
 
 /** Deployment `openshift-machine-api/metal3`. It uses Recreate, so a pod stuck terminating on a dead node blocks it. */

@@ -42,6 +42,13 @@ export function existing<T>(reading: Reading<T | 'none'> | undefined): T | undef
   return value === 'none' ? undefined : value;
 }
 
+/** The API server did not authenticate cpr. A missing permission has the same `cause`, but the status 403. */
+export function isUnauthorized(
+  reading: Reading<unknown> | undefined,
+): reading is Unknown & { cause: string } {
+  return reading?.known === false && reading.why.endsWith(': 401 Unauthorized');
+}
+
 /** A one-line fact that supports a decision. */
 export interface Evidence {
   fact: string;

@@ -32,3 +32,17 @@ export function time(text: string, key: string): string {
 export function linesOf(text: string): string[] {
   return text.split('\n').filter((line) => line !== '');
 }
+
+/** Converts a value in seconds since the epoch to milliseconds. */
+export function epochMs(values: Values, key: string): number {
+  const text = requireValue(values, key);
+  if (!/^\d{1,12}\.\d+$/.test(text)) throw new Error(`${key}: expected a time, got '${redact(text, 40)}'`);
+  return Math.floor(Number(text) * 1000);
+}
+
+/** The keys `name.0`, `name.1` and so on that are present. */
+export function numbered(values: Values, name: string): string[] {
+  const keys: string[] = [];
+  while (values[`${name}.${keys.length}`] !== undefined) keys.push(`${name}.${keys.length}`);
+  return keys;
+}

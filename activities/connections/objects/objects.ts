@@ -18,6 +18,7 @@ export interface Condition {
   reason?: string;
   message?: string;
   lastTransitionTime?: string;
+  lastHeartbeatTime?: string;
 }
 
 export interface NodeObject {
@@ -43,8 +44,39 @@ export interface PodObject {
     phase?: string;
     startTime?: string;
     conditions?: Condition[];
-    containerStatuses?: { state?: { running?: { startedAt?: string } } }[];
+    containerStatuses?: ContainerStatus[];
+    initContainerStatuses?: ContainerStatus[];
   };
+}
+
+export interface ContainerStatus {
+  name?: string;
+  restartCount?: number;
+  state?: ContainerPhase;
+  lastState?: ContainerPhase;
+}
+
+interface ContainerPhase {
+  running?: { startedAt?: string };
+  waiting?: { reason?: string; message?: string };
+  terminated?: { exitCode?: number; reason?: string; message?: string; finishedAt?: string };
+}
+
+export interface ApiServiceObject {
+  metadata?: ObjectMeta;
+  status?: { conditions?: Condition[] };
+}
+
+export interface EventObject {
+  metadata?: ObjectMeta;
+  involvedObject?: { kind?: string; namespace?: string; name?: string };
+  type?: string;
+  reason?: string;
+  message?: string;
+  count?: number;
+  lastTimestamp?: string | null;
+  eventTime?: string | null;
+  series?: { count?: number; lastObservedTime?: string };
 }
 
 export interface CsrObject {

@@ -7,8 +7,17 @@ import { failure } from '../../failure.ts';
 import { isNotFound, isObjectGone } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import { listAll, listAsTable, pagesOf } from './lists.ts';
-import type { CsrObject, LeaseObject, NodeObject, PodObject, SecretObject } from './objects.ts';
-import { csrTableView, nodeTableView, podTableView } from './table-views.ts';
+import type {
+  ApiServiceObject,
+  CsrObject,
+  EventObject,
+  LeaseObject,
+  NodeObject,
+  ObjectList,
+  PodObject,
+  SecretObject,
+} from './objects.ts';
+import { apiServiceTableView, csrTableView, nodeTableView, podTableView } from './table-views.ts';
 
 /** All reads of core Kubernetes objects. They are also listed in deploy/rbac/README.md. */
 
@@ -74,6 +83,29 @@ export function listOperatorPods(api: Kubernetes): Promise<PodObject[]> {
     fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
   };
   return listAll(api, '/api/v1/pods', query, MAX_PODS);
+}
+
+export function readFirstLogByte(
+  api: Kubernetes,
+  { namespace, name }: { namespace: string; name: string },
+  container: string,
+): Promise<string> {
+  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/log`;
+  return api.log(path, { container, tailLines: '1', limitBytes: '1' });
+}
+
+const MAX_API_SERVICES = 5000;
+
+/** Reads table rows; only unavailable APIs are read in full. */
+export function listApiServices(api: Kubernetes): Promise<ApiServiceObject[]> {
+  const path = '/apis/apiregistration.k8s.io/v1/apiservices';
+  return listAsTable(api, path, recent, apiServiceTableView, MAX_API_SERVICES);
+}
+
+/** Only the first page: events have no watch cache, and a broken cluster can have very many. */
+export async function listWarningEvents(api: Kubernetes): Promise<EventObject[]> {
+  const query = { fieldSelector: 'type=Warning', limit: '500' };
+  return (await api.get<ObjectList<EventObject>>('/api/v1/events', query)).items ?? [];
 }
 
 export async function listClientCsrs(api: Kubernetes): Promise<CsrObject[]> {

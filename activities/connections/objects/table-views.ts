@@ -1,6 +1,6 @@
 import { clientSigner, servingSigner } from '../../../domain/cluster/kubelet/names.ts';
 import type { Row, TableView } from './lists.ts';
-import type { Condition, CsrObject, NodeObject, PodObject } from './objects.ts';
+import type { ApiServiceObject, Condition, CsrObject, NodeObject, PodObject } from './objects.ts';
 import type {
   BareMetalHostObject,
   ClusterOperatorObject,
@@ -50,6 +50,16 @@ export const podTableView: TableView<PodObject> = {
     };
   },
   isRowSufficient: () => true,
+};
+
+/** Examples: `True`, `False (MissingEndpoints)`. */
+export const apiServiceTableView: TableView<ApiServiceObject> = {
+  columns: ['name', 'available'],
+  objectOf({ name = '', available = '' }) {
+    const [status = '', reason = ''] = available.split(/ \(|\)/);
+    return { metadata: { name }, status: { conditions: [{ type: 'Available', status, reason }] } };
+  },
+  isRowSufficient: ({ status }) => !hasCondition(status?.conditions, 'Available', 'False'),
 };
 
 export const clusterOperatorTableView: TableView<ClusterOperatorObject> = {

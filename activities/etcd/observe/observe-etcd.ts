@@ -7,7 +7,13 @@ import type {
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
-import { type ApiSession, finalEndpoint, openApiSession, read } from '../../cluster/api-session.ts';
+import {
+  type ApiSession,
+  finalEndpoint,
+  openApiSession,
+  read,
+  withResponseLimit,
+} from '../../cluster/api-session.ts';
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
@@ -31,21 +37,28 @@ import { readCopyDestination } from './read-copy-destination.ts';
 /** Three masters need about thirty calls and half a megabyte. */
 const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
 
+interface ObserveOptions {
+  before?: Sighting | undefined;
+  silent?: UnreachableEndpoints | undefined;
+  forDiagnosis?: boolean;
+}
+
 /** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
 export async function observeEtcd(
   access: ClusterAccess,
-  { before, silent }: { before?: Sighting | undefined; silent?: UnreachableEndpoints | undefined } = {},
+  { before, silent, forDiagnosis }: ObserveOptions = {},
 ): Promise<EtcdObservation> {
   const { cluster, transport, signal } = access;
   const at = new Date().toISOString();
   const budget = createBudget(limits);
-  const reader = silent?.api
+  const reader: ApiSession = silent?.api
     ? { api: undefined, endpoint: Promise.resolve(silent.api) }
     : await openApiSession(cluster, transport, budget, signal);
+  if (reader.api && forDiagnosis) reader.api = withResponseLimit(reader.api);
   try {
     const [{ checks, ...readings }, masters, copies] = await Promise.all([
       readClusterObjects(reader),
-      observeMasters(access, reader, silent?.masters ?? {}),
+      observeMasters(access, reader, silent?.masters ?? {}, forDiagnosis === true),
       readCopyDestination(cluster),
     ]);
     signal.throwIfAborted();
@@ -128,7 +141,9 @@ function observeMasters(
   access: ClusterAccess,
   reader: ApiSession,
   silent: UnreachableEndpoints['masters'],
+  forDiagnosis: boolean,
 ): Promise<ObservedMaster[]> {
+  const isBrief = forDiagnosis && Object.keys(silent).length > 0;
   // Read once for all masters.
   const pods = read(reader, 'GET pods in openshift-etcd', platform.listEtcdPods);
   const machines = read(reader, 'GET machines', platform.listMachines);
@@ -139,7 +154,7 @@ function observeMasters(
         readNodeObject(reader, name),
         readKubeletLease(reader, name),
         readOwnSecrets(reader, name),
-        silent[name] ? unknownMember(silent[name]) : observeMember(access, name),
+        silent[name] ? unknownMember(silent[name]) : observeMember(access, name, isBrief),
       ]);
       const master: EtcdMaster = {
         name,

@@ -28,10 +28,19 @@ export async function queryMember(access: NodeAccess, node: string): Promise<Mem
 }
 
 /** Queries the member on one master and inspects its disk. Throws only if `signal` aborts. */
-export async function observeMember(access: NodeAccess, node: string): Promise<MemberObservation> {
+export async function observeMember(
+  access: NodeAccess,
+  node: string,
+  isBrief = false,
+): Promise<MemberObservation> {
   const source = `${node}: observe-etcd.sh`;
   try {
-    const values = await runScript(access, node, ['observe-etcd.sh'], TIMEOUT_MS);
+    const values = await runScript(
+      access,
+      node,
+      ['observe-etcd.sh', ...(isBrief ? ['brief'] : [])],
+      TIMEOUT_MS,
+    );
     return {
       view: parseView(values, `etcdctl on ${node}`),
       host: hostOf(values, source),

@@ -1,4 +1,4 @@
-# For observe-kubelet.sh: batches requests in one curl, because on a busy master a process costs more than a request.
+# Batches requests in one curl, because on a busy master a process costs more than a request.
 
 # Sets text to the file's contents, up to 4 MiB, or to empty if the file is gone. Unlike $(<…), needs no subshell.
 text_of() { # FILE

@@ -44,6 +44,8 @@ export interface ClusterVersion {
   since: string;
   /** Condition `Progressing`. */
   progressing: boolean;
+  /** Condition `Failing`, if it is True. */
+  failing?: { since: string; message: string };
 }
 
 export interface MachineConfigPool {

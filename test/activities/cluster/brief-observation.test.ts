@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { observeControlPlane } from '../../../activities/cluster/observe-control-plane.ts';
 import { known, type Reading } from '../../../domain/cluster/reading.ts';
+import { timedOut } from '../../../domain/cluster/timed-out.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { apiToken, fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
@@ -17,6 +19,7 @@ import {
 } from '../support/fakes/openshift.ts';
 import { table } from '../support/fakes/tables.ts';
 import { ownToken } from '../support/own-tokens.ts';
+import { stubTransport } from '../support/stub-transport.ts';
 
 function valueIn<T>(reading: Reading<T | 'none'> | undefined): T {
   assert.ok(reading?.known && reading.value !== 'none');
@@ -50,10 +53,10 @@ async function observe(
 // The suites run concurrently because two tests wait for real API timeouts.
 describe('a brief observation', { concurrency: true }, () => {
   describe('observing a healthy cluster', { concurrency: 4 }, () => {
-    it('makes at most 15 API calls and has no findings', async (t) => {
+    it('makes at most 18 API calls and has no findings', async (t) => {
       const { seen, calls, findings } = await observe(t);
       assert.deepEqual(findings, []);
-      assert.ok(calls.length <= 15, calls.map(({ path }) => path).join('\n'));
+      assert.ok(calls.length <= 18, calls.map(({ path }) => path).join('\n'));
       assert.equal(seen.cost.apiCalls, calls.length);
     });
 
@@ -143,6 +146,18 @@ describe('a brief observation', { concurrency: true }, () => {
     assert.equal((await observeOnce()).api.known, true);
     assert.equal(api.connections(), first);
     assert.ok(other.connections() > 0);
+  });
+
+  it('returns what it has read when its time is up', async (t) => {
+    const api = await fakeApi(t, openshift());
+    const transport = stubTransport(async ({ signal }) => {
+      if (!signal!.aborted) await once(signal!, 'abort');
+      throw signal!.reason;
+    });
+    const cluster = clusterWith('master-0', api.kubeconfig);
+    const seen = await observeControlPlane(cluster, transport, t.signal, { briefIfWell: true, withinMs: 1 });
+    assert.equal(seen.cost.cutShort, timedOut);
+    assert.deepEqual(diagnose(seen, nothingOpen), []);
   });
 
   describe('an observation with a finding', { concurrency: 4 }, () => {
@@ -270,7 +285,7 @@ describe('a brief observation', { concurrency: true }, () => {
       );
       assert.match(
         seen.platform.pools?.known === false ? seen.platform.pools.why : '',
-        /no response within 8 s/,
+        /no response within 4 s/,
       );
       assert.equal(valueIn(seen.platform.version).version, '4.16.21');
       assert.ok(seen.masters.every(({ node }) => node.known));

@@ -29,8 +29,8 @@ export function classify(master: MasterObservation, observation: Observation): C
   return { ...found, evidence, ruledOut: ruledOut(observed, verdict.class) };
 }
 
-function assessUninspected(master: MasterObservation, { origin }: Observation): Assessment {
-  if (origin === 'must-gather') return classifyFromMustGather(master);
+function assessUninspected(master: MasterObservation, observation: Observation): Assessment {
+  if (observation.origin === 'must-gather') return classifyFromMustGather(master, observation);
   const how = isReached(master)
     ? 'is reachable over SSH but could not be inspected'
     : 'is unreachable over SSH';

@@ -33,6 +33,8 @@ const tables: Record<string, () => FakeResponse> = {
       null,
       'Approved,Issued',
     ]),
+  '/apis/apiregistration.k8s.io/v1/apiservices': () =>
+    table('Name Service Available Age', ['v1.apps', 'Local', 'True', '90d']),
   [`${config}/clusteroperators`]: () =>
     table(
       operatorColumns,
@@ -63,6 +65,8 @@ const objects: Record<string, () => unknown> = {
   }),
   '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager': () =>
     lease('master-0_1'),
+  '/apis/coordination.k8s.io/v1/namespaces/openshift-kube-scheduler/leases/kube-scheduler': () =>
+    lease('master-0_2'),
   '/apis/operator.openshift.io/v1/etcds/cluster': () => ({
     spec: {},
     status: { latestAvailableRevision: 7 },
@@ -110,7 +114,8 @@ export function healthyMasters(change: Record<string, string> = {}): {
   observedNodes: string[];
 } {
   const observedNodes: string[] = [];
-  const transport = stubTransport(async ({ node }) => {
+  const transport = stubTransport(async ({ node, script }) => {
+    if (script === 'observe-host.sh') throw new Error('this fake has no host state');
     observedNodes.push(node);
     const own = await certificate(`O=system:nodes, CN=${nodeCommonName(node)}`);
     return healthyOutput({

@@ -1,0 +1,91 @@
+import type { MasterObservation } from '../../domain/cluster/observation.ts';
+import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
+import * as reads from '../connections/objects/reads.ts';
+import { type HostObservation, observeHost } from '../host/observe-host.ts';
+import { observeNode } from '../kubelet/observe-kubelet.ts';
+import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
+import { type ApiSession, read, readUnlessBrief } from './api-session.ts';
+import { parseMirrorPods, parseOperatorPods, parsePressure } from './parse-objects.ts';
+import { readPodLogAccess } from './read-functions.ts';
+import type { NodeReadings } from './read-nodes.ts';
+import { mapReading, readingOf } from './readings.ts';
+
+/** Allows for a busy master. An unreachable one is detected sooner, because the script never starts. */
+const NODE_TIMEOUT_MS = 25_000;
+
+/** The scripts that are running on one master. These promises never reject, so they can be awaited later. */
+export interface NodeScripts {
+  kubelet: Promise<Reading<NodeObservation>>;
+  /** Only for a diagnosis. */
+  host?: Promise<Reading<HostObservation>>;
+}
+
+export function startScripts(
+  transport: NodeTransport,
+  name: string,
+  signal: AbortSignal,
+  forDiagnosis: boolean,
+): NodeScripts {
+  const options = { signal, timeoutMs: NODE_TIMEOUT_MS };
+  const kubelet = readingOf(observeNode(transport, name, options), `ssh ${name}: observe-kubelet.sh`);
+  if (!forDiagnosis) return { kubelet };
+  return { kubelet, host: readingOf(observeHost(transport, name, options), `ssh ${name}: observe-host.sh`) };
+}
+
+export async function observeMaster(
+  session: ApiSession,
+  { name, address }: Pick<MasterObservation, 'name' | 'address'>,
+  nodes: NodeReadings,
+  scripts: NodeScripts,
+): Promise<MasterObservation> {
+  const pods = read(session, `GET pods on ${name}`, async (api) =>
+    parseMirrorPods(await reads.listMirrorPods(api, name)),
+  );
+  const [node, mirrorPods, operatorPods, observed, host, podLogs] = await Promise.all([
+    nodes.statusOf(name),
+    pods,
+    readUnlessBrief(session, `GET guard and installer pods on ${name}`, async (api) =>
+      parseOperatorPods(await reads.listOperatorPods(api), name),
+    ),
+    scripts.kubelet,
+    scripts.host?.then((reading) => withPressure(reading, name, session)),
+    scripts.host && pods.then((listed) => readPodLogAccess(session, name, listed)),
+  ]);
+  const ofNode = <T>(pick: (own: NodeObservation) => T, what: string): Reading<T> => ({
+    ...mapReading(observed, pick),
+    source: `ssh ${name}: ${what}`,
+  });
+  const member = valueOf(observed)?.member;
+  return {
+    name,
+    address,
+    node,
+    mirrorPods,
+    operatorPods,
+    kubelet: ofNode((own) => own.kubelet, 'observe-kubelet.sh'),
+    etcd: ofNode((own) => own.etcd, 'etcd health'),
+    apiServer: valueOf(node)?.isArbiter
+      ? known({ healthy: true, detail: 'arbiters have no API server' }, node.source)
+      : ofNode((own) => own.apiServer, 'API server /readyz'),
+    ...(member && { member }),
+    ...(host && {
+      host: mapReading(host, (own) => own.host),
+      programs: mapReading(host, (own) => own.programs),
+    }),
+    ...(podLogs && { podLogs }),
+  };
+}
+
+/** The script reads the pressure conditions through the master's own API server, which may be down. */
+async function withPressure(
+  reading: Reading<HostObservation>,
+  name: string,
+  session: ApiSession,
+): Promise<Reading<HostObservation>> {
+  if (!reading.known || reading.value.host.localRead?.healthy) return reading;
+  const pressure = await readUnlessBrief(session, `GET nodes/${name}`, async (api) =>
+    parsePressure(await reads.readNode(api, name)),
+  );
+  return mapReading(reading, (own) => ({ ...own, host: { ...own.host, pressure: valueOf(pressure) ?? [] } }));
+}

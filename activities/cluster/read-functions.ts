@@ -1,0 +1,61 @@
+import type { ControlPlaneFunctions, LeaderLease } from '../../domain/cluster/functions.ts';
+import type { Health, MirrorPod } from '../../domain/cluster/observation.ts';
+import { componentOfPod } from '../../domain/cluster/programs.ts';
+import { type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
+import type { Kubernetes } from '../connections/api/kubernetes.ts';
+import * as reads from '../connections/objects/reads.ts';
+import { messageOf } from '../failure.ts';
+import { type ApiSession, read, readUnlessBrief } from './api-session.ts';
+import { parseUnavailableApis, parseWarningEvents } from './parse-functions.ts';
+import { parseSigner } from './parse-objects.ts';
+
+const EVENT_WINDOW_MS = 5 * 60_000;
+
+export async function readFunctions(session: ApiSession): Promise<ControlPlaneFunctions> {
+  const [scheduler, unavailableApis, events] = await Promise.all([
+    read(session, 'GET leases/kube-scheduler', readSchedulerLease),
+    read(session, 'GET apiservices', async (api) => parseUnavailableApis(await reads.listApiServices(api))),
+    readUnlessBrief(session, 'GET events', async (api) =>
+      parseWarningEvents(
+        await reads.listWarningEvents(api),
+        Date.now() + api.clockOffsetMs() - EVENT_WINDOW_MS,
+      ),
+    ),
+  ]);
+  return { scheduler, unavailableApis, events };
+}
+
+/** OpenShift keeps the Lease in the scheduler's own namespace. */
+async function readSchedulerLease(api: Kubernetes): Promise<LeaderLease> {
+  const lease =
+    (await reads.readLease(api, 'openshift-kube-scheduler', 'kube-scheduler')) ??
+    (await reads.readLease(api, 'kube-system', 'kube-scheduler'));
+  // Leader election may be turned off.
+  if (!lease) throw new Error('the Lease does not exist');
+  const { alive: _, ...leader } = parseSigner(lease, 0);
+  return leader;
+}
+
+/** The API server proxies a log request to the kubelet, so one byte of a log tests that connection in full. */
+export function readPodLogAccess(
+  session: ApiSession,
+  node: string,
+  mirrorPods: Reading<MirrorPod[]>,
+): Promise<Reading<Health>> {
+  const source = `GET pods/log on ${node}`;
+  const pod = valueOf(mirrorPods)?.find(({ name }) => componentOfPod(name, node) === 'kube-scheduler');
+  if (!pod?.ready) return Promise.resolve(unknown(`no scheduler pod is ready on ${node}`, source));
+  return read(session, source, (api) =>
+    reads.readFirstLogByte(api, pod, 'kube-scheduler').then(
+      () => ({ healthy: true, detail: 'ok' }),
+      (error: unknown) => {
+        const [, detail] = proxyError.exec(messageOf(error)) ?? [];
+        if (detail === undefined) throw error;
+        return { healthy: false, detail };
+      },
+    ),
+  );
+}
+
+/** The API server's own errors, and the kubelet's rejections that it passes on. A rejection of cpr itself is neither. */
+const proxyError = /\/log: (?:500|401(?! Unauthorized$)|403(?= Forbidden \(user=)) (.*)/;

@@ -1,0 +1,83 @@
+import { X509Certificate } from 'node:crypto';
+import {
+  type ControlPlaneCertificate,
+  controlPlanePorts,
+  type FileSystem,
+  type HostState,
+} from '../../domain/cluster/host.ts';
+import { sizeOf } from '../../domain/text.ts';
+import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
+import { redact } from '../redact.ts';
+import { parseProbes } from './parse-probes.ts';
+import { parseHostUnit } from './parse-units.ts';
+
+/** `call`: when the worker sent the script and received its result, by the worker's clock. */
+export function parseHost(values: Values, call: { sentMs: number; receivedMs: number }): HostState {
+  const endedMs = epochMs(values, 'endedAt');
+  const runtime = redact(requireValue(values, 'runtimeName'), 40);
+  return {
+    clockAheadMs: { min: endedMs - call.receivedMs, max: epochMs(values, 'startedAt') - call.sentMs },
+    fileSystems: parseFileSystems(values),
+    ...parseMemory(values['memory'] ?? ''),
+    pressure: (values['conditions'] ?? '').split(' ').filter((type) => /^\w+Pressure$/.test(type)),
+    units: {
+      kubelet: parseHostUnit(values, 'kubelet', 'kubelet', endedMs),
+      runtime: parseHostUnit(values, 'runtime', runtime, endedMs),
+    },
+    listening: Object.keys(controlPlanePorts)
+      .map(Number)
+      .filter((port) => values['listening']?.includes(`:${port} `)),
+    ...parseProbes(values),
+    certificates: parseCertificates(values['certificates'] ?? ''),
+  };
+}
+
+/** Merges directories that are on the same file system. */
+function parseFileSystems(values: Values): FileSystem[] {
+  const byId = new Map<string, FileSystem>();
+  for (const key of numbered(values, 'disk')) {
+    const [id = '', ...fields] = requireValue(values, key).split(' ');
+    const [totalBytes = 0, freeBytes = 0, totalInodes = 0, freeInodes = 0] = fields.map(Number);
+    const path = redact(fields[4] ?? '', 100);
+    const sizes = { totalBytes, freeBytes, totalInodes, freeInodes, ...parseLargest(values, key) };
+    // Some file systems have no ID.
+    const identity = `${id} ${totalBytes}`;
+    const fileSystem = byId.get(identity) ?? { paths: [], readOnly: [], ...sizes };
+    fileSystem.paths.push(path);
+    if (values[`${key}.readOnly`] !== undefined) fileSystem.readOnly.push(path);
+    byId.set(identity, fileSystem);
+  }
+  return [...byId.values()];
+}
+
+function parseLargest(values: Values, key: string): Pick<FileSystem, 'largest'> {
+  const describe = (name: string, format: (amount: number) => string) =>
+    linesOf(values[`${key}.${name}`] ?? '').map((line) => {
+      const [, amount = '0', path = ''] = /^(\d+) (.*)/.exec(line) ?? [];
+      return `${redact(path, 120)} (${format(Number(amount))})`;
+    });
+  const found = [...describe('largest', sizeOf), ...describe('fullest', (count) => `${count} files`)];
+  return found.length === 0 ? {} : { largest: found.join(', ') };
+}
+
+function parseMemory(meminfo: string): Pick<HostState, 'memory'> {
+  const bytesOf = (name: string) => 1024 * Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(meminfo)?.[1]);
+  const [totalBytes, availableBytes] = [bytesOf('MemTotal'), bytesOf('MemAvailable')];
+  return Number.isNaN(totalBytes + availableBytes) ? {} : { memory: { totalBytes, availableBytes } };
+}
+
+function parseCertificates(text: string): ControlPlaneCertificate[] {
+  const files = text.split(/^file /m).slice(1);
+  return files.map((file) => {
+    const name = redact(file.slice(0, file.indexOf('\n')), 300);
+    try {
+      const { validFromDate, validToDate } = new X509Certificate(file.slice(file.indexOf('\n') + 1));
+      return {
+        name,
+        validity: { notBefore: validFromDate.toISOString(), notAfter: validToDate.toISOString() },
+      };
+    } catch {
+      return { name };
+    }
+  });
+}

@@ -1,0 +1,107 @@
+import { z } from 'zod';
+import type { HostState } from '../../domain/cluster/host.ts';
+import {
+  type ContainerState,
+  type Exit,
+  isComponent,
+  type LoggedError,
+  type Programs,
+} from '../../domain/cluster/programs.ts';
+import { timeOf } from '../cluster/parse-objects.ts';
+import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
+import { createErrorLog, type ErrorLog, recentErrors, recordError } from '../logs/error-log.ts';
+import { exitErrorIn } from '../logs/exit-error.ts';
+import { splitTimestamp } from '../logs/log-line.ts';
+import { redact, verbatim } from '../redact.ts';
+import { parseJournal } from './parse-units.ts';
+
+const WINDOW_MS = 2 * 60_000;
+
+/** Parses the results of `lib/host-logs.sh`. */
+export function parsePrograms(values: Values, units: HostState['units']): Programs {
+  const untilMs = epochMs(values, 'endedAt');
+  const listed = values['containers'];
+  const exits = parseExits(values);
+  const errorsIn = (log: ErrorLog): LoggedError[] => {
+    // The journal also has the errors of earlier processes, which a restart may have fixed.
+    const startedAt = isComponent(log.program) ? undefined : units[log.program].startedAt;
+    const fromMs = Math.max(untilMs - WINDOW_MS, startedAt === undefined ? 0 : Date.parse(startedAt));
+    return recentErrors(log, { fromMs, untilMs });
+  };
+  return {
+    at: new Date(untilMs).toISOString(),
+    ...(listed === undefined
+      ? {}
+      : { containers: linesOf(listed).map((line) => parseContainer(line, exits)) }),
+    errors: [...containerLogsIn(values['logs'] ?? ''), ...unitLogsIn(values['journal'] ?? '')].flatMap(
+      errorsIn,
+    ),
+  };
+}
+
+const containerSchema = z.object({
+  namespace: z.string(),
+  pod: z.string(),
+  name: z.string(),
+  state: z.string(),
+  created: z.number(),
+  restarts: z.number(),
+  exited: z.string().nullish(),
+});
+
+function parseContainer(line: string, exits: Map<string, Exit>): ContainerState {
+  const { namespace, pod, name, state, created, restarts, exited } = containerSchema.parse(JSON.parse(line));
+  const lastExit = exits.get(exited ?? '');
+  const running = state === 'CONTAINER_RUNNING';
+  return {
+    namespace: verbatim(namespace),
+    pod: verbatim(pod),
+    name: verbatim(name),
+    running,
+    restarts,
+    ...(running && { startedAt: new Date(created * 1000).toISOString() }),
+    ...(lastExit && { lastExit }),
+  };
+}
+
+const exitSchema = z.object({
+  id: z.string(),
+  exitCode: z.number(),
+  reason: z.string().nullish(),
+  message: z.string().nullish(),
+  finishedAt: z.string().nullish(),
+});
+
+/** By container ID. */
+function parseExits(values: Values): Map<string, Exit> {
+  const exits = numbered(values, 'exit').map((key): [string, Exit] => {
+    const { id, exitCode, reason, message, finishedAt } = exitSchema.parse(
+      JSON.parse(requireValue(values, key)),
+    );
+    const log = linesOf(values[`${key}.log`] ?? '').map((line) => splitTimestamp(line).text);
+    // The runtime's own message explains a container that never started.
+    const error = exitErrorIn(log) ?? redact(message ?? '', 600);
+    const exit = { code: exitCode, reason: redact(reason ?? '', 40), at: timeOf(finishedAt) };
+    return [id, error === '' ? exit : { ...exit, error }];
+  });
+  return new Map(exits);
+}
+
+/** Each log follows a header from `tail`: `==> /var/log/pods/<pod>/<container>/0.log <==`. */
+function containerLogsIn(text: string): ErrorLog[] {
+  const logs: ErrorLog[] = [];
+  for (const line of linesOf(text)) {
+    const [, container = ''] = /^==> .*\/([^/]+)\/\d+\.log <==$/.exec(line) ?? [];
+    if (isComponent(container)) logs.push(createErrorLog(container));
+    const { at, text: rest } = splitTimestamp(line);
+    if (logs.length > 0) recordError(logs.at(-1)!, at, rest);
+  }
+  return logs;
+}
+
+function unitLogsIn(journal: string): ErrorLog[] {
+  const [kubelet, runtime] = [createErrorLog('kubelet'), createErrorLog('runtime')];
+  for (const { atMs, from, text } of parseJournal(journal))
+    recordError(/^(crio|containerd)$/.test(from) ? runtime : kubelet, new Date(atMs).toISOString(), text);
+  return [kubelet, runtime];
+}

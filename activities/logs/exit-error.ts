@@ -1,0 +1,27 @@
+import { redact } from '../redact.ts';
+import { type LogLine, parseLogLine } from './log-line.ts';
+
+const fatalText =
+  /^(?:panic: |fatal error: |Error: |error: |flag provided but not defined|invalid value )|^command failed/;
+/** An error further from the end of the log is probably unrelated to the exit. */
+const LAST_LINES = 10;
+
+/** The line that explains why a program exited, given the end of its log. Undefined if there is none. */
+export function exitErrorIn(texts: readonly string[]): string | undefined {
+  const lines = texts.filter((text) => text.trim() !== '').map(parseLogLine);
+  const last = lines.slice(-LAST_LINES);
+  const found =
+    lines.findLast(({ level, message }) => level === 'fatal' || fatalText.test(message)) ??
+    last.findLast(({ level }) => level === 'error') ??
+    last.slice(-1).find(({ level }) => level === 'plain');
+  return found && redact(withReason(found, lines), 600);
+}
+
+/** A controller that loses its Lease logs the reason separately. */
+function withReason(fatal: LogLine, lines: LogLine[]): string {
+  if (!/leaderelection lost/i.test(fatal.message)) return fatal.message;
+  const reason = lines.findLast(
+    ({ level, statement }) => level === 'error' && statement.startsWith('leaderelection'),
+  );
+  return reason && reason !== fatal ? `${fatal.message}: ${reason.message}` : fatal.message;
+}

@@ -1,0 +1,89 @@
+import type { LoggedError, Program } from './programs.ts';
+
+/**
+ * Healthy control planes log errors all the time. These classes mean that a program cannot do part of its job,
+ * even though it runs and passes its health check. They match the failed operation, not the reason for the failure.
+ */
+interface ErrorClass {
+  programs: readonly Program[];
+  pattern: RegExp;
+  /** Harmless errors that match the pattern. */
+  except?: RegExp;
+}
+
+const controllers = ['kube-controller-manager', 'kube-scheduler'] as const;
+
+/** Connections are probed directly. Their errors also linger in logs after every restart. */
+const connectionErrors =
+  'connection refused|connection reset|connection lost|no route to host|timeout|deadline exceeded|context canceled|EOF|GOAWAY|is shutting down|request timed out|leader changed|no leader';
+const staleWatch = 'too old resource version|has been compacted|Too large resource version';
+
+const errorClasses = {
+  webhook: { programs: ['kube-apiserver'], pattern: /Failed calling webhook, failing closed/ },
+  storage: {
+    programs: ['kube-apiserver'],
+    pattern: /cacher \(.*\): unexpected ListAndWatch error|unable to transform key|failed to decrypt/,
+    except: new RegExp(`${staleWatch}|etcdserver: |context canceled|deadline exceeded`),
+  },
+  leaderElection: {
+    programs: controllers,
+    pattern:
+      /error retrieving (resource|lease) lock|Failed to update (lock|lease)(?! optimistically)|error initially creating/i,
+  },
+  informer: {
+    programs: controllers,
+    pattern: /Failed to watch|failed to list/,
+    // The garbage collector keeps watching a deleted CRD.
+    except: new RegExp(`${connectionErrors}|${staleWatch}|PartialObjectMetadata`),
+  },
+  denied: {
+    programs: controllers,
+    pattern: /User "system:(kube-|serviceaccount:kube-system:)[^"]*" cannot|[ "]Unauthorized/,
+  },
+  resources: {
+    programs: ['etcd', 'kube-apiserver', ...controllers, 'kubelet', 'runtime'],
+    pattern: /no space left on device|too many open files|read-only file system|cannot allocate memory/,
+    // These concern one workload's volume or container.
+    except: /\bpod=|\bpod "|Pod"|container "/,
+  },
+  sandbox: {
+    programs: ['kubelet'],
+    // Only control plane pods: they use the host's network, so the network plugin cannot be the reason.
+    pattern:
+      /Failed to create sandbox for pod.* pod="[\w-]+\/(openshift-)?(etcd|kube-(apiserver|controller-manager|scheduler))-(?!guard|operator)/,
+  },
+  manifest: { programs: ['kubelet'], pattern: /Could not process manifest file/ },
+  mirrorPod: { programs: ['kubelet'], pattern: /Failed creating a mirror pod/ },
+  authentication: { programs: ['kube-apiserver'], pattern: /Unable to authenticate the request/ },
+  slowDisk: { programs: ['etcd'], pattern: /slow fdatasync/ },
+  clockDrift: { programs: ['etcd'], pattern: /prober found high clock drift/ },
+} satisfies Record<string, ErrorClass>;
+
+export type ErrorClassName = keyof typeof errorClasses;
+
+const classes = Object.entries<ErrorClass>(errorClasses) as [ErrorClassName, ErrorClass][];
+
+export function errorClassOf({
+  program,
+  message,
+}: Pick<LoggedError, 'program' | 'message'>): ErrorClassName | undefined {
+  return classes.find(
+    ([, { programs, pattern, except }]) =>
+      programs.includes(program) && pattern.test(message) && !except?.test(message),
+  )?.[0];
+}
+
+/** A burst of errors is normal while a program or its peer starts. */
+export function isPersistent({ count, firstAt, lastAt, ongoing }: LoggedError): boolean {
+  return ongoing && count >= 3 && Date.parse(lastAt) - Date.parse(firstAt) >= 15_000;
+}
+
+const connectionError = new RegExp(
+  `${connectionErrors}|closed network connection|dial tcp|leaderelection lost|to connect|resolve host|timed out`,
+  'i',
+);
+
+/** The error says that another component did not respond. */
+export function isAboutConnection(message: string): boolean {
+  return connectionError.test(message);
+}

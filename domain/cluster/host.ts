@@ -1,0 +1,80 @@
+import type { Health } from './health.ts';
+import type { KubeletUnit } from './kubelet-evidence.ts';
+import type { Component } from './programs.ts';
+
+/** A master's resources, units and probe results. Source: `activities/node-scripts/observe-host.sh`. */
+export interface HostState {
+  /** The node's clock minus the cpr worker's. A range, because the time spent in transit is unknown. */
+  clockAheadMs: { min: number; max: number };
+  fileSystems: FileSystem[];
+  memory?: { totalBytes: number; availableBytes: number };
+  /** The Node's pressure conditions that are True, such as `DiskPressure`. */
+  pressure: string[];
+  units: { kubelet: HostUnit; runtime: HostUnit };
+  /** The health endpoints of the controller manager and the scheduler. */
+  health: Partial<Record<Component, Health>>;
+  /** The failing checks of the API server's `/readyz`. */
+  failingReadyChecks: string[];
+  /** A read of the Node through the local API server. Absent without a usable kubelet certificate or a response. */
+  localRead?: Health;
+  /** The control plane ports that are open on this master. */
+  listening: number[];
+  /** Connections to the other masters. Empty if the local etcd member did not list them. */
+  connections: Connection[];
+  /** Dry-run pod creations through the local API server. Empty if the kubelet has no usable certificate. */
+  admission: AdmissionProbe[];
+  certificates: ControlPlaneCertificate[];
+}
+
+export interface FileSystem {
+  /** The directories on this file system that the control plane needs. */
+  paths: string[];
+  totalBytes: number;
+  freeBytes: number;
+  /** Zero if the file system allocates inodes dynamically. */
+  totalInodes: number;
+  freeInodes: number;
+  /** Those of `paths` that are not writable. */
+  readOnly: string[];
+  /** The largest files, or the directories with the most files. Only read if space or inodes are low. */
+  largest?: string;
+}
+
+export interface HostUnit extends KubeletUnit {
+  name: string;
+  /** Failed exits in the last five minutes. Only counted if the unit is down or has just started. */
+  recentFailures: number;
+  /** As systemd logs it: `status=1/FAILURE`. */
+  lastExit?: string;
+  /** The log line that explains that exit. */
+  error?: string;
+}
+
+export const controlPlanePorts: Record<number, string> = {
+  2379: 'etcd client',
+  2380: 'etcd peer',
+  6443: 'API server',
+  10250: 'kubelet',
+};
+
+export interface Connection {
+  to: string;
+  port: number;
+  /** Absent if the connection works. `stalled`: TCP connected, but no response arrived. */
+  failure?: { kind: 'refused' | 'unreachable' | 'tls' | 'stalled'; error: string };
+}
+
+export interface AdmissionProbe {
+  namespace: string;
+  /** `denied`: admission works, and rejected the pod. `unknown`: the request did not get as far as admission. */
+  outcome: 'admitted' | 'denied' | 'failed' | 'timed out' | 'unknown';
+  /** The API server's error. */
+  message: string;
+}
+
+export interface ControlPlaneCertificate {
+  /** The file, or the Secret in an archive. */
+  name: string;
+  /** Absent if the file contains no certificate. */
+  validity?: { notBefore: string; notAfter: string };
+}

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { observeHost } from '../../../activities/host/observe-host.ts';
+import { parseProbes } from '../../../activities/host/parse-probes.ts';
+import { certificate } from '../support/certificates.ts';
+import { type FakeNode, fakeNode } from '../support/fakes/node.ts';
+
+function observe(node: FakeNode, signal: AbortSignal) {
+  return observeHost(node.transport, 'master-1', { signal, timeoutMs: 60_000 });
+}
+
+function exited(id: string, pod: string, attempt: number) {
+  const labels = { 'io.kubernetes.pod.name': pod, 'io.kubernetes.pod.namespace': 'kube-system' };
+  return {
+    id,
+    labels,
+    state: 'CONTAINER_EXITED',
+    createdAt: String(attempt),
+    metadata: { name: 'kube-apiserver', attempt },
+  };
+}
+
+const pathOf = (revision: number) =>
+  `/etc/kubernetes/static-pod-resources/kube-apiserver-pod-${revision}/secrets/etcd-client/tls.crt`;
+
+describe('observing a host', { concurrency: 4 }, () => {
+  it('reports why the newest instance of a static pod’s container exited, and ignores other pods', async (t) => {
+    const node = fakeNode(t);
+    const containers = [
+      exited('old', 'kube-apiserver-master-1', 3),
+      exited('new', 'kube-apiserver-master-1', 4),
+      exited('other', 'installer-7-master-1', 1),
+    ];
+    node.write('fake/containers.json', JSON.stringify({ containers }));
+    node.write(
+      'fake/inspect/new',
+      JSON.stringify({ status: { id: 'new', exitCode: 1, reason: 'Error', logPath: '/var/log/4.log' } }),
+    );
+    node.write('var/log/4.log', '2025-03-04T09:58:00.1Z stderr F Error: unknown flag: --token=abc123\n');
+    const { programs } = await observe(node, t.signal);
+    assert.deepEqual(
+      programs.containers?.map(({ running, restarts, lastExit }) => [
+        running,
+        restarts,
+        lastExit?.code,
+        lastExit?.error,
+      ]),
+      [[false, 4, 1, 'Error: unknown flag: --token=[redacted]']],
+    );
+  });
+
+  it('reports the rest if the container runtime is down, including the error of a failed unit', async (t) => {
+    const node = fakeNode(t);
+    node.write('fake/runtime', 'refused');
+    node.unit({ ActiveState: 'activating', SubState: 'auto-restart', NRestarts: '2' });
+    const journal = [
+      'kubelet[7]: E0304 09:58:00.000000 7 run.go:72] "command failed" err="bad config"',
+      'systemd[1]: kubelet.service: Main process exited, code=exited, status=1/FAILURE',
+    ];
+    node.write('fake/journal', journal.map((line) => `1741082280.000000 master-1 ${line}\n`).join(''));
+    const { host, programs } = await observe(node, t.signal);
+    const { lastExit, error } = host.units.kubelet;
+    assert.deepEqual(
+      [programs.containers, lastExit, error],
+      [undefined, 'status=1/FAILURE', 'command failed: bad config'],
+    );
+    assert.ok(host.fileSystems[0]!.paths.includes('/var/lib/kubelet'));
+    assert.ok(host.clockAheadMs.min <= 0 && host.clockAheadMs.max >= 0);
+  });
+
+  it('retries a controller that does not respond', async (t) => {
+    const node = fakeNode(t);
+    node.write('fake/http-10257', 'ok');
+    node.write('fake/hangs-10259', '');
+    const { health } = (await observe(node, t.signal)).host;
+    assert.deepEqual(
+      Object.values(health).map(({ detail }) => detail),
+      ['ok', 'no response within 3 s'],
+    );
+    assert.deepEqual(
+      node.calls().filter((call) => call.startsWith('asked')),
+      ['asked 10259', 'asked 10259'],
+    );
+  });
+
+  it('reports why a script cannot create its work directory', async (t) => {
+    const node = fakeNode(t);
+    node.write('run/control-plane-recovery', 'not a directory');
+    await assert.rejects(observe(node, t.signal), /mkdir: cannot create directory .*File exists/);
+  });
+
+  it('reads the certificates of the latest revision, and sends no key', async (t) => {
+    const node = fakeNode(t);
+    const { pem } = await certificate('CN=client');
+    const key = '-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n';
+    for (const revision of [9, 10]) node.write(pathOf(revision), `${key}${pem}\n${key}`);
+    const values = await node.transport.run({
+      node: 'master-1',
+      script: 'observe-host.sh',
+      runId: 'observe',
+      args: ['master-1'],
+      timeoutMs: 60_000,
+    });
+    assert.doesNotMatch(JSON.stringify(values), /PRIVATE KEY|c2VjcmV0/);
+    const { certificates } = (await observe(node, t.signal)).host;
+    assert.deepEqual(
+      certificates.map(({ name, validity }) => [name, validity !== undefined]),
+      [[pathOf(10), true]],
+    );
+  });
+});
+
+describe('the results of probes', () => {
+  const healthy = {
+    'readyz.code': '200 exit 0',
+    'controller.code': '200 exit 0',
+    'scheduler.code': '200 exit 0',
+  };
+
+  for (const [code, message, outcome] of [
+    ['201 exit 0', '', 'admitted'],
+    ['500 exit 0', 'Internal error occurred: failed calling webhook "a": EOF', 'failed'],
+    ['400 exit 0', 'admission webhook "a" denied the request', 'denied'],
+    ['403 exit 0', 'pods is forbidden: User "a" cannot create resource "pods"', 'unknown'],
+    ['429 exit 0', 'Too many requests', 'unknown'],
+    ['000 exit 28', '', 'timed out'],
+  ] as const)
+    it(`count a dry run that returns ${code} ${message} as ${outcome}`, () => {
+      const values = {
+        ...healthy,
+        'admission.0.code': code,
+        'admission.0.body': JSON.stringify({ message }),
+      };
+      assert.equal(parseProbes(values).admission[0]?.outcome, outcome);
+    });
+
+  for (const [retry, kind] of [
+    ['curl: (28) Connection timed out after 1500 milliseconds\n000 0.000000', 'unreachable'],
+    ['curl: (28) SSL connection timeout\n000 0.000210', 'stalled'],
+    [
+      "curl: (7) Failed to connect to 192.0.2.1 port 2380: Couldn't connect to server\n000 0.000000",
+      'refused',
+    ],
+    ['curl: (60) SSL certificate problem: certificate has expired\n000 0.000210', 'tls'],
+    ['curl: (16) Error in the HTTP2 framing layer\n000 0.000210', undefined],
+    ['200 0.000210', undefined],
+  ] as const)
+    it(`count a connection whose retry prints ${JSON.stringify(retry)} as ${kind ?? 'working'}`, () => {
+      const values = { ...healthy, 'peer.0': 'master-0 2380', 'peer.0.retry': retry };
+      assert.equal(parseProbes(values).connections[0]?.failure?.kind, kind);
+    });
+});
