@@ -4,6 +4,8 @@ import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
 import type { Observation, ObservationCost } from '../domain/cluster/observation.ts';
 import { known, type Reading, unknown } from '../domain/cluster/reading.ts';
+import { timedOut } from '../domain/cluster/timed-out.ts';
+import { verdictOf } from '../domain/diagnosis/checks.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
 import { watchdogId } from '../domain/overrides/override.ts';
@@ -37,20 +39,23 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
 }
 
 async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
-  const { cluster } = request;
+  const { cluster, withinMs } = request;
   const at = new Date().toISOString();
-  const seen = await observeCluster(cluster);
+  const seen = await observeCluster(request);
   if ('failed' in seen)
     return {
       cluster,
       at,
       healthy: false,
+      verdict: 'unhealthy',
       findings: [clusterUnreachable(cluster, seen.failed)],
       cost: zeroCost,
     };
 
   const { observation } = seen;
-  const [history, etcd] = await Promise.all([readHistory(cluster), observeMembers(observation)]);
+  const deadlineMs = Date.parse(at) + (withinMs ?? Infinity);
+  const leftMs = deadlineMs - Date.now();
+  const [history, etcd] = await Promise.all([readHistory(cluster), observeMembers(observation, leftMs)]);
   const open = history.known ? known(openWork(history.value), history.source) : history;
   const observations = { observation, ...(etcd === undefined ? {} : { etcd }) };
   const findings = await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
@@ -59,11 +64,12 @@ async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
   const result: HealthCheckResult = {
     cluster,
     at: observation.at,
-    healthy: findings.every((finding) => finding.severity === 'info'),
+    ...verdictOf(observation, findings),
     findings,
     ...sightingToStore(etcd),
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
+  if (Date.now() >= deadlineMs) result.cost = { ...result.cost, cutShort: timedOut };
   return Object.assign(result, await tryPropose(observations, findings, history, request));
 }
 
@@ -119,9 +125,12 @@ async function readHistory(cluster: string): Promise<Reading<RecoveryHistory>> {
 }
 
 /** An unresponsive cluster is reported as a finding rather than waited for; the next check tries again. */
-async function observeCluster(cluster: string): Promise<{ observation: Observation } | { failed: string }> {
+async function observeCluster({
+  cluster,
+  withinMs,
+}: HealthCheckInput): Promise<{ observation: Observation } | { failed: string }> {
   try {
-    return { observation: await observeBriefly(cluster, `Observe ${cluster}`) };
+    return { observation: await observeBriefly(cluster, `Observe ${cluster}`, withinMs) };
   } catch (error) {
     if (isCancellation(error)) throw error;
     return { failed: describeFailure(error).message };
@@ -141,9 +150,14 @@ function clusterUnreachable(cluster: string, why: string): Finding {
 }
 
 function readInput(input: unknown): HealthCheckInput {
-  const { cluster, propose, calledBy } = fieldsOf(input) ?? {};
+  const { cluster, propose, calledBy, withinMs } = fieldsOf(input) ?? {};
   const by = textOf(calledBy).slice(0, 200);
   if (typeof cluster === 'string' && cluster.trim() !== '' && typeof propose === 'boolean')
-    return { cluster, propose, ...(by === '' ? {} : { calledBy: by }) };
+    return {
+      cluster,
+      propose,
+      ...(by === '' ? {} : { calledBy: by }),
+      ...(typeof withinMs === 'number' && withinMs > 0 && { withinMs }),
+    };
   throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
 }

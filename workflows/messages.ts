@@ -3,6 +3,7 @@ import type { ApprovalResponse } from '../domain/approvals/approval.ts';
 import type { PauseState, ResumeRequest } from '../domain/approvals/pause.ts';
 import type { Sighting } from '../domain/cluster/etcd/sighting.ts';
 import type { ObservationCost } from '../domain/cluster/observation.ts';
+import type { Check, HealthVerdict } from '../domain/diagnosis/checks.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
 import type { NotifierKind, RunNotification } from '../domain/notifications/notification.ts';
 import type { OverrideState } from '../domain/overrides/state.ts';
@@ -108,6 +109,8 @@ export interface HealthCheckInput {
   propose: boolean;
   /** The trigger source, such as `alertmanager (10.0.0.5)`. Absent for scheduled checks. */
   calledBy?: string;
+  /** Return a partial result after this time. */
+  withinMs?: number;
 }
 
 /** Sent to a triggered `HealthCheck` when another trigger arrives, possibly for a fault it has not observed yet. */
@@ -117,6 +120,9 @@ export interface HealthCheckResult {
   cluster: string;
   at: string;
   healthy: boolean;
+  /** Older workers omit this field and `checks`. */
+  verdict?: HealthVerdict['verdict'];
+  checks?: Check[];
   findings: Finding[];
   /** Since when every scheduled check has found a problem this severe. Absent if healthy or unknown. */
   since?: string;

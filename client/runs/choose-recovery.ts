@@ -1,3 +1,4 @@
+import { timedOut } from '../../domain/cluster/timed-out.ts';
 import { isFixedBy } from '../../domain/diagnosis/causes.ts';
 import { chooseRunbook, findingsOn } from '../../domain/runbooks/choose-runbook.ts';
 import { recoveries } from '../../domain/runbooks/index.ts';
@@ -18,6 +19,7 @@ export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node
   const [first] = result.findings;
   // Every worker version reports a failed observation this way.
   if (first?.code === 'ApiUnreachable' && result.cost.milliseconds === 0) throw notDiagnosed(first.sentence);
+  if (result.cost.cutShort === timedOut) throw notDiagnosed('It timed out, so its result is partial.');
   const { runbook } = chooseRunbook(result.findings, node) ?? {};
   if (runbook?.command === 'recover') return runbook.name;
   const findings = findingsOn(result.findings, node);

@@ -18,7 +18,9 @@ export async function diagnose(
   options: WaitOptions,
   workflowId = newDiagnosisId(cluster),
 ): Promise<HealthCheckResult> {
-  const input: HealthCheckInput = { cluster, propose: false };
+  // Leaves time for the partial result to arrive.
+  const withinMs = Math.max(options.timeoutMs / 2, options.timeoutMs - 3000);
+  const input: HealthCheckInput = { cluster, propose: false, withinMs };
   const attempt = { place: session.place, cluster, doing: `inspect ${cluster}` };
   const start = {
     workflowId,

@@ -5,7 +5,10 @@ import { type Finding, findings, headlineOf } from './finding.ts';
  * finding are downgraded to `info`, because they start and end with a rollout.
  */
 export function causesFirst(found: Finding[]): Finding[] {
-  const linked = found.map((one) => withCause(one, found));
+  const linked = found.map((one) => {
+    const { doesNotExplain: _, ...finding } = withCause(one, found);
+    return finding;
+  });
   const [causes, effects] = [linked.filter(isCause), linked.filter((one) => !isCause(one))];
   const rankWithEffects = (one: Finding) =>
     Math.min(rank(one), ...effects.filter((effect) => isCausedBy(effect, one)).map(rank));
@@ -46,7 +49,11 @@ function withCause(finding: Finding, found: Finding[]): Finding {
 function rootCauseOf(finding: Finding, found: Finding[]): Finding {
   const possible = findings[finding.code].causedBy ?? [];
   const cause = found.find(
-    (one) => possible.includes(one.code) && isInScope(one, finding) && !isUnconfirmed(one),
+    (one) =>
+      possible.includes(one.code) &&
+      isInScope(one, finding) &&
+      !isUnconfirmed(one) &&
+      !one.doesNotExplain?.includes(finding.code),
   );
   return cause ? rootCauseOf(cause, found) : finding;
 }

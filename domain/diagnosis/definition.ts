@@ -3,6 +3,7 @@ import type { EtcdMaster, MemberView } from '../cluster/etcd/observation.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
 import type { Leftovers } from '../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
+import type { Program } from '../cluster/programs.ts';
 import { type Evidence, existing, type Reading } from '../cluster/reading.ts';
 
 /** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
@@ -17,6 +18,10 @@ export interface FindingDefinition {
    * (see `causes.ts`). Causes must not form a cycle.
    */
   causedBy?: readonly string[];
+  /** The program that fails on the finding's node. Supplies the defaults for `errors` and `commands`. */
+  program?: Program;
+  /** The default for `commands`. */
+  commands?: string[];
   /** Returns the only occurrence, all occurrences, or undefined if there is none. */
   find: (context: DiagnosisContext) => Occurrence | Occurrence[] | undefined;
 }
@@ -30,6 +35,14 @@ export interface Occurrence {
   /** One sentence without a final period. Includes the cause, if known. */
   sentence: string;
   evidence: Evidence[];
+  /** The failing component's own errors, most relevant first. A finding's evidence includes them. */
+  errors?: Evidence[];
+  /** What to run next if no runbook applies. */
+  commands?: string[];
+  /** The node on which to run them. Defaults to `node`, except for `kubectl` and `oc`. */
+  commandsOn?: string;
+  /** Findings that this occurrence cannot have caused, although their definitions list it. */
+  doesNotExplain?: readonly string[];
   /** Alternative explanations, and the facts that exclude them. */
   ruledOut?: string[];
   /** Short descriptions of effects elsewhere. The evidence has the details. */
@@ -106,6 +119,23 @@ export function isUpdating({ observation }: DiagnosisContext): boolean {
 
 /** How long the platform's updater waits for an operator before it reports an error. */
 export const updaterTimeoutMinutes = 40;
+
+/** Availability can flap during an update that is stuck, so this goes by how long an operator has been unhealthy. */
+export function isUpdateStuck(context: DiagnosisContext): boolean {
+  const { platform, at } = context.observation;
+  const version = existing(platform.version);
+  const isOverdue = (since: string | undefined) =>
+    since !== undefined && since !== '' && !isWithinMinutes(since, at, updaterTimeoutMinutes);
+  if (!version?.failing || !isUpdating(context) || !isOverdue(version.since)) return false;
+  const operators = existing(platform.clusterOperators) ?? [];
+  return (
+    isOverdue(version.failing.since) ||
+    operators.some(
+      ({ available, degraded, since, alsoDegraded }) =>
+        (degraded || !available) && isOverdue(alsoDegraded?.since ?? since),
+    )
+  );
+}
 
 /** A component that may still be starting is not yet an outage, and an update restarts everything once. */
 export function startupSeverity(context: DiagnosisContext): Occurrence['severity'] {

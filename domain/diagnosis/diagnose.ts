@@ -4,11 +4,13 @@ import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { leftoversOn } from '../cluster/kubelet/leftovers.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
+import { timedOut } from '../cluster/timed-out.ts';
 import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
 import { observedMembers } from './findings/members.ts';
+import { commandsFor, ownErrorsOf } from './own-errors.ts';
 
 /**
  * Returns all findings, causes first. Symptoms on the faulty node are not separate findings: a lost certificate is one
@@ -36,13 +38,47 @@ export function diagnose(
   };
   return causesFirst(
     findingCodes.flatMap((code) =>
-      occurrencesOf(findings[code].find, context).map((one) => toFinding(code, one)),
+      occurrencesOf(findings[code].find, context)
+        .filter((one) => !isDueToTimeout(one))
+        .map((one) => toFinding(code, one, observation)),
     ),
   );
 }
 
-function toFinding(code: FindingCode, found: Occurrence): Finding {
+/** What the user's timeout left unread says nothing about the cluster. */
+function isDueToTimeout({ sentence, evidence }: Occurrence): boolean {
+  return [sentence, ...evidence.map(({ fact }) => fact)].some((text) => text.includes(timedOut));
+}
+
+const MAX_ERRORS = 8;
+
+function toFinding(code: FindingCode, found: Occurrence, observation: Observation): Finding {
+  const { errors: own, commands: _, commandsOn: __, ...finding } = found;
   const { sentence, remedy = { page: `docs/findings.md#${code.toLowerCase()}` } } = found;
   const end = /[.?!]$/.test(sentence) ? '' : '.';
-  return { code, ...found, sentence: `${sentenceCase(sentence)}${end}`, remedy };
+  const { program, commands } = findings[code];
+  const master = observation.masters.find(({ name }) => name === found.node);
+  const errors = (own ?? (program && master ? ownErrorsOf(master, program, observation) : [])).slice(
+    0,
+    MAX_ERRORS,
+  );
+  return {
+    code,
+    ...finding,
+    sentence: `${sentenceCase(sentence)}${end}`,
+    evidence: [...errors, ...found.evidence],
+    ...(errors.length > 0 && { errors }),
+    ...nextCommands(found, commands ?? (program && master && commandsFor(master, program))),
+    remedy,
+  };
+}
+
+function nextCommands(
+  found: Occurrence,
+  defaults: string[] | undefined,
+): Pick<Finding, 'commands' | 'commandsOn'> {
+  const { commands = defaults, commandsOn = found.node ?? 'each master', remedy, severity } = found;
+  if (!commands || remedy || severity === 'info') return {};
+  const usesApi = /^(?:kubectl|oc) /.test(commands[0] ?? '');
+  return usesApi ? { commands } : { commands, commandsOn };
 }

@@ -12,10 +12,13 @@ import { clusterActivities, labelled } from '../temporal/activities.ts';
 
 /**
  * Inspects the etcd members, their files and the operator. This takes several seconds, so it runs only if the first
- * observation found a member problem. Returns undefined if it was skipped or failed.
+ * observation found a member problem. Returns undefined if it was skipped, failed or took more than `leftMs`.
  */
-export async function observeMembers(observation: Observation): Promise<EtcdObservation | undefined> {
-  if (areMembersHealthy(observedMembers(observation))) return undefined;
+export async function observeMembers(
+  observation: Observation,
+  leftMs = Infinity,
+): Promise<EtcdObservation | undefined> {
+  if (leftMs <= 0 || areMembersHealthy(observedMembers(observation))) return undefined;
   const { cluster, api, masters } = observation;
   if (!api.known && !masters.some(isReached) && patched('second-look-if-reached')) return undefined;
   const before = previousSighting(cluster);
@@ -23,8 +26,12 @@ export async function observeMembers(observation: Observation): Promise<EtcdObse
     cluster,
     ...(before === undefined ? {} : { before }),
     silent: unreachableIn(observation),
+    forDiagnosis: true,
   };
-  const options = { ...labelled(`Observe etcd on ${cluster}`), scheduleToCloseTimeout: '60s' as const };
+  const options = {
+    ...labelled(`Observe etcd on ${cluster}`),
+    scheduleToCloseTimeout: Math.min(60_000, leftMs),
+  };
   try {
     return await clusterActivities(cluster).etcd.observeEtcd.executeWithOptions(options, [input]);
   } catch (error) {

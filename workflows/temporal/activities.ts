@@ -75,10 +75,10 @@ export function readPolicyOf(cluster: string, timeouts: ActivityOptions = {}) {
 }
 
 /** Reads only as much as a diagnosis needs, and gives up after a minute. */
-export function observeBriefly(cluster: string, summary: string) {
+export function observeBriefly(cluster: string, summary: string, withinMs?: number) {
   return clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
     { ...labelled(summary), scheduleToCloseTimeout: '60s' },
-    [{ cluster, briefIfWell: true }],
+    [{ cluster, briefIfWell: true, ...(withinMs !== undefined && { withinMs }) }],
   );
 }
 

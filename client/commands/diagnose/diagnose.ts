@@ -19,9 +19,15 @@ export const declareDiagnose: Declare = (parent) => {
       '<cluster>',
       'Cluster name from the inventory, or path to a must-gather (a directory or an archive)',
     )
-    .addOption(durationOption('--timeout <duration>', 'Maximum time to wait', `${DIAGNOSIS_MINUTES}m`))
+    .addOption(
+      durationOption(
+        '--timeout <duration>',
+        'Show a partial result after this time',
+        `${DIAGNOSIS_MINUTES}m`,
+      ),
+    )
     .examples(
-      ['cpr diagnose prod-eu-1', 'Diagnose a cluster (takes seconds; exits with 3 if there is a fault)'],
+      ['cpr diagnose prod-eu-1', 'Diagnose a cluster (takes seconds; exits with 3 unless it is healthy)'],
       ['cpr diagnose prod-eu-1 -o wide', 'Include the evidence and its sources'],
       ['cpr diagnose prod-eu-1 -o json', 'Print the diagnosis as JSON'],
       ['cpr diagnose ./must-gather.tar.gz', 'Diagnose the cluster state captured in a must-gather'],

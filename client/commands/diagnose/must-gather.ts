@@ -1,3 +1,4 @@
+import { verdictOf } from '../../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { sentenceCase, sizeOf } from '../../../domain/text.ts';
 import { type Gap, gapsIn } from '../../../must-gather/gaps.ts';
@@ -37,10 +38,12 @@ export async function diagnoseMustGather(context: Context, path: string): Promis
   );
   const { observation, open, etcd, damage, bytes } = gathered;
   const findings = diagnose(observation, open, etcd);
+  const verdict = verdictOf(observation, findings);
   return {
     cluster: observation.cluster,
     at: observation.at,
-    healthy: damage.length === 0 && findings.every(({ severity }) => severity === 'info'),
+    ...verdict,
+    ...(verdict.healthy && damage.length > 0 && { healthy: false, verdict: 'inconclusive' }),
     findings,
     cost: { apiCalls: 0, bytes, milliseconds: Math.max(1, io.now() - since) },
     mustGather: { path, damage, notKnown: gapsIn(gathered, findings) },

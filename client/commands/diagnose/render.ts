@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { timedOut } from '../../../domain/cluster/timed-out.ts';
 import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
@@ -10,10 +11,12 @@ import { pausedLine } from '../../render/pause.ts';
 import { joinNonEmpty, oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
 import { withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
+import { renderChecks } from './render-checks.ts';
+import { renderErrors } from './render-errors.ts';
 import { renderEvidence } from './render-evidence.ts';
 
 /** For a must-gather, `cluster` is the path. */
-type DisplayedResult = HealthCheckResult & { mustGather?: unknown };
+type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } };
 
 /** Shows the primary cause, its effects and the fix; with `wide`, also the evidence. */
 export function renderHealth(diagnosis: DisplayedResult, view: View): string {
@@ -29,6 +32,14 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     first ? renderFix(result, first, view) : '',
     renderOthers(result, others, view.style),
     notes.map((note) => labeled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
+    renderChecks(result, view),
+    labeled(
+      'Partial',
+      result.cost.cutShort === timedOut
+        ? 'The diagnosis timed out. Run it again with a longer --timeout.'
+        : '',
+      view.style,
+    ),
     result.paused ? renderPaused(result, result.paused, view) : '',
     view.wide ? renderEvidence(result, view) : '',
   ];
@@ -41,15 +52,12 @@ function inLocalTime(finding: Finding, { now }: View): Finding {
 }
 
 /** Right-aligns the duration of the diagnosis if there is room. */
-function renderHeadline(
-  { cluster, healthy, cost, mustGather }: DisplayedResult,
-  first: Finding | undefined,
-  style: Style,
-) {
+function renderHeadline(result: DisplayedResult, first: Finding | undefined, style: Style) {
+  const { cluster, healthy, cost, mustGather } = result;
   // No worker was available, or the cluster is not in the worker's inventory.
   if (cost.milliseconds === 0) return style.bold(style.red(`${cluster} could not be inspected`));
   const name = oneLine(mustGather ? basename(cluster) : cluster);
-  const summary = oneLine(first ? headlineOf(first) : stateOf(healthy, mustGather !== undefined));
+  const summary = oneLine(first ? headlineOf(first) : stateOf(result));
   const line = `${name}: ${summary}`;
   // After a long name, start a new line instead of splitting the summary.
   const headline = line.length <= PAGE_WIDTH ? line : `${name}:\n${wrap(summary, '  ')}`;
@@ -60,9 +68,12 @@ function renderHeadline(
 }
 
 /** The headline when there are no findings. A must-gather may be incomplete or damaged. */
-function stateOf(healthy: boolean, isMustGather: boolean): string {
-  if (isMustGather) return healthy ? 'no faults found' : 'damaged; no faults found in the readable part';
-  return healthy ? 'healthy' : 'not healthy';
+function stateOf({ healthy, verdict, checks = [], mustGather }: DisplayedResult): string {
+  const isPartial = checks.filter(({ status }) => status === 'pass').length < checks.length / 4;
+  if (healthy && mustGather) return `no faults found${isPartial ? ', but few checks could run' : ''}`;
+  if (healthy) return 'healthy';
+  if (mustGather && mustGather.damage.length > 0) return 'damaged; no faults found in the readable part';
+  return verdict === 'inconclusive' ? 'inconclusive: too little evidence' : 'not healthy';
 }
 
 function renderCause(first: Finding, { findings }: HealthCheckResult, style: Style): string {
@@ -70,6 +81,11 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
   const elsewhere = findings.filter((one) => isCausedBy(one, first));
   return joinNonEmpty([
     labeled('Cause', sentence, style),
+    renderErrors(
+      [first, ...elsewhere].find(({ errors }) => errors),
+      2,
+      style,
+    ),
     labeled('Effects', joinAsSentence([...consequences, ...headlinesOf(elsewhere)], '; '), style),
     labeled('Ruled out', joinAsSentence(working, ', '), style),
   ]);
@@ -99,6 +115,12 @@ function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }
           style,
           [commandFor(result, first)],
         ),
+    labeled(
+      'Next',
+      first.commands ? `${first.commandsOn ? `On ${first.commandsOn}, run` : 'Run'}:` : '',
+      style,
+      first.commands,
+    ),
     recovery
       ? labeled('Recovery', withLocalTimes(recovery.sentence, now), style, [`cpr status ${cluster}`])
       : '',
@@ -123,8 +145,11 @@ function renderOthers(result: DisplayedResult, others: Finding[], style: Style):
   );
   return [...byCommand]
     .map(([command, findings]) =>
-      labeled('Also', `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [
-        command,
+      joinNonEmpty([
+        labeled('Also', `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [
+          command,
+        ]),
+        renderErrors(findings[0], 1, style),
       ]),
     )
     .join('\n');

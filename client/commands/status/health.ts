@@ -28,6 +28,7 @@ export function healthOf(status: ClusterStatus, now: number): Health {
   if (recovered) return unknown(recovered);
   if (now - Date.parse(look.at) > Math.max(STALE_AFTER_MS, MISSED_CHECKS * (schedule?.everyMs ?? 0)))
     return unknown(found === '' ? 'last seen healthy' : `last seen: ${found}`);
+  if (look.verdict === 'inconclusive') return unknown('inconclusive: too few checks could run');
   const { since } = look;
   return { health: severityOf(look), headline: found, ...(since === undefined ? {} : { since }) };
 }

@@ -1,13 +1,21 @@
-import { isReached } from '../../cluster/kubelet/classification/classify.ts';
+import type { MasterObservation } from '../../cluster/observation.ts';
 import { isTokenExpired } from '../../cluster/own-token.ts';
-import { factOf, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, factOf, isUnauthorized, valueOf } from '../../cluster/reading.ts';
 import { isApiServerStarting } from '../../cluster/starting.ts';
-import { checkSigner } from '../../run/preflight/masters.ts';
-import { type FindingDefinition, startupSeverity } from '../definition.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  type Occurrence,
+  onEachMaster,
+  startupSeverity,
+} from '../definition.ts';
 import { apiServerFacts, unhealthy } from '../health.ts';
-import { etcdOutages, kubeletOutages, restarts } from '../possible-causes.ts';
+import { commandsFor, loggedRecently, ownErrorsOf } from '../own-errors.ts';
+import { etcdOutages, hostFaults, kubeletOutages, restarts, runtimeOutages } from '../possible-causes.ts';
+import { failedContainerOf, isCrashLooping } from '../programs.ts';
+import { isKubeletCrashLooping } from './units.ts';
 
-/** Findings about the API, the API servers and the certificate signer. */
+/** Findings about the API and the API servers. */
 export const apiFindings = {
   ApiServerUnhealthy: {
     headline: ['the API server on NODE is not ready', 'the API server on NODE is not responding yet'],
@@ -18,30 +26,28 @@ export const apiFindings = {
       'EtcdMemberDataLost',
       'EtcdMemberDataCorrupt',
       'EtcdMemberCertificateBroken',
+      'ConnectionFailing',
       ...kubeletOutages,
-      'ContainerRuntimeHung',
+      ...runtimeOutages,
+      ...hostFaults,
+      'ControlPlaneCertificateInvalid',
       'NodeNotReady',
     ],
+    program: 'kube-apiserver',
     find: unhealthy('apiServer', 'the API server', (master, context) =>
-      isApiServerStarting(master, context.observation) ? startupSeverity(context) : 'critical',
+      isApiServerStarting(master, context.observation) &&
+      !isCrashLooping(failedContainerOf(master, 'kube-apiserver'))
+        ? startupSeverity(context)
+        : 'critical',
     ),
   },
 
-  /** The worker cannot determine whether anything is wrong inside the cluster. */
-  ClusterUnreachable: {
-    headline: 'the entire cluster is unreachable',
-    find: ({ observation: { api, cluster, masters, origin } }) => {
-      if (api.known || origin === 'must-gather' || masters.length === 0 || masters.some(isReached))
-        return undefined;
-      return {
-        severity: 'critical',
-        sentence: `The API of ${cluster} and all of its masters are unreachable: the network from the cpr worker is down, the masters are powered off, or their addresses differ from the inventory`,
-        evidence: [
-          factOf(api, 'API', () => ''),
-          ...masters.map(({ name, address, kubelet }) => factOf(kubelet, `${name} at ${address}`, () => '')),
-        ],
-      };
-    },
+  /** `/readyz` is exempt from authentication and from API Priority and Fairness. */
+  ApiRequestsFailing: {
+    headline: 'the API server on NODE is ready, but fails requests',
+    causedBy: [...etcdOutages, ...restarts, 'ClockSkew', 'ControlPlaneCertificateInvalid'],
+    program: 'kube-apiserver',
+    find: (context) => [...failedLocalReads(context), ...rejectedReads(context)],
   },
 
   ApiUnreachable: {
@@ -52,6 +58,14 @@ export const apiFindings = {
       const isRefused =
         !api.known && api.cause === 'ApiForbidden' && ownToken && isTokenExpired(ownToken, at);
       if (api.known || isRefused) return undefined;
+      if (isUnauthorized(api))
+        return {
+          severity: 'critical',
+          headline: "the API rejects cpr's credential",
+          sentence: `The API of ${cluster} responds, but does not authenticate cpr: ${api.why}`,
+          evidence: [factOf(api, 'API', () => '')],
+          errors: authenticationErrors(masters),
+        };
       return {
         severity: 'critical',
         sentence: `The API of ${cluster} is unreachable, both at its endpoint and through the masters: ${api.why}`,
@@ -60,52 +74,75 @@ export const apiFindings = {
     },
   },
 
-  ApiEndpointDown: {
-    headline: 'the API endpoint is down, but the masters respond',
-    find: ({ observation: { api, cluster, masters } }) => {
-      if (!api.known || api.value.through === undefined) return undefined;
-      const { server, through } = api.value;
-      return {
-        severity: 'critical',
-        sentence: `The API endpoint of ${cluster} is unreachable, but the API server on ${through.master} responds and was used for this diagnosis`,
-        evidence: [{ fact: `${server}: ${through.because}`, source: api.source }, ...apiServerFacts(masters)],
-      };
-    },
-  },
-
-  /** No kubelet has a fault of its own, so a shared dependency has failed. */
   NodesLostTogether: {
     headline: 'all masters stopped reporting at the same time',
-    causedBy: [...etcdOutages, 'EtcdOutOfSpace', 'WritesRefused', 'ApiEndpointDown'],
-    find: ({ masters }) => {
-      const times = masters.map(({ master, kubelet }) => {
+    causedBy: [...etcdOutages, 'EtcdOutOfSpace', 'WritesRefused', 'ApiEndpointDown', 'AdmissionFailing'],
+    find: ({ masters, observation }) => {
+      const times = masters.map((observed) => {
+        const { master, kubelet } = observed;
         const node = valueOf(master.node);
-        const isExplained = kubelet.standing !== 'ailing' || kubelet.fault !== undefined;
+        const isExplained =
+          kubelet.standing !== 'ailing' || kubelet.fault !== undefined || isKubeletCrashLooping(observed);
         return node?.ready !== 'Unknown' || isExplained ? Number.NaN : Date.parse(node.readySince ?? '');
       });
       // Kubelets renew their Leases up to 10 s apart.
       if (times.length < 2 || !(Math.max(...times) - Math.min(...times) <= 30_000)) return undefined;
       return {
         severity: 'critical',
-        sentence: `no master has reported since ${new Date(Math.min(...times)).toISOString()}. All stopped within seconds of each other, so the API or etcd has failed, not the kubelets`,
+        sentence: `no master has reported since ${new Date(Math.min(...times)).toISOString()}. All stopped within seconds of each other, which points to something that they share, such as the API, etcd or a credential`,
+        errors: ownErrorsOf(masters[0]!.master, 'kubelet', observation),
+        commands: commandsFor(masters[0]!.master, 'kubelet'),
+        commandsOn: masters[0]!.master.name,
         evidence: masters.map(({ master: { name, node } }) =>
           factOf(node, `Node ${name}`, ({ ready, readySince }) => `Ready=${ready} since ${readySince}`),
         ),
       };
     },
   },
-
-  SignerDown: {
-    headline: ['the certificate signer is down', 'the certificate signer may be down'],
-    causedBy: [...etcdOutages, 'EtcdOutOfSpace', 'WritesRefused'],
-    find: ({ observation }) => {
-      // An unreachable API is a separate finding. A must-gather does not include the Lease.
-      const canCheck =
-        observation.api.known && (observation.signer.known || observation.origin === undefined);
-      const failure = canCheck ? checkSigner({ observation }) : undefined;
-      if (!failure) return undefined;
-      const { because: sentence, evidence } = failure;
-      return { severity: observation.signer.known ? 'critical' : 'warning', sentence, evidence };
-    },
-  },
 } satisfies Record<string, FindingDefinition>;
+
+const failedLocalReads = onEachMaster(({ master, kubelet }, { observation }) => {
+  const read = valueOf(master.host)?.localRead;
+  const hasCredentialFault = kubelet.standing === 'lost' || kubelet.standing === 'latent';
+  if (!read || read.healthy || hasCredentialFault || !valueOf(master.apiServer)?.healthy) return undefined;
+  return {
+    severity: 'critical',
+    sentence: `the API server on ${master.name} passes /readyz, but a request with the kubelet's certificate fails`,
+    evidence: [],
+    errors: [
+      { fact: `GET nodes/${master.name}: ${read.detail}`, source: master.host?.source ?? '' },
+      ...ownErrorsOf(master, 'kube-apiserver', observation),
+    ],
+  };
+});
+
+/** The load balancer spreads cpr's requests over the API servers, so their responses show when they disagree. */
+function rejectedReads({ observation }: DiagnosisContext): Occurrence[] {
+  const { api, masters, signer, workers, waitingRequests, platform, functions } = observation;
+  const ofMasters = masters.flatMap(({ node, mirrorPods, podLogs }) => [node, mirrorPods, podLogs]);
+  const readings = [
+    signer,
+    workers,
+    waitingRequests,
+    ...ofMasters,
+    ...Object.values(platform),
+    ...Object.values(functions ?? {}),
+  ];
+  const rejected = readings.filter(isUnauthorized);
+  if (!api.known || rejected.length === 0) return [];
+  return [
+    {
+      severity: 'critical',
+      headline: 'some API servers reject a credential that others accept',
+      sentence:
+        "the API accepted cpr's credential for some requests, and rejected it for others with 401 Unauthorized",
+      evidence: rejected.slice(0, 5).map(({ why, source }) => ({ fact: why, source })),
+      errors: authenticationErrors(masters),
+      commands: commandsFor(undefined, 'kube-apiserver'),
+    },
+  ];
+}
+
+function authenticationErrors(masters: MasterObservation[]): Evidence[] {
+  return masters.flatMap((master) => loggedRecently(master, /Unable to authenticate the request/));
+}

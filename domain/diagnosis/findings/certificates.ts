@@ -5,6 +5,7 @@ import {
   type DiagnosisContext,
   type FindingDefinition,
   type ObservedMaster,
+  type Occurrence,
   onEachMaster,
   waitsForApproval,
 } from '../definition.ts';
@@ -14,7 +15,12 @@ export const certificateFindings = {
   /** A running kubelet rotates its certificate early, so several long-expired certificates imply a shutdown. */
   ClusterWasOff: {
     headline: 'certificates expired while the cluster was shut down',
-    find: ({ masters, observation: { cluster } }) => {
+    find: (context) => {
+      const {
+        masters,
+        observation: { cluster, origin },
+      } = context;
+      if (origin === 'must-gather') return shutdownInArchive(context);
       const expired = masters.flatMap((observed) => {
         const days = daysSinceExpiry(observed);
         return days === undefined ? [] : [{ ...observed, days }];
@@ -90,6 +96,27 @@ export const certificateFindings = {
 } satisfies Record<string, FindingDefinition>;
 
 const hourMs = 3_600_000;
+
+/** An archive has no certificates, but shows kubelets that have not reported for days and now request new ones. */
+function shutdownInArchive({
+  masters,
+  observation: { at, cluster },
+}: DiagnosisContext): Occurrence | undefined {
+  const silent = masters.filter(waitsForApproval).flatMap(({ master: { name, node } }) => {
+    const days = Math.floor((Date.parse(at) - Date.parse(valueOf(node)?.heartbeatAt ?? at)) / (24 * hourMs));
+    return days >= 1 ? { name, node, days } : [];
+  });
+  if (silent.length === 0 || silent.length < masters.length / 2) return undefined;
+  const days = Math.min(...silent.map((one) => one.days));
+  return {
+    severity: 'critical',
+    sentence: `the kubelets on ${listOf(silent.map(({ name }) => name))} last reported ${days === 1 ? 'a day' : `${days} days`} ago, and their CSRs for new client certificates are waiting for approval`,
+    evidence: silent.map(({ name, node }) =>
+      factOf(node, `Node ${name}`, ({ heartbeatAt }) => `last heartbeat ${heartbeatAt}`),
+    ),
+    remedy: { runbook: 'NodeCertificates', target: cluster },
+  };
+}
 
 /** Full days since the client certificate expired, by the node's clock. Undefined if less than one. */
 function daysSinceExpiry({ master }: ObservedMaster): number | undefined {

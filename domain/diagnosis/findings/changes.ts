@@ -1,10 +1,12 @@
 import { conditionsMentioning } from '../../cluster/kubelet/classification/consequences.ts';
 import type { PlatformView, StaticPodOperator } from '../../cluster/platform-view.ts';
+import { components } from '../../cluster/programs.ts';
 import { existing, factOf, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
+  isUpdateStuck,
   isUpdating,
   isWithinMinutes,
   type ObservedMaster,
@@ -13,6 +15,7 @@ import {
   updaterTimeoutMinutes,
 } from '../definition.ts';
 import { operatorNames } from '../impact.ts';
+import { failedContainerOf, hasOwnCrash } from '../programs.ts';
 
 /** Changes that OpenShift is currently making. These are `info` findings that explain their own side effects. */
 export const changeFindings = {
@@ -21,7 +24,7 @@ export const changeFindings = {
     find: (context) => {
       const { version } = context.observation.platform;
       const seen = existing(version);
-      if (!seen || !version || !isUpdating(context)) return undefined;
+      if (!seen || !version || !isUpdating(context) || isUpdateStuck(context)) return undefined;
       return {
         severity: 'info',
         headline: `OpenShift is updating to ${seen.version}`,
@@ -50,7 +53,9 @@ export const changeFindings = {
 } satisfies Record<string, FindingDefinition>;
 
 function rollOut(matches: (operator: StaticPodOperator) => boolean): FindingDefinition['find'] {
-  return onEachMaster(({ master: { name }, kubelet }, { observation: { platform, at } }) => {
+  return onEachMaster(({ master, kubelet }, { observation: { platform, at } }) => {
+    const { name } = master;
+    if (components.some((component) => hasOwnCrash(failedContainerOf(master, component)))) return undefined;
     // Without a working kubelet, the rollout on this node is stalled.
     if (['lost', 'stopped'].includes(kubelet.standing) || kubelet.fault) return undefined;
     const working = (existing(platform.operators) ?? []).filter(

@@ -4,6 +4,7 @@ import { valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';
+import { ownErrorsOf } from '../own-errors.ts';
 import {
   alarmsOf,
   breaksQuorum,
@@ -126,6 +127,11 @@ export const etcdClusterFindings = {
           ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
           ...dataFaultEvidence(down),
         ],
+        errors: observation.masters.flatMap((master) =>
+          down.some(({ name }) => name === master.name)
+            ? ownErrorsOf(master, 'etcd', observation).slice(0, 1)
+            : [],
+        ),
         remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
         repairFirst: true,
         working: healthyComponents(observation, 'etcd'),
@@ -136,7 +142,7 @@ export const etcdClusterFindings = {
   /** Members run but cannot elect a leader, due to the network or a disk. A normal election takes about a second. */
   EtcdNoLeader: {
     headline: 'etcd has no leader',
-    causedBy: ['EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdDiskSlow'],
+    causedBy: ['EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdDiskSlow', 'ConnectionFailing'],
     find: ({ members, observation }) => {
       const leaderless = members.filter(lacksLeader);
       if (leaderless.length < quorumOf(members.length) || members.some(canRead)) return undefined;

@@ -1,9 +1,11 @@
 import type { Cause, FaultKind } from '../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../cluster/etcd/assessment/member-state.ts';
 import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
-import type { DiagnosisContext, FindingDefinition, Occurrence } from '../definition.ts';
+import type { EtcdMember } from '../../cluster/etcd/member.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { type DiagnosisContext, type FindingDefinition, isUpdating, type Occurrence } from '../definition.ts';
 import { unhealthy } from '../health.ts';
-import { kubeletOutages } from '../possible-causes.ts';
+import { hostFaults, kubeletOutages, runtimeOutages } from '../possible-causes.ts';
 import { dataFaultOf, quorumLoss } from './members.ts';
 
 /** Faults of a single etcd member. If the detailed observation finds the cause, the finding reports that cause. */
@@ -22,6 +24,7 @@ export const etcdMemberFindings = {
     headline: ['etcd on NODE is unhealthy', 'etcd on NODE could not be checked'],
     causedBy: [
       'EtcdOutOfSpace',
+      'EtcdDataInconsistent',
       'EtcdNoLeader',
       'EtcdDiskSlow',
       'EtcdAddressesUnreached',
@@ -29,9 +32,12 @@ export const etcdMemberFindings = {
       'EtcdRollOut',
       'NodeUnreachable',
       ...kubeletOutages,
-      'ContainerRuntimeHung',
+      ...runtimeOutages,
+      ...hostFaults,
+      'ConnectionFailing',
       'NodeNotReady',
     ],
+    program: 'etcd',
     find: (context) => {
       // EtcdQuorumLost already lists all affected members.
       if (quorumLoss(context)) return [];
@@ -43,7 +49,40 @@ export const etcdMemberFindings = {
       return [...memberFault(context, ['transient', 'host', 'unexplained', 'unseen']), ...others];
     },
   },
+
+  /** Typically left behind when a master is replaced. */
+  EtcdMemberWithoutNode: {
+    headline: 'an etcd member has no Node',
+    find: (context) => {
+      const listing = context.members.find(({ view }) => view?.members.known);
+      const list = listing?.view?.members;
+      if (!listing || !list?.known) return undefined;
+      const voters = list.value.filter(({ learner }) => !learner).length;
+      const orphans = list.value.filter((member) => hasNoNode(member, context));
+      const left = toleranceOf(voters, voters - orphans.filter(({ learner }) => !learner).length);
+      return orphans.map(({ id, name, peerUrls }) => ({
+        severity: 'warning',
+        sentence: `the etcd member ${name || id} at ${peerUrls.join(', ')} belongs to no Node. If its machine is gone for good, remove the member`,
+        evidence: [
+          { fact: `member ${id}, name "${name}", peer URLs ${peerUrls.join(', ')}`, source: list.source },
+        ],
+        consequences: left === 0 ? ['it counts toward quorum, so one more failure causes an outage'] : [],
+        commands: ['sudo crictl ps --name etcd', 'sudo crictl exec <container> etcdctl member list'],
+        commandsOn: listing.name,
+      }));
+    },
+  },
 } satisfies Record<string, FindingDefinition>;
+
+/** Certain only if every master's own member has identified itself, because names can be empty or reused. */
+function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean {
+  const { members, observation } = context;
+  const ids = members.map(({ view }) => valueOf(view?.self)?.memberId);
+  if (ids.includes(id) || (name === 'etcd-bootstrap' && isUpdating(context))) return false;
+  const others = valueOf(observation.workers);
+  if (!others || [...members, ...others].some((node) => node.name === name)) return false;
+  return !ids.includes(undefined);
+}
 
 const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
@@ -51,7 +90,7 @@ function repairableFault(cause: FaultKind, headline: string): FindingDefinition 
   const find = (context: DiagnosisContext) =>
     context.etcd ? memberFault(context, [cause], 'EtcdRecovery') : dataFaults(context, cause);
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
-  return { headline, causedBy: ['EtcdSplit'], find };
+  return { headline, causedBy: ['EtcdSplit'], program: 'etcd', find };
 }
 
 /** Without the operator, members cannot be mapped to masters, but each master's files still show data faults. */

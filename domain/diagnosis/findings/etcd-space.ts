@@ -2,9 +2,12 @@ import type { MemberStatus } from '../../cluster/etcd/member.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { type Evidence, existing, factOf, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
-import type { DiagnosisContext, FindingDefinition, ObservedMaster } from '../definition.ts';
+import type { DiagnosisContext, FindingDefinition, ObservedMaster, Occurrence } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';
+import { loggedFact, ownErrorsOf } from '../own-errors.ts';
 import { etcdOutages } from '../possible-causes.ts';
+import { persistentErrorsOf } from '../programs.ts';
+import { alertFacts, diskAlerts } from './archive.ts';
 import { alarmsOf, sizeFacts } from './members.ts';
 
 export const etcdSpaceFindings = {
@@ -32,7 +35,7 @@ export const etcdSpaceFindings = {
   WritesRefused: {
     headline: 'the control plane rejects writes',
     // Without quorum, the API server keeps serving reads from its cache.
-    causedBy: etcdOutages,
+    causedBy: [...etcdOutages, 'EtcdDataInconsistent', 'AdmissionFailing'],
     find: (context) => {
       const { api, signer } = context.observation;
       if (alarmsOf(context, 'NOSPACE').length > 0) return undefined;
@@ -41,7 +44,10 @@ export const etcdSpaceFindings = {
       const areAlarmsKnown = context.members.some(({ view }) => view?.alarms.known);
       return {
         severity: 'critical',
-        sentence: `the API serves reads, but no kubelet or controller can renew its Lease. This happens when etcd is out of space${areAlarmsKnown ? ', although etcd has not raised the alarm' : ', but the etcd alarms could not be read'}`,
+        sentence: `the API serves reads, but no kubelet or controller can renew its Lease${areAlarmsKnown ? '' : '. etcd may be out of space: its alarms could not be read'}`,
+        errors: context.masters.flatMap(({ master }) =>
+          ownErrorsOf(master, 'kubelet', context.observation).slice(0, 1),
+        ),
         evidence: [
           ...context.masters.map(({ master: { name, node } }) =>
             factOf(
@@ -62,7 +68,7 @@ export const etcdSpaceFindings = {
     headline: 'the etcd disk is too slow',
     find: (context) => {
       const reported = slowDisk(context);
-      if (!reported) return undefined;
+      if (!reported) return slowDiskInLogs(context);
       const [, seconds] = /fsync duration value: ([\d.]+)/.exec(reported.fact) ?? [];
       const took = seconds === undefined ? '' : `: one write takes ${Number(seconds).toFixed(1)} s`;
       return {
@@ -128,4 +134,25 @@ function slowDisk({ observation, etcd }: DiagnosisContext): Evidence | undefined
     ({ type, status }) => slowDiskPattern.test(type) && status === 'True',
   );
   return reported && { fact: `${reported.type}: ${reported.message}`, source: operator.source };
+}
+
+/** The operator reports a slow disk only after it has caused leader elections. */
+function slowDiskInLogs({ observation }: DiagnosisContext): Occurrence | undefined {
+  const slow = observation.masters.flatMap((master) =>
+    persistentErrorsOf(master, 'slowDisk').map((error) => ({ master, error })),
+  );
+  const errors = [
+    ...slow.map(({ master, error }) => loggedFact(master, error)),
+    ...alertFacts(observation, ({ name }) => diskAlerts.test(name)),
+  ];
+  if (errors.length === 0) return undefined;
+  const nodes = slow.map(({ master }) => master.name);
+  return {
+    severity: 'warning',
+    ...(nodes.length === 1 && { node: nodes[0]! }),
+    sentence: `the disk writes of etcd ${nodes.length === 0 ? 'are slow' : `on ${listOf(nodes)} keep taking more than a second`} (10 ms is healthy)`,
+    evidence: [],
+    errors,
+    commands: ['iostat -x 1 5', 'findmnt -T /var/lib/etcd'],
+  };
 }

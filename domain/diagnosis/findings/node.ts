@@ -1,9 +1,7 @@
+import { isAboutConnection } from '../../cluster/error-classes.ts';
 import { isMachineStale } from '../../cluster/etcd/machines.ts';
 import type { Classification } from '../../cluster/kubelet/classification/classes.ts';
-import { isReached } from '../../cluster/kubelet/classification/classify.ts';
 import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
-import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
-import { observedOnApiClock } from '../../cluster/kubelet/kubelet-csrs.ts';
 import { missingMirrorPods } from '../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { existing, factOf, valueOf } from '../../cluster/reading.ts';
@@ -17,32 +15,15 @@ import {
   startupSeverity,
 } from '../definition.ts';
 import { healthyComponents, impactSummary } from '../impact.ts';
-import { apiOutages, restarts } from '../possible-causes.ts';
+import { loggedBy, loggedRecently } from '../own-errors.ts';
+import { apiOutages, deeperFaults, hostFaults, runtimeOutages } from '../possible-causes.ts';
+import { isKubeletCrashLooping } from './units.ts';
 
-/** Findings about each master's reachability, kubelet and Node status. One kubelet fault yields one finding. */
+/** Findings about each master's kubelet and Node status. One kubelet fault yields one finding. */
 export const nodeFindings = {
-  NodeUnreachable: {
-    headline: ['NODE is down or unreachable', 'NODE cannot be inspected over SSH'],
-    causedBy: ['ClusterUnreachable', 'MastersMoved', 'EtcdMemberAddressChanged', 'MasterUpdating'],
-    find: onEachMaster(({ master, kubelet: { sentence, evidence } }, { observation }) => {
-      // A must-gather never includes a node inspection.
-      if (master.kubelet.known || observation.origin === 'must-gather') return undefined;
-      if (isReady(master) && !isLeaseStale(master, observation))
-        return { severity: 'warning', sentence, evidence };
-      const headline = `${master.name} is not Ready and cannot be inspected`;
-      return {
-        severity: 'critical',
-        ...(isReached(master) ? { headline } : {}),
-        sentence,
-        evidence,
-        ...impactSummary(master, observation),
-      };
-    }),
-  },
-
   KubeletStopped: {
     headline: "NODE's kubelet is stopped",
-    causedBy: ['MasterUpdating'],
+    causedBy: ['MasterUpdating', 'ContainerRuntimeFailing', 'KubeletCrashLooping'],
     find: needsRestart(({ standing }) => standing === 'stopped'),
   },
 
@@ -53,6 +34,7 @@ export const nodeFindings = {
 
   ContainerRuntimeHung: {
     headline: 'the container runtime on NODE is unresponsive',
+    causedBy: ['ContainerRuntimeFailing'],
     find: needsRestart(({ fault }) => fault === 'runtime-hung'),
   },
 
@@ -60,16 +42,33 @@ export const nodeFindings = {
   KubeletCutOff: {
     headline: "NODE's kubelet cannot reach the API",
     causedBy: [...apiOutages, 'MasterUpdating'],
+    program: 'kubelet',
     find: onEachMaster((observed, { observation }) => {
-      if (observed.kubelet.fault !== 'cut-off') return undefined;
+      if (!isCutOff(observed)) return undefined;
       // The node's network may be down, so do not list it as healthy.
       return { ...kubeletOutage(observed, observation), working: healthyComponents(observation) };
     }),
   },
 
+  /** A kubelet registers its Node only at startup, and may not set role labels. */
+  NodeDeleted: {
+    headline: 'the Node NODE has been deleted',
+    find: onEachMaster(({ master }) => {
+      if (!isDeleted(master)) return undefined;
+      const { name, node } = master;
+      return {
+        severity: 'critical',
+        sentence: `the Node ${name} does not exist, although its machine is running. Restarting the kubelet registers it again, but without its role labels, which you must then restore`,
+        evidence: [factOf(node, `Node ${name}`, () => '')],
+        commands: ['sudo systemctl restart kubelet'],
+      };
+    }),
+  },
+
   NodeNotReady: {
     headline: ['NODE is not Ready', 'NODE appears Ready but may not be'],
-    causedBy: [...apiOutages, 'MasterUpdating'],
+    causedBy: [...apiOutages, 'MasterUpdating', ...hostFaults, 'ClockSkew', ...runtimeOutages],
+    program: 'kubelet',
     find: (context) => {
       const reported = notReadyByOperators(context);
       const unread = unreadNodes(context).filter(({ node }) => !reported.some((one) => one.node === node));
@@ -97,12 +96,20 @@ export const nodeFindings = {
 
   MirrorPodMissing: {
     headline: 'static pods of NODE are missing from the API',
-    causedBy: [...apiOutages, ...restarts],
+    causedBy: deeperFaults,
+    program: 'kubelet',
     find: onEachMaster(({ master, kubelet }) => {
       if (kubelet.standing !== 'ailing' || !lacksOnlyPods(master)) return undefined;
       const [first, ...more] = missingMirrorPods(master);
       const sentence = `the kubelet on ${master.name} is working, but ${first}${more.length === 0 ? '' : `, and ${more.length} more with the same problem`}`;
-      return { severity: 'warning', sentence, evidence: kubelet.evidence };
+      // The kubelet retries only about once a minute.
+      const errors = loggedRecently(master, /mirror pod/);
+      return {
+        severity: 'warning',
+        sentence,
+        evidence: kubelet.evidence,
+        ...(errors.length > 0 && { errors }),
+      };
     }),
   },
 } satisfies Record<string, FindingDefinition>;
@@ -120,9 +127,13 @@ function kubeletOutage({ master, kubelet }: ObservedMaster, observation: Observa
   return { severity: 'critical', sentence, evidence, ...impactSummary(master, observation) };
 }
 
-const notReady = onEachMaster(({ master, kubelet }, context) => {
-  if (kubelet.standing !== 'ailing' || kubelet.fault || lacksOnlyPods(master)) return undefined;
-  const { sentence, evidence } = kubelet;
+const notReady = onEachMaster((observed, context) => {
+  const { master, kubelet } = observed;
+  if (kubelet.standing !== 'ailing' || hasSpecificFinding(observed)) return undefined;
+  const { evidence } = kubelet;
+  const sentence = kubelet.fault
+    ? `the kubelet on ${master.name} is not renewing its Lease`
+    : kubelet.sentence;
   const message = notReadyMessage(master);
   if (message === undefined)
     return { severity: isReady(master) ? 'warning' : 'critical', sentence, evidence };
@@ -133,12 +144,38 @@ const notReady = onEachMaster(({ master, kubelet }, context) => {
     ...(isStarting ? { headline: `${master.name} is not Ready yet` } : {}),
     sentence: `the Node ${master.name} is not Ready: ${message}`,
     evidence,
+    // The message is the kubelet's error.
+    errors: [],
+    ...(message.startsWith('container runtime network not ready') && { doesNotExplain: onHostNetwork }),
   };
 });
 
+/** Static pods do not use the network plugin. */
+const onHostNetwork = ['EtcdMemberUnhealthy', 'ApiServerUnhealthy', 'StaticPodFailing'];
+
+function hasSpecificFinding(observed: ObservedMaster): boolean {
+  const { master, kubelet } = observed;
+  const hasFault = kubelet.fault === 'cut-off' ? isCutOff(observed) : kubelet.fault !== undefined;
+  return hasFault || isKubeletCrashLooping(observed) || lacksOnlyPods(master);
+}
+
+/** The classification counts errors over 15 minutes. If the node reaches the API, they must also be ongoing. */
+function isCutOff(observed: ObservedMaster): boolean {
+  const { master, kubelet } = observed;
+  if (kubelet.fault !== 'cut-off' || isKubeletCrashLooping(observed)) return false;
+  // An error that admission returns has come from the API server.
+  if (loggedBy(master, 'kubelet', ({ message }) => message.includes('webhook')).length > 0) return false;
+  if (!master.programs?.known || valueOf(master.kubelet)?.identity.accepted !== 'yes') return true;
+  return loggedBy(master, 'kubelet', ({ message }) => isAboutConnection(message)).length > 0;
+}
+
+function isDeleted({ name, node, kubelet }: MasterObservation): boolean {
+  return kubelet.known && !node.known && node.why.includes(`404 nodes "${name}" not found`);
+}
+
 /** An unreadable Node must not pass as Ready. An API outage is a separate finding; a must-gather may omit Nodes. */
-const unreadNodes = onEachMaster(({ master: { name, node } }, { observation: { api, origin } }) =>
-  node.known || !api.known || origin === 'must-gather'
+const unreadNodes = onEachMaster(({ master, master: { name, node } }, { observation: { api, origin } }) =>
+  node.known || isDeleted(master) || !api.known || origin === 'must-gather'
     ? undefined
     : {
         severity: 'warning',
@@ -174,13 +211,6 @@ function notReadyMessage({ node }: MasterObservation): string | undefined {
 
 function isReady({ node }: MasterObservation): boolean {
   return valueOf(node)?.ready === 'True';
-}
-
-/** A Node can stay Ready briefly after its Lease expires. */
-function isLeaseStale({ node }: MasterObservation, observation: Observation): boolean {
-  const renewedAt = valueOf(node)?.leaseRenewedAt;
-  if (renewedAt === undefined) return false;
-  return !isLeaseFresh(renewedAt, new Date(observedOnApiClock(observation)).toISOString());
 }
 
 function lacksOnlyPods(master: MasterObservation): boolean {

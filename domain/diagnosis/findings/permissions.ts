@@ -1,5 +1,5 @@
 import { isExpiringSoon, isTokenExpired } from '../../cluster/own-token.ts';
-import type { Reading } from '../../cluster/reading.ts';
+import { isUnauthorized, type Reading } from '../../cluster/reading.ts';
 import type { FindingDefinition } from '../definition.ts';
 
 /** Current or upcoming problems with cpr's own access. These are not cluster faults. */
@@ -27,21 +27,31 @@ export const permissionFindings = {
     find: ({ observation }) => {
       const { version, pools, hosts, clusterOperators } = observation.platform;
       const platformReadings = [version, pools, hosts, clusterOperators];
+      const { scheduler, unavailableApis, events } = observation.functions ?? {};
+      const healthReadings = [
+        scheduler,
+        unavailableApis,
+        events,
+        ...observation.masters.map(({ podLogs }) => podLogs),
+      ];
       const files = [
         ...(isForbidden(observation.workers) ? ['10-observe.yaml'] : []),
+        ...(healthReadings.some(isForbidden) ? ['11-observe-health.yaml'] : []),
         ...(platformReadings.some(isForbidden) ? ['15-observe-platform.yaml'] : []),
       ];
       // If the API is unreachable, reads fail regardless of RBAC.
       if (files.length === 0 || !observation.api.known) return undefined;
-      const evidence = [observation.workers, ...platformReadings].flatMap((reading) =>
+      const evidence = [observation.workers, ...healthReadings, ...platformReadings].flatMap((reading) =>
         isForbidden(reading) ? [{ fact: reading.why, source: reading.source }] : [],
       );
-      const sentence = `the RBAC roles for cpr in ${observation.cluster} lack some read permissions: apply deploy/rbac/${files.join(' and ')} again`;
+      const sentence = `the RBAC roles for cpr in ${observation.cluster} lack some read permissions: apply deploy/rbac/${files.join(' and ')}`;
       return { severity: 'info', sentence, evidence };
     },
   },
 } satisfies Record<string, FindingDefinition>;
 
 function isForbidden(reading: Reading<unknown> | undefined): reading is Reading<unknown> & { known: false } {
-  return reading !== undefined && !reading.known && reading.cause === 'ApiForbidden';
+  return (
+    reading !== undefined && !reading.known && reading.cause === 'ApiForbidden' && !isUnauthorized(reading)
+  );
 }

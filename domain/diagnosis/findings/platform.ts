@@ -1,17 +1,7 @@
-import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
-import type { ClusterOperator } from '../../cluster/platform-view.ts';
 import { existing, valueOf } from '../../cluster/reading.ts';
 import { shortListOf } from '../../text.ts';
-import {
-  type DiagnosisContext,
-  type FindingDefinition,
-  isUpdating,
-  isWithinMinutes,
-  type Occurrence,
-  updaterTimeoutMinutes,
-} from '../definition.ts';
+import { type FindingDefinition, isWithinMinutes } from '../definition.ts';
 import { apiOutages, nodeFaults } from '../possible-causes.ts';
-import { slowDiskPattern } from './etcd-space.ts';
 
 /** Faults outside the control plane, usually caused by a control plane fault. */
 export const platformFindings = {
@@ -32,29 +22,9 @@ export const platformFindings = {
         })),
   },
 
-  /** Quotes the operators. If another finding explains the degradation, this finding becomes its effect. */
-  OperatorDegraded: {
-    headline: 'OpenShift operators are degraded',
-    causedBy: [...apiOutages, ...nodeFaults, 'ConfigurationStuck'],
-    find: (context) => {
-      const { clusterOperators } = context.observation.platform;
-      const degraded = (existing(clusterOperators) ?? []).filter(
-        (operator) => (operator.degraded || !operator.available) && !isExpected(operator, context),
-      );
-      const blamed = new Set(degraded.flatMap(({ message }) => nodeIn(message, context) ?? []));
-      const [only] = blamed.size === 1 ? blamed : [];
-      const nodeOf = ({ name, message }: ClusterOperator) =>
-        nodeIn(message, context) ?? (perMasterOperators.includes(name) ? only : undefined);
-      return [...Map.groupBy(degraded, nodeOf)].map(([node, operators]) => {
-        const found = degradedFinding(operators, clusterOperators.source);
-        return node === undefined ? found : Object.assign(found, { node });
-      });
-    },
-  },
-
   WorkersNotReady: {
     headline: 'some worker nodes are not Ready',
-    causedBy: apiOutages,
+    causedBy: [...apiOutages, 'ClusterWasOff'],
     find: ({ observation: { cluster, workers } }) => {
       const all = valueOf(workers) ?? [];
       const notReady = all.filter(({ ready }) => ready !== 'True');
@@ -117,54 +87,3 @@ export const platformFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
-
-function degradedFinding(operators: ClusterOperator[], source: string): Occurrence {
-  const first = operators[0]!;
-  const names = operators.slice(1).map(({ name }) => name);
-  const [description = ''] = first.message.split('\n');
-  const more = names.length === 0 ? '' : `. Also degraded: ${shortListOf(names)}`;
-  return {
-    severity: 'warning',
-    headline:
-      names.length === 0
-        ? `the operator ${first.name} is degraded`
-        : `${first.name} and ${names.length} more ${names.length === 1 ? 'operator' : 'operators'} are degraded`,
-    sentence: `the operator ${first.name} reports: ${description.replace(/\.$/, '')}${more}`,
-    evidence: operators.map(({ name, message, since = 'an unknown time' }) => ({
-      fact: `${name}, since ${since}: ${message}`,
-      source,
-    })),
-  };
-}
-
-/** True if a more specific finding covers the operator, or an update is replacing or installing it. */
-function isExpected({ name, message, since }: ClusterOperator, context: DiagnosisContext): boolean {
-  if (name === 'etcd' && slowDiskPattern.test(message)) return true;
-  const { platform, at } = context.observation;
-  return (
-    isUpdating(context) &&
-    isWithinMinutes(since ?? existing(platform.version)?.since, at, updaterTimeoutMinutes)
-  );
-}
-
-/** These operators run pods on every master and degrade when one fails, often without naming it. */
-const perMasterOperators = [
-  'etcd',
-  'kube-apiserver',
-  'kube-controller-manager',
-  'kube-scheduler',
-  'openshift-apiserver',
-  'authentication',
-  'monitoring',
-  'control-plane-machine-set',
-  'machine-config',
-  'network',
-  'dns',
-];
-
-/** The master that a message refers to, if there is exactly one. */
-function nodeIn(message: string, { masters }: DiagnosisContext): string | undefined {
-  const known = masters.map(({ master }) => master.name).filter((name) => message.includes(name));
-  const named = new Set([...known, ...parseNotReadyNodes(message).map(({ node }) => node)]);
-  return named.size === 1 ? [...named][0] : undefined;
-}

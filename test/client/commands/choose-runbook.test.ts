@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { failure } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import { known } from '../../../domain/cluster/reading.ts';
+import { timedOut } from '../../../domain/cluster/timed-out.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import type { Finding, FindingCode } from '../../../domain/diagnosis/finding.ts';
 import { apiUnreachable, healthyObservation } from '../../support/observations.ts';
@@ -87,6 +88,10 @@ describe('cpr recover starts', () => {
     const failures = [
       () => Promise.reject(failure('TimedOut', { what: 'The diagnosis of lab timed out after 60 s.' })),
       async () => ({ ...healthCheck([unreachable]), cost: { apiCalls: 0, bytes: 0, milliseconds: 0 } }),
+      async () => ({
+        ...healthCheck([]),
+        cost: { apiCalls: 3, bytes: 9, milliseconds: 9, cutShort: timedOut },
+      }),
     ];
     for (const failing of failures) {
       const { code, err } = await cpr('recover lab', {

@@ -98,7 +98,7 @@ describe('the Temporal gateway', () => {
     await temporal.gateway.diagnose('lab', { timeoutMs: 1000 });
     const [type, options] = temporal.calls['start']![0] as [string, { args: unknown[]; workflowId: string }];
     assert.equal(type, 'HealthCheck');
-    assert.deepEqual(options.args, [{ cluster: 'lab', propose: false }]);
+    assert.deepEqual(options.args, [{ cluster: 'lab', propose: false, withinMs: 500 }]);
     assert.match(options.workflowId, /^diagnose\/lab\//);
   });
 

@@ -4,7 +4,9 @@ import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose as diagnoseWith } from '../../../domain/diagnosis/diagnose.ts';
 import { type Finding, findingCodes, headlineOf } from '../../../domain/diagnosis/finding.ts';
+import { componentFaults } from '../../support/faults/components.ts';
 import { etcdFaults } from '../../support/faults/etcd.ts';
+import { hostFaults } from '../../support/faults/hosts.ts';
 import { nodeFaults, throughMaster } from '../../support/faults/nodes.ts';
 import { permissionFaults } from '../../support/faults/permissions.ts';
 import { platformFaults } from '../../support/faults/platform.ts';
@@ -75,13 +77,23 @@ test('a master that is unreachable over SSH is critical once its Lease is stale,
   assert.equal(diagnose(observation)[0]?.severity, 'critical');
 });
 
-const faults = [...etcdFaults, ...nodeFaults, ...platformFaults, ...podFaults, ...permissionFaults];
+const faults = [
+  ...hostFaults,
+  ...componentFaults,
+  ...etcdFaults,
+  ...nodeFaults,
+  ...platformFaults,
+  ...podFaults,
+  ...permissionFaults,
+];
 
-for (const [name, expected, change] of faults) {
+for (const [name, expected, change, text] of faults) {
   test(`${expected.join(', ')} when ${name}`, () => {
     const observation = healthyObservation();
     change(observation, kubeletOf(observation, 'master-1'));
     assert.deepEqual(codesOf(observation), expected);
+    const [first] = diagnose(observation);
+    if (text) assert.match([first?.sentence, first?.errors?.[0]?.fact].join(' '), text);
     for (const finding of diagnose(observation)) {
       const { evidence, sentence } = finding;
       assert.ok(headlineOf(finding).length <= 60, headlineOf(finding));
@@ -91,14 +103,14 @@ for (const [name, expected, change] of faults) {
   });
 }
 
-/** Covered in etcd.test.ts. */
-const fromDetailedObservation =
-  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MachineAddressStale)/;
+/** Covered in etcd.test.ts, and in test/must-gather/incidents.test.ts. */
+const coveredElsewhere =
+  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MachineAddressStale|NodeStatusStale|GatherFailed|AlertsFiring|UpdateStuck)/;
 
 test('every finding is covered by a case above', () => {
   const reached = new Set(faults.flatMap(([, codes]) => codes.map((code) => code.split(' ')[0])));
   assert.deepEqual(
-    findingCodes.filter((code) => !reached.has(code) && !fromDetailedObservation.test(code)),
+    findingCodes.filter((code) => !reached.has(code) && !coveredElsewhere.test(code)),
     ['KubeletClientCredentialLost'],
   );
 });

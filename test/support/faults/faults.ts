@@ -5,4 +5,6 @@ export type Fault = [
   when: string,
   found: string[],
   change: (observation: Observation, kubelet: KubeletEvidence) => unknown,
+  /** Matches the first finding's sentence, followed by its first error. */
+  text?: RegExp,
 ];

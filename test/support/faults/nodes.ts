@@ -125,8 +125,8 @@ export const nodeFaults: Fault[] = [
     'nothing is reachable',
     [
       'ClusterUnreachable',
-      'ApiUnreachable < ClusterUnreachable',
       ...masters.map((name) => `NodeUnreachable on ${name} < ClusterUnreachable`),
+      'ApiUnreachable < ClusterUnreachable',
     ],
     (observation) =>
       masters.reduce((seen, node) => unreachableBySsh(seen, node), apiUnreachable(observation)),
@@ -203,7 +203,7 @@ export const nodeFaults: Fault[] = [
   ],
 ];
 
-function becomesUnresponsive(observation: Observation, name = 'master-1'): void {
+export function becomesUnresponsive(observation: Observation, name = 'master-1'): void {
   const readySince = secondsAfter(observedAt, -300);
   masterOf(observation, name).node = known({ ...unresponsiveNode(), readySince }, `GET nodes/${name}`);
 }

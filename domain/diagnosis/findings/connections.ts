@@ -1,0 +1,157 @@
+import { isAboutConnection } from '../../cluster/error-classes.ts';
+import { type Connection, controlPlanePorts } from '../../cluster/host.ts';
+import type { MasterObservation } from '../../cluster/observation.ts';
+import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
+import { listOf } from '../../text.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  type Occurrence,
+  onEachMaster,
+} from '../definition.ts';
+import {
+  apiOutages,
+  etcdMemberFaults,
+  kubeletOutages,
+  restarts,
+  runtimeOutages,
+} from '../possible-causes.ts';
+import { mainContainerOf, secondsSince } from '../programs.ts';
+import { gatherErrors } from './archive.ts';
+
+/** Findings about the connections between control plane components. */
+export const connectionFindings = {
+  ConnectionFailing: {
+    headline: 'connections between NODE and other masters fail',
+    causedBy: ['MastersMoved', ...restarts, ...etcdMemberFaults, 'KubeletHung'],
+    commands: ['sudo iptables -S', 'ip route'],
+    find: (context) => [...betweenMasters(context), ...toApiEndpoint(context)],
+  },
+
+  PodLogsUnavailable: {
+    headline: "the API server cannot get logs from NODE's kubelet",
+    causedBy: [
+      ...apiOutages,
+      ...restarts,
+      ...kubeletOutages,
+      ...runtimeOutages,
+      'NodeUnreachable',
+      'ConnectionFailing',
+      'ControlPlaneCertificateInvalid',
+      'CertificateRequestsWaiting',
+      'KubeletCertificateEnding',
+    ],
+    program: 'kubelet',
+    find: ({ masters, observation }) => {
+      // A kubelet with a fault of its own has its own finding.
+      const working = masters.filter(({ kubelet }) => ['healthy', 'unknown'].includes(kubelet.standing));
+      const failing = working
+        .map(({ master }) => master)
+        .filter(({ podLogs }) => valueOf(podLogs)?.healthy === false);
+      if (failing.length === 0) return undefined;
+      const errors = failing.map(({ name, podLogs }) =>
+        factOf(podLogs!, `logs from ${name}`, ({ detail }) => detail),
+      );
+      return {
+        severity: 'warning',
+        ...(failing.length === 1
+          ? { node: failing[0]!.name }
+          : { headline: 'the API server cannot get logs from the kubelets' }),
+        sentence: `requests from the API server to the kubelet fail on ${listOf(failing.map(({ name }) => name))}, so \`oc logs\`, \`oc exec\` and \`oc debug\` do not work there`,
+        evidence: [],
+        errors: [...gatherErrors(observation), ...errors],
+      };
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+interface FailedConnection extends Required<Connection> {
+  from: string;
+  source: string;
+}
+
+export function failedConnections(masters: MasterObservation[]): FailedConnection[] {
+  return masters.flatMap(({ name, host }) =>
+    (valueOf(host)?.connections ?? []).flatMap(({ to, port, failure }) =>
+      failure ? { from: name, to, port, failure, source: host?.source ?? '' } : [],
+    ),
+  );
+}
+
+export function connectionFact({ from, to, port, failure, source }: FailedConnection): Evidence {
+  return { fact: `${from} to ${to}, port ${port}: ${failure.error}`, source };
+}
+
+function betweenMasters({ observation: { masters } }: DiagnosisContext): Occurrence[] {
+  const failed = failedConnections(masters).filter((one) =>
+    masters.some((target) => target.name === one.to && isServing(target, one)),
+  );
+  const [first] = failed;
+  if (!first) return [];
+  const node = [first.to, first.from].find((name) =>
+    failed.every(({ from, to }) => [from, to].includes(name)),
+  );
+  const ports = [...new Set(failed.map(({ port }) => port))].sort((left, right) => left - right);
+  const routes = node === undefined ? 'between several masters' : routesOf(node, failed);
+  const which = listOf(ports.map((port) => `${port} (${controlPlanePorts[port]})`));
+  return [
+    {
+      severity: 'critical',
+      ...(node === undefined ? { headline: 'connections between the masters fail' } : { node }),
+      sentence: `connections to port ${which} fail ${routes}, although the target is listening`,
+      evidence: [],
+      errors: failed.map(connectionFact),
+      ...(ports.every((port) => port > 2380) && {
+        doesNotExplain: ['EtcdMemberUnhealthy', 'EtcdNoLeader', 'ApiServerUnhealthy'],
+      }),
+    },
+  ];
+}
+
+function routesOf(node: string, failed: FailedConnection[]): string {
+  const senders = listOf([...new Set(failed.filter(({ to }) => to === node).map(({ from }) => from))]);
+  const targets = listOf([...new Set(failed.filter(({ from }) => from === node).map(({ to }) => to))]);
+  if (senders === targets) return `from ${node} to ${targets}, and in the other direction`;
+  return [senders && `from ${senders} to ${node}`, targets && `from ${node} to ${targets}`]
+    .filter(Boolean)
+    .join(', and ');
+}
+
+/** If the target is down, starting or hung, the fault is in the target and not in the connection. */
+function isServing(target: MasterObservation, { port, failure }: FailedConnection): boolean {
+  if (!valueOf(target.host)?.listening.includes(port)) return false;
+  const { startedAt, respondsLocally } = serverOn(target, port);
+  // If the server is not running, another process has taken its port.
+  if (!(secondsSince(startedAt, target) >= 20)) return false;
+  return respondsLocally === true || failure.kind !== 'stalled';
+}
+
+function serverOn(master: MasterObservation, port: number) {
+  if (port === 10250)
+    return {
+      startedAt: valueOf(master.host)?.units.kubelet.startedAt,
+      respondsLocally: valueOf(master.kubelet)?.healthz === 'answers',
+    };
+  const [component, health] =
+    port === 6443 ? (['kube-apiserver', master.apiServer] as const) : (['etcd', master.etcd] as const);
+  return {
+    startedAt: mainContainerOf(master, component)?.startedAt,
+    respondsLocally: valueOf(health)?.healthy,
+  };
+}
+
+/** A kubelet keeps its established connection, so it works until it has to reconnect. */
+const toApiEndpoint = onEachMaster(({ master, kubelet }, { observation: { api, masters } }) => {
+  const { accepted, detail = '' } = valueOf(master.kubelet)?.identity ?? {};
+  const areServersHealthy = masters.every(({ apiServer }) => valueOf(apiServer)?.healthy);
+  if (!master.host || kubelet.standing !== 'healthy' || accepted !== 'unknown') return undefined;
+  if (!areServersHealthy || !api.known || api.value.through || !isAboutConnection(detail)) return undefined;
+  return {
+    severity: 'warning',
+    headline: `${master.name} cannot open new connections to the API`,
+    sentence: `the kubelet on ${master.name} still renews its Lease, but a new connection with its kubeconfig fails`,
+    evidence: [],
+    errors: evidenceFrom(master.kubelet.source, [detail]),
+    commands: ['sudo grep server: /var/lib/kubelet/kubeconfig', 'sudo iptables -S'],
+  };
+});

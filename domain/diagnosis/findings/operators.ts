@@ -1,0 +1,149 @@
+import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
+import type { ClusterOperator } from '../../cluster/platform-view.ts';
+import { type Evidence, existing } from '../../cluster/reading.ts';
+import { cutMiddle, formatDuration, shortListOf } from '../../text.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  isUpdateStuck,
+  isUpdating,
+  isWithinMinutes,
+  type Occurrence,
+  updaterTimeoutMinutes,
+} from '../definition.ts';
+import { apiOutages, deeperFaults } from '../possible-causes.ts';
+import { slowDiskPattern } from './etcd-space.ts';
+
+/** Findings that quote OpenShift's cluster operators. */
+export const operatorFindings = {
+  UpdateStuck: {
+    headline: 'the OpenShift update is stuck',
+    causedBy: [...apiOutages, 'SignerDown', 'SchedulerDown', 'ConfigurationStuck'],
+    commands: ['oc adm upgrade', 'oc get clusteroperators'],
+    find: (context) => {
+      const { platform, at } = context.observation;
+      const version = existing(platform.version);
+      if (!version || !isUpdateStuck(context)) return undefined;
+      const operators = unhealthyOperators(context);
+      const duration = formatDuration(Date.parse(at) - Date.parse(version.since), { pad: false });
+      const waiting =
+        operators.length === 0 ? '' : `, and is blocked by ${shortListOf(operators.map(({ name }) => name))}`;
+      const { failing } = version;
+      const source = platform.version?.source ?? '';
+      return {
+        severity: 'warning',
+        sentence: `the update to ${version.version} has been running for ${duration}${waiting}`,
+        evidence: [],
+        errors: [
+          ...operatorFacts(operators, platform.clusterOperators.source),
+          ...(failing ? [{ fact: `ClusterVersion is Failing: ${failing.message}`, source }] : []),
+        ],
+      };
+    },
+  },
+
+  /** If another finding explains the degradation, this finding becomes its effect. */
+  OperatorDegraded: {
+    headline: 'OpenShift operators are degraded',
+    causedBy: [...deeperFaults, 'EtcdMemberWithoutNode', 'ConfigurationStuck', 'UpdateStuck'],
+    find: (context) => {
+      const { masters, platform } = context.observation;
+      const degraded = unhealthyOperators(context);
+      const blamed = new Set(degraded.flatMap(({ message }) => nodeIn(message, context) ?? []));
+      const [only] = blamed.size === 1 ? blamed : [];
+      const isSingleNode = masters.length === 1 && existing(context.observation.workers)?.length === 0;
+      const nodeOf = ({ name, message }: ClusterOperator) =>
+        isSingleNode
+          ? masters[0]?.name
+          : (nodeIn(message, context) ?? (perMasterOperators.includes(name) ? only : undefined));
+      return [...Map.groupBy(degraded, nodeOf)].map(([node, operators]) => {
+        const found = degradedFinding(operators, platform.clusterOperators.source);
+        return node === undefined ? found : Object.assign(found, { node });
+      });
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+/** The others depend on these, in this order. */
+const coreOperators = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'network',
+  'dns',
+  'openshift-apiserver',
+  'ingress',
+];
+
+function depthOf({ name }: ClusterOperator): number {
+  return coreOperators.includes(name) ? coreOperators.indexOf(name) : coreOperators.length;
+}
+
+function unhealthyOperators(context: DiagnosisContext): ClusterOperator[] {
+  return (existing(context.observation.platform.clusterOperators) ?? [])
+    .filter((operator) => (operator.degraded || !operator.available) && !isExpected(operator, context))
+    .toSorted((left, right) => depthOf(left) - depthOf(right));
+}
+
+function operatorFacts(operators: ClusterOperator[], source: string): Evidence[] {
+  const factOf = (name: string, since = 'an unknown time', message = '') => ({
+    fact: `${name}, since ${since}: ${message}`,
+    source,
+  });
+  return [
+    ...operators.flatMap(({ name, alsoDegraded }) =>
+      alsoDegraded ? factOf(name, alsoDegraded.since, alsoDegraded.message) : [],
+    ),
+    ...operators.map(({ name, since, message }) => factOf(name, since, message)),
+  ];
+}
+
+function degradedFinding(operators: ClusterOperator[], source: string): Occurrence {
+  const first = operators[0]!;
+  const names = operators.slice(1).map(({ name }) => name);
+  const more = names.length === 0 ? '' : `. Also degraded: ${shortListOf(names)}`;
+  return {
+    severity: 'warning',
+    headline:
+      names.length === 0
+        ? `the operator ${first.name} is degraded`
+        : `${first.name} and ${names.length} more ${names.length === 1 ? 'operator' : 'operators'} are degraded`,
+    sentence: `the operator ${first.name} reports: ${cutMiddle(first.message, 330).replace(/\.$/, '')}${more}`,
+    evidence: operatorFacts(operators, source),
+    commands: [`oc describe clusteroperator ${first.name}`],
+  };
+}
+
+/** True if a more specific finding covers the operator, or an update is replacing or installing it. */
+function isExpected({ name, message, since }: ClusterOperator, context: DiagnosisContext): boolean {
+  if (name === 'etcd' && slowDiskPattern.test(message)) return true;
+  const { platform, at } = context.observation;
+  return (
+    isUpdating(context) &&
+    !isUpdateStuck(context) &&
+    isWithinMinutes(since ?? existing(platform.version)?.since, at, updaterTimeoutMinutes)
+  );
+}
+
+/** These operators run pods on every master and degrade when one fails, often without naming it. */
+const perMasterOperators = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'openshift-apiserver',
+  'authentication',
+  'monitoring',
+  'control-plane-machine-set',
+  'machine-config',
+  'network',
+  'dns',
+];
+
+/** The master that a message refers to, if there is exactly one. */
+function nodeIn(message: string, { masters }: DiagnosisContext): string | undefined {
+  const known = masters.map(({ master }) => master.name).filter((name) => message.includes(name));
+  const named = new Set([...known, ...parseNotReadyNodes(message).map(({ node }) => node)]);
+  return named.size === 1 ? [...named][0] : undefined;
+}

@@ -1,0 +1,113 @@
+import { errorClassOf } from '../cluster/error-classes.ts';
+import type { WarningEvent } from '../cluster/functions.ts';
+import type { MasterObservation, Observation } from '../cluster/observation.ts';
+import {
+  type Component,
+  type ContainerState,
+  type Exit,
+  isComponent,
+  type LoggedError,
+  type Program,
+} from '../cluster/programs.ts';
+import { type Evidence, evidenceFrom, valueOf } from '../cluster/reading.ts';
+import { failedContainerOf, mainContainerOf } from './programs.ts';
+
+/** What a failing program reports about itself, most relevant first. This needs no rule for the specific fault. */
+export function ownErrorsOf(
+  master: MasterObservation,
+  program: Program,
+  observation: Observation,
+): Evidence[] {
+  if (isComponent(program)) return componentErrors(master, program, observation);
+  const { name, lastExit, error, recentFailures = 0, restarts } = valueOf(master.host)?.units[program] ?? {};
+  if (recentFailures === 0 || error === undefined) return loggedBy(master, program);
+  const fact = `${name} exited with ${lastExit} (${restartsOf(restarts ?? 0)}): ${error}`;
+  return [{ fact, source: `ssh ${master.name}: journalctl -u ${name}` }];
+}
+
+function componentErrors(
+  master: MasterObservation,
+  component: Component,
+  observation: Observation,
+): Evidence[] {
+  const failed = failedContainerOf(master, component);
+  const state = evidenceFrom(
+    master.programs?.source ?? '',
+    failed && failed.lastExit?.code !== 0 ? [describeContainer(failed)] : [],
+  );
+  if (explainsItself(failed?.lastExit)) return state;
+  const pod = `${component}-${master.name}`;
+  const events = eventsIn(observation, ({ object, reason }) => object.endsWith(pod) && reason !== 'BackOff');
+  if (mainContainerOf(master, component)?.running)
+    return [...state, ...loggedBy(master, component), ...events];
+  const fromKubelet = loggedBy(
+    master,
+    'kubelet',
+    (error) =>
+      !/CrashLoopBackOff|Failed to get status for pod/.test(error.message) &&
+      (error.message.includes(pod) ||
+        (errorClassOf(error) === 'manifest' && error.message.includes(component))),
+  );
+  return [...state, ...fromKubelet, ...events, ...loggedBy(master, component)];
+}
+
+/** An exit code of 0 or 137 follows a signal, and the kubelet's events say why it sent one. */
+function explainsItself(exit: Exit | undefined): boolean {
+  return (
+    exit !== undefined &&
+    (exit.reason === 'OOMKilled' || (exit.error !== undefined && ![0, 137].includes(exit.code)))
+  );
+}
+
+function describeContainer({ name, restarts, lastExit, waiting }: ContainerState): string {
+  if (!lastExit) return `${name} is waiting: ${waiting}`;
+  const { code, reason, error = waiting } = lastExit;
+  const details = [...(['', 'Error', 'Completed'].includes(reason) ? [] : [reason]), restartsOf(restarts)];
+  return `${name} exited with code ${code} (${details.join(', ')})${error === undefined ? '' : `: ${error}`}`;
+}
+
+function restartsOf(count: number): string {
+  return `${count} ${count === 1 ? 'restart' : 'restarts'}`;
+}
+
+/** Errors that have stopped may belong to an earlier fault. */
+export function loggedBy(
+  master: MasterObservation,
+  program: Program,
+  matches: (error: LoggedError) => boolean = () => true,
+): Evidence[] {
+  const errors = valueOf(master.programs)?.errors ?? [];
+  return errors
+    .filter((error) => error.program === program && error.ongoing && matches(error))
+    .map((error) => loggedFact(master, error));
+}
+
+/** Matching errors of any program, including those that have stopped. */
+export function loggedRecently(master: MasterObservation, pattern: RegExp): Evidence[] {
+  const errors = valueOf(master.programs)?.errors ?? [];
+  return errors.filter(({ message }) => pattern.test(message)).map((error) => loggedFact(master, error));
+}
+
+export function loggedFact(
+  { name, programs }: MasterObservation,
+  { program, message, count }: LoggedError,
+): Evidence {
+  const times = count === 1 ? '' : ` ${count} times`;
+  return { fact: `${program} on ${name} logged${times}: ${message}`, source: programs?.source ?? '' };
+}
+
+export function eventsIn({ functions }: Observation, matches: (event: WarningEvent) => boolean): Evidence[] {
+  const events = (valueOf(functions?.events) ?? []).filter(matches);
+  return evidenceFrom(
+    functions?.events.source ?? '',
+    events.map(({ object, reason, message }) => `event ${reason} for ${object}: ${message}`),
+  );
+}
+
+/** The commands that show a program's state and log on its node. */
+export function commandsFor(master: MasterObservation | undefined, program: Program): string[] {
+  if (isComponent(program))
+    return [`sudo crictl ps -a --name ${program}`, `sudo sh -c 'tail /var/log/pods/*/${program}/*.log'`];
+  const unit = program === 'kubelet' ? program : (valueOf(master?.host)?.units.runtime.name ?? 'crio');
+  return [`systemctl status ${unit}`, `sudo journalctl -u ${unit} -n 50`];
+}
