@@ -1,3 +1,4 @@
+import { parseUnavailableApis } from '../../activities/cluster/parse-functions.ts';
 import {
   parseCsr,
   parseMirrorPods,
@@ -36,6 +37,7 @@ export function dropBroken(collected: Collected, damaged: (what: string) => void
 const health = { machineChecks: [], nodeChecks: [], machineLabels: undefined, nodeLabels: undefined };
 
 const parsers: { [K in Kind]: (object: Objects[K]) => unknown } = {
+  APIService: (service) => parseUnavailableApis([service]),
   BareMetalHost: (host) => parseHosts([host]),
   CertificateSigningRequest: (request) => [parseCsr(request), parsePendingCsrs([request])],
   ClusterOperator: parseClusterOperator,
@@ -61,4 +63,5 @@ const parsers: { [K in Kind]: (object: Objects[K]) => unknown } = {
     parseOperatorPods([pod], pod.spec?.nodeName ?? ''),
     parseEtcdPod([pod], (pod.metadata?.name ?? '').replace(/^etcd-/, '')),
   ],
+  Secret: () => {},
 };

@@ -1,6 +1,13 @@
-import { parseMirrorPods, parseNode, parseOperatorPods } from '../../activities/cluster/parse-objects.ts';
+import {
+  conditionOf,
+  parseMirrorPods,
+  parseNode,
+  parseOperatorPods,
+  parsePressure,
+  timeOf,
+} from '../../activities/cluster/parse-objects.ts';
 import { parsedReading } from '../../activities/cluster/readings.ts';
-import type { PodObject } from '../../activities/connections/objects/objects.ts';
+import type { NodeObject, PodObject } from '../../activities/connections/objects/objects.ts';
 import { parseNode as parseMaster } from '../../activities/etcd/parse/master.ts';
 import type { Health, MasterObservation, NodeStatus } from '../../domain/cluster/observation.ts';
 import { known, type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
@@ -9,11 +16,13 @@ import { factsOf, type KubeletLog } from '../read/kubelet-log.ts';
 import { minutesBetween } from '../read/minutes.ts';
 import { memberViewOf } from './member-view.ts';
 import { nodeNamed, objectsOf, readingOfNode, sources } from './objects.ts';
+import { observePrograms } from './programs.ts';
 
 /** Observes one master from the must-gather. The node itself was not inspected. */
 export function observeMaster(collected: Collected, name: string, at: string): MasterObservation {
   const object = nodeNamed(collected, name);
-  const node = readingOfNode(object, parseNode);
+  const node = readingOfNode(object, parseGatheredNode);
+  const own = kubeletLogOf(collected, name);
   const pods = podsOn(collected, name);
   const addresses = object ? parseMaster(object).internalIps : [];
   const member = memberViewOf(collected, name, addresses);
@@ -29,8 +38,22 @@ export function observeMaster(collected: Collected, name: string, at: string): M
       ? known({ healthy: true, detail: 'an arbiter has no API server' }, node.source)
       : podHealth(pods, `kube-apiserver-${name}`, node),
     member,
-    kubeletLog: kubeletLogOf(collected, name, at),
+    kubeletLog: own
+      ? known(factsOf(own.log, Date.parse(at)), own.file)
+      : unknown('the must-gather does not include the kubelet log', 'host_service_logs'),
+    ...observePrograms(collected, {
+      name,
+      at,
+      isReporting: valueOf(node)?.ready !== 'Unknown',
+      kubeletLog: own?.log,
+    }),
   };
+}
+
+/** A live observation takes the heartbeat from the Lease, and the pressure conditions from the node script. */
+function parseGatheredNode(node: NodeObject): NodeStatus {
+  const heartbeatAt = timeOf(conditionOf(node.status?.conditions, 'Ready')?.lastHeartbeatTime);
+  return { ...parseNode(node), ...(heartbeatAt !== '' && { heartbeatAt }), pressure: parsePressure(node) };
 }
 
 function parsed<T, U>(reading: Reading<T>, parse: (value: T) => U): Reading<U> {
@@ -65,16 +88,14 @@ function podHealth(pods: Reading<PodObject[]>, name: string, node: Reading<NodeS
 function kubeletLogOf(
   { kubeletLogs }: Collected,
   node: string,
-  at: string,
-): NonNullable<MasterObservation['kubeletLog']> {
+): { file: string; log: KubeletLog } | undefined {
   let own: { file: string; log: KubeletLog } | undefined;
   for (const [file, logs] of kubeletLogs)
     for (const [host, log] of logs) {
       if (node !== host && !node.startsWith(`${host}.`)) continue;
       if (!own || minutesBetween(own.log.newest, log.newest) < HALF_A_YEAR) own = { file, log };
     }
-  if (!own) return unknown('the must-gather does not include the kubelet log', 'host_service_logs');
-  return known(factsOf(own.log, Date.parse(at)), own.file);
+  return own;
 }
 
 const HALF_A_YEAR = 183 * 24 * 60;

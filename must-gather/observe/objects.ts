@@ -1,11 +1,18 @@
 import { parsedReading } from '../../activities/cluster/readings.ts';
-import type { CsrObject, NodeObject, PodObject } from '../../activities/connections/objects/objects.ts';
+import type {
+  ApiServiceObject,
+  CsrObject,
+  NodeObject,
+  PodObject,
+  SecretObject,
+} from '../../activities/connections/objects/objects.ts';
 import type * as platform from '../../activities/connections/objects/platform-objects.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 
 /** The path of each kind's files, cited as the source of evidence. */
 export const sources = {
+  APIService: 'cluster-scoped-resources/apiregistration.k8s.io/apiservices',
   BareMetalHost: 'namespaces/openshift-machine-api/metal3.io/baremetalhosts',
   CertificateSigningRequest: 'cluster-scoped-resources/certificates.k8s.io/certificatesigningrequests',
   ClusterOperator: 'cluster-scoped-resources/config.openshift.io/clusteroperators',
@@ -22,6 +29,7 @@ export const sources = {
   Node: 'cluster-scoped-resources/core/nodes',
   NodeHealthCheck: 'cluster-scoped-resources/remediation.medik8s.io/nodehealthchecks',
   Pod: 'namespaces/*/core/pods.yaml',
+  Secret: 'namespaces/*/core/secrets.yaml',
 };
 
 export type Kind = keyof typeof sources;
@@ -35,6 +43,7 @@ export const operatorKinds = [
 
 /** These objects are not validated, so parsers must handle arbitrary field values. */
 export interface Objects {
+  APIService: ApiServiceObject;
   BareMetalHost: platform.BareMetalHostObject;
   CertificateSigningRequest: CsrObject;
   ClusterOperator: platform.ClusterOperatorObject;
@@ -51,6 +60,7 @@ export interface Objects {
   Node: NodeObject;
   NodeHealthCheck: platform.NodeHealthCheckObject;
   Pod: PodObject & platform.EtcdPodObject;
+  Secret: SecretObject;
 }
 
 export interface ClusterNames {

@@ -5,6 +5,7 @@ import type { Observation } from '../../domain/cluster/observation.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 import { observationTime } from '../read/time.ts';
+import { observeFunctions } from './functions.ts';
 import { observeMaster } from './master.ts';
 import { mastersIn } from './masters.ts';
 import { type ClusterNames, objectsOf, readingOf, sources } from './objects.ts';
@@ -40,6 +41,7 @@ export function observationOf(collected: Collected): Observation {
     lentSettings: [],
     workers: readingOf(collected, 'Node', (nodes) => parseWorkers(nodes, masters)),
     waitingRequests: readingOf(collected, 'CertificateSigningRequest', parsePendingCsrs),
+    functions: observeFunctions(collected, at),
     cost: { apiCalls: 0, bytes: 0, milliseconds: 0 },
   };
 }

@@ -1,12 +1,15 @@
+import type { EventObject } from '../../activities/connections/objects/objects.ts';
 import { messageOf } from '../../activities/failure.ts';
+import type { Alert } from '../../domain/cluster/functions.ts';
+import { type ContainerLog, createContainerLog, recordContainerLine } from './container-logs.ts';
 import type { Entry } from './entry.ts';
-import { keepLast } from './etcd-log.ts';
 import { type FileRole, fileRoleOf } from './file-roles.ts';
 import { countLine, type KubeletLog } from './kubelet-log.ts';
 import { dropUnusedFields } from './needed-fields.ts';
 import { keepNewest, type ObjectsByKind } from './newest.ts';
 import { forEachObject, type KubernetesObject } from './objects.ts';
 import { type OperatorLog, recordOperatorLine } from './operator-log.ts';
+import { createGatherErrorReader, parseAlerts, recordEvent } from './reports.ts';
 import { forEachLine, textOf } from './text.ts';
 import { recordGatherTime, recordTimes, type Times } from './time.ts';
 
@@ -22,6 +25,13 @@ export interface Collected {
   etcdOperatorLog?: OperatorLog;
   /** The tail of each log, by pod name. */
   etcdLogs: Map<string, string[][]>;
+  /** By pod name. */
+  containerLogs: Record<'current' | 'previous', Map<string, ContainerLog>>;
+  /** The newest Warning events. */
+  events: EventObject[];
+  alerts?: Alert[] | undefined;
+  /** Why `oc adm must-gather` fell back to `oc adm inspect`. */
+  gatherError?: string;
   /** The observation saved by `cpr gather`. */
   look?: string;
   times: Times;
@@ -46,6 +56,8 @@ export async function collect(
     kubeletLogs: new Map(),
     masters: new Set(),
     etcdLogs: new Map(),
+    containerLogs: { current: new Map(), previous: new Map() },
+    events: [],
     times: { gatheredAt: '', newestAt: '', writtenMs: 0 },
     gatherings: new Set(),
     archives: new Set(),
@@ -58,7 +70,8 @@ export async function collect(
     // `oc` creates this directory, with one subdirectory per image.
     const [folder] = /^(?:.*\/)?must-gather\.local\.[^/]+(?=\/)/.exec(entry.path) ?? [];
     if (folder !== undefined) found.gatherings.add(folder);
-    if (entry.archive !== undefined && place.holds !== 'timestamp') found.archives.add(entry.archive);
+    if (entry.archive !== undefined && !['timestamp', 'log of oc'].includes(place.holds))
+      found.archives.add(entry.archive);
     try {
       await collectEntry(found, entry, place);
     } catch (error) {
@@ -69,19 +82,27 @@ export async function collect(
 }
 
 /** True if there is nothing to base a diagnosis on. */
-export function isEmpty({ look, objects, etcd, kubeletLogs, etcdLogs }: Collected): boolean {
-  return look === undefined && [objects, etcd, kubeletLogs, etcdLogs].every(({ size }) => size === 0);
+export function isEmpty({ look, gatherError, objects, etcd, kubeletLogs, etcdLogs }: Collected): boolean {
+  return (
+    (look ?? gatherError) === undefined &&
+    [objects, etcd, kubeletLogs, etcdLogs].every(({ size }) => size === 0)
+  );
 }
 
 async function collectEntry(found: Collected, entry: Entry, place: FileRole): Promise<void> {
   if (place.holds === 'objects')
     return forEachObject(entry, (object) => collectObject(found, { kind: place.kind, ...object }, entry));
+  if (place.holds === 'events') return forEachObject(entry, (event) => recordEvent(found.events, event));
   const useLine = lineReader(found, entry.path, place);
   if (useLine) return forEachLine(entry, useLine);
   const text = await textOf(entry);
   if (text === undefined) throw new Error('the file is too large to read');
-  // The command returned nothing during collection.
-  if (text.trim() === '') return;
+  // A file is empty if the command returned nothing during collection.
+  if (text.trim() !== '') collectText(found, text, place);
+}
+
+function collectText(found: Collected, text: string, place: FileRole): void {
+  if (place.holds === 'alerts') found.alerts = parseAlerts(text);
   if (place.holds === 'etcd') found.etcd.set(place.answer, text);
   if (place.holds === 'look') found.look = text;
   if (place.holds === 'timestamp') recordGatherTime(found.times, text);
@@ -100,10 +121,13 @@ function lineReader(found: Collected, path: string, place: FileRole): ((line: st
     const log = (found.etcdOperatorLog ??= { newest: '', failures: [] });
     return (line) => recordOperatorLine(log, line);
   }
-  if (place.holds !== 'log of etcd') return undefined;
-  const lines: string[] = [];
-  found.etcdLogs.set(place.pod, [...(found.etcdLogs.get(place.pod) ?? []), lines]);
-  return (line) => keepLast(lines, line);
+  if (place.holds === 'log of oc') return createGatherErrorReader((error) => (found.gatherError = error));
+  if (place.holds !== 'container log' && place.holds !== 'log of etcd') return undefined;
+  const log = createContainerLog(place.holds === 'container log' ? place.component : 'etcd');
+  if (place.holds === 'container log') found.containerLogs[place.instance].set(place.pod, log);
+  if (log.errors.program === 'etcd')
+    found.etcdLogs.set(place.pod, [...(found.etcdLogs.get(place.pod) ?? []), log.tail]);
+  return (line) => recordContainerLine(log, line);
 }
 
 function collectObject(found: Collected, object: KubernetesObject, { path }: Entry): void {

@@ -1,3 +1,4 @@
+import { type Component, components } from '../../domain/cluster/programs.ts';
 import { observationFile } from '../gathered-observation.ts';
 
 /** The must-gather files that a diagnosis needs. All other files, mostly logs, are skipped. */
@@ -9,8 +10,11 @@ export type FileRole =
   | { holds: 'kubelet log' }
   | { holds: 'pods of a node'; node: string }
   | { holds: 'log of etcd operator' }
-  /** Only the tail of this pod's log is kept. */
+  /** The log of the etcd pod's init container. Only its tail is kept. */
   | { holds: 'log of etcd'; pod: string }
+  /** The log of a static pod's main container. */
+  | { holds: 'container log'; pod: string; component: Component; instance: 'current' | 'previous' }
+  | { holds: 'events' | 'alerts' | 'log of oc' }
   | { holds: 'timestamp' }
   /** The observation saved by `cpr gather`. */
   | { holds: 'look' };
@@ -27,6 +31,7 @@ const podNamespaces = [
 
 /** Each path is either one file with a list, or a directory with one file per object. */
 const pathsByKind = {
+  APIService: 'cluster-scoped-resources/apiregistration.k8s.io/apiservices',
   BareMetalHost: 'namespaces/openshift-machine-api/metal3.io/baremetalhosts',
   CertificateSigningRequest: 'cluster-scoped-resources/certificates.k8s.io/certificatesigningrequests',
   ClusterOperator: 'cluster-scoped-resources/config.openshift.io/clusteroperators',
@@ -43,6 +48,7 @@ const pathsByKind = {
   Node: 'cluster-scoped-resources/core/nodes',
   NodeHealthCheck: 'cluster-scoped-resources/remediation.medik8s.io/nodehealthchecks',
   Pod: `namespaces/(?:${podNamespaces})/core/pods`,
+  Secret: 'namespaces/openshift-(?:etcd|kube-apiserver|kube-controller-manager|kube-scheduler)/core/secrets',
 };
 
 /**
@@ -73,10 +79,15 @@ const singlePod = new RegExp(`^namespaces/(?:${podNamespaces})/pods/([^/]+)/\\1\
 
 /** The top-level data directories, after an arbitrary path prefix. */
 const data =
-  /^(?:.*?\/)??((?:cluster-scoped-resources|namespaces|etcd_info|host_service_logs|nodes)\/.+?)(?:\.gz)?$/;
+  /^(?:.*?\/)??((?:cluster-scoped-resources|namespaces|etcd_info|host_service_logs|monitoring|nodes)\/.+?)(?:\.gz)?$/;
 
-const etcdLog =
-  /^namespaces\/openshift-etcd\/pods\/([^/]+)\/(?:etcd\/etcd\/logs\/(?:previous|current)|etcd-ensure-env-vars\/etcd-ensure-env-vars\/logs\/current)\.log$/;
+const containerLog = new RegExp(
+  `^namespaces/(?:${podNamespaces})/pods/([^/]+)/(${components.join('|')})/\\2/logs/(current|previous)\\.log$`,
+);
+
+function containerLogRole(pod = '', component = '', instance = ''): FileRole {
+  return { holds: 'container log', pod, component, instance } as FileRole;
+}
 
 /** The same for an Insights archive. Those in a must-gather's `insights-data` show earlier states of the cluster. */
 const insightsData = /^(?!(?:.*\/)?insights-data\/)(?:.*?\/)??(config\/.+)$/;
@@ -89,11 +100,14 @@ const rolesByPattern: Rule[] = [
   [/^host_service_logs\/masters\/kubelet_service\.log$/, () => ({ holds: 'kubelet log' })],
   [/^nodes\/([^/]+)\/\1_logs_kubelet$/, () => ({ holds: 'kubelet log' })],
   [/^nodes\/([^/]+)\/pods_info\.json$/, (node = '') => ({ holds: 'pods of a node', node })],
-  [etcdLog, (pod = '') => ({ holds: 'log of etcd', pod })],
+  [containerLog, containerLogRole],
+  [/^config\/pod\/openshift-etcd\/logs\/([^/]+)\/(etcd)_(previous|current)\.log$/, containerLogRole],
   [
-    /^config\/pod\/openshift-etcd\/logs\/([^/]+)\/etcd_(?:previous|current)\.log$/,
+    /^namespaces\/openshift-etcd\/pods\/([^/]+)\/etcd-ensure-env-vars\/etcd-ensure-env-vars\/logs\/current\.log$/,
     (pod = '') => ({ holds: 'log of etcd', pod }),
   ],
+  [/^namespaces\/[^/]+\/core\/events\.yaml$/, () => ({ holds: 'events' })],
+  [/^monitoring\/(?:alerts|prometheus\/rules)\.json$/, () => ({ holds: 'alerts' })],
   [
     /^namespaces\/openshift-etcd-operator\/pods\/[^/]+\/etcd-operator\/etcd-operator\/logs\/current\.log$/,
     () => ({ holds: 'log of etcd operator' }),
@@ -106,6 +120,7 @@ export function fileRoleOf(path: string): FileRole | undefined {
   // macOS stores each file's attributes in a second file with this prefix.
   if (name.startsWith('._')) return undefined;
   if (name === 'timestamp') return { holds: 'timestamp' };
+  if (name === 'must-gather.logs') return { holds: 'log of oc' };
   if (name === observationFile) return { holds: 'look' };
   const inner = (data.exec(path) ?? insightsData.exec(path))?.[1];
   if (inner === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { createErrorLog, type ErrorLog, recordError } from '../../activities/logs/error-log.ts';
 import type { ApiFaults, FailingPod, GatheredLog, JournalCounts } from '../../domain/cluster/observation.ts';
 import { isLater, minuteOf, minutesBetween, timeNear } from './minutes.ts';
 
@@ -14,6 +15,8 @@ export interface KubeletLog {
   minutes: Map<string, Counts>;
   /** The count and latest time of logged pod failures, keyed by fault and pod. */
   failing: Map<string, { times: number; last: string }>;
+  /** Times are written as `11-10 14:17:05`. */
+  errors: ErrorLog;
 }
 
 /** The patterns that `kubelet-log.sh` counts on the node. klog escapes quotes inside errors. */
@@ -51,18 +54,29 @@ const apiFaults: [keyof ApiFaults, RegExp][] = [
   ],
 ];
 
-const head = /^([A-Z][a-z]{2}) +(\d{1,2}) (\d\d:\d\d):\S+ (\S+) (?:kubenswrapper|hyperkube|kubelet)\[/;
+const head =
+  /^([A-Z][a-z]{2}) +(\d{1,2}) (\d\d:\d\d):(\d\d)\S* (\S+) (?:kubenswrapper|hyperkube|kubelet)\[\d*\]?:? ?/;
 
 /** Adds a journal line to its host's log. All masters share one file. */
 export function countLine(logs: Map<string, KubeletLog>, line: string): void {
   const written = head.exec(line);
   if (!written) return;
-  const [, month = '', day = '', clock = '', host = ''] = written;
+  const [prefix, month = '', day = '', clock = '', second = '', host = ''] = written;
   const minute = minuteOf(month, day, clock);
-  const log: KubeletLog = logs.get(host) ?? { newest: minute, minutes: new Map(), failing: new Map() };
+  const log: KubeletLog = logs.get(host) ?? {
+    newest: minute,
+    minutes: new Map(),
+    failing: new Map(),
+    errors: createErrorLog('kubelet'),
+  };
   logs.set(host, log);
   if (isLater(minute, log.newest)) log.newest = minute;
   noteFailing(log, line, minute);
+  recordError(log.errors, `${minute}:${second}`, line.slice(prefix.length));
+  countSignatures(log, line, minute);
+}
+
+function countSignatures(log: KubeletLog, line: string, minute: string): void {
   const found = signaturesIn(line);
   if (found.length === 0) return;
   const counts = log.minutes.get(minute) ?? {};

@@ -45,8 +45,10 @@ const truths: Record<string, Truth> = {
   },
   'an update that hangs since a master has no network plugin': {
     archive: 'ocp414-update-master-without-cni',
-    wrong: [['NodeNotReady', /ip-10-0-12-74.*No CNI configuration file/]],
-    notes: ['UpdateUnderWay'],
+    wrong: [
+      ['NodeNotReady', /ip-10-0-12-74.*No CNI configuration file/],
+      ['UpdateStuck', /update to 4\.14\.1 .* blocked by etcd/],
+    ],
     effects: ['OperatorDegraded'],
   },
   'workers that cannot be drained': {
@@ -56,7 +58,7 @@ const truths: Record<string, Truth> = {
   },
   'nodes that look lost, though etcd was away for two minutes': {
     archive: 'okd412-etcd-outage-all-nodes-unknown',
-    wrong: [['NodesLostTogether', /the API or etcd has failed, not the kubelets/]],
+    wrong: [['NodesLostTogether', /something that they share, such as the API, etcd/]],
     notes: ['UpdateUnderWay'],
     effects: ['NodeNotReady', 'WorkersNotReady'],
   },
