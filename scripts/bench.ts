@@ -6,6 +6,7 @@ import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
 import { type ArchiveCost, measureArchives } from './bench/archive.ts';
 import { type CheckRates, measureChecks } from './bench/checks.ts';
+import { type DiagnosisCost, measureDiagnosis } from './bench/diagnosis.ts';
 import type { Share } from './bench/etcd-shares.ts';
 import { type EtcdTimes, measureEtcd } from './bench/etcd.ts';
 import { incidents } from './bench/incidents.ts';
@@ -24,7 +25,7 @@ const { values, positionals } = parseArgs({
   options: { help: { type: 'boolean', short: 'h' }, output: { type: 'string', short: 'o' } },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|start|checks|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|diagnosis|start|checks|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -37,6 +38,8 @@ or starts one and stops it afterward.
 
 quorum: Restore lost quorum from the surviving member, once with a bare script and once with the runbook, and
 compare the steps. Uses the same lab as etcd.
+
+diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five times each.
 
 checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
@@ -92,6 +95,8 @@ try {
     printEtcd(await measureEtcd(await labUp({ progress, signal, platform: 'main' }), log));
   else if (positionals[0] === 'quorum')
     printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), log));
+  else if (positionals[0] === 'diagnosis')
+    printDiagnosis(await measureDiagnosis(await labUp({ progress, signal }), log));
   else {
     await labUp({ progress, signal });
     print(await measureResume(log), await measureKubelet(log));
@@ -188,6 +193,26 @@ function printChecks({ looks, bare, apiCalls, bytes, findings }: CheckRates): vo
 ${(bytes / 1000).toFixed(0)} kB per check.${findings.length === 0 ? '' : ` Excludes checks that found ${findings.join(', ')}.`}
 Real: the worker and its activities, the Temporal dev server, TLS, one process per node script. All share this machine.
 Fake: the clusters. One process serves all API servers, and a canned response replaces ssh and the nodes.`);
+}
+
+function printDiagnosis(costs: DiagnosisCost[]): void {
+  if (values.output === 'json') {
+    console.log(JSON.stringify({ diagnoses: costs }, null, 2));
+    return;
+  }
+  const rows = costs.map(({ state, commandMs, observationMs, apiCalls, load }) => [
+    state,
+    secondsOf(commandMs),
+    secondsOf(observationMs),
+    (commandMs / costs[0]!.commandMs).toFixed(1),
+    String(apiCalls),
+    load.toFixed(0),
+  ]);
+  for (const [state = '', ...cells] of [
+    ['', 'command, s', 'observing, s', 'ratio', 'API calls', 'load'],
+    ...rows,
+  ])
+    console.log(state.padEnd(18) + cells.map((cell) => cell.padStart(13)).join(''));
 }
 
 function printArchives(costs: ArchiveCost[]): void {

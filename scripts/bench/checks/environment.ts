@@ -8,7 +8,7 @@ import { stringify } from 'yaml';
 import { startTemporalServer } from '../../../lab/temporal/server.ts';
 import { type HealthCheckResult, healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import type { Call } from './api.ts';
-import { kubeletScriptOutput, masters } from './fake-cluster.ts';
+import { hostScriptOutput, kubeletScriptOutput, masters } from './fake-cluster.ts';
 
 export const CLUSTERS = 20;
 
@@ -97,9 +97,12 @@ async function writeClusters(directory: string, { url, ca }: Api): Promise<strin
   await cp(join(import.meta.dirname, 'ssh.sh'), ssh);
   await chmod(ssh, 0o700);
   for (const node of Object.keys(masters)) {
-    const { nodeTime: _, ...output } = await kubeletScriptOutput(node);
-    const pairs = Object.entries(output).map(([key, value]) => `${key}=${value}\0`);
-    await writeFile(join(directory, `observe-kubelet.${node}`), pairs.join(''));
+    const { nodeTime: _, ...kubelet } = await kubeletScriptOutput(node);
+    const outputs = { 'observe-kubelet': kubelet, 'observe-host': hostScriptOutput(kubelet) };
+    for (const [script, output] of Object.entries(outputs)) {
+      const pairs = Object.entries(output).map(([key, value]) => `${key}=${value}\0`);
+      await writeFile(join(directory, `${script}.${node}`), pairs.join(''));
+    }
   }
   const clusters: Record<string, object> = {};
   for (let number = 0; number < CLUSTERS; number++) {

@@ -122,3 +122,19 @@ export async function kubeletScriptOutput(node: string): Promise<Record<string, 
     'bootstrap.token': 'yes',
   });
 }
+
+/** The output of `observe-host.sh` on a healthy master, without its times, containers and logs. */
+export function hostScriptOutput({ unit = '', certPem }: Record<string, string>): Record<string, string> {
+  return {
+    runtimeName: 'crio',
+    kubelet: unit,
+    runtime: unit,
+    'disk.0': '1 120000000000 90000000000 60000000 59000000 /var/lib/etcd',
+    certificates: `file /etc/kubernetes/pki/apiserver.crt\n${certPem}\n`.repeat(16),
+    'readyz.code': '200 exit 0',
+    'controller.code': '200 exit 0',
+    'scheduler.code': '200 exit 0',
+    'admission.0.code': '201 exit 0',
+    'peer.0': 'master-0 2380',
+  };
+}

@@ -6,6 +6,7 @@ printf '@@cpr-begin %s %s %s\n@@cpr-result %s %s %s ok ' \
     "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE"
 {
     cat "${0%/*}/$CPR_STEP.$2"
-    printf 'nodeTime=%s\0' "$(date -u +%FT%TZ)"
+    now=$(date -u '+%FT%TZ %s.%6N')
+    printf 'nodeTime=%s\0startedAt=%s\0endedAt=%s\0' "${now% *}" "${now#* }" "${now#* }"
 } | base64 -w0
 echo
