@@ -127,7 +127,7 @@ const definitions = {
     needs: (observation) => [recentWrite(observation)],
   },
   admission: {
-    failsWith: ['AdmissionFailing'],
+    failsWith: ['AdmissionFailing', 'PodsDenied'],
     needs: ({ masters }) => [
       masters.find(admitsPods)?.host ?? having(masters[0]?.host, () => false, 'no dry run was admitted'),
     ],

@@ -15,7 +15,7 @@ export const admissionFindings = {
     commands: ['kubectl get validatingwebhookconfigurations', 'kubectl get mutatingwebhookconfigurations'],
     find: ({ observation }) => {
       const leases = observation.masters.flatMap(leaseRejections);
-      const found = failedProbe(observation) ?? reportedFailure(observation) ?? deniedProbe(observation);
+      const found = failedProbe(observation) ?? reportedFailure(observation);
       if (leases.length === 0) return found && { ...found, doesNotExplain: leaseFindings };
       const errors = [...leases.slice(0, 1), ...(found?.errors ?? [])];
       const by = rejecterIn(errors);
@@ -27,6 +27,12 @@ export const admissionFindings = {
         errors,
       };
     },
+  },
+
+  /** Separate from AdmissionFailing, because it may be intended and so explains no other finding. */
+  PodsDenied: {
+    headline: 'admission denies pods',
+    find: ({ observation }) => deniedProbe(observation),
   },
 
   AggregatedApiUnavailable: {
@@ -111,7 +117,7 @@ function failedProbe(observation: Observation): Occurrence | undefined {
   const [first] = failed;
   if (!first) return undefined;
   const errors = [
-    ...(first.outcome === 'failed' ? [] : loggedFailures(observation, 1)),
+    ...(first.outcome === 'failed' ? [] : loggedFailures(observation)),
     ...factsOf(failed.slice(0, 1)),
   ];
   const by = rejecterIn(errors);
@@ -125,13 +131,9 @@ function failedProbe(observation: Observation): Occurrence | undefined {
   };
 }
 
-function loggedFailures({ masters }: Observation, atLeast: number): Evidence[] {
+function loggedFailures({ masters }: Observation): Evidence[] {
   return masters.flatMap((master) =>
-    loggedBy(
-      master,
-      'kube-apiserver',
-      ({ message, count }) => count >= atLeast && message.includes('failing closed'),
-    ),
+    loggedBy(master, 'kube-apiserver', ({ message }) => message.includes('failing closed')),
   );
 }
 

@@ -73,7 +73,7 @@ export const componentFaults: Fault[] = [
   ],
   [
     'a quota denies pods in kube-system',
-    ['AdmissionFailing'],
+    ['PodsDenied'],
     (observation) =>
       answerProbes(observation, {
         namespace: 'kube-system',
@@ -81,6 +81,14 @@ export const componentFaults: Fault[] = [
         message: 'exceeded quota: none',
       }),
     /exceeded quota/,
+  ],
+  [
+    'a policy denies pods in default, which does not excuse another fault',
+    ['MirrorPodMissing on master-1', 'PodsDenied'],
+    (observation) => {
+      answerProbes(observation, { namespace: 'default', outcome: 'denied', message: 'label required' });
+      masterOf(observation, 'master-1').mirrorPods = known([], 'GET');
+    },
   ],
   [
     'a webhook failed for a few seconds',
