@@ -9,25 +9,12 @@ import type {
 import type * as platform from '../../activities/connections/objects/platform-objects.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
+import { pathsByKind } from '../read/file-roles.ts';
 
 /** The path of each kind's files, cited as the source of evidence. */
 export const sources = {
-  APIService: 'cluster-scoped-resources/apiregistration.k8s.io/apiservices',
-  BareMetalHost: 'namespaces/openshift-machine-api/metal3.io/baremetalhosts',
-  CertificateSigningRequest: 'cluster-scoped-resources/certificates.k8s.io/certificatesigningrequests',
-  ClusterOperator: 'cluster-scoped-resources/config.openshift.io/clusteroperators',
-  ClusterVersion: 'cluster-scoped-resources/config.openshift.io/clusterversions',
+  ...pathsByKind,
   Deployment: 'namespaces/openshift-machine-api/apps/deployments.yaml',
-  Etcd: 'cluster-scoped-resources/operator.openshift.io/etcds',
-  Infrastructure: 'cluster-scoped-resources/config.openshift.io/infrastructures',
-  KubeAPIServer: 'cluster-scoped-resources/operator.openshift.io/kubeapiservers',
-  KubeControllerManager: 'cluster-scoped-resources/operator.openshift.io/kubecontrollermanagers',
-  KubeScheduler: 'cluster-scoped-resources/operator.openshift.io/kubeschedulers',
-  Machine: 'namespaces/openshift-machine-api/machine.openshift.io/machines',
-  MachineConfigPool: 'cluster-scoped-resources/machineconfiguration.openshift.io/machineconfigpools',
-  MachineHealthCheck: 'namespaces/openshift-machine-api/machine.openshift.io/machinehealthchecks',
-  Node: 'cluster-scoped-resources/core/nodes',
-  NodeHealthCheck: 'cluster-scoped-resources/remediation.medik8s.io/nodehealthchecks',
   Pod: 'namespaces/*/core/pods.yaml',
   Secret: 'namespaces/*/core/secrets.yaml',
 };

@@ -30,7 +30,7 @@ const podNamespaces = [
 ].join('|');
 
 /** Each path is either one file with a list, or a directory with one file per object. */
-const pathsByKind = {
+export const pathsByKind = {
   APIService: 'cluster-scoped-resources/apiregistration.k8s.io/apiservices',
   BareMetalHost: 'namespaces/openshift-machine-api/metal3.io/baremetalhosts',
   CertificateSigningRequest: 'cluster-scoped-resources/certificates.k8s.io/certificatesigningrequests',

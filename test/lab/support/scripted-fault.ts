@@ -26,8 +26,8 @@ export interface ScriptedFault {
 const COMPONENTS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 type Component = (typeof COMPONENTS)[number];
 
-/** Outside the manifest directory, where the kubelet would run a backup as another pod. */
-const BACKUPS = '/root/.scripted-faults';
+/** On the lab node, outside the manifest directory, where the kubelet would run a backup as another pod. */
+const BACKUPS = '/var/lib/scripted-faults';
 const RECOVERY_MS = 240_000;
 
 /** Runs a script as root on the node, with `args` as `$1`, `$2` and so on. Throws if a command fails. */

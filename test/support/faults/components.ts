@@ -198,7 +198,7 @@ export const componentFaults: Fault[] = [
         'error retrieving resource lock: User "system:kube-scheduler" cannot get resource "leases"',
       );
     },
-    /last renewed its Lease 1 min ago|cannot get resource "leases"/,
+    /last renewed its Lease 1 min ago.*cannot get resource "leases"/,
   ],
   [
     'the scheduler has just released its Lease',
