@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '../lib/atomic-file.ts';
 import type { Foundations } from './base/foundations.ts';
@@ -6,16 +6,18 @@ import { type AuditEvent, parseAuditLog } from './cluster/api/audit-log.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
 import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
 import { inventoryPath } from './cluster/cpr-identity.ts';
+import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
 import { AUDIT_DIR, etcdCredential } from './cluster/node-files/paths.ts';
 import { run, type RunOptions, type RunResult } from './host/run.ts';
+import { ETCD_CLIENT } from './kubeadm/paths.ts';
 import { currentAddress } from './node/address.ts';
 import { initPid, inNode } from './node/node.ts';
 import { ssh } from './node/ssh.ts';
 import { isPlatformRunning } from './platform/process.ts';
-import type { EtcdOperator, Platform } from './platforms.ts';
-import { labSettings, type LabSettings, MASTERS, NODES, WORKER } from './settings.ts';
+import { type EtcdOperator, hasOperators, type MasterCount, type Platform } from './platforms.ts';
+import { endpointNode, labSettings, type LabSettings, MASTERS, NODES, WORKER } from './settings.ts';
 
-/** A running three-master control plane on this machine. */
+/** A running control plane on this machine. */
 export interface Lab {
   /** Also the name of the cluster in its inventory. */
   name: string;
@@ -31,7 +33,7 @@ export interface Lab {
   /** Which etcd operator implementation runs. */
   etcdOperator: EtcdOperator;
   apiUrl: string;
-  /** As system:admin. */
+  /** As a member of system:masters. */
   api: Api;
   pki: ClusterPki;
   /** The node's current address, which a fault may have changed. */
@@ -71,6 +73,8 @@ export interface LabState {
   phase: 'starting' | 'up';
   /** The lab has a worker node that has been Ready at least once. */
   worker?: boolean;
+  /** Default: three. */
+  masters?: MasterCount;
   startedAt: string;
   platform: Platform;
   etcdOperator: EtcdOperator;
@@ -92,19 +96,20 @@ export interface LabStatus {
   state: 'down' | 'half up' | 'up';
   /** One line per node: running or not. */
   nodes: { name: string; address: string; running: boolean }[];
-  /** Absent without a platform. `running`: whether the stand-in operator process is running. */
-  platform?: { name: string; running: boolean };
+  /** Absent without a platform. `running`: whether the stand-in operator process is running, if there is one. */
+  platform?: { name: string; running?: boolean };
 }
 
 export async function labStatus(settings: LabSettings = labSettings()): Promise<LabStatus> {
   const state = readState(settings);
-  const nodes = [...NODES, ...workersOf(state)].map((name) => ({
+  const nodes = [...nodesOf(state), ...workersOf(state)].map((name) => ({
     name,
     address: currentAddress(settings, name),
     running: initPid(settings, name) !== undefined,
   }));
   const up = state?.phase === 'up' && nodes.some(({ running }) => running);
-  if (up && state.platform !== 'none') {
+  if (up && state.platform === 'kubeadm') return { state: 'up', nodes, platform: { name: state.platform } };
+  if (up && hasOperators(state.platform)) {
     return { state: 'up', nodes, platform: { name: state.platform, running: isPlatformRunning(settings) } };
   }
   if (up) return { state: 'up', nodes };
@@ -113,6 +118,16 @@ export async function labStatus(settings: LabSettings = labSettings()): Promise<
 
 export function stateFile(settings: LabSettings): string {
   return join(settings.dir, 'lab.json');
+}
+
+export function mastersOf(state: LabState | undefined): string[] {
+  return MASTERS.slice(0, state?.masters);
+}
+
+/** The masters and their load balancer, if they have one. */
+export function nodesOf(state: LabState | undefined): string[] {
+  const masters = mastersOf(state);
+  return [...new Set([...masters, endpointNode(masters)])];
 }
 
 function workersOf(state: LabState | undefined): string[] {
@@ -135,31 +150,39 @@ export function readState(settings: LabSettings): LabState | undefined {
 export function labOf(settings: LabSettings, state: LabState): Lab {
   const { foundations, platform, etcdOperator } = state;
   const pki = openPki(settings);
+  const masters = mastersOf(state);
+  const endpoint = endpointNode(masters);
+  const etcdClient = (node: string) => (platform === 'kubeadm' ? ETCD_CLIENT : etcdCredential(node));
   const sh: Lab['sh'] = (node, argv, options) => inNode(settings, node, argv, options);
   return {
     name: settings.name,
     dir: settings.dir,
     settings,
     inventory: inventoryPath(settings),
-    masters: MASTERS,
+    masters,
     workers: workersOf(state),
     platform,
     etcdOperator,
-    apiUrl: apiUrl(settings),
-    api: openApi(settings, pki.read(SERVER_CA), pairOf(pki, 'admin')),
+    apiUrl: apiUrl(settings, endpoint),
+    api: openApi(settings, pki.read(SERVER_CA), pairOf(pki, 'admin'), { endpoint }),
     pki,
     address: (node) => currentAddress(settings, node),
     sh,
     ssh: (node, argv, options) => ssh(settings, node, argv, options),
     kubectl: (args, options) => kubectl(settings, foundations, args, options),
-    etcdctl: (node, args, options) => etcdctl(sh, node, args, options),
-    auditEvents: (filter) => auditEvents(sh, filter),
+    etcdctl: (node, args, options) => etcdctl(sh, node, etcdClient(node), args, options),
+    auditEvents: (filter) => auditEvents(sh, masters, filter),
     containers: (node) => containers(sh, node),
   };
 }
 
 export function adminKubeconfig(settings: LabSettings): string {
   return join(settings.dir, 'admin.kubeconfig');
+}
+
+export function writeAdminKubeconfig(lab: Lab): void {
+  const admin = hostKubeconfig(lab, 'system:admin', pairOf(lab.pki, 'admin'));
+  writeFileSync(adminKubeconfig(lab.settings), admin, { mode: 0o600 });
 }
 
 async function kubectl(
@@ -180,10 +203,10 @@ async function kubectl(
 async function etcdctl(
   sh: Lab['sh'],
   node: string,
+  { ca, cert, key }: ReturnType<typeof etcdCredential>,
   args: readonly string[],
   options: RunOptions = {},
 ): Promise<string> {
-  const { ca, cert, key } = etcdCredential(node);
   const env = { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };
   // etcdctl rejects an endpoint that is set both as a flag and as a variable.
   const named = args.some((arg) => arg.startsWith('--endpoints'));
@@ -192,11 +215,15 @@ async function etcdctl(
   return outputOf(await sh(node, argv, { ...options, env }), `etcdctl ${args.join(' ')} on ${node}`);
 }
 
-async function auditEvents(sh: Lab['sh'], { user, since }: AuditFilter = {}): Promise<AuditEvent[]> {
+async function auditEvents(
+  sh: Lab['sh'],
+  masters: readonly string[],
+  { user, since }: AuditFilter = {},
+): Promise<AuditEvent[]> {
   // The shell glob includes rotated logs. A missing file counts as empty.
   const script = user === undefined ? 'cat "$1"/*.log' : 'cat "$1"/*.log | grep -F -- "$2"';
   const perMaster = await Promise.all(
-    MASTERS.map(async (master) => {
+    masters.map(async (master) => {
       const { stdout } = await sh(master, ['sh', '-c', script, 'sh', AUDIT_DIR, user ?? '']);
       return parseAuditLog(stdout, master);
     }),

@@ -23,7 +23,7 @@ const FIRST_TABLE = 7000;
 export const MASTERS = ['master-0', 'master-1', 'master-2'] as const;
 /** Hosts the API endpoint. Not a cluster node. */
 export const INFRA = 'infra';
-/** The nodes that every lab has. */
+/** The nodes of a lab with three masters. */
 export const NODES = [...MASTERS, INFRA] as const;
 /** Exists only after `lab up --worker`, but every lab reserves its name, address and SSH key. */
 export const WORKER = 'worker-0';
@@ -50,6 +50,11 @@ export function addressOf(settings: LabSettings, node: string): string {
   const index = (KNOWN_NODES as readonly string[]).indexOf(node);
   if (index < 0) throw new Error(`The lab has no node ${node}. Its nodes are ${KNOWN_NODES.join(', ')}.`);
   return `${settings.subnet}.${11 + index}`;
+}
+
+/** The node that serves the API endpoint. A single master needs no load balancer. */
+export function endpointNode(masters: readonly string[]): string {
+  return masters.length === 1 ? MASTERS[0] : INFRA;
 }
 
 export function apiIntName(settings: LabSettings): string {

@@ -1,20 +1,30 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { sleep } from '../lib/wait.ts';
 import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
 import { notReady } from './cluster/api/health.ts';
-import { makePki, pairOf } from './cluster/certificates/cluster-pki.ts';
+import { makePki } from './cluster/certificates/cluster-pki.ts';
 import { install } from './cluster/install.ts';
-import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { clean, isAnythingLeft } from './down.ts';
-import { adminKubeconfig, type Lab, labOf, type LabState, labStatus, openLab, writeState } from './handle.ts';
+import {
+  type Lab,
+  labOf,
+  type LabState,
+  labStatus,
+  nodesOf,
+  openLab,
+  writeAdminKubeconfig,
+  writeState,
+} from './handle.ts';
 import { requireSpace } from './host/disk.ts';
 import { withLock } from './host/lock.ts';
-import { during, type Progress } from './host/progress.ts';
+import { during, type Progress, type TaskOptions } from './host/progress.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
 import { succeeds } from './host/wait.ts';
+import { kubeadmFiles } from './kubeadm/files.ts';
+import { installWithKubeadm } from './kubeadm/install.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';
@@ -23,8 +33,8 @@ import { untilOperatorSettled } from './operator/settled.ts';
 import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
-import type { EtcdOperator, Platform } from './platforms.ts';
-import { labSettings, type LabSettings, NODES } from './settings.ts';
+import type { EtcdOperator, MasterCount, Platform } from './platforms.ts';
+import { labSettings, type LabSettings } from './settings.ts';
 import { withWorker } from './worker.ts';
 
 export interface UpOptions {
@@ -33,6 +43,8 @@ export interface UpOptions {
   signal?: AbortSignal | undefined;
   /** Default: the running lab's platform, or `none` for a new lab. */
   platform?: Platform | undefined;
+  /** Default: the running lab's number, or three for a new lab. One requires kubeadm. */
+  masters?: MasterCount | undefined;
   /** Default: the running lab's etcd operator, or the stand-in for a new lab. */
   etcdOperator?: EtcdOperator | undefined;
   /** Adds a worker node, including to a running lab. Default: unchanged. */
@@ -49,25 +61,28 @@ const DISK_BYTES = 3e9;
 const OVERLAYFS_MAGIC = 0x79_4c_76_30;
 
 /**
- * Starts three Ready masters behind one endpoint, which takes about a minute once the artifacts are cached. Returns a
+ * Starts Ready masters behind one endpoint, which takes about a minute once the artifacts are cached. Returns a
  * running lab unchanged, and removes a partially started lab first.
  */
 export async function labUp({
   progress,
   signal,
   platform,
+  masters,
   etcdOperator,
   worker = false,
   chooseSource,
   delays,
 }: UpOptions): Promise<Lab> {
   const settings = labSettings();
+  if (masters === 1 && platform !== 'kubeadm') throw new Error('Only the kubeadm lab can have one master.');
   const unsupportedReason = unsupportedHostReason(thisMachine());
   if (unsupportedReason) throw new Error(unsupportedReason);
   return withLock(settings.dir, { what: 'lab up', progress, signal }, async () => {
     const running = await openLab(settings);
     if (running && (await isIntact(running))) {
       requireUnchanged('platform', running.platform, platform);
+      requireUnchanged('--masters', String(running.masters.length), masters?.toString());
       requireUnchanged('the etcd operator', running.etcdOperator, etcdOperator);
       await startPlatform(running);
       const ready = await notReady(running.api, [...running.masters, ...running.workers]);
@@ -84,6 +99,7 @@ export async function labUp({
       phase: 'starting',
       startedAt: new Date().toISOString(),
       platform: platform ?? 'none',
+      ...(masters && { masters }),
       etcdOperator: etcdOperator ?? 'stand-in',
       foundations,
     };
@@ -101,7 +117,7 @@ function requireUniqueName(settings: LabSettings): void {
   );
 }
 
-/** A running lab cannot change its platform or etcd operator, because the old objects would remain. */
+/** A running lab cannot change its platform, size or etcd operator, because the old objects would remain. */
 function requireUnchanged(what: string, actual: string, wanted: string | undefined): void {
   if (wanted === undefined || wanted === actual) return;
   throw new Error(
@@ -126,11 +142,12 @@ async function start(
   writeState(settings, state);
   if (delays) changeDelays(settings, delays);
   try {
-    await during(progress, 'certificates and files for four nodes', () => makeNodes(settings, state));
-    await during(progress, 'nodes booted, SSH reachable', () => boot(settings, signal), { usually: '5 s' });
-    const lab = labOf(settings, state);
-    await install(lab, progress, signal);
-    await installPlatform(lab, progress, signal);
+    await during(progress, 'files for the nodes', () => makeNodes(settings, state));
+    await during(progress, 'nodes booted, SSH reachable', () => boot(settings, nodesOf(state), signal), {
+      usually: '5 s',
+    });
+    const installer = state.platform === 'kubeadm' ? installWithKubeadm : installLikeOpenShift;
+    const lab = await installer(settings, state, { progress, signal });
     writeState(settings, { ...state, phase: 'up' });
     await startPlatform(lab);
     await untilOperatorSettled(lab, progress, signal);
@@ -155,19 +172,42 @@ async function requireRealFileSystem({ dir }: LabSettings): Promise<void> {
   );
 }
 
-async function makeNodes(settings: LabSettings, { foundations, platform }: LabState): Promise<void> {
-  const [pki] = await Promise.all([makePki(settings), makeSshFiles(settings)]);
-  const admin = hostKubeconfig(settings, pki, 'system:admin', pairOf(pki, 'admin'));
-  writeFileSync(adminKubeconfig(settings), admin, { mode: 0o600 });
-  for (const node of NODES)
-    createNode(settings, node, foundations, filesOf({ settings, images: foundations, platform }, pki, node));
+async function makeNodes(settings: LabSettings, state: LabState): Promise<void> {
+  const { foundations, platform } = state;
+  // kubeadm creates its own certificates.
+  const [pki] = await Promise.all([
+    platform === 'kubeadm' ? undefined : makePki(settings),
+    makeSshFiles(settings),
+  ]);
+  for (const node of nodesOf(state)) {
+    const files = pki
+      ? filesOf({ settings, images: foundations, platform }, pki, node)
+      : kubeadmFiles(settings, node);
+    createNode(settings, node, foundations, files);
+  }
 }
 
-async function boot(settings: LabSettings, signal: AbortSignal | undefined): Promise<void> {
+async function installLikeOpenShift(
+  settings: LabSettings,
+  state: LabState,
+  { progress, signal }: TaskOptions,
+): Promise<Lab> {
+  const lab = labOf(settings, state);
+  writeAdminKubeconfig(lab);
+  await install(lab, progress, signal);
+  await installPlatform(lab, progress, signal);
+  return lab;
+}
+
+async function boot(
+  settings: LabSettings,
+  nodes: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
   saveAndRaiseLimits(settings);
   await networkUp(settings);
-  for (const node of NODES) await startNode(settings, node);
+  for (const node of nodes) await startNode(settings, node);
   // A supervisor needs a moment before its node can be queried.
   await sleep(500, signal);
-  await Promise.all(NODES.map((node) => waitForSsh(settings, node, signal)));
+  await Promise.all(nodes.map((node) => waitForSsh(settings, node, signal)));
 }

@@ -2,16 +2,18 @@ import { existsSync } from 'node:fs';
 import { create } from './cluster/api/client.ts';
 import { notReady } from './cluster/api/health.ts';
 import { approvePending } from './cluster/api/signing-requests.ts';
-import { openPki } from './cluster/certificates/cluster-pki.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { type Lab, labOf, type LabState, readState, writeState } from './handle.ts';
 import { requireSpace } from './host/disk.ts';
 import { during, type TaskOptions } from './host/progress.ts';
 import { showWaiting } from './host/wait.ts';
+import { kubeadmFiles } from './kubeadm/files.ts';
+import { joinWorker } from './kubeadm/install.ts';
 import { createNode, destroyNode, startNode } from './node/node.ts';
 import { makeSshFiles, waitForSsh } from './node/ssh.ts';
 import { annotateNode } from './platform/install.ts';
 import { workerMachine } from './platform/objects/machines.ts';
+import { hasOperators } from './platforms.ts';
 import { nodeDir, WORKER } from './settings.ts';
 
 /** Space for the worker node's container images. */
@@ -45,10 +47,12 @@ async function addWorker(lab: Lab, state: LabState, { progress, signal }: TaskOp
     await makeSshFiles(settings);
     const { foundations, platform } = state;
     const input = { settings, images: foundations, platform };
-    createNode(settings, WORKER, foundations, filesOf(input, openPki(settings), WORKER));
+    const files = platform === 'kubeadm' ? kubeadmFiles(settings, WORKER) : filesOf(input, lab.pki, WORKER);
+    createNode(settings, WORKER, foundations, files);
     await startNode(settings, WORKER);
     await waitForSsh(settings, WORKER, signal);
   });
+  if (lab.platform === 'kubeadm') await joinWorker(lab, { progress, signal });
   const options = { withinMs: JOIN_TIMEOUT_MS, signal, usually: '20 s' };
   await showWaiting(progress, `${WORKER} Ready and serving`, () => joined(lab), options);
 }
@@ -64,7 +68,7 @@ async function joined(lab: Lab): Promise<true | string> {
   const { metadata } = await api.send<{ metadata: { uid: string } }>('PATCH', `/api/v1/nodes/${WORKER}`, {
     metadata: { labels },
   });
-  if (lab.platform === 'none') return true;
+  if (!hasOperators(lab.platform)) return true;
   const { path, body } = workerMachine(settings, metadata.uid);
   await create(api, path, body);
   await api.send('PATCH', `${path}/${body.metadata.name}/status`, { status: body.status });

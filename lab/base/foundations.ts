@@ -22,29 +22,33 @@ export interface Foundations {
    * (the lab installs its unit) and haproxy are not enabled. No SSH host keys, no hostname, and an empty machine-id.
    */
   baseRoot: string;
-  /** Contains `pause.tar`, `etcd.tar` and `hyperkube.tar`: uncompressed OCI archives for `ctr image import`. */
+  /** Contains an uncompressed OCI archive of each image, such as `pause.tar`, for `ctr image import`. */
   imagesDir: string;
-  /** kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubectl. */
+  /** kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubectl, kubeadm. */
   binDir: string;
   /** As in the images' tags and `kubectl version`: "v1.34.4". */
   kubernetesVersion: string;
   /** "3.5.16". */
   etcdVersion: string;
-  /** Image name in the archive. Also containerd's sandbox image in the base root. */
+  /** Image name in the archive. Also containerd's sandbox image. */
   pauseImage: string;
   /**
    * Referenced by digest, as in an OpenShift release: `lab.local/etcd@sha256:…`. Has busybox, etcd, etcdctl, etcdutl
-   * and etcd-readyz in /usr/bin. No entry point: the pod supplies its own script.
+   * and etcd-readyz in /usr/bin. No entry point: the pod supplies its own script. For kubeadm, it has only the
+   * three etcd commands, in /usr/local/bin.
    */
   etcdImage: string;
-  /** Referenced by digest. Has busybox, kube-apiserver, kube-controller-manager and kube-scheduler in /usr/bin. */
+  /**
+   * Referenced by digest. Has busybox, kube-apiserver, kube-controller-manager and kube-scheduler in /usr/bin. kubeadm
+   * has an image for each of them; this is the API server's.
+   */
   hyperkubeImage: string;
 }
 
 export interface FoundationOptions extends TaskOptions {
   /** Called if Kubernetes is not cached, before any slow work starts. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
-  /** `main` runs etcd 3.6; the others run Debian's etcd 3.5. */
+  /** `main` and `kubeadm` run etcd 3.6; the others run Debian's etcd 3.5. */
   platform?: Platform | undefined;
 }
 
@@ -86,6 +90,9 @@ async function ensureTools(platform: Platform | undefined, options: TaskOptions)
   return {
     crictlDir: await ensureBuilt(await crictlBuild(), options),
     toolsDir: await ensureBuilt(await toolsBuild(), options),
-    etcdDir: platform === 'main' ? await ensureBuilt(await etcdBuild(), options) : undefined,
+    etcdDir:
+      platform === 'main' || platform === 'kubeadm'
+        ? await ensureBuilt(await etcdBuild(), options)
+        : undefined,
   };
 }

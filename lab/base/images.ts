@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
 import { mustRun } from '../host/run.ts';
+import type { Platform } from '../platforms.ts';
 import { packImage } from './oci.ts';
 import { PAUSE_IMAGE } from './recipe.ts';
 
@@ -23,21 +24,26 @@ interface ImagesOptions extends TaskOptions {
   /** An etcd build to use instead of Debian's. */
   etcdDir: string | undefined;
   kubernetesVersion: string;
+  platform?: Platform | undefined;
 }
 
 /** Increment when the image layout changes. The cache key already covers the binaries. */
 const LAYOUT = 'layout-3';
-const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+/** The prefix of all image names. No registry exists. */
+export const REGISTRY = 'lab.local';
+const KUBEADM_PAUSE_IMAGE = `${REGISTRY}/pause:3.10.1`;
+export const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 /** Maps each command to its name in a Go build. */
 const ETCD = { etcd: 'server', etcdctl: 'etcdctl', etcdutl: 'etcdutl' };
 
-/** Packs the three image archives from local binaries, because the lab has no registry. */
+/** Packs the image archives from local binaries, because the lab has no registry. */
 export async function ensureImages(options: ImagesOptions): Promise<Images> {
   const { debian, binDir, toolsDir, etcdDir = '', kubernetesVersion, progress, signal } = options;
+  const isKubeadm = options.platform === 'kubeadm';
   const target = join(
     cacheDir(),
     'images',
-    `${kubernetesVersion}-${keyOf(LAYOUT, ...[debian, binDir, toolsDir, etcdDir].map((dir) => basename(dir)))}`,
+    `${kubernetesVersion}-${isKubeadm ? 'kubeadm-' : ''}${keyOf(LAYOUT, ...[debian, binDir, toolsDir, etcdDir].map((dir) => basename(dir)))}`,
   );
   const what = "the lab's container images";
   await buildOnce(
@@ -50,48 +56,99 @@ export async function ensureImages(options: ImagesOptions): Promise<Images> {
   return {
     imagesDir: target,
     etcdVersion: await read('etcd.version'),
-    pauseImage: PAUSE_IMAGE,
+    pauseImage: pauseImageOf(options),
     etcdImage: await byDigest('etcd'),
-    hyperkubeImage: await byDigest('hyperkube'),
+    hyperkubeImage: await byDigest(isKubeadm ? 'kube-apiserver' : 'hyperkube'),
   };
 }
 
-async function pack(
-  dir: string,
-  { debian, binDir, toolsDir, etcdDir, kubernetesVersion, signal }: ImagesOptions,
-): Promise<void> {
+/** An image to pack into `file`.tar. */
+interface Image {
+  name: string;
+  file: string;
+  fill: (rootfs: string) => Promise<void>;
+  entrypoint?: string;
+}
+
+/** The directory with the etcd commands, and their version. */
+interface Etcd {
+  bin: string;
+  version: string;
+}
+
+async function pack(dir: string, options: ImagesOptions): Promise<void> {
   const rootfs = join(dir, 'rootfs');
   const work = join(dir, 'work');
-  const build = async (name: string, file: string, fill: () => Promise<void>, entrypoint?: string) => {
+  // Also kept next to the archives for the lab's faults and checks.
+  const etcd = await copyEtcd(join(dir, 'bin'), options);
+  const layout = options.platform === 'kubeadm' ? kubeadmImages : openShiftImages;
+  const pause: Image = {
+    name: pauseImageOf(options),
+    file: 'pause',
+    fill: (root) => cp(join(options.toolsDir, 'pause'), join(root, 'pause')),
+    entrypoint: '/pause',
+  };
+  for (const { name, file, fill, entrypoint } of [pause, ...layout(options, etcd)]) {
     await mkdir(rootfs, { recursive: true });
-    await fill();
+    await fill(rootfs);
     const start = entrypoint ? { entrypoint: [entrypoint] } : { cmd: ['/bin/sh'] };
     const out = join(dir, `${file}.tar`);
-    const digest = await packImage({ name, rootfs, work, out, signal, ...start });
+    const digest = await packImage({ name, rootfs, work, out, signal: options.signal, ...start });
     const byDigest = `${name.replace(/:[^/]*$/, '')}@${digest}`;
     await writeFile(join(dir, `${file}.names`), `${name} ${byDigest}\n`);
     await rm(rootfs, { recursive: true });
-  };
-  await build(PAUSE_IMAGE, 'pause', () => cp(join(toolsDir, 'pause'), join(rootfs, 'pause')), '/pause');
-  await build(`lab.local/hyperkube:${kubernetesVersion}`, 'hyperkube', async () => {
+  }
+  await writeFile(join(dir, 'etcd.version'), `${etcd.version}\n`);
+}
+
+function pauseImageOf({ platform }: ImagesOptions): string {
+  return platform === 'kubeadm' ? KUBEADM_PAUSE_IMAGE : PAUSE_IMAGE;
+}
+
+async function copyEtcd(bin: string, { debian, etcdDir, signal }: ImagesOptions): Promise<Etcd> {
+  for (const [name, built] of Object.entries(ETCD))
+    await cp(etcdDir ? join(etcdDir, built) : join(debian, 'usr/bin', name), join(bin, name));
+  const etcd = etcdDir ? [join(bin, 'etcd')] : ['chroot', debian, 'etcd'];
+  const [version = ''] =
+    /\d+\.\d+\.\d+/.exec((await mustRun([...etcd, '--version'], { signal })).stdout) ?? [];
+  return { bin, version };
+}
+
+function openShiftImages(
+  { debian, binDir, toolsDir, kubernetesVersion, signal }: ImagesOptions,
+  etcd: Etcd,
+): Image[] {
+  const hyperkube = async (rootfs: string) => {
     await addBusybox(debian, rootfs, signal);
     await addLibc(debian, rootfs, signal);
     for (const name of CONTROL_PLANE) await cp(join(binDir, name), join(rootfs, 'usr/bin', name));
-  });
-  // Also kept next to the archives for the lab's faults and checks.
-  const etcdBin = join(dir, 'bin');
-  for (const [name, built] of Object.entries(ETCD))
-    await cp(etcdDir ? join(etcdDir, built) : join(debian, 'usr/bin', name), join(etcdBin, name));
-  const etcd = etcdDir ? [join(etcdBin, 'etcd')] : ['chroot', debian, 'etcd'];
-  const [etcdVersion = ''] =
-    /\d+\.\d+\.\d+/.exec((await mustRun([...etcd, '--version'], { signal })).stdout) ?? [];
-  await build(`lab.local/etcd:${etcdVersion}`, 'etcd', async () => {
+  };
+  const etcdWithShell = async (rootfs: string) => {
     await addBusybox(debian, rootfs, signal);
     await addLibc(debian, rootfs, signal);
-    await cp(etcdBin, join(rootfs, 'usr/bin'), { recursive: true });
+    await cp(etcd.bin, join(rootfs, 'usr/bin'), { recursive: true });
     await cp(join(toolsDir, 'etcd-readyz'), join(rootfs, 'usr/bin/etcd-readyz'));
-  });
-  await writeFile(join(dir, 'etcd.version'), `${etcdVersion}\n`);
+  };
+  return [
+    { name: `${REGISTRY}/hyperkube:${kubernetesVersion}`, file: 'hyperkube', fill: hyperkube },
+    { name: `${REGISTRY}/etcd:${etcd.version}`, file: 'etcd', fill: etcdWithShell },
+  ];
+}
+
+/** Like the images on registry.k8s.io, with the names that kubeadm expects: no shell, and no other commands. */
+function kubeadmImages({ debian, binDir, kubernetesVersion, signal }: ImagesOptions, etcd: Etcd): Image[] {
+  const components = CONTROL_PLANE.map((name) => ({
+    name: `${REGISTRY}/${name}:${kubernetesVersion}`,
+    file: name,
+    entrypoint: `/usr/local/bin/${name}`,
+    fill: async (rootfs: string) => {
+      await addLibc(debian, rootfs, signal);
+      await cp(join(binDir, name), join(rootfs, 'usr/local/bin', name));
+    },
+  }));
+  const fill = (rootfs: string) => cp(etcd.bin, join(rootfs, 'usr/local/bin'), { recursive: true });
+  const name = `${REGISTRY}/etcd:${etcd.version}-0`;
+  return [...components, { name, file: 'etcd', entrypoint: '/usr/local/bin/etcd', fill }];
 }
 
 /** Adds a shell and common commands for pod scripts and debugging. */

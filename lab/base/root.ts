@@ -4,6 +4,7 @@ import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type Step, type TaskOptions } from '../host/progress.ts';
 import { aptProxies } from '../host/proxies.ts';
 import { mustRun } from '../host/run.ts';
+import type { Platform } from '../platforms.ts';
 import { privateApt } from './apt.ts';
 import * as recipe from './recipe.ts';
 
@@ -21,19 +22,30 @@ export async function ensureDebian({ progress, signal }: TaskOptions): Promise<s
   );
 }
 
-/** Debian with kubelet, kubectl and crictl. Unchanged files are hard links to the Debian root. */
+/** Debian with kubelet, kubectl and crictl, and with kubeadm for that platform. Unchanged files are hard links to the Debian root. */
 export async function ensureBase(
-  options: TaskOptions & { debian: string; binDir: string; crictlDir: string },
+  options: TaskOptions & {
+    debian: string;
+    binDir: string;
+    crictlDir: string;
+    platform?: Platform | undefined;
+  },
 ): Promise<string> {
   const { debian, binDir, crictlDir, progress, signal } = options;
-  const key = keyOf(debian, basename(binDir), basename(crictlDir));
+  const kubeadm = options.platform === 'kubeadm' ? ['kubeadm'] : [];
+  // Upstream's packages install into /usr/bin.
+  const bin = options.platform === 'kubeadm' ? 'usr/bin' : 'usr/local/bin';
+  const key = keyOf(debian, basename(binDir), basename(crictlDir), ...kubeadm);
   const target = join(cacheDir(), 'base', `${recipe.SUITE}-${key}`);
-  const commands = [join(binDir, 'kubelet'), join(binDir, 'kubectl'), join(crictlDir, 'crictl')];
+  const commands = [
+    ...['kubelet', 'kubectl', ...kubeadm].map((name) => join(binDir, name)),
+    join(crictlDir, 'crictl'),
+  ];
   const build = async (root: string) => {
     await mustRun(['cp', '--archive', '--link', debian, root], { signal });
-    // RHCOS has the etcd binaries only in the container image, so node scripts must not find them on the host.
+    // Real masters have the etcd binaries only in the container image, so node scripts must not find them on the host.
     await removeMatching(root, '/usr/bin/etcd*');
-    for (const command of commands) await cp(command, join(root, 'usr/local/bin', basename(command)));
+    for (const command of commands) await cp(command, join(root, bin, basename(command)));
   };
   const what = "the nodes' root with kubelet and tools";
   const assemble = (root: string) => during(progress, `Assembling ${what}`, () => build(root));

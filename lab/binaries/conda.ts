@@ -1,6 +1,6 @@
 import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buildOnce, cacheDir } from '../host/cache.ts';
+import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
 import { thisMachine } from '../host/requirements.ts';
 import { mustRun } from '../host/run.ts';
@@ -18,7 +18,7 @@ const PACKAGES = {
 export const CONDA_KUBERNETES = `v${VERSION}`;
 
 export function condaDir(): string {
-  return join(cacheDir(), 'bin', `kubernetes-${CONDA_KUBERNETES}-${BUILD}`);
+  return join(cacheDir(), 'bin', `kubernetes-${CONDA_KUBERNETES}-${BUILD}-${keyOf(...KUBERNETES_COMMANDS)}`);
 }
 
 /** conda-forge has the server package for x86-64 only. */

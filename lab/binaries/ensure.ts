@@ -27,6 +27,7 @@ export const KUBERNETES_COMMANDS = [
   'kubelet',
   'kubectl',
   'kube-scheduler',
+  'kubeadm',
 ] as const;
 /** The lab's own binaries: the pause container and the etcd readiness server on port 9980. */
 const OWN_COMMANDS = ['pause', 'etcd-readyz'] as const;

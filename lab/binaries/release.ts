@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { unpackDownload } from '../host/downloads/archive.ts';
-import { buildOnce, cacheDir } from '../host/cache.ts';
+import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { isDiskFull } from '../host/disk.ts';
 import type { PinnedFile } from '../host/downloads/download.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
@@ -27,7 +27,7 @@ const BYTES = 900_000_000;
 
 /** Cache directory for the downloaded binaries of `version`. */
 export function releaseDir(version: string): string {
-  return join(cacheDir(), 'bin', `kubernetes-${version}-release`);
+  return join(cacheDir(), 'bin', `kubernetes-${version}-release-${keyOf(...KUBERNETES_COMMANDS)}`);
 }
 
 /** The archive for this machine, from the official server or `CPR_KUBERNETES_MIRROR`. */

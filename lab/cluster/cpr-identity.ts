@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { stringify } from 'yaml';
+import { parseAllDocuments, stringify } from 'yaml';
+import type { Lab } from '../handle.ts';
 import { PermanentFailure } from '../host/wait.ts';
 import { sshConfigPath } from '../node/ssh.ts';
-import { addressOf, type LabSettings, LOGIN_USER, MASTERS } from '../settings.ts';
-import { type Api, mintToken } from './api/client.ts';
-import type { ClusterPki } from './certificates/cluster-pki.ts';
+import { addressOf, type LabSettings, LOGIN_USER } from '../settings.ts';
+import { listOf, mintToken } from './api/client.ts';
 import { hostKubeconfig } from './node-files/kubeconfig.ts';
 
 /** The only identity that the runbooks use; its roles are in deploy/rbac. */
@@ -21,34 +21,45 @@ export function inventoryPath(settings: LabSettings): string {
 }
 
 /** Creates cpr's service account and roles, and writes its kubeconfig and inventory for the lab. */
-export async function makeIdentity(
-  settings: LabSettings,
-  pki: ClusterPki,
-  api: Api,
-  kubectl: (args: string[]) => Promise<string>,
-  rbacDir = RBAC_DIR,
-): Promise<void> {
-  requireRbac(rbacDir);
-  await kubectl(['apply', '-f', rbacDir]);
+export async function makeIdentity(lab: Lab, signal?: AbortSignal): Promise<void> {
+  const { settings, api } = lab;
+  const namespaces = (await listOf(api, '/api/v1/namespaces')).map(({ metadata }) => metadata.name);
+  const files = applicableFiles(RBAC_DIR, [...namespaces, CPR_NAMESPACE]);
+  await lab.kubectl(['apply', ...files.flatMap((file) => ['-f', file])], { signal });
   const token = await mintToken(api, CPR_NAMESPACE, CPR_ACCOUNT);
-  const kubeconfig = hostKubeconfig(settings, pki, CPR_ACCOUNT, { token });
+  const kubeconfig = hostKubeconfig(lab, CPR_ACCOUNT, { token });
   mkdirSync(settings.dir, { recursive: true });
   writeFileSync(join(settings.dir, 'cpr.kubeconfig'), kubeconfig, { mode: 0o600 });
-  writeFileSync(inventoryPath(settings), inventory(settings, await snapshotRecipient(settings)));
+  writeFileSync(inventoryPath(settings), inventory(lab, await snapshotRecipient(settings)));
 }
 
-function requireRbac(dir: string): void {
-  if (existsSync(dir) && readdirSync(dir).some((file) => file.endsWith('.yaml'))) return;
-  throw new PermanentFailure(`${dir} has no manifests; expected the RBAC roles of the cpr service account.`);
+/** The manifests in `dir` that use only these namespaces. A kubeadm cluster has none of OpenShift's. */
+export function applicableFiles(dir: string, namespaces: readonly string[]): string[] {
+  const names = existsSync(dir) ? readdirSync(dir).filter((name) => name.endsWith('.yaml')) : [];
+  if (names.length === 0)
+    throw new PermanentFailure(
+      `${dir} has no manifests; expected the RBAC roles of the cpr service account.`,
+    );
+  const isApplicable = (file: string) =>
+    parseAllDocuments(readFileSync(file, 'utf8')).every((object) => {
+      const namespace = object.getIn(['metadata', 'namespace']);
+      return typeof namespace !== 'string' || namespaces.includes(namespace);
+    });
+  return names
+    .toSorted()
+    .map((name) => join(dir, name))
+    .filter(isApplicable);
 }
 
 /** The lab's `clusters.yaml`, with short timeouts. */
-function inventory(settings: LabSettings, recipient: string): string {
-  const masters = MASTERS.map((node) => [node, { address: addressOf(settings, node) }] as const);
+function inventory(lab: Lab, recipient: string): string {
+  const { settings, platform } = lab;
+  const masters = lab.masters.map((node) => [node, { address: addressOf(settings, node) }] as const);
   return stringify(
     {
       clusters: {
         [settings.name]: {
+          ...(platform === 'kubeadm' && { platform }),
           api: { kubeconfig: join(settings.dir, 'cpr.kubeconfig') },
           ssh: { user: LOGIN_USER, config: sshConfigPath(settings) },
           masters: Object.fromEntries(masters),

@@ -1,7 +1,8 @@
 import type { Lab } from '../handle.ts';
 import type { Progress } from '../host/progress.ts';
 import { PermanentFailure, showWaiting } from '../host/wait.ts';
-import { addressOf, apiIntName } from '../settings.ts';
+import { inNode } from '../node/node.ts';
+import { addressOf, apiIntName, type LabSettings } from '../settings.ts';
 import { missingMirrorPods, notReady, unreachableKubelets } from './api/health.ts';
 import { approvePending } from './api/signing-requests.ts';
 import { makeIdentity } from './cpr-identity.ts';
@@ -17,7 +18,11 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
   // An API server that has just started may still reject requests, so retry until the work succeeds.
   const repeat = (text: string, work: () => Promise<void>) =>
     wait(text, () => work().then(() => true as const), '2 s');
-  await wait('container images imported on three masters', () => imagesImported(lab), '10 s');
+  await wait(
+    'container images imported on three masters',
+    () => imagesImported(lab.settings, lab.masters),
+    '10 s',
+  );
   await wait('etcd: three healthy members', () => etcdHealthy(lab), '10 s');
   await wait(`API ready behind ${apiIntName(lab.settings)}`, () => apiReady(lab), '15 s');
   await repeat('namespaces, roles and the bootstrap account', () => makeObjects(lab, signal));
@@ -29,27 +34,32 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
     () => approving(lab, () => unreachableKubelets(lab)),
     '5 s',
   );
-  await repeat('cpr service account and inventory', () =>
-    makeIdentity(lab.settings, lab.pki, lab.api, (args) => lab.kubectl(args, { signal })),
-  );
+  await repeat('cpr service account and inventory', () => makeIdentity(lab, signal));
 }
 
-async function imagesImported(lab: Lab): Promise<true | string> {
-  for (const node of lab.masters) {
-    const { code } = await lab.sh(node, ['test', '-e', '/var/lib/containerd/.imported-hyperkube']);
-    if (code === 0) continue;
-    await requireNotFailed(lab, node);
-    return `${node} is importing`;
+/** Fails fast if the import failed, instead of waiting five minutes. The usual cause is a full disk. */
+export async function imagesImported(
+  settings: LabSettings,
+  nodes: readonly string[],
+): Promise<true | string> {
+  const unit = 'lab-images.service';
+  for (const node of nodes) {
+    const state = (await inNode(settings, node, ['systemctl', 'is-active', unit])).stdout.trim();
+    if (state === 'active') continue;
+    if (state !== 'failed') return `${node} is importing`;
+    const log = await inNode(settings, node, [
+      'journalctl',
+      '-u',
+      unit,
+      '-o',
+      'cat',
+      '-n',
+      '5',
+      '--no-pager',
+    ]);
+    throw new PermanentFailure(`${node} cannot import its container images:\n${log.stdout.trim()}`);
   }
   return true;
-}
-
-/** Fails fast instead of waiting five minutes. The usual cause is a full disk. */
-async function requireNotFailed(lab: Lab, node: string): Promise<void> {
-  const unit = 'lab-images.service';
-  if ((await lab.sh(node, ['systemctl', 'is-failed', '--quiet', unit])).code !== 0) return;
-  const { stdout } = await lab.sh(node, ['journalctl', '-u', unit, '-o', 'cat', '-n', '5', '--no-pager']);
-  throw new PermanentFailure(`${node} cannot import its container images:\n${stdout.trim()}`);
 }
 
 async function etcdHealthy(lab: Lab): Promise<true | string> {

@@ -16,6 +16,7 @@ const SUPERVISOR = join(import.meta.dirname, 'node-run.sh');
 interface NodeParts {
   baseRoot: string;
   imagesDir: string;
+  pauseImage: string;
 }
 
 /** Creates a node's directory: its overlay layer, containing `files`, and its supervisor's configuration. */
@@ -48,15 +49,17 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
   writeTree(join(dir, 'upper'), [
     { path: 'etc/hostname', content: `${node}\n` },
     { path: 'etc/machine-id', content: `${randomBytes(16).toString('hex')}\n` },
-    { path: 'etc/containerd/config.toml', content: containerdConfig(parts.baseRoot) },
+    { path: 'etc/containerd/config.toml', content: containerdConfig(parts) },
     ...files,
   ]);
 }
 
-function containerdConfig(baseRoot: string): string {
+function containerdConfig({ baseRoot, pauseImage }: NodeParts): string {
   const systemd = cgroupDriver(hierarchies()) === 'systemd';
   const base = readFileSync(join(baseRoot, 'etc/containerd/config.toml'), 'utf8');
-  return base.replace(/SystemdCgroup = \w+/, `SystemdCgroup = ${systemd}`);
+  return base
+    .replace(/SystemdCgroup = \w+/, `SystemdCgroup = ${systemd}`)
+    .replace(/sandbox_image = .*/, `sandbox_image = "${pauseImage}"`);
 }
 
 /** Boots a node and returns immediately. Use `waitForSsh` to wait for it. */

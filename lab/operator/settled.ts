@@ -1,6 +1,7 @@
 import type { Lab } from '../handle.ts';
 import type { Progress } from '../host/progress.ts';
 import { showWaiting, succeeds } from '../host/wait.ts';
+import { hasOperators } from '../platforms.ts';
 import { ETCD, type EtcdResource, readNode } from './own-status.ts';
 import { isStable } from './rules/revisions.ts';
 
@@ -12,7 +13,7 @@ export async function untilOperatorSettled(
   progress: Progress,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  if (lab.platform === 'none' || lab.etcdOperator === 'none') return;
+  if (!hasOperators(lab.platform) || lab.etcdOperator === 'none') return;
   const text = 'etcd operator revision rolled out on three masters';
   const options = { withinMs: WITHIN_MS, everyMs: 1000, signal, usually: '2 min' };
   await showWaiting(progress, text, () => settled(lab), options);

@@ -4,6 +4,7 @@ import type { Lab } from '../handle.ts';
 import { during, type Progress } from '../host/progress.ts';
 import { waitUntil } from '../host/wait.ts';
 import { PROFILES } from '../operator/rules/profiles.ts';
+import { hasOperators } from '../platforms.ts';
 import { definitions, kinds } from './crds/index.ts';
 import { bareMetalHosts } from './objects/bare-metal-hosts.ts';
 import { clusterConfig, clusterOperators, staticPodOperators } from './objects/cluster.ts';
@@ -36,7 +37,7 @@ export async function installPlatform(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { platform } = lab;
-  if (platform === 'none') return;
+  if (!hasOperators(platform)) return;
   const release = PROFILES[platform].version;
   const wait = { withinMs: WITHIN_MS, signal };
   const work = async () => {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { openLab } from '../handle.ts';
 import { runEtcdOperator } from '../operator/run.ts';
+import { hasOperators } from '../platforms.ts';
 import { labSettings } from '../settings.ts';
 import { servingApprover } from './approver.ts';
 import { runLoops } from './loops.ts';
@@ -28,7 +29,7 @@ async function keepRunning(signal: AbortSignal, work: () => Promise<void>): Prom
 /** The process that `lab up --platform` starts; see process.ts. Its output is `platform.log`. */
 async function main(): Promise<void> {
   const lab = await openLab(labSettings());
-  if (!lab || lab.platform === 'none') return;
+  if (!lab || !hasOperators(lab.platform)) return;
   const profile = lab.platform;
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => stop.abort());

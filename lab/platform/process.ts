@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { hierarchies, killCgroups, makeCgroups, removeCgroups } from '../node/cgroups.ts';
-import type { Platform } from '../platforms.ts';
+import { hasOperators, type Platform } from '../platforms.ts';
 import type { LabSettings } from '../settings.ts';
 
 const MAIN = join(import.meta.dirname, `main${extname(import.meta.filename)}`);
@@ -10,7 +10,7 @@ const MAIN = join(import.meta.dirname, `main${extname(import.meta.filename)}`);
 const GROUP = 'platform';
 
 /**
- * Starts the stand-in controller process, unless it is already running or the lab has no platform. The process
+ * Starts the stand-in controller process, unless it is already running or the lab has no operators. The process
  * outlives the command that starts it, and stops with `lab down`.
  */
 export async function startPlatform({
@@ -20,7 +20,7 @@ export async function startPlatform({
   settings: LabSettings;
   platform: Platform;
 }): Promise<void> {
-  if (platform === 'none' || isPlatformRunning(settings)) return;
+  if (!hasOperators(platform) || isPlatformRunning(settings)) return;
   makeCgroups(hierarchies(), settings.prefix, GROUP);
   const groups = hierarchies().map(({ mountPoint }) =>
     join(mountPoint, settings.prefix, GROUP, 'cgroup.procs'),

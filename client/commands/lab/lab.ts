@@ -1,5 +1,12 @@
 import { Option } from 'commander';
-import { ETCD_OPERATORS, type EtcdOperator, type Platform, PLATFORMS } from '../../../lab/platforms.ts';
+import {
+  ETCD_OPERATORS,
+  type EtcdOperator,
+  hasOperators,
+  MASTER_COUNTS,
+  type Platform,
+  PLATFORMS,
+} from '../../../lab/platforms.ts';
 import type { Declare } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
@@ -15,7 +22,7 @@ export const declareLab: Declare = (parent) => {
     .command('lab')
     .summary('Manage a local lab control plane')
     .description(
-      'Run a real three-master control plane (systemd, containerd, kubelet, etcd, kube-apiserver) in Linux namespaces on this machine. Inject faults into the lab and recover it with cpr.\n\nRequires Debian or Ubuntu, and root.',
+      'Run a real control plane (systemd, containerd, kubelet, etcd, kube-apiserver) in Linux namespaces on this machine. Inject faults into the lab and recover it with cpr.\n\nRequires Debian or Ubuntu, and root.',
     );
   const subcommands = [
     declareUp,
@@ -39,8 +46,14 @@ const declareUp: Declare = (lab) => {
     .addOption(
       new Option(
         '--platform <platform>',
-        'Add the OpenShift objects and operator stand-ins for this release',
+        'Add the objects and operator stand-ins of this OpenShift release, or install the cluster with kubeadm',
       ).choices(PLATFORMS),
+    )
+    .addOption(
+      new Option(
+        '--masters <count>',
+        'Number of masters (default: 3); 1 requires --platform kubeadm',
+      ).choices(MASTER_COUNTS.map(String)),
     )
     .addOption(
       new Option(
@@ -54,11 +67,12 @@ const declareUp: Declare = (lab) => {
     .examples(
       ['cpr lab up', 'Start the lab'],
       ['cpr lab up --platform main', 'Include OpenShift resource types, Machines and the etcd operator'],
+      ['cpr lab up --platform kubeadm --masters 1', 'Install a single-node cluster with kubeadm'],
       ['cpr dev', 'Then, in another terminal, start a Temporal server and a worker'],
     )
     .handle(async (context, options: UpCommandOptions) => {
-      requireLabSupport('LabFailed');
       requirePlatformFor(options);
+      requireLabSupport('LabFailed');
       const { labUp } = await import('../../../lab/lab.ts');
       const { io } = context;
       const up = await asLabFailure(io, () =>
@@ -66,6 +80,7 @@ const declareUp: Declare = (lab) => {
           progress: progressOf(context),
           signal: io.signal,
           platform: options.platform,
+          masters: MASTER_COUNTS.find((count) => String(count) === options.masters),
           etcdOperator: options.operator,
           worker: options.worker,
           chooseSource: chooseSource(io, options),
@@ -79,14 +94,23 @@ const declareUp: Declare = (lab) => {
 
 interface UpCommandOptions extends SourceOptions {
   platform?: Platform;
+  masters?: string;
   operator?: EtcdOperator;
   worker?: boolean;
 }
 
-function requirePlatformFor({ platform = 'none', operator }: UpCommandOptions): void {
-  if (operator === undefined || platform !== 'none') return;
+function requirePlatformFor({ platform = 'none', masters, operator }: UpCommandOptions): void {
+  if (masters === '1' && platform !== 'kubeadm')
+    throw failure('BadUsage', {
+      what: '--masters 1 requires --platform kubeadm: the OpenShift-like labs have three masters.',
+      next: 'Run `cpr lab up --platform kubeadm --masters 1`.',
+    });
+  if (operator === undefined || hasOperators(platform)) return;
   throw failure('BadUsage', {
-    what: '--operator requires --platform: without a platform, the lab has no etcd operator.',
+    what:
+      platform === 'kubeadm'
+        ? '--operator requires an OpenShift platform: a kubeadm cluster has no etcd operator.'
+        : '--operator requires --platform: without a platform, the lab has no etcd operator.',
     next: `Run \`cpr lab up --platform main --operator ${operator}\`.`,
   });
 }

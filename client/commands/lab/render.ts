@@ -11,11 +11,7 @@ export function renderLabUp(lab: {
 }): string {
   const next: [command: string, what: string][] = [
     ['cpr dev', 'start Temporal and a worker'],
-    ['cpr lab break kubelet-anonymous master-1', 'break a kubelet'],
-    // Recovering the member requires an etcd operator.
-    ...((lab.platform ?? 'none') === 'none'
-      ? []
-      : [['cpr lab break etcd-address-change master-2', 'or break an etcd member'] as [string, string]]),
+    ...suggestedFaults(lab.platform, lab.masters),
     [`cpr diagnose ${lab.cluster}`, 'diagnose the fault'],
   ];
   const width = Math.max(...next.map(([command]) => command.length)) + 2;
@@ -30,6 +26,26 @@ export function renderLabUp(lab: {
   ].join('\n');
 }
 
+function suggestedFaults(platform: string | undefined, masters: readonly string[]): [string, string][] {
+  if (platform === 'kubeadm') {
+    const etcd = masters.length === 1 ? 'etcd-all-corrupt' : 'etcd-data-lost master-1';
+    return [
+      ['cpr lab break certificates-expired', 'let the certificates expire'],
+      [`cpr lab break ${etcd}`, 'or break etcd'],
+    ];
+  }
+  const kubelet: [string, string] = ['cpr lab break kubelet-anonymous master-1', 'break a kubelet'];
+  // Recovering the member requires an etcd operator.
+  if ((platform ?? 'none') === 'none') return [kubelet];
+  return [kubelet, ['cpr lab break etcd-address-change master-2', 'or break an etcd member']];
+}
+
+function platformLine(platform: LabStatus['platform']): string {
+  if (!platform) return '';
+  if (platform.running === undefined) return `\nPlatform: ${platform.name}.`;
+  return `\nThe ${platform.name} operators ${platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them'}.`;
+}
+
 export function renderLabStatus(status: LabStatus): string {
   const rows = status.nodes.map(({ name, address, running }) => [
     name,
@@ -41,10 +57,7 @@ export function renderLabStatus(status: LabStatus): string {
     down: '\nRun `cpr lab up` to start it.',
     'half up': '\nRun `cpr lab up` to restart it, or `cpr lab down` to remove it.',
   }[status.state];
-  const { platform } = status;
-  const operators = platform
-    ? `\nThe ${platform.name} operators ${platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them'}.`
-    : '';
+  const operators = platformLine(status.platform);
   const nodes = table(['NODE', 'ADDRESS', 'STATE'], rows);
   const state = status.state === 'half up' ? 'partially up' : status.state;
   return `The lab is ${state}.\n\n${nodes}${operators && `\n${operators}`}${next && `\n${next}`}`;

@@ -18,8 +18,8 @@ export class ApiError extends Error {
   }
 }
 
-export function apiUrl(settings: LabSettings): string {
-  return `https://${addressOf(settings, INFRA)}:6443`;
+export function apiUrl(settings: LabSettings, endpoint: string = INFRA): string {
+  return `https://${addressOf(settings, endpoint)}:6443`;
 }
 
 export type ApiCredential = { cert: string; key: string } | { token: string };
@@ -29,10 +29,10 @@ export function openApi(
   settings: LabSettings,
   ca: string,
   credential: ApiCredential,
-  agent: Agent | false = false,
+  { agent = false, endpoint = INFRA }: { agent?: Agent | false; endpoint?: string } = {},
 ): Api {
   const connection = {
-    host: addressOf(settings, INFRA),
+    host: addressOf(settings, endpoint),
     port: 6443,
     servername: apiIntName(settings),
     ca,

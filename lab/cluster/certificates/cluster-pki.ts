@@ -66,11 +66,17 @@ export function openPki(settings: LabSettings): ClusterPki {
   return { read: (file) => readFileSync(join(pkiDir(settings), file), 'utf8') };
 }
 
+/** Stores certificates and keys by file name, for `openPki`. */
+export function storePki(settings: LabSettings, files: Readonly<Record<string, string>>): void {
+  mkdirSync(pkiDir(settings), { recursive: true, mode: 0o700 });
+  for (const [name, content] of Object.entries(files))
+    writeFileSync(join(pkiDir(settings), name), content, { mode: 0o600 });
+}
+
 /** Creates the CAs, certificates and bundles for a new cluster, unless they already exist. */
 export async function makePki(settings: LabSettings): Promise<ClusterPki> {
   const dir = pkiDir(settings);
-  mkdirSync(dir, { recursive: true, mode: 0o700 });
-  const put = (name: string, content: string) => writeFileSync(join(dir, name), content, { mode: 0o600 });
+  const put = (name: string, content: string) => storePki(settings, { [name]: content });
   const putPair = (name: string, pair: KeyPair) => {
     put(`${name}.crt`, pair.cert);
     put(`${name}.key`, pair.key);

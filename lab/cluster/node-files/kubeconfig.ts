@@ -1,7 +1,8 @@
 import { stringify } from 'yaml';
-import { apiIntName, type LabSettings } from '../../settings.ts';
-import { type ApiCredential, apiUrl } from '../api/client.ts';
-import { type ClusterPki, SERVER_CA } from '../certificates/cluster-pki.ts';
+import type { Lab } from '../../handle.ts';
+import { apiIntName } from '../../settings.ts';
+import type { ApiCredential } from '../api/client.ts';
+import { SERVER_CA } from '../certificates/cluster-pki.ts';
 
 export interface KubeconfigParts {
   server: string;
@@ -36,15 +37,14 @@ export function kubeconfig({ server, ca, user, credential, tlsServerName }: Kube
   );
 }
 
-/** For use on the host, where the endpoint's name does not resolve. */
+/** For use on the host, where the endpoint's name does not resolve. kubeadm's certificates include the address. */
 export function hostKubeconfig(
-  settings: LabSettings,
-  pki: ClusterPki,
+  { settings, pki, platform, apiUrl }: Pick<Lab, 'settings' | 'pki' | 'platform' | 'apiUrl'>,
   user: string,
   credential: ApiCredential,
 ): string {
-  const endpoint = { server: apiUrl(settings), tlsServerName: apiIntName(settings) };
-  return kubeconfig({ ...endpoint, ca: pki.read(SERVER_CA), user, credential });
+  const tlsServerName = platform === 'kubeadm' ? undefined : apiIntName(settings);
+  return kubeconfig({ server: apiUrl, tlsServerName, ca: pki.read(SERVER_CA), user, credential });
 }
 
 /**

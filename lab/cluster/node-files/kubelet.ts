@@ -22,6 +22,14 @@ export function kubeletConfig(cgroupDriver: string): string {
     clusterDomain: 'cluster.local',
     resolvConf: '/etc/resolv.conf',
     volumePluginDir: '/var/lib/kubelet/volumeplugins',
+    ...labKubeletSettings(cgroupDriver),
+    logging: { verbosity: 2 },
+  });
+}
+
+/** What a kubelet needs to run in the lab's namespaces. */
+export function labKubeletSettings(cgroupDriver: string): object {
+  return {
     cgroupDriver,
     cgroupRoot: '/',
     failCgroupV1: false,
@@ -37,8 +45,7 @@ export function kubeletConfig(cgroupDriver: string): string {
       'nodefs.inodesFree': '1%',
       'imagefs.available': '1%',
     },
-    logging: { verbosity: 2 },
-  });
+  };
 }
 
 /** Flags and restart settings match OpenShift's on-premises unit, which listens only on the node's address. */
@@ -73,7 +80,8 @@ WantedBy=multi-user.target
  * Imports the images once, before the kubelet first starts. Each image is also tagged with its digest, because pods
  * refer to it by digest and there is no registry to resolve it.
  */
-export const IMAGES_UNIT = `[Unit]
+export function imagesUnit(images: readonly string[]): string {
+  return `[Unit]
 Description=Import the container images of the control plane (first boot)
 After=containerd.service
 Requires=containerd.service
@@ -81,9 +89,10 @@ Requires=containerd.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=/bin/bash -ec 'for i in pause etcd hyperkube; do \\
+ExecStart=/bin/bash -ec 'for i in ${images.join(' ')}; do \\
   [ -e /var/lib/containerd/.imported-$i ] && continue; \\
   ctr -n k8s.io image import --local --discard-unpacked-layers /opt/lab/images/$i.tar; \\
   ctr -n k8s.io image tag --force $(cat /opt/lab/images/$i.names); \\
   touch /var/lib/containerd/.imported-$i; done'
 `;
+}

@@ -20,17 +20,20 @@ import { AUDIT_POLICY, SERVING_CERTIFICATES } from '../static-pods/kube-apiserve
 import { staticPods } from '../static-pods/manifests.ts';
 import type { ManifestInput } from '../static-pods/pod.ts';
 import { kubeconfig, type KubeconfigParts } from './kubeconfig.ts';
-import { IMAGES_UNIT, kubeletConfig, kubeletUnit } from './kubelet.ts';
+import { imagesUnit, kubeletConfig, kubeletUnit } from './kubelet.ts';
 import { endpointFiles } from './load-balancer.ts';
 import * as paths from './paths.ts';
 
-const WANTS = 'etc/systemd/system/multi-user.target.wants';
+export const WANTS = 'etc/systemd/system/multi-user.target.wants';
 
 /** All files on a node's disk before its first boot. */
 export function filesOf(input: ManifestInput, pki: ClusterPki, node: string): NodeFile[] {
-  const { settings } = input;
-  const common = [...sshNodeFiles(settings, node), { path: 'etc/hosts', content: hosts(settings) }];
-  return [...common, ...ownFiles(input, pki, node)];
+  return [...commonFiles(input.settings, node), ...ownFiles(input, pki, node)];
+}
+
+/** The files of every node, on every platform. */
+export function commonFiles(settings: LabSettings, node: string): NodeFile[] {
+  return [...sshNodeFiles(settings, node), { path: 'etc/hosts', content: hosts(settings) }];
 }
 
 function ownFiles(input: ManifestInput, pki: ClusterPki, node: string): NodeFile[] {
@@ -163,13 +166,20 @@ function kubeletFiles(pki: ClusterPki, node: string): NodeFile[] {
   return [
     secret('/etc/kubernetes/kubelet-ca.crt', pki.read('kubelet-ca.crt')),
     { path: 'etc/kubernetes/kubelet.conf', content: kubeletConfig(driver) },
+    ...runtimeFiles(node, ['pause', 'etcd', 'hyperkube']),
+    { path: 'etc/systemd/system/kubelet.service', content: kubeletUnit(node) },
+    { path: `${WANTS}/kubelet.service`, link: '../kubelet.service' },
+  ];
+}
+
+/** The pod network, and the unit that imports these images. */
+export function runtimeFiles(node: string, images: readonly string[]): NodeFile[] {
+  return [
     {
       path: 'etc/cni/net.d/10-lab.conflist',
       content: podNetwork(KNOWN_NODES.findIndex((name) => name === node)),
     },
-    { path: 'etc/systemd/system/lab-images.service', content: IMAGES_UNIT },
-    { path: 'etc/systemd/system/kubelet.service', content: kubeletUnit(node) },
-    { path: `${WANTS}/kubelet.service`, link: '../kubelet.service' },
+    { path: 'etc/systemd/system/lab-images.service', content: imagesUnit(images) },
   ];
 }
 

@@ -8,6 +8,7 @@ import { CLUSTER_VERSIONS, clusterVersionStatus } from '../../platform/objects/c
 import { machineConfigPools } from '../../platform/objects/machines.ts';
 import { collection } from '../../platform/objects/object.ts';
 import { setRelease } from '../../platform/release.ts';
+import { hasOperators } from '../../platforms.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 
@@ -74,7 +75,7 @@ async function removeOverride({ api }: Lab): Promise<void> {
 }
 
 function releaseOf({ platform }: Lab): string {
-  if (platform === 'none') throw new Error('This lab has no release.');
+  if (!hasOperators(platform)) throw new Error('This lab has no release.');
   return PROFILES[platform].version;
 }
 

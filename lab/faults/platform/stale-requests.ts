@@ -54,7 +54,7 @@ interface Clients {
 /** Reuses connections, because thousands of TLS handshakes would take longer than the requests. */
 async function withClients({ pki, settings }: Lab, work: (callers: Clients) => Promise<void>): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: CONCURRENCY });
-  const open = (user: string) => openApi(settings, pki.read(SERVER_CA), pairOf(pki, user), agent);
+  const open = (user: string) => openApi(settings, pki.read(SERVER_CA), pairOf(pki, user), { agent });
   try {
     await work({ admin: open('admin'), bootstrapper: open('node-bootstrapper') });
   } finally {

@@ -1,4 +1,5 @@
 import type { Lab } from '../../handle.ts';
+import { hasOperators } from '../../platforms.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 
 export interface PlatformState extends Pick<Fault, 'name' | 'sentence' | 'symptom' | 'heal'> {
@@ -9,7 +10,7 @@ export interface PlatformState extends Pick<Fault, 'name' | 'sentence' | 'sympto
 /** A fault that only changes recorded state: platform objects, or the settings of the stand-in operators. */
 export function platformState({ to, back, ...texts }: PlatformState): Fault {
   const on = (work: PlatformState['to']) => async (lab: Lab, node: string, options: FaultOptions) => {
-    if (lab.platform === 'none') {
+    if (!hasOperators(lab.platform)) {
       throw new Error(
         'This fault needs platform objects. Start the lab with `cpr lab up --platform main` or `4.16`.',
       );

@@ -26,7 +26,7 @@ export async function removeAccount(lab: Lab): Promise<void> {
 
 export async function restoreAccount(lab: Lab): Promise<void> {
   await lab.kubectl(['delete', ...apiServerNamespace, 'secret', 'node-kubeconfigs']);
-  await makeIdentity(lab.settings, lab.pki, lab.api, (args) => lab.kubectl(args));
+  await makeIdentity(lab);
 }
 
 /** Writes an admin kubeconfig like the installer's, which does not trust the masters' localhost certificates. */

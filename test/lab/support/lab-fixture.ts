@@ -68,7 +68,8 @@ export async function openLabFixture(
       workers.push(worker);
       return worker;
     },
-    recover: (request) => startRecovery(temporal, { cluster: lab.name, node: 'master-1', ...request }),
+    recover: (request) =>
+      startRecovery(temporal, { cluster: lab.name, node: lab.masters[1] ?? 'master-0', ...request }),
     endRecovery: () => endRecovery(temporal, lab),
     [Symbol.asyncDispose]: async () => {
       await endRecovery(temporal, lab);

@@ -1,6 +1,6 @@
 import { request } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ETCD_CERTS } from '../../../lab/cluster/node-files/paths.ts';
+import { etcdCredential } from '../../../lab/cluster/node-files/paths.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
 /** The writes that an etcd client attempted, and their outcomes. */
@@ -25,7 +25,7 @@ const PAUSE_MS = 100;
 const PORTS = [2379, 2381];
 const prefix = '/control-plane-recovery-test/writer/';
 
-/** Continuously writes numbered keys to the three members in turn, through their gateway. */
+/** Continuously writes numbered keys to the members in turn, through their gateway. */
 export async function startWriter(lab: Lab): Promise<Writer> {
   const post = await etcdClient(lab);
   const acknowledged = new Map<string, string>();
@@ -77,12 +77,7 @@ type Post = (
 ) => Promise<{ kvs?: unknown; header?: { revision: string } }>;
 
 export async function etcdClient(lab: Lab): Promise<Post> {
-  const file = async (path: string) => (await lab.sh('master-0', ['cat', `${ETCD_CERTS}/${path}`])).stdout;
-  const [ca, cert, key] = await Promise.all([
-    file('configmaps/etcd-all-bundles/server-ca-bundle.crt'),
-    file('secrets/etcd-all-certs/etcd-peer-master-0.crt'),
-    file('secrets/etcd-all-certs/etcd-peer-master-0.key'),
-  ]);
+  const [ca, cert, key] = await credentialOf(lab);
   const postTo =
     (port: number): Post =>
     (member = 'master-0', path, body) =>
@@ -115,6 +110,14 @@ export async function etcdClient(lab: Lab): Promise<Post> {
     lab.masters.map((member) => postTo(port)(member, '/v3/kv/range', range).then(() => postTo(port))),
   );
   return Promise.any(probes);
+}
+
+/** On kubeadm, uses the lab's own copy, which stays valid when the certificates on the nodes expire. */
+async function credentialOf(lab: Lab): Promise<string[]> {
+  if (lab.platform === 'kubeadm')
+    return ['etcd-signer.crt', 'etcd-client.crt', 'etcd-client.key'].map((file) => lab.pki.read(file));
+  const { ca, cert, key } = etcdCredential('master-0');
+  return Promise.all([ca, cert, key].map(async (path) => (await lab.sh('master-0', ['cat', path])).stdout));
 }
 
 function base64(text: string): string {

@@ -1,0 +1,110 @@
+import { randomBytes } from 'node:crypto';
+import { parse } from 'yaml';
+import { missingMirrorPods, notReady, unreachableKubelets } from '../cluster/api/health.ts';
+import { SERVER_CA, storePki } from '../cluster/certificates/cluster-pki.ts';
+import { makeIdentity } from '../cluster/cpr-identity.ts';
+import { imagesImported } from '../cluster/install.ts';
+import { type Lab, labOf, type LabState, mastersOf, writeAdminKubeconfig } from '../handle.ts';
+import { during, type TaskOptions } from '../host/progress.ts';
+import { showWaiting, waitUntil } from '../host/wait.ts';
+import { cgroupDriver, hierarchies } from '../node/cgroups.ts';
+import { inNode } from '../node/node.ts';
+import { type LabSettings, MASTERS, WORKER } from '../settings.ts';
+import { initConfig, joinConfig } from './config.ts';
+import { PKI, SUPER_ADMIN_CONF } from './paths.ts';
+import { kubeadm } from './run.ts';
+
+/** The master that runs `kubeadm init`. */
+export const INIT_NODE = MASTERS[0];
+const PODS_PER_MASTER = 4;
+const LONG_MS = 5 * 60_000;
+
+/** Installs a cluster on booted nodes with `kubeadm init` and `kubeadm join`. */
+export async function installWithKubeadm(
+  settings: LabSettings,
+  state: LabState,
+  options: TaskOptions,
+): Promise<Lab> {
+  const { progress, signal } = options;
+  const masters = mastersOf(state);
+  const certificateKey = randomBytes(32).toString('hex');
+  const cluster = { settings, masters, kubernetesVersion: state.foundations.kubernetesVersion };
+  const config = initConfig(cluster, cgroupDriver(hierarchies()), certificateKey);
+  const upload = masters.length > 1 ? ['--upload-certs'] : [];
+  await setUp(settings, INIT_NODE, ['init', ...upload], config, options);
+  await copyCredentials(settings);
+  const lab = labOf(settings, state);
+  writeAdminKubeconfig(lab);
+  for (const master of masters.slice(1)) await join(lab, master, options, certificateKey);
+  const wait = (text: string, probe: () => Promise<true | string>, usually: string) =>
+    showWaiting(progress, text, probe, { withinMs: LONG_MS, signal, usually });
+  await wait('cpr service account and inventory', () => makeIdentity(lab, signal).then(() => true), '2 s');
+  await wait('nodes Ready', () => notReady(lab.api, masters), '5 s');
+  await wait('mirror pods Ready', () => missingMirrorPods(lab.api, masters.length * PODS_PER_MASTER), '10 s');
+  await wait('kubelets reachable', () => unreachableKubelets(lab), '1 s');
+  return lab;
+}
+
+export async function joinWorker(lab: Lab, options: TaskOptions): Promise<void> {
+  await join(lab, WORKER, options);
+}
+
+/** Creates a token for each node, because a fault may have deleted the earlier ones. */
+async function join(lab: Lab, node: string, options: TaskOptions, certificateKey?: string): Promise<void> {
+  const token = (
+    await kubeadm(lab.settings, INIT_NODE, ['token', 'create'], { signal: options.signal })
+  ).trim();
+  const config = joinConfig({ apiUrl: lab.apiUrl, ca: lab.pki.read(SERVER_CA), token, certificateKey });
+  await setUp(lab.settings, node, ['join'], config, options);
+}
+
+async function setUp(
+  settings: LabSettings,
+  node: string,
+  args: readonly string[],
+  config: string,
+  { progress, signal }: TaskOptions,
+): Promise<void> {
+  await during(
+    progress,
+    `kubeadm ${args[0]} on ${node}`,
+    async (step) => {
+      step.update('importing container images');
+      await waitUntil('images imported', () => imagesImported(settings, [node]), {
+        withinMs: LONG_MS,
+        signal,
+      });
+      // Only the phase: other lines contain the token and the certificate key.
+      const onLine = (line: string) => {
+        const phase = /^\[([a-z-]+)\]/.exec(line)?.[1];
+        if (phase) step.update(phase);
+      };
+      await kubeadm(settings, node, args, { config, signal, onLine });
+    },
+    { usually: '20 s' },
+  );
+}
+
+/**
+ * Copies what the lab and its tests need to the host, under the names that the OpenShift-like labs use. The copies stay
+ * valid when a fault replaces the certificates on the nodes.
+ */
+async function copyCredentials(settings: LabSettings): Promise<void> {
+  const read = async (path: string) => {
+    const { code, stdout, stderr } = await inNode(settings, INIT_NODE, ['cat', path]);
+    if (code !== 0) throw new Error(`Cannot read ${path} on ${INIT_NODE}: ${stderr.trim()}`);
+    return stdout;
+  };
+  const { users } = parse(await read(SUPER_ADMIN_CONF)) as { users: { user: Record<string, string> }[] };
+  const embedded = (field: string) => Buffer.from(users[0]?.user[field] ?? '', 'base64').toString();
+  const ca = await read(`${PKI}/ca.crt`);
+  storePki(settings, {
+    [SERVER_CA]: ca,
+    'csr-signer.crt': ca,
+    'admin.crt': embedded('client-certificate-data'),
+    'admin.key': embedded('client-key-data'),
+    'etcd-signer.crt': await read(`${PKI}/etcd/ca.crt`),
+    'etcd-client.crt': await read(`${PKI}/apiserver-etcd-client.crt`),
+    'etcd-client.key': await read(`${PKI}/apiserver-etcd-client.key`),
+  });
+}
