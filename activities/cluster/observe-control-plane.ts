@@ -1,11 +1,12 @@
 import type { MasterObservation, Observation, OverridableSetting } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
-import { known, valueOf } from '../../domain/cluster/reading.ts';
+import { known, notOnPlatform, valueOf } from '../../domain/cluster/reading.ts';
 import { timedOut } from '../../domain/cluster/timed-out.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { activeTargets, isOverrideTarget, overrideTargets } from '../../domain/overrides/override.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
+import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { readOwnToken } from '../connections/api/own-token.ts';
@@ -116,7 +117,8 @@ async function observe(context: ObservationContext): Promise<Observation> {
       ),
     ),
   );
-  const operators = readPlatform(session, names);
+  const { hasOperators, credentials } = platformOf(cluster);
+  const operators = readPlatform(session, names, hasOperators);
   const [
     masters,
     signer,
@@ -132,16 +134,19 @@ async function observe(context: ObservationContext): Promise<Observation> {
     observed,
     readSigner(session),
     readCsrs(session, names),
-    readUnlessBrief(session, 'GET secrets/node-bootstrapper-token', readSecret),
+    credentials.keepsBootstrapKubeconfig
+      ? readUnlessBrief(session, 'GET secrets/node-bootstrapper-token', readSecret)
+      : notOnPlatform,
     readUnlessBrief(session, 'POST selfsubjectreviews, selfsubjectaccessreviews', readPermissions),
     operators,
-    readOverrides(session),
+    hasOperators ? readOverrides(session) : [],
     nodes.workers,
     readUnreachedIfUnhealthy(session, operators, observed),
     context.forDiagnosis ? readFunctions(session) : undefined,
   ]);
   return {
     cluster: cluster.name,
+    ...onPlatform(cluster),
     at,
     api: await finalEndpoint(session),
     masters,

@@ -1,9 +1,10 @@
+import type { OnPlatform } from '../../domain/platform/platform.ts';
 import type { EtcdPolicy, SnapshotRetention } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
 import { failure } from '../failure.ts';
 
 /** One cluster in the inventory: its connection settings and policy. */
-export interface ClusterConnection {
+export interface ClusterConnection extends OnPlatform {
   name: string;
   /** A kubeconfig on the worker's host, for the identity in deploy/rbac/. */
   api: { kubeconfig: string; context?: string };

@@ -1,5 +1,6 @@
 import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import { unknown } from '../../domain/cluster/reading.ts';
+import { onPlatform } from '../../domain/platform/index.ts';
 import { checkBeforeRestart } from '../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
 import { finalEndpoint, openApiSession, read } from '../cluster/api-session.ts';
 import { readSigner } from '../cluster/observe-control-plane.ts';
@@ -58,6 +59,7 @@ export async function observeBeforeRestart(
     signal.throwIfAborted();
     const observed: Observation = {
       cluster: cluster.name,
+      ...onPlatform(cluster),
       at,
       api: await finalEndpoint(session),
       masters,

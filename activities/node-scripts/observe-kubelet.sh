@@ -8,9 +8,10 @@
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
 
-ask_later api https://localhost:6443/readyz insecure
-ask_later etcd https://127.0.0.1:9980/readyz insecure      # OpenShift's readyz container
-ask_later metrics http://127.0.0.1:9978/health             # etcd itself, if its metrics use plain HTTP
+ask_later api "$local_api/readyz" insecure
+ask_later etcd "$etcd_readyz" insecure
+ask_later metrics "$etcd_health"
+[ -z "$external_etcd" ] || say externalEtcd "$external_etcd"
 say_health() { # NAME...
     local name
     for name; do
@@ -33,10 +34,10 @@ pods() {
 }
 pods &
 
-manifests=()
-for file in "$root"/etc/kubernetes/manifests/*; do if [ -f "$file" ] && [ ${#manifests[@]} -lt 40 ]; then manifests+=("$file"); fi; done
+pod_files=()
+for file in "$manifests"/*; do if [ -f "$file" ] && [ ${#pod_files[@]} -lt 40 ]; then pod_files+=("$file"); fi; done
 find_client_files
-add_sums "$kubeconfig" "$bootstrap" "${clients[@]}" "${manifests[@]}" "$admin_kubeconfigs"/*.kubeconfig
+add_sums "$kubeconfig" "$bootstrap" "${clients[@]}" "${pod_files[@]}" "$admin_kubeconfigs"/*.kubeconfig
 look_at_certificates
 
 # All requests go out in one batch, so a timeout overlaps with the remaining work.
@@ -84,11 +85,11 @@ for file in "$root"/home/core/{assets/,}backup/snapshot_*.db "$root"/var/lib/etc
     if [ -s "$file" ] && { [ -z "$newest" ] || [ "$file" -nt "$newest" ]; }; then newest=$file; fi
 done
 declare -A changed=()
-while read -r at file; do changed[$file]=$at; done < <(exec stat -Lc '%Y %n' -- "${manifests[@]}" ${newest:+"$newest"} 2>/dev/null)
+while read -r at file; do changed[$file]=$at; done < <(exec stat -Lc '%Y %n' -- "${pod_files[@]}" ${newest:+"$newest"} 2>/dev/null)
 say snapshot "${newest#"$root"}"
 say snapshotTaken "${changed[${newest:-none}]:-}"
-for number in "${!manifests[@]}"; do
-    file=${manifests[number]}
+for number in "${!pod_files[@]}"; do
+    file=${pod_files[number]}
     say "manifest.$number.file" "${file##*/}"
     say_hash "manifest.$number.sha256" "$file"
     say "manifest.$number.changed" "${changed[$file]:-$(stat -Lc %Y "$file")}"
@@ -140,7 +141,7 @@ say acceptedDetail "$accepted_detail"
 answer_of api
 # With --anonymous-auth=false, /readyz requires authentication, so use the kubelet's certificate if there is one.
 if [[ $status = 40[13] ]] && [ -e "$current" ] && ! may_be_admin "$current"; then
-    ask_later api https://localhost:6443/readyz insecure "cert = \"$current\"" "key = \"$current\""
+    ask_later api "$local_api/readyz" insecure "cert = \"$current\"" "key = \"$current\""
     ask_together api
 fi
 # Retry once to distinguish a hung kubelet from a busy one.

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import type { PlatformName } from '../../domain/platform/platform.ts';
 import { releasedCode } from './released.ts';
 
 /** Every script that may run on a node. Those that observe, read or stream are read-only. */
@@ -54,16 +55,17 @@ export interface ScriptCall {
   runId: string;
   step: string;
   nonce: string;
+  platform: PlatformName;
   args: string[];
   input: string;
 }
 
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 
-/** A script's files, in order: the prelude, the libraries in its `# uses:` line, and the script itself. */
+/** A script's files, in order: the prelude, the platform, the libraries in its `# uses:` line, and the script itself. */
 export function filesOf(name: NodeScriptName): string[] {
   const libraries = /^# uses: (.+)$/m.exec(readScript(name))?.[1]?.split(' ') ?? [];
-  return [...['prelude', ...libraries].map((library) => `lib/${library}.sh`), name];
+  return [...['prelude', 'platform', ...libraries].map((library) => `lib/${library}.sh`), name];
 }
 
 /** SHA-256 of each assembled script. An approval covers this code; `docs/node-access.md` shows how to verify it. */
@@ -92,7 +94,13 @@ export function codeWithHash(name: NodeScriptName, hash: string | undefined): st
 /** The input for `bash -s`. It is one command group, so a truncated script does nothing. */
 export function scriptText(code: string, call: ScriptCall): string {
   const input = Buffer.from(call.input, 'utf8').toString('base64');
-  const variables = { CPR_RUN: call.runId, CPR_STEP: call.step, CPR_NONCE: call.nonce, CPR_INPUT: input };
+  const variables = {
+    CPR_RUN: call.runId,
+    CPR_STEP: call.step,
+    CPR_NONCE: call.nonce,
+    CPR_PLATFORM: call.platform,
+    CPR_INPUT: input,
+  };
   return [
     '{',
     ...Object.entries(variables).map(([variable, value]) => `${variable}=${quote(value)}`),

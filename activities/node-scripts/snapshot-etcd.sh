@@ -47,7 +47,7 @@ room() { # DIRECTORY BYTES
     [ "$free" -gt "$2" ] || fail "only $free bytes are free in ${1#"$root"}; a snapshot needs $2"
 }
 # The container must see the file. If etcd has its own small disk, the container's /tmp is on the node's main disk.
-scratch=$data inside=/var/lib/etcd copies=no
+scratch=$data inside=$data_inside copies=no
 if [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$run_dir")" ]; then
     copies=yes
     room "$run_dir" "$needed"

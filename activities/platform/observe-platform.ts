@@ -4,6 +4,7 @@ import type {
   Remediator,
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
+import { known } from '../../domain/cluster/reading.ts';
 import { type ApiSession, read, readUnlessBrief } from '../cluster/api-session.ts';
 import { isNotFound, isObjectGone } from '../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
@@ -19,8 +20,28 @@ const operators = {
   kubescheduler: 'kubeschedulers',
 } as const;
 
-/** Reads what OpenShift's operators report about the masters. Plain Kubernetes returns 404 for each request. */
-export async function readPlatform(session: ApiSession, masters: string[]): Promise<PlatformView> {
+const none = known('none' as const, 'the inventory');
+const withoutOperators = {
+  operators: none,
+  clusterOperators: none,
+  metal3: none,
+  version: none,
+  pools: none,
+  hosts: none,
+};
+
+/** Reads what OpenShift's operators report about the masters. */
+export async function readPlatform(
+  session: ApiSession,
+  masters: string[],
+  hasOperators = true,
+): Promise<PlatformView> {
+  if (!hasOperators) {
+    const remediators = await read(session, 'GET nodehealthchecks', (api) =>
+      readRemediators(api, session.isBrief ? [] : masters, false),
+    );
+    return { ...withoutOperators, remediators };
+  }
   const readKind = <T, U>(source: string, load: (api: Kubernetes) => Promise<T>, parse: (value: T) => U) =>
     read(
       session,
@@ -66,9 +87,13 @@ async function readMetal3(api: Kubernetes): Promise<Metal3 | 'none'> {
 }
 
 /** Reads Machines and Nodes only if a health check could select them. With no `masters`, any check may cover one. */
-export async function readRemediators(api: Kubernetes, masters: string[]): Promise<Remediator[]> {
+export async function readRemediators(
+  api: Kubernetes,
+  masters: string[],
+  hasMachines = true,
+): Promise<Remediator[]> {
   const [machineChecks, nodeChecks] = await Promise.all([
-    platform.listMachineHealthChecks(api),
+    hasMachines ? platform.listMachineHealthChecks(api) : [],
     platform.listNodeHealthChecks(api),
   ]);
   if (masters.length === 0)

@@ -18,7 +18,7 @@ export interface Unknown {
   source: string;
   /**
    * The error name, if any. `NodeUnreachable`: SSH failed. `OutcomeUnknown`: SSH worked, but the script sent no result.
-   * `NotAsked`: skipped in a brief observation because nothing was wrong; must not produce a finding.
+   * `NotAsked`: skipped, as in a brief observation that found nothing wrong; must not produce a finding.
    */
   cause?: string;
 }
@@ -30,6 +30,9 @@ export function known<T>(value: T, source: string): Known<T> {
 export function unknown(why: string, source: string, cause?: string): Unknown {
   return { known: false, why, source, ...(cause === undefined ? {} : { cause }) };
 }
+
+/** For objects that only other platforms have. */
+export const notOnPlatform = unknown('this platform has none', 'the inventory', 'NotAsked');
 
 /** The value, or undefined if it is unknown. Use only where unknown may be treated as "no". */
 export function valueOf<T>(reading: Reading<T> | undefined): T | undefined {

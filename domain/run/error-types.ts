@@ -8,6 +8,8 @@ export const activityErrorTypes = {
   NodeScriptFailed: { retryable: false },
   /** A check immediately before the change found that the state no longer matches the approved plan. */
   PreconditionFailed: { retryable: false },
+  /** The node belongs to a different platform than the inventory says, so the script did nothing. */
+  WrongPlatform: { retryable: false },
   ApiUnreachable: { retryable: true },
   ApiForbidden: { retryable: false },
   /** No matching CSR yet. */

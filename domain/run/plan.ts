@@ -1,3 +1,5 @@
+import type { OnPlatform } from '../platform/platform.ts';
+
 /** How much damage a step can do if it is wrong. */
 export type Risk = 'reversible' | 'irreversible' | 'break-glass';
 
@@ -25,7 +27,7 @@ export interface Plan<Name extends string = string, Pins extends RunParameters =
 }
 
 /** The plan parameters shared by all runbooks. */
-export interface RunParameters {
+export interface RunParameters extends OnPlatform {
   /** Names the run's directories on the nodes. */
   runId: string;
   /** Name and SHA-256 of every script that may run as root on a node, rollbacks included. The approval covers them. */

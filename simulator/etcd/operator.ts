@@ -1,5 +1,5 @@
 import { fieldsOf } from '../../domain/approvals/input.ts';
-import { quorumOf, toleranceOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
+import { quorumOf, toleranceOf } from '../../domain/cluster/topology.ts';
 import { overrideTargets } from '../../domain/overrides/override.ts';
 import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';

@@ -107,8 +107,9 @@ function toClusterAccess(
   written: ReachableCluster,
   baseDir: string,
 ): Omit<RealCluster, keyof CommonSettings> {
-  const { api, ssh = { user: 'core' }, snapshots, nodeAccess, nodePod } = written;
+  const { platform, api, ssh = { user: 'core' }, snapshots, nodeAccess, nodePod } = written;
   return {
+    ...(platform && { platformName: platform }),
     api: { ...api, kubeconfig: resolve(baseDir, api.kubeconfig) },
     ssh: { user: ssh.user, ...(ssh.config === undefined ? {} : { config: resolve(baseDir, ssh.config) }) },
     ...(nodeAccess === 'pod' && { nodeAccess }),

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { bech32 } from '@scure/base';
 import { z } from 'zod';
+import { platformNames } from '../../domain/platform/platform.ts';
 import { defaultEtcdPolicy, type SnapshotRetention } from '../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import { durationExamples, parseDuration } from './duration.ts';
@@ -109,6 +110,8 @@ const master = z.strictObject({
     .refine((written) => isIP(written) !== 0, 'expected an IP address'),
 });
 
+const platform = z.enum(platformNames, 'expected `openshift` or `kubeadm`');
+
 const nodeAccess = z.enum(['ssh', 'pod'], 'expected `ssh` or `pod`');
 
 /** Requires a digest because tags are mutable. */
@@ -123,6 +126,7 @@ const ssh = z.strictObject({ user: text.default('core'), config: file.exactOptio
 const cluster = z
   .strictObject({
     simulated: file.exactOptional(),
+    platform: platform.exactOptional(),
     api: z.strictObject({ kubeconfig: file, context: text.exactOptional() }).exactOptional(),
     ssh: ssh.exactOptional(),
     nodeAccess: nodeAccess.exactOptional(),
@@ -183,7 +187,7 @@ function isMap({ value }: { value: unknown }): boolean {
 function refuseAccessWhenSimulated(written: Keys, context: z.RefinementCtx): void {
   if (written['simulated'] === undefined) return;
   const message = 'not allowed with `simulated` (cpr never connects to a simulated cluster)';
-  for (const key of ['api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots'])
+  for (const key of ['platform', 'api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots'])
     if (written[key] !== undefined) context.addIssue({ code: 'custom', path: [key], message });
 }
 

@@ -1,3 +1,4 @@
+import { platformOf } from '../../../domain/platform/index.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import type { NodeTransport } from '../node/transport.ts';
 import type { FallbackRoute } from './failover.ts';
@@ -40,7 +41,12 @@ export function connectTo(
   options: ConnectOptions,
 ): Promise<Kubernetes & Disposable> {
   if (!dial) return connectKubernetes({ ...cluster.api, ...options });
-  const masters = Object.keys(cluster.masters).map((name) => ({ name, dial: () => dial(name, API_PORT) }));
+  const serverNames = platformOf(cluster).layout.localServerNames;
+  const masters = Object.keys(cluster.masters).map((name) => ({
+    name,
+    serverNames,
+    dial: () => dial(name, API_PORT),
+  }));
   return connectKubernetes({ ...cluster.api, ...options, masters, memory: routeCacheFor(cluster) });
 }
 

@@ -20,13 +20,13 @@ export interface MasterApi {
   name: string;
   /** Opens a connection to the master's API server port. The credential and CAs are the same as for the endpoint. */
   dial: () => Duplex;
+  /** Names in the certificates that it may present, in order of preference. */
+  serverNames: readonly [string, ...string[]];
 }
 
 /** An observation makes a dozen concurrent calls, and each connection is an ssh process. */
 const MAX_CONNECTIONS = 4;
 const CONNECT_MS = 3000;
-/** Names in the localhost serving certificates of OpenShift's API servers. The second is valid for ten years. */
-const localServerNames = ['localhost', 'localhost-recovery'] as const;
 
 /** `isOnlyRoute`: with no fallback, a short connect timeout gains nothing. */
 export function endpointRoute(
@@ -42,20 +42,24 @@ export function endpointRoute(
   return { address, probe: (limits) => probe(address, probePath, limits, false), close };
 }
 
-export function masterRoute({ tls }: ApiTarget, { name, dial }: MasterApi, probePath: string): ApiRoute {
+export function masterRoute(
+  { tls }: ApiTarget,
+  { name, dial, serverNames }: MasterApi,
+  probePath: string,
+): ApiRoute {
   const agent = new DialedAgent(dial, { keepAlive: true, maxSockets: MAX_CONNECTIONS });
-  const request: RequestOptions = { ...tls, agent, servername: localServerNames[0] };
-  const address = { url: `https://${localServerNames[0]}`, request };
+  const request: RequestOptions = { ...tls, agent, servername: serverNames[0] };
+  const address = { url: `https://${serverNames[0]}`, request };
   return {
     address,
     master: name,
     async probe(limits) {
-      for (const servername of localServerNames) {
+      for (const servername of serverNames) {
         request.servername = servername;
         try {
           return await probe(address, probePath, limits, true);
         } catch (error) {
-          if (servername === localServerNames.at(-1) || !isCertificateError(error)) throw error;
+          if (servername === serverNames.at(-1) || !isCertificateError(error)) throw error;
         }
       }
     },

@@ -6,8 +6,11 @@ export type ScriptResult =
   | { state: 'unfinished' }
   | { state: 'ended'; verdict: ScriptVerdict; values: Record<string, string> };
 
-/** `busy`: another script holds the node's lock. `unknown`: the script could not determine the state it needs. */
-const verdicts = ['ok', 'failed', 'precondition', 'busy', 'unknown'] as const;
+/**
+ * `busy`: another script holds the node's lock. `unknown`: the script could not determine the state it needs.
+ * `platform`: the node is not of the platform in the inventory.
+ */
+const verdicts = ['ok', 'failed', 'precondition', 'busy', 'unknown', 'platform'] as const;
 export type ScriptVerdict = (typeof verdicts)[number];
 
 export interface Marker {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { platformOf } from '../../../domain/platform/index.ts';
 import type { CommandResult } from '../../../lib/command-limits.ts';
 import { failure, failureTypeOf } from '../../failure.ts';
 import { codeOf, codeWithHash, scriptText } from '../../node-scripts/scripts.ts';
@@ -39,6 +40,7 @@ export function createScriptTransport(
   ): Promise<CommandResult> {
     const text = scriptText(approvedCode(call), {
       ...marker,
+      platform: platformOf(cluster).name,
       args: call.args ?? [],
       input: call.input ?? '',
     });
@@ -112,13 +114,19 @@ function valuesOrThrow(end: CommandResult, marker: Marker, node: string, by: str
   throw failure('OutcomeUnknown', `${node}: ${marker.step} exited without a result line: ${because}`);
 }
 
+const errorTypes = {
+  precondition: 'PreconditionFailed',
+  failed: 'NodeScriptFailed',
+  platform: 'WrongPlatform',
+  busy: 'OutcomeUnknown',
+  unknown: 'OutcomeUnknown',
+} as const;
+
 /** Uses the script's own error message. `unbegun`: no attempt of this action has changed anything. */
 function refusal(
   verdict: Exclude<ScriptVerdict, 'ok'>,
   where: string,
   { error = 'no reason given', unbegun }: Record<string, string>,
 ): Error {
-  const types = { precondition: 'PreconditionFailed', failed: 'NodeScriptFailed' } as const;
-  const type = verdict === 'precondition' || verdict === 'failed' ? types[verdict] : 'OutcomeUnknown';
-  return failure(type, where + error, unbegun === 'yes' ? { unbegun: true } : undefined);
+  return failure(errorTypes[verdict], where + error, unbegun === 'yes' ? { unbegun: true } : undefined);
 }

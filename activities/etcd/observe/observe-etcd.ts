@@ -7,6 +7,7 @@ import type {
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
+import { onPlatform } from '../../../domain/platform/index.ts';
 import {
   type ApiSession,
   finalEndpoint,
@@ -64,6 +65,7 @@ export async function observeEtcd(
     signal.throwIfAborted();
     return {
       cluster: cluster.name,
+      ...onPlatform(cluster),
       at,
       api: await finalEndpoint(reader),
       masters: masters.map(({ master }) => master),

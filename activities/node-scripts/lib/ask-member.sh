@@ -3,14 +3,14 @@ member_questions=(status members alarms read)
 ask_member_later() {
     local as
     find_gateway
-    if [ ! -e "$etcd_pair.crt" ] || [ ! -e "$etcd_pair.key" ] || [ ! -e "$etcd_ca" ]; then member_questions=(); return; fi
+    if [ ! -e "$etcd_cert" ] || [ ! -e "$etcd_key" ] || [ ! -e "$etcd_ca" ]; then member_questions=(); return; fi
     # A longer timeout than the other queries, so that a busy member is not reported as down.
-    as=("cacert = \"$etcd_ca\"" "cert = \"$etcd_pair.crt\"" "key = \"$etcd_pair.key\"" 'max-time = 4')
-    ask_later status "https://localhost:$etcd_port/v3/maintenance/status" "${as[@]}" 'data = "{}"'
-    ask_later members "https://localhost:$etcd_port/v3/cluster/member/list" "${as[@]}" 'data = "{\"linearizable\":true}"'
-    ask_later alarms "https://localhost:$etcd_port/v3/maintenance/alarm" "${as[@]}" 'data = "{\"action\":\"GET\"}"'
+    as=("cacert = \"$etcd_ca\"" "cert = \"$etcd_cert\"" "key = \"$etcd_key\"" 'max-time = 4')
+    ask_later status "$gateway/v3/maintenance/status" "${as[@]}" 'data = "{}"'
+    ask_later members "$gateway/v3/cluster/member/list" "${as[@]}" 'data = "{\"linearizable\":true}"'
+    ask_later alarms "$gateway/v3/maintenance/alarm" "${as[@]}" 'data = "{\"action\":\"GET\"}"'
     # Any key works, even a nonexistent one: a linearizable read waits for a quorum.
-    ask_later read "https://localhost:$etcd_port/v3/kv/range" "${as[@]}" 'data = "{\"key\":\"aGVhbHRo\",\"keys_only\":true}"'
+    ask_later read "$gateway/v3/kv/range" "${as[@]}" 'data = "{\"key\":\"aGVhbHRo\",\"keys_only\":true}"'
 }
 say_member() {
     local name

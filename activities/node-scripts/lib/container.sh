@@ -47,6 +47,19 @@ in_container() { # ID SECONDS COMMAND...
     framed=$(cri "$(($2 + 3))" exec -s --timeout "$(($2 + 3))" "$1" sh -c "$frame_output" sh "$mark" "${@:2}") || return 125
     awk -v mark="$mark" -v seconds="$2" "$unframe_output" <<<"$framed"
 }
+# The same for an image without a shell. A streamed exec keeps stdout and stderr apart, and crictl logs the exit code.
+# A command that times out keeps running, so it needs a timeout of its own.
+in_bare_container() { # ID SECONDS COMMAND...
+    local errors code=0
+    { errors=$(cri "$2" exec "$1" "${@:3}" 2>&1 >&5 5>&-) || code=$?; } 5>&1
+    if [ "$code" != 0 ] && [ "$code" != 124 ]; then
+        if [[ $errors =~ (.*)time=[^$'\n']*"command terminated with exit code "([0-9]+) ]]; then errors=${BASH_REMATCH[1]} code=${BASH_REMATCH[2]}
+        elif [[ $errors == *'executable file'*'not found'* ]]; then code=127
+        else code=125; fi
+    fi
+    [ -z "$errors" ] || printf '%s\n' "${errors%$'\n'}" >&2
+    return "$code"
+}
 
 # The kubelet backs off for up to five minutes while it sees an exited container. Removing the container also removes
 # its log, so the last line is printed first. A container with a running instance is left alone.

@@ -1,5 +1,4 @@
 # Can this node's static pods use an older database? Prints only the names of encryption keys, never a key.
-api_manifest=$manifests/kube-apiserver-pod.yaml
 
 # The API server's keys as "provider:name". OpenShift keeps the configuration in the resource directory of the pod's
 # revision.

@@ -1,11 +1,10 @@
 # Stops etcd on this master, and moves its manifest and data into the run's quarantine.
-manifests=$root/etc/kubernetes/manifests
 member=$data/member
 # OpenShift's cluster-restore.sh refuses or deletes anything else in /var/lib/etcd, so the quarantine is a sibling
 # directory. It goes inside only on a separate file system, because data is renamed and never copied.
 aside=$data-quarantine-$CPR_RUN
 if [ ! -d "$aside" ] && { [ -d "$data/quarantine-$CPR_RUN" ] || data_is_own_mount; }; then aside=$data/quarantine-$CPR_RUN; fi
-kept=$aside/etcd-pod.yaml
+kept=$aside/${manifest##*/}
 
 # Copies the manifest to quarantine before removing it, so at least one copy always exists.
 take_manifest_out() {
@@ -23,6 +22,7 @@ take_manifest_out() {
         sync "$aside"
     fi
     [ "$(hash_of "$kept")" = "$(hash_of "$manifest")" ] || fail "the copy of ${manifest#"$root"} does not match the original"
+    if [ "$platform" = kubeadm ]; then mkdir -p "${last_manifest%/*}"; write_file "$last_manifest" "$(<"$kept")"$'\n'; fi
     manifest_out=yes
     rm -f "$manifest"
     sync "$manifests"
@@ -31,7 +31,7 @@ take_manifest_out() {
 # Keeps a manifest that was written in the meantime. The kubelet ignores dotfiles. Returns 1 on error instead of
 # exiting, because the failure handler also calls it.
 place_manifest() {
-    local new=$manifests/.etcd-pod.yaml.cpr-$CPR_RUN
+    local new=$manifests/.${manifest##*/}.cpr-$CPR_RUN
     rm -f "$new" || return 1
     [ ! -e "$manifest" ] || return 0
     cp -p "$kept" "$new" || return 1
@@ -56,14 +56,14 @@ before_failing() {
     else afterword="; THE ETCD MANIFEST IS NOT IN PLACE and could not be restored: it is saved at ${kept#"$root"}"; fi
 }
 # If ss fails, etcd counts as listening.
-is_listening() { [ -n "$(ss -Hltn 'sport = :2380' || echo unknown)" ]; }
+is_listening() { [ -n "$(ss -Hltn "sport = :$peer_port" || echo unknown)" ]; }
 
 # Call this once the manifest is gone. A kubelet that started without the API does not stop static pods, so the pod is
 # removed here. It must stay gone for five seconds, because a kubelet that has not noticed yet recreates it.
 end_pod() { # NAME, without `etcd-`
     local pods pod quiet=0 until=$((SECONDS + 150))
     while [ "$SECONDS" -lt "$until" ]; do
-        if pods=$(cri_list 8 pods '.[] | select(.metadata.namespace == "openshift-etcd" and .metadata.name == $pod) | .id' --arg pod "etcd-$1") &&
+        if pods=$(cri_list 8 pods '.[] | select(.metadata.namespace == $namespace and .metadata.name == $pod) | .id' --arg namespace "$etcd_namespace" --arg pod "etcd-$1") &&
             [ -z "$pods" ]; then quiet=$((quiet + 1)); else quiet=0; fi
         [ "$quiet" -lt 10 ] || return 0
         for pod in $pods; do if cri 45 stopp "$pod"; then cri 30 rmp "$pod" || :; fi; done >/dev/null
@@ -76,7 +76,7 @@ stop_etcd() {
     [ ! -e "$manifest" ] || take_manifest_out
     end_pod "$node"
     [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was recreated in the meantime: no data was moved"
-    ! is_listening || precondition 'an etcd process outside the pod is listening on port 2380: stop it'
+    ! is_listening || precondition "an etcd process outside the pod is listening on port $peer_port: stop it"
 }
 must_move_whole() {
     ! mountpoint -q "$member" || precondition "${member#"$root"} is a separate file system and cannot be moved"

@@ -1,6 +1,5 @@
 # For observe-host.sh: probes the local components, the connections to the other masters, and admission.
 
-local_api=https://localhost:6443
 say_answer() { # KEY NAME
     answer_of "$2"
     say "$1.code" "$status exit $rc"
@@ -9,15 +8,15 @@ say_answer() { # KEY NAME
 
 # Runs in the background, and collects its results in $work/probes/values.
 probe() {
-    local as_etcd=() as_kubelet=() first=(readyz controller scheduler) second=() peers=() name uid=''
+    local as_etcd=() as_kubelet=() first=(readyz controller scheduler) second=() peers=() name url uid=''
     work=$work/probes
     mkdir "$work"
     : >"$work/values"
     find_gateway
-    if [ -e "$etcd_pair.key" ]; then
-        as_etcd=("cacert = \"$etcd_ca\"" "cert = \"$etcd_pair.crt\"" "key = \"$etcd_pair.key\"")
+    if [ -e "$etcd_key" ]; then
+        as_etcd=("cacert = \"$etcd_ca\"" "cert = \"$etcd_cert\"" "key = \"$etcd_key\"")
         # Not linearizable, so that a member without quorum also names its peers.
-        ask_later members "https://localhost:$etcd_port/v3/cluster/member/list" "${as_etcd[@]}" 'data = "{}"' 'max-time = 2'
+        ask_later members "$gateway/v3/cluster/member/list" "${as_etcd[@]}" 'data = "{}"' 'max-time = 2'
         first+=(members)
     fi
     # Any other certificate in this file could be cluster-admin.
@@ -27,8 +26,10 @@ probe() {
         first+=(node)
     fi
     ask_later readyz "$local_api/readyz" insecure
-    ask_later controller https://localhost:10257/healthz insecure
-    ask_later scheduler https://localhost:10259/healthz insecure
+    component_url url kube-controller-manager 10257
+    ask_later controller "$url/healthz" insecure
+    component_url url kube-scheduler 10259
+    ask_later scheduler "$url/healthz" insecure
     ask_together "${first[@]}"
     # A timeout is retried, to distinguish a hung component from a busy one.
     for name in controller scheduler; do answer_of "$name"; if [ "$rc" = 28 ]; then second+=("$name"); fi; done
@@ -69,9 +70,9 @@ ask_peers_later() {
     local name host port as
     while read -r name host; do
         [[ $name != "$node" && $name =~ ^[a-z0-9.-]+$ && $host =~ ^[][A-Za-z0-9.:-]+$ ]] || continue
-        for port in 2380 2379 6443 10250; do
+        for port in "$peer_port" "${etcd_url##*:}" "${local_api##*:}" 10250; do
             as=(insecure)
-            if [ "$port" -lt 6443 ]; then as=("${as_etcd[@]}"); fi
+            if [ "$port" = "$peer_port" ] || [ "$port" = "${etcd_url##*:}" ]; then as=("${as_etcd[@]}"); fi
             # etcd's peer port offers HTTP/2, but does not serve it.
             ask_later "peer${#peers[@]}" "https://$host:$port/version" "${as[@]}" http1.1 'max-time = 1.5'
             second+=("peer${#peers[@]}")

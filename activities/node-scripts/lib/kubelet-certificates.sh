@@ -81,9 +81,11 @@ say_hash() { # KEY FILE
 }
 # The files that may contain a credential.
 candidates() { # ACTION OF FIND...
-    local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet
+    local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet expected=()
+    # kubeadm keeps its own admin kubeconfigs here. super-admin.conf is the way back in if RBAC is broken.
+    if [ "$platform" = kubeadm ]; then expected=(-o -path "$root/etc/kubernetes/admin.conf" -o -path "$root/etc/kubernetes/super-admin.conf"); fi
     if [ -d "$recovery" ]; then places+=("$recovery"); fi
     # Each directory may itself be a symlink to another disk.
     find -H "${places[@]}" -xdev \( -path "$kubelet/pods" -o -path "$kubelet/plugins*" -o -path "$kubelet/device-plugins" \
-        -o -path "$root/etc/kubernetes/*" -type d \) -prune -o -type f -size -1024k "$@"
+        -o -path "$root/etc/kubernetes/*" -type d "${expected[@]}" \) -prune -o -type f -size -1024k "$@"
 }

@@ -1,18 +1,14 @@
 # Prepended to every node script. Both are sent to `bash -s` inside one { … }, which bash reads completely before
 # running it, so a connection that drops midway runs nothing.
 #
-# Set beforehand: CPR_RUN, CPR_STEP and CPR_NONCE (for the marker lines), CPR_INPUT (a base64 secret; never exported, so
-# child processes do not inherit it) and the arguments. CPR_ROOT and CPR_BIN are for tests; sudo strips both.
+# Set beforehand: CPR_RUN, CPR_STEP and CPR_NONCE (for the marker lines), CPR_PLATFORM (from the inventory), CPR_INPUT
+# (a base64 secret; never exported, so child processes do not inherit it) and the arguments. CPR_ROOT and CPR_BIN are
+# for tests; sudo strips both.
 set -eEu -o pipefail
 umask 077
 export LC_ALL=C TZ=UTC PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 root=${CPR_ROOT:-}
-pki=$root/var/lib/kubelet/pki
-current=$pki/kubelet-client-current.pem
-kubeconfig=$root/var/lib/kubelet/kubeconfig
-bootstrap=$root/etc/kubernetes/kubeconfig
 recovery=$root/var/lib/kubelet-recovery
-admin_kubeconfigs=$root/etc/kubernetes/static-pod-resources/kube-apiserver-certs/secrets/node-kubeconfigs
 run_dir=$recovery/$CPR_RUN
 run_state=$root/run/control-plane-recovery
 
@@ -72,38 +68,6 @@ refuse_late() { # called under the lock
 
 require_backup() { # called under the lock
     [ -e "$run_dir/manifest.sha256" ] || precondition "this run has no backup in ${run_dir#"$root"}"
-}
-
-# The inventory's address may now belong to another machine. Nothing is read or changed unless the node name matches.
-own_name() { # sets name, and unit to the kubelet unit's systemd properties
-    local line word pid=0
-    name='' unit=''
-    while IFS= read -r line; do
-        case $line in
-        MainPID=*) pid=${line#*=} ;;
-        # The environment may contain a proxy password, so it is not passed on.
-        Environment=*) for word in ${line#*=}; do case $word in KUBELET_NODE_NAME=*) name=${word#*=} ;; esac; done ;;
-        *) unit+=$line$'\n' ;;
-        esac
-    done < <(exec systemctl show kubelet -p MainPID,Environment,LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)
-    # On some clouds the unit reads the name from a file, which takes precedence.
-    if [ -r "$root/etc/kubernetes/node.env" ]; then
-        while IFS= read -r line || [ -n "$line" ]; do
-            case $line in KUBELET_NODE_NAME=*) name=${line#*=} name=${name//[\"\']/} ;; esac
-        done <"$root/etc/kubernetes/node.env"
-    fi
-    if [ "$pid" != 0 ] && [ -r "$root/proc/$pid/cmdline" ]; then
-        while IFS= read -rd '' word; do
-            case $word in --hostname-override=*) name=${word#*=} ;; esac
-        done <"$root/proc/$pid/cmdline"
-    fi
-    [ -n "$name" ] || read -r name <"$root/proc/sys/kernel/hostname"
-    name=${name,,}
-}
-expect_node() {
-    local name
-    own_name
-    [ "$name" = "$1" ] || precondition "the machine at this address is named '$name', not '$1'"
 }
 
 hash_of() { # FILE

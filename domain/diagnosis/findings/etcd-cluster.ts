@@ -1,6 +1,6 @@
-import { quorumOf } from '../../cluster/etcd/assessment/quorum.ts';
 import { healthFact } from '../../cluster/health-fact.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { quorumOf } from '../../cluster/topology.ts';
 import { listOf } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';

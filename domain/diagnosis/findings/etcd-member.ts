@@ -1,8 +1,8 @@
 import type { Cause, FaultKind } from '../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../cluster/etcd/assessment/member-state.ts';
-import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
 import type { EtcdMember } from '../../cluster/etcd/member.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { toleranceOf } from '../../cluster/topology.ts';
 import { type DiagnosisContext, type FindingDefinition, isUpdating, type Occurrence } from '../definition.ts';
 import { unhealthy } from '../health.ts';
 import { hostFaults, kubeletOutages, runtimeOutages } from '../possible-causes.ts';

@@ -1,8 +1,8 @@
-import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
 import { dataCorruptSignals, dataLostSignals } from '../../cluster/etcd/assessment/signals.ts';
 import type { EtcdAlarm, EtcdObservation, MemberStatus } from '../../cluster/etcd/observation.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
+import { toleranceOf } from '../../cluster/topology.ts';
 import { sizeOf } from '../../text.ts';
 import type { DiagnosisContext, ObservedMember } from '../definition.ts';
 

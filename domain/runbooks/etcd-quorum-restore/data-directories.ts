@@ -1,4 +1,4 @@
-import { quorumOf } from '../../cluster/etcd/assessment/quorum.ts';
+import { quorumOf } from '../../cluster/topology.ts';
 import type { RestoreChoices } from '../../run/restore-choices.ts';
 import {
   dataDirectory,

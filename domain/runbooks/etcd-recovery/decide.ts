@@ -1,8 +1,8 @@
 import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
-import { describeQuorumImpact } from '../../cluster/etcd/assessment/quorum.ts';
 import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
 import { quorumGuardOf } from '../../cluster/etcd/operator-kind.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { describeQuorumImpact } from '../../cluster/topology.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';

@@ -1,9 +1,9 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
-import { toleranceOf } from '../../../cluster/etcd/assessment/quorum.ts';
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import { isUnreviewedRelease } from '../../../cluster/etcd/operator-kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { toleranceOf } from '../../../cluster/topology.ts';
 import { planSteps } from '../../../run/step.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import { etcdSteps } from '../steps/index.ts';

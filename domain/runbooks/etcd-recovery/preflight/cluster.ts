@@ -1,6 +1,5 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
 import { type ClusterView, clusterViewOf, membersAt } from '../../../cluster/etcd/assessment/cluster-view.ts';
-import { quorumOf } from '../../../cluster/etcd/assessment/quorum.ts';
 import {
   memberStateFacts,
   type NamedReading,
@@ -16,6 +15,7 @@ import type {
 } from '../../../cluster/etcd/observation.ts';
 import { operatorKind, type OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
+import { quorumOf } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorName } from '../../../run/remediators/pausing.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';

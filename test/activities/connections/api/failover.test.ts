@@ -8,6 +8,7 @@ import { createBudget } from '../../../../activities/connections/api/budget.ts';
 import { isConflict, isNotFound } from '../../../../activities/connections/api/kubernetes-errors.ts';
 import { connectKubernetes, type Kubernetes } from '../../../../activities/connections/api/kubernetes.ts';
 import { isFailure } from '../../../../activities/failure.ts';
+import { openshift } from '../../../../domain/platform/openshift.ts';
 import { servingCertificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import {
@@ -18,6 +19,8 @@ import {
   type FakeResponse,
   refused,
 } from '../../support/fakes/api.ts';
+
+const serverNames = openshift.layout.localServerNames;
 
 const names = ['master-0', 'master-1', 'master-2'] as const;
 type Responder = (call: FakeCall) => FakeResponse;
@@ -64,6 +67,7 @@ async function clusterWith(
       socket.once('close', () => open.delete(socket));
       return socket;
     },
+    serverNames,
   }));
   const { kubeconfig } = endpoint!;
   const api = await connectKubernetes({ kubeconfig, budget, timeoutMs, masters: dialers });
@@ -258,7 +262,7 @@ function requestedPaths({ calls }: FakeApi): string[] {
 
 async function connectVia(t: TestContext, kubeconfig: string, { server }: FakeApi): Promise<Kubernetes> {
   const dial = () => connectTcp(Number(new URL(server).port), '127.0.0.1');
-  const masters = [{ name: 'master-0', dial }];
+  const masters = [{ name: 'master-0', dial, serverNames }];
   const api = await connectKubernetes({ kubeconfig, budget: createBudget(), masters });
   t.after(() => api.close());
   return api;

@@ -191,7 +191,14 @@ describe('the SSH transport', { concurrency: 4 }, () => {
 });
 
 describe('the text of a node script', () => {
-  const sent = { runId: 'run-1', step: 's', nonce: 'n', args: [`it's`, '$(reboot)', '`x`'], input: 'secret' };
+  const sent = {
+    runId: 'run-1',
+    step: 's',
+    nonce: 'n',
+    platform: 'openshift' as const,
+    args: [`it's`, '$(reboot)', '`x`'],
+    input: 'secret',
+  };
 
   it('does nothing unless it arrived completely', async (t) => {
     const text = scriptText(codeOf('back-up-kubelet.sh'), sent);

@@ -7,18 +7,18 @@ import {
   peerUrl,
   replacementAddress,
 } from '../../../../domain/cluster/etcd/addresses.ts';
-import {
-  checkVoterCount,
-  describeQuorumImpact,
-  quorumOf,
-  toleranceOf,
-} from '../../../../domain/cluster/etcd/assessment/quorum.ts';
 import { isMemberId, memberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets, ipVariable } from '../../../../domain/cluster/etcd/names.ts';
 import { operatorKind, quorumGuardOf } from '../../../../domain/cluster/etcd/operator-kind.ts';
 import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/rollout.ts';
 import { nextSighting } from '../../../../domain/cluster/etcd/sighting.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
+import {
+  checkVoterCount,
+  describeQuorumImpact,
+  quorumOf,
+  toleranceOf,
+} from '../../../../domain/cluster/topology.ts';
 import { snapshotFault } from '../../../../domain/runbooks/etcd-recovery/snapshots/snapshot-fault.ts';
 import { decideEtcd, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged } from '../../../support/etcd/faults.ts';

@@ -1,3 +1,13 @@
+import type { MemberView } from './etcd/member.ts';
+import { valueOf } from './reading.ts';
+
+/** Quorum arithmetic for control planes of one, three and five masters. */
+
+/** An inventory with one master may be incomplete, so that master's etcd member must confirm that it is the only one. */
+export function isSingleNode(masters: { member?: Pick<MemberView, 'members'> }[]): boolean {
+  return masters.length === 1 && valueOf(masters[0]?.member?.members)?.length === 1;
+}
+
 export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }

@@ -1,0 +1,23 @@
+import type { Platform } from './platform.ts';
+
+export const kubeadm: Platform = {
+  name: 'kubeadm',
+  title: 'kubeadm',
+  cli: 'kubectl',
+  hasOperators: false,
+  layout: {
+    etcdNamespace: 'kube-system',
+    etcdSelector: 'component=etcd,tier=control-plane',
+    etcdManifest: '/etc/kubernetes/manifests/etcd.yaml',
+    schedulerNamespace: 'kube-system',
+    kubeletKubeconfig: '/etc/kubernetes/kubelet.conf',
+    bootstrapKubeconfig: '/etc/kubernetes/bootstrap-kubelet.conf',
+    localServerNames: ['kubernetes.default.svc'],
+  },
+  members: { addedBy: 'runbook', apiServerUsesLocalMember: true },
+  credentials: {
+    controlPlaneRenewedBy: 'runbook',
+    keepsBootstrapKubeconfig: false,
+    approvesClientCsrs: true,
+  },
+};
