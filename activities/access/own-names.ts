@@ -71,8 +71,11 @@ function fillRule(rule: Rule, own: OwnNames): Rule {
   if (!resourceNames) return rule;
   if (resources.includes('machinehealthchecks')) return { ...rule, resourceNames: own.machineHealthChecks };
   if (resources.includes('nodehealthchecks')) return { ...rule, resourceNames: own.nodeHealthChecks };
-  if (resources.includes('pods/log'))
-    return { ...rule, resourceNames: own.masters.map((name) => `openshift-kube-scheduler-${name}`) };
+  if (resources.includes('pods/log')) {
+    // A mirror pod is named after its static pod and its node.
+    const staticPod = resourceNames[0]?.replace(/-master-0$/, '');
+    return { ...rule, resourceNames: own.masters.map((name) => `${staticPod}-${name}`) };
+  }
   if (!resourceNames.some((name) => exampleSecrets.includes(name))) return rule;
   const others = resourceNames.filter((name) => !exampleSecrets.includes(name));
   return { ...rule, resourceNames: [...others, ...own.masters.flatMap(certificateSecrets)] };

@@ -1,4 +1,6 @@
+import { basename } from 'node:path';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
+import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import { canI, type ResourceAttributes } from '../cluster/read-permissions.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
@@ -15,9 +17,10 @@ const optionalManifests: Record<string, string> = {
   '30-override-lease.yaml': 'EtcdRecovery cannot set a temporary override if it needs one',
   '40-etcd-observe.yaml': 'EtcdRecovery cannot create a plan',
   '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates or pause health checks',
+  'kubeadm/41-etcd-recovery.yaml': 'a recovery cannot pause health checks',
 };
 /** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */
-const readOnlyManifests = /^(05-|10-|11-|15-|40-|pod-lane\/)/;
+const readOnlyManifests = /^(05-|10-|11-|15-|40-|pod-lane)/;
 const MAX_SHOWN = 3;
 
 interface Permission {
@@ -29,14 +32,14 @@ interface Permission {
 /** Compares the worker's actual permissions with those in deploy/rbac/. Access reviews create no objects. */
 export async function checkPermissions(api: Kubernetes, cluster: ClusterConnection): Promise<Check[]> {
   const masters = Object.keys(cluster.masters);
-  const remediators = await readRemediators(api, masters).catch(() => []);
+  const remediators = await readRemediators(api, masters, platformOf(cluster).hasOperators).catch(() => []);
   const own = ownNamesOf(
     masters,
     remediators.filter(({ coversMasters }) => coversMasters),
   );
-  const manifests = readManifests(own, { pods: cluster.nodeAccess === 'pod' });
+  const manifests = readManifests(own, { pods: cluster.nodeAccess === 'pod', ...onPlatform(cluster) });
   const permissions = [...manifests]
-    .filter(([file]) => cluster.policy.approvals !== 'none' || readOnlyManifests.test(file))
+    .filter(([file]) => cluster.policy.approvals !== 'none' || readOnlyManifests.test(basename(file)))
     .flatMap(([file, objects]) => objects.flatMap((manifest) => permissionsOf(manifest, file)));
   const allowed = await Promise.all(permissions.map(({ attributes }) => canI(api, attributes)));
   const missing = Map.groupBy(
@@ -52,7 +55,7 @@ function checkOf(file: string, lacking: Permission[], cluster: string): Check {
   const name = `rights/${file}`;
   const shown = lacking.slice(0, MAX_SHOWN).map(describePermission).join(', ');
   const more = lacking.length > MAX_SHOWN ? ` and ${lacking.length - MAX_SHOWN} more` : '';
-  const consequence = optionalManifests[file];
+  const consequence = optionalManifests[file] ?? optionalManifests[basename(file)];
   const remedy = `\`cpr setup ${cluster}\` applies the missing permissions: deploy/rbac/${file}, with this cluster's names.`;
   const what = `No permission to ${shown}${more}`;
   return consequence === undefined

@@ -1,20 +1,19 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { parseAllDocuments, stringify } from 'yaml';
+import { stringify } from 'yaml';
+import { readManifests } from '../../activities/access/manifests.ts';
+import { exampleNames } from '../../activities/access/own-names.ts';
 import type { Lab } from '../handle.ts';
-import { PermanentFailure } from '../host/wait.ts';
 import { sshConfigPath } from '../node/ssh.ts';
 import { addressOf, type LabSettings, LOGIN_USER } from '../settings.ts';
-import { listOf, mintToken } from './api/client.ts';
+import { mintToken } from './api/client.ts';
 import { hostKubeconfig } from './node-files/kubeconfig.ts';
 
 /** The only identity that the runbooks use; its roles are in deploy/rbac. */
 const CPR_NAMESPACE = 'control-plane-recovery';
 const CPR_ACCOUNT = 'cpr';
 export const CPR_USER = `system:serviceaccount:${CPR_NAMESPACE}:${CPR_ACCOUNT}`;
-
-const RBAC_DIR = join(import.meta.dirname, '../../deploy/rbac');
 
 export function inventoryPath(settings: LabSettings): string {
   return join(settings.dir, 'clusters.yaml');
@@ -23,32 +22,17 @@ export function inventoryPath(settings: LabSettings): string {
 /** Creates cpr's service account and roles, and writes its kubeconfig and inventory for the lab. */
 export async function makeIdentity(lab: Lab, signal?: AbortSignal): Promise<void> {
   const { settings, api } = lab;
-  const namespaces = (await listOf(api, '/api/v1/namespaces')).map(({ metadata }) => metadata.name);
-  const files = applicableFiles(RBAC_DIR, [...namespaces, CPR_NAMESPACE]);
-  await lab.kubectl(['apply', ...files.flatMap((file) => ['-f', file])], { signal });
+  mkdirSync(settings.dir, { recursive: true });
+  const roles = join(settings.dir, 'rbac.yaml');
+  const names = { ...exampleNames, masters: [...lab.masters] };
+  const platformName = lab.platform === 'kubeadm' ? 'kubeadm' : 'openshift';
+  const manifests = [...readManifests(names, { pods: false, platformName }).values()].flat();
+  writeFileSync(roles, manifests.map((manifest) => stringify(manifest)).join('---\n'));
+  await lab.kubectl(['apply', '-f', roles], { signal });
   const token = await mintToken(api, CPR_NAMESPACE, CPR_ACCOUNT);
   const kubeconfig = hostKubeconfig(lab, CPR_ACCOUNT, { token });
-  mkdirSync(settings.dir, { recursive: true });
   writeFileSync(join(settings.dir, 'cpr.kubeconfig'), kubeconfig, { mode: 0o600 });
   writeFileSync(inventoryPath(settings), inventory(lab, await snapshotRecipient(settings)));
-}
-
-/** The manifests in `dir` that use only these namespaces. A kubeadm cluster has none of OpenShift's. */
-export function applicableFiles(dir: string, namespaces: readonly string[]): string[] {
-  const names = existsSync(dir) ? readdirSync(dir).filter((name) => name.endsWith('.yaml')) : [];
-  if (names.length === 0)
-    throw new PermanentFailure(
-      `${dir} has no manifests; expected the RBAC roles of the cpr service account.`,
-    );
-  const isApplicable = (file: string) =>
-    parseAllDocuments(readFileSync(file, 'utf8')).every((object) => {
-      const namespace = object.getIn(['metadata', 'namespace']);
-      return typeof namespace !== 'string' || namespaces.includes(namespace);
-    });
-  return names
-    .toSorted()
-    .map((name) => join(dir, name))
-    .filter(isApplicable);
 }
 
 /** The lab's `clusters.yaml`, with short timeouts. */
