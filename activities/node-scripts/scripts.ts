@@ -24,6 +24,7 @@ export const nodeScripts = [
   'relink-certificate.sh',
   'make-kubelet-key.sh',
   'install-certificate.sh',
+  'issue-kubelet-certificate.sh',
   'withdraw-admin.sh',
   'install-admin.sh',
   'measure-etcd.sh',
