@@ -117,7 +117,7 @@ async function observe(context: ObservationContext): Promise<Observation> {
       ),
     ),
   );
-  const { hasOperators, credentials } = platformOf(cluster);
+  const { hasOperators, credentials, layout } = platformOf(cluster);
   const operators = readPlatform(session, names, hasOperators);
   const [
     masters,
@@ -142,7 +142,7 @@ async function observe(context: ObservationContext): Promise<Observation> {
     hasOperators ? readOverrides(session) : [],
     nodes.workers,
     readUnreachedIfUnhealthy(session, operators, observed),
-    context.forDiagnosis ? readFunctions(session) : undefined,
+    context.forDiagnosis ? readFunctions(session, layout) : undefined,
   ]);
   return {
     cluster: cluster.name,

@@ -2,6 +2,7 @@ import type { ControlPlaneFunctions, LeaderLease } from '../../domain/cluster/fu
 import type { Health, MirrorPod } from '../../domain/cluster/observation.ts';
 import { componentOfPod } from '../../domain/cluster/programs.ts';
 import { type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
+import type { Layout } from '../../domain/platform/platform.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { messageOf } from '../failure.ts';
@@ -11,9 +12,12 @@ import { parseSigner } from './parse-objects.ts';
 
 const EVENT_WINDOW_MS = 5 * 60_000;
 
-export async function readFunctions(session: ApiSession): Promise<ControlPlaneFunctions> {
+export async function readFunctions(
+  session: ApiSession,
+  { schedulerNamespace }: Layout,
+): Promise<ControlPlaneFunctions> {
   const [scheduler, unavailableApis, events] = await Promise.all([
-    read(session, 'GET leases/kube-scheduler', readSchedulerLease),
+    read(session, 'GET leases/kube-scheduler', (api) => readSchedulerLease(api, schedulerNamespace)),
     read(session, 'GET apiservices', async (api) => parseUnavailableApis(await reads.listApiServices(api))),
     readUnlessBrief(session, 'GET events', async (api) =>
       parseWarningEvents(
@@ -25,10 +29,10 @@ export async function readFunctions(session: ApiSession): Promise<ControlPlaneFu
   return { scheduler, unavailableApis, events };
 }
 
-/** OpenShift keeps the Lease in the scheduler's own namespace. */
-async function readSchedulerLease(api: Kubernetes): Promise<LeaderLease> {
+/** A scheduler that no operator has configured keeps its Lease in kube-system. */
+async function readSchedulerLease(api: Kubernetes, namespace: string): Promise<LeaderLease> {
   const lease =
-    (await reads.readLease(api, 'openshift-kube-scheduler', 'kube-scheduler')) ??
+    (await reads.readLease(api, namespace, 'kube-scheduler')) ??
     (await reads.readLease(api, 'kube-system', 'kube-scheduler'));
   // Leader election may be turned off.
   if (!lease) throw new Error('the Lease does not exist');
