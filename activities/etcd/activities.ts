@@ -10,6 +10,7 @@ import { isRecoveryOver } from '../temporal/run-over.ts';
 import { renewCertificates } from './change/certificates.ts';
 import { removeMember, updateMember } from './change/change-member.ts';
 import { copySnapshot } from './change/copy.ts';
+import { joinMember } from './change/join-member.ts';
 import { quarantineEtcd, restoreEtcd } from './change/quarantine.ts';
 import { forceRedeployment } from './change/redeploy.ts';
 import { takeSnapshot } from './change/snapshot.ts';
@@ -49,6 +50,10 @@ export function createEtcdActivities(
     quarantineEtcd: (input) => onMasters(input, quarantineEtcd),
     restoreEtcd: (input) => onMasters(input, restoreEtcd),
     removeMember: (input) => onMasters(input, removeMember),
+    addMember: (input) =>
+      onMasters(input, (session, { runId, clusterId, executor, target: { node, newPeerUrl = '' } }) =>
+        joinMember(session, { runId, clusterId, through: executor.node, node, peerUrl: newPeerUrl }),
+      ),
     updateMember: (input) => onMasters(input, (session, pins) => updateMember(session, pins, input.to)),
     renewCertificates: (input) => onCluster(input, (session) => renewCertificates(session, input.pins)),
     forceRedeployment: (input) => onCluster(input, (session) => forceRedeployment(session, input.pins)),

@@ -4,7 +4,8 @@
 # uses: container etcd-gateway etcd-member
 node=$1 mode=${2:-}
 expect_node "$node"
-certificates=$resources/etcd-certs/secrets/etcd-all-certs
+refuse_external_etcd
+find_gateway
 
 # The queries run in parallel, because without quorum all but the first time out. Four seconds allow for a busy member.
 # Each response is printed in one short write, so responses do not interleave in the pipe. Partial ones are ignored.
@@ -25,19 +26,26 @@ ask members member list &
 ask alarms alarm list &
 wait
 SH
+ask_questions() {
+    if [ "$platform" != kubeadm ]; then in_member 13 sh -c "$questions"; return; fi
+    # The image has no shell, so this one runs the queries. Only a pipe keeps their responses apart.
+    # shellcheck disable=SC2317,SC2329 # called by the queries
+    etcdctl() { in_member 10 etcdctl "$@"; }
+    (eval "$questions") | cat
+}
 ask_member() {
     local shell
     # The etcdctl container keeps running when etcd is down, and would wait eight seconds for no usable result.
     grep -q $'^etcd\tCONTAINER_RUNNING\t' "$work/containers" || return 0
     shell=$(etcd_shell <"$work/containers")
     if [ -z "$shell" ]; then echo 'neither the etcdctl nor the etcd container is running' >"$work/member-error"; return; fi
-    in_member 13 sh -c "$questions" >"$work/member" 2>"$work/member-error" || :
+    ask_questions >"$work/member" 2>"$work/member-error" || :
     # Without quorum the member reaches no peers, and the query would only time out.
-    if grep -q '^@@end read 0 ' "$work/member"; then ask_reach "$shell"; fi
+    if grep -q '^@@end read 0 ' "$work/member"; then ask_reach; fi
 }
 # Checks which members are reachable. An unresponsive member gets four seconds, since it may only be busy. A member that
 # refuses two connections is skipped, because nothing is listening.
-ask_reach() { # CONTAINER
+ask_reach() {
     local url alive code=0 said seconds=4
     { sed -n '/^@@ask members$/{n;p}' "$work/member" | jq -r '.members[].clientURLs // [] | .[]' |
         grep -xE 'https?://[][A-Za-z0-9./:_%-]+'; } >"$work/urls" 2>/dev/null || return 0
@@ -48,7 +56,7 @@ ask_reach() { # CONTAINER
     alive=$(grep -vxFf "$work/refused" "$work/urls" | paste -sd, || :)
     echo '[]' >"$work/reach"
     if [ -n "$alive" ]; then
-        in_container "$1" 8 env "ETCDCTL_ENDPOINTS=$alive" etcdctl "--command-timeout=${seconds}s" --dial-timeout=2s -w json endpoint health \
+        endpoints=$alive in_member 8 etcdctl "--command-timeout=${seconds}s" --dial-timeout=2s -w json endpoint health \
             >"$work/reach" 2>>"$work/member-error" || code=$?
     fi
     if [ -s "$work/refused" ]; then
@@ -117,7 +125,24 @@ look_at_data() {
     say data.log "$(if [ -n "$wal" ]; then bytes_at "$wal" 0 12; else echo missing; fi)"
 }
 look_at_data
+say data.path "${data#"$root"}"
 say room "$(free_below "$root/var/lib/etcd-recovery")"
+
+# No operator reports on this member, and its pod status in the API is outdated while the member is down.
+look_at_pod() {
+    local id as_kubelet=() address=${etcd_flag[listen-peer-urls]%%,*}
+    [ -z "${etcd_flag[initial-cluster]:-}" ] || [ -z "${etcd_flag[name]:-}" ] || say peerUrl "${etcd_flag[initial-advertise-peer-urls]:-}"
+    [ -e "$manifest" ] || [ ! -e "$last_manifest" ] || say manifest.quarantined yes
+    address=${address#*//} address=${address%:*} address=${address//[][]/}
+    case $address in '' | 0.0.0.0 | ::) ;; *) [ -n "$(ip -o address show to "$address" || echo unknown)" ] || say missingAddress "$address" ;; esac
+    if curl -q -s --noproxy '*' -m 5 -o /dev/null http://127.0.0.1:10248/healthz; then say kubelet responds; else say kubelet down; fi
+    # With --anonymous-auth=false, /readyz needs a credential.
+    [ ! -e "$current" ] || as_kubelet=(--cert "$current" --key "$current")
+    if curl -q -gskf --noproxy '*' -m 2 -o /dev/null "${as_kubelet[@]}" "$local_api/readyz"; then say apiServer ready; fi
+    id=$(awk '$2 == "CONTAINER_EXITED" { print $3; exit }' "$work/containers")
+    [ -z "$id" ] || say lastExit "$(cri 5 inspect "$id" | jq -r '.status | "\(.exitCode) \(.reason)"' || :)"
+}
+if [ "$platform" = kubeadm ]; then look_at_pod; fi
 
 if [ -f "$manifest" ]; then
     sed -E "s/$lowered_label/\"revision\"/" "$manifest" >"$work/manifest"
@@ -136,8 +161,8 @@ hashes_of_copies() {
 }
 say manifest.copies "$(hashes_of_copies)"
 
-certificate() { # NAME
-    local certificate=$certificates/$1.crt key=$certificates/$1.key said public expired=no
+certificate() { # CERTIFICATE KEY
+    local certificate=$1 key=$2 said public expired=no
     if [ ! -f "$certificate" ] || [ ! -f "$key" ]; then echo missing; return; fi
     # Reads the public key and checks expiration in one call, because starting openssl is the main cost.
     said=$(openssl x509 -in "$certificate" -noout -pubkey -checkend 0 2>/dev/null) || expired=yes
@@ -147,7 +172,13 @@ certificate() { # NAME
     elif [ $expired = yes ]; then echo expired
     else echo usable; fi
 }
-say certificates "$(for kind in etcd-peer etcd-serving; do echo "$(certificate "$kind-$node") $kind-$node"; done)"
+serving_cert=${etcd_cert%/*}/etcd-serving-$node.crt serving_key=${etcd_key%/*}/etcd-serving-$node.key
+if [ "$platform" = kubeadm ]; then
+    on_host serving_cert "${etcd_flag[cert-file]:-/etc/kubernetes/pki/etcd/server.crt}"
+    on_host serving_key "${etcd_flag[key-file]:-/etc/kubernetes/pki/etcd/server.key}"
+fi
+describe_certificate() { local name=${1##*/}; echo "$(certificate "$@") ${name%.crt}"; }
+say certificates "$(describe_certificate "$etcd_cert" "$etcd_key"; describe_certificate "$serving_cert" "$serving_key")"
 
 # The cause of a crash is at the end of the log. Reads two etcd containers, because the newest may have just started.
 last_words() {
@@ -177,6 +208,7 @@ signs() {
         corrupt && /crc mismatch|WAL|raft log|state.commit/ { n["walCorrupt"]++ }
         { corrupt = outside = 0 }
         /dataDir has been destroyed/ { n["dataDestroyed"]++ }
+        /has already been bootstrapped|tocommit\([0-9]+\) is out of range \[lastIndex\([0-9][0-9]?\)/ { n["startedEmpty"]++ }
         /[Ee]xpected .* to be [^ ]+ got / { n["addressRefused"]++ }
         /private key does not match public key|failed to find any PEM data|failed to find certificate PEM|\.(crt|key): no such file or directory|x509: malformed/ { n["certificateUnusable"]++ }
         /bad certificate|certificate has expired|certificate is valid for .*, not |certificate signed by unknown authority/ { n["certificateRejected"]++ }

@@ -1,5 +1,5 @@
 # quarantine-etcd.sh NODE: stops etcd on this master and moves its data to this run's quarantine. Each step is
-# idempotent, so the script can resume after being killed at any point.
+# idempotent, so the script can resume after being killed at any point. On kubeadm, etcd stays stopped.
 # uses: container etcd-gateway etcd-member etcd-stop
 node=$1
 expect_node "$node"

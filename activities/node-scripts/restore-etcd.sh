@@ -13,7 +13,9 @@ report() { # CHANGED WHY
 }
 [ -d "$aside" ] || report no 'this run has not quarantined anything'
 changed=no
+stay_stopped() { report no "etcd stays stopped, because it has no data; its manifest is in ${last_manifest#"$root"}"; }
 if [ "$what" = manifest ]; then
+    if must_stay_stopped; then stay_stopped; fi
     [ -e "$manifest" ] || changed=yes
     put_manifest_back
     [ -e "$manifest" ] || fail "${manifest#"$root"} does not exist, and there is no copy to restore"
@@ -34,6 +36,7 @@ if [ -e "$aside/member" ]; then
     note "restored ${member#"$root"}"
     changed=yes
 fi
+if must_stay_stopped; then stay_stopped; fi
 [ -e "$manifest" ] || changed=yes
 put_manifest_back
 [ -e "$manifest" ] || fail "${manifest#"$root"} does not exist, and there is no copy to restore"

@@ -21,6 +21,8 @@ export const nodeScripts = [
   'change-member.sh',
   'quarantine-etcd.sh',
   'restore-etcd.sh',
+  'add-learner.sh',
+  'join-etcd.sh',
   'relink-certificate.sh',
   'make-kubelet-key.sh',
   'install-certificate.sh',

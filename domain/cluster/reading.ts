@@ -34,6 +34,10 @@ export function unknown(why: string, source: string, cause?: string): Unknown {
 /** For objects that only other platforms have. */
 export const notOnPlatform = unknown('this platform has none', 'the inventory', 'NotAsked');
 
+export function isNotOnPlatform(reading: Reading<unknown>): boolean {
+  return !reading.known && reading.why === notOnPlatform.why;
+}
+
 /** The value, or undefined if it is unknown. Use only where unknown may be treated as "no". */
 export function valueOf<T>(reading: Reading<T> | undefined): T | undefined {
   return reading?.known ? reading.value : undefined;

@@ -1,4 +1,4 @@
-import { assess } from '../cluster/etcd/assessment/assess.ts';
+import { assess, canAssess } from '../cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../cluster/etcd/observation.ts';
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { leftoversOn } from '../cluster/kubelet/leftovers.ts';
@@ -33,7 +33,7 @@ export function diagnose(
       left: master.kubelet.known ? leftoversOn(master.kubelet.value, runs) : undefined,
     })),
     members: observedMembers(observation, etcd),
-    etcd: etcd?.operator.known ? assess(etcd) : undefined,
+    etcd: canAssess(etcd) ? assess(etcd) : undefined,
     open,
   };
   return causesFirst(

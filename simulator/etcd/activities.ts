@@ -146,6 +146,9 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
       model.members = model.members.filter((member) => member.id !== id);
       return change(cluster, `remove ${id}`, `Removed ${id}.`);
     },
+    addMember: async () => {
+      throw failure('PreconditionFailed', 'the simulated etcd operator adds members itself');
+    },
     updateMember: async ({ pins, to }) => {
       const cluster = load();
       requireReachable(cluster, pins.executor.node);

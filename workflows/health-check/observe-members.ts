@@ -1,7 +1,7 @@
 import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
 import type { UnreachableEndpoints } from '../../activities/etcd/contract.ts';
 import { fieldsOf } from '../../domain/approvals/input.ts';
-import { sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
+import { canAssess, sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { isReached } from '../../domain/cluster/kubelet/classification/classify.ts';
@@ -51,10 +51,10 @@ function unreachableIn({ api, masters }: Observation): UnreachableEndpoints {
 
 /**
  * Stored in the result for the next scheduled check, because a fault must be observed twice, minutes apart. Empty
- * without the etcd operator, since no runbook can then repair a member.
+ * if the members cannot be assessed, since no runbook can then repair a member.
  */
 export function sightingToStore(etcd: EtcdObservation | undefined): Pick<HealthCheckResult, 'etcd'> {
-  if (!etcd?.operator.known) return {};
+  if (!canAssess(etcd)) return {};
   const sighting = sightingOf(etcd);
   return { etcd: sighting === undefined ? {} : { sighting } };
 }

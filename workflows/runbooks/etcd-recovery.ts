@@ -29,6 +29,7 @@ export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
       'renewCertificates',
       'updateMember',
       'removeMember',
+      'addMember',
       'forceRedeployment',
       'resumeRemediators',
       // For the rollback.

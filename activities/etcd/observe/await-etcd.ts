@@ -1,6 +1,6 @@
 import type { EtcdOperator } from '../../../domain/cluster/etcd/operator.ts';
 import { rolloutOf } from '../../../domain/cluster/etcd/rollout.ts';
-import type { Reading } from '../../../domain/cluster/reading.ts';
+import { isNotOnPlatform, type Reading } from '../../../domain/cluster/reading.ts';
 import type { VerificationResult } from '../../../domain/run/postconditions/postcondition.ts';
 import {
   missingForRevision,
@@ -200,6 +200,7 @@ function createRecoveryChecker(access: ClusterAccess, pins: GoalParameters): Che
 }
 
 function unsettled({ masters }: ClusterConnection, operator: Reading<EtcdOperator>): string[] {
+  if (isNotOnPlatform(operator)) return [];
   if (!operator.known) return [`etcds/cluster could not be read (${operator.why})`];
   return unsettledIn(operator.value, rolloutOf(operator.value, Object.keys(masters)));
 }

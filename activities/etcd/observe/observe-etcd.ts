@@ -1,3 +1,4 @@
+import { hostOf } from '../../../domain/cluster/etcd/addresses.ts';
 import { allCertsSecret, certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type {
   EtcdMaster,
@@ -6,8 +7,8 @@ import type {
 } from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
-import { known, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
-import { onPlatform } from '../../../domain/platform/index.ts';
+import { known, notOnPlatform, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
+import { onPlatform, platformOf } from '../../../domain/platform/index.ts';
 import {
   type ApiSession,
   finalEndpoint,
@@ -19,6 +20,7 @@ import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
+import type { ClusterConnection } from '../../connections/cluster.ts';
 import type { NodeObject } from '../../connections/objects/objects.ts';
 import type { MachineObject } from '../../connections/objects/platform-objects.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
@@ -58,7 +60,7 @@ export async function observeEtcd(
   if (reader.api && forDiagnosis) reader.api = withResponseLimit(reader.api);
   try {
     const [{ checks, ...readings }, masters, copies] = await Promise.all([
-      readClusterObjects(reader),
+      platformOf(cluster).hasOperators ? readClusterObjects(reader) : withoutOperators(reader, cluster),
       observeMasters(access, reader, silent?.masters ?? {}, forDiagnosis === true),
       readCopyDestination(cluster),
     ]);
@@ -101,6 +103,20 @@ async function readClusterObjects(reader: ApiSession) {
     read(reader, 'GET machinehealthchecks, nodehealthchecks', readHealthChecks),
   ]);
   return { operator, version, pools, topology, checks };
+}
+
+async function withoutOperators(reader: ApiSession, { masters }: ClusterConnection) {
+  const controlPlane = Object.keys(masters).length === 1 ? 'SingleReplica' : 'HighlyAvailable';
+  return {
+    operator: notOnPlatform,
+    version: notOnPlatform,
+    pools: notOnPlatform,
+    topology: known({ controlPlane }, 'the inventory'),
+    checks: await read(reader, 'GET nodehealthchecks', async (api) => ({
+      machineChecks: [],
+      nodeChecks: await platform.listNodeHealthChecks(api),
+    })),
+  };
 }
 
 async function readHealthChecks(api: Kubernetes) {
@@ -146,30 +162,44 @@ function observeMasters(
   forDiagnosis: boolean,
 ): Promise<ObservedMaster[]> {
   const isBrief = forDiagnosis && Object.keys(silent).length > 0;
-  // Read once for all masters.
+  const ofOperator = platformOf(access.cluster).hasOperators ? operatorObjectsReader(reader) : undefined;
+  return Promise.all(
+    Object.keys(access.cluster.masters).map(async (name): Promise<ObservedMaster> => {
+      const [node, kubelet, objects, member] = await Promise.all([
+        readNodeObject(reader, name),
+        readKubeletLease(reader, name),
+        ofOperator?.(name),
+        silent[name] ? unknownMember(silent[name]) : observeMember(access, name, isBrief),
+      ]);
+      const { machines = known(undefined, 'the inventory'), ...readings } = objects ?? {};
+      const peerUrl = valueOf(member.host)?.peerUrl;
+      const master: EtcdMaster = {
+        name,
+        node: mapReading(node, (object) => ({
+          ...parseNode(object),
+          ...(peerUrl && { internalIps: [hostOf(peerUrl)] }),
+        })),
+        machine: machineOf(name, node, machines),
+        kubelet,
+        certificates: notOnPlatform,
+        ...member,
+        ...readings,
+      };
+      return { master, node, machines };
+    }),
+  );
+}
+
+/** Reads the lists once for all masters. */
+function operatorObjectsReader(reader: ApiSession) {
   const pods = read(reader, 'GET pods in openshift-etcd', platform.listEtcdPods);
   const machines = read(reader, 'GET machines', platform.listMachines);
   const allCerts = readAllCerts(reader);
-  return Promise.all(
-    Object.keys(access.cluster.masters).map(async (name): Promise<ObservedMaster> => {
-      const [node, kubelet, secrets, member] = await Promise.all([
-        readNodeObject(reader, name),
-        readKubeletLease(reader, name),
-        readOwnSecrets(reader, name),
-        silent[name] ? unknownMember(silent[name]) : observeMember(access, name, isBrief),
-      ]);
-      const master: EtcdMaster = {
-        name,
-        node: mapReading(node, parseNode),
-        machine: machineOf(name, node, await machines),
-        pod: mapReading(await pods, (all) => parseEtcdPod(all, name)),
-        kubelet,
-        certificates: certificatesOf(name, secrets, await allCerts),
-        ...member,
-      };
-      return { master, node, machines: await machines };
-    }),
-  );
+  return async (name: string) => ({
+    certificates: certificatesOf(name, await readOwnSecrets(reader, name), await allCerts),
+    pod: mapReading(await pods, (all) => parseEtcdPod(all, name)),
+    machines: await machines,
+  });
 }
 
 function readNodeObject(reader: ApiSession, name: string): Promise<Reading<NodeObject>> {

@@ -1,9 +1,10 @@
-import type { EtcdHost, MemberView } from '../../../domain/cluster/etcd/observation.ts';
-import { type Reading, type Unknown, unknown } from '../../../domain/cluster/reading.ts';
-import { parsedReading, unreadable } from '../../cluster/readings.ts';
+import type { EtcdHost, EtcdPod, MemberView } from '../../../domain/cluster/etcd/observation.ts';
+import { type Reading, type Unknown, unknown, valueOf } from '../../../domain/cluster/reading.ts';
+import { mapReading, parsedReading, unreadable } from '../../cluster/readings.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { messageOf } from '../../failure.ts';
 import { parseFreeSpace, parseHost } from '../parse/host.ts';
+import { parsePodOnNode } from '../parse/master.ts';
 import { parseView, unknownView } from '../parse/member-view.ts';
 import { type NodeAccess, runScript } from '../run-script.ts';
 
@@ -11,6 +12,8 @@ interface MemberObservation {
   view: MemberView;
   host: Reading<EtcdHost>;
   room: Reading<{ freeBytes: number }>;
+  /** According to the node's container runtime. */
+  pod: Reading<EtcdPod>;
 }
 
 /** Longer than the sum of the script's timeouts: an unresponsive member gets four seconds per query. */
@@ -41,10 +44,13 @@ export async function observeMember(
       ['observe-etcd.sh', ...(isBrief ? ['brief'] : [])],
       TIMEOUT_MS,
     );
+    const view = parseView(values, `etcdctl on ${node}`);
+    const host = hostOf(values, source);
     return {
-      view: parseView(values, `etcdctl on ${node}`),
-      host: hostOf(values, source),
+      view,
+      host,
       room: parsedReading(() => parseFreeSpace(values), source),
+      pod: mapReading(host, () => parsePodOnNode(values, valueOf(view.read)?.healthy === true)),
     };
   } catch (error) {
     access.signal.throwIfAborted();
@@ -53,7 +59,7 @@ export async function observeMember(
 }
 
 export function unknownMember(why: Unknown): MemberObservation {
-  return { view: unknownView(why), host: why, room: why };
+  return { view: unknownView(why), host: why, room: why, pod: why };
 }
 
 /** Logs are unavailable without the container runtime, and missing evidence must not look like a healthy host. */

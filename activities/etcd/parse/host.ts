@@ -1,7 +1,8 @@
 import { parse } from 'yaml';
+import { defaultDataDirectory } from '../../../domain/cluster/etcd/names.ts';
 import type { DataDirectory, EtcdHost, EtcdLogSignature } from '../../../domain/cluster/etcd/observation.ts';
 import { count, hash, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
-import { redact } from '../../redact.ts';
+import { redact, verbatim } from '../../redact.ts';
 import { databaseFault, walFault } from './data-files.ts';
 
 /** Throws on a missing or invalid key, so partial output is never used. */
@@ -12,6 +13,17 @@ export function parseHost(values: Values): EtcdHost {
     certificates: parseCertificateFiles(requireValue(values, 'certificates')),
     log: parseLog(requireValue(values, 'log')),
     ...(isDatabaseDamaged(values) && { databaseDamaged: true }),
+    ...parseWithoutOperator(values),
+  };
+}
+
+function parseWithoutOperator({ kubelet, apiServer, peerUrl, missingAddress }: Values): Partial<EtcdHost> {
+  if (kubelet === undefined) return {};
+  return {
+    kubeletResponds: kubelet === 'responds',
+    apiServerReady: apiServer === 'ready',
+    ...(peerUrl && /^https?:\/\/[\][A-Za-z\d.:-]+$/.test(peerUrl) && { peerUrl: verbatim(peerUrl, 300) }),
+    ...(missingAddress && { missingAddress: verbatim(missingAddress, 60) }),
   };
 }
 
@@ -38,9 +50,11 @@ function parseData(values: Values): DataDirectory {
     state === 'present'
       ? [databaseFault(requireValue(values, 'data.database')), walFault(requireValue(values, 'data.log'))]
       : [];
+  const path = verbatim(values['data.path'] ?? defaultDataDirectory, 300);
   return {
+    ...(path === defaultDataDirectory ? {} : { path }),
     state,
-    faults: found.filter((fault) => fault !== undefined),
+    faults: found.flatMap((fault) => fault?.replace(defaultDataDirectory, () => path) ?? []),
     freeBytes: count(requireValue(values, 'data.free'), 'data.free'),
     writable: requireValue(values, 'data.writable') === 'yes',
     ownMount: requireValue(values, 'data.ownMount') === 'yes',
@@ -53,7 +67,7 @@ function parseData(values: Values): DataDirectory {
  */
 function parseManifest(values: Values): EtcdHost['manifest'] {
   const body = values['manifest.body'];
-  if (body === undefined) return { state: 'missing' };
+  if (body === undefined) return { state: values['manifest.quarantined'] ? 'quarantined' : 'missing' };
   const sha256 = hash(requireValue(values, 'manifest.sha256'), 'manifest.sha256');
   const revision = revisionIn(body);
   if (revision === undefined) return { state: 'unparsable', sha256 };
@@ -109,7 +123,7 @@ function parseLog(text: string): EtcdHost['log'] {
       return [name, count(number, name)];
     }),
   );
-  return Object.fromEntries(
-    logSignatures.map((signature) => [signature, counts.get(signature) ?? 0]),
-  ) as EtcdHost['log'];
+  const all = logSignatures.map((signature) => [signature, counts.get(signature) ?? 0]);
+  const startedEmpty = counts.get('startedEmpty');
+  return { ...(Object.fromEntries(all) as EtcdHost['log']), ...(startedEmpty && { startedEmpty }) };
 }

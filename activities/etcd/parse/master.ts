@@ -5,6 +5,7 @@ import type {
   MasterNode,
 } from '../../../domain/cluster/etcd/observation.ts';
 import { conditionOf } from '../../cluster/parse-objects.ts';
+import type { Values } from '../../connections/node/script-values.ts';
 import type { Address, LeaseObject, NodeObject } from '../../connections/objects/objects.ts';
 import type {
   ContainerStatus,
@@ -133,4 +134,28 @@ export function parseKubeletLease(
   const age = Math.max(0, Math.round((nowMs - renewedMs) / 1000));
   const detail = `lease renewed ${age} s ago`;
   return { authenticates: age <= (lease?.spec?.leaseDurationSeconds ?? leaseSeconds), detail };
+}
+
+/** The etcd pod according to the node's container runtime. `containers`: name, state, ID and restarts, newest first. */
+export function parsePodOnNode({ containers = '', lastExit }: Values, ready: boolean): EtcdPod {
+  const [name, state, , restarts] = containers.split('\n', 1)[0]!.split('\t');
+  if (name !== 'etcd') return { state: 'absent' };
+  const [, exitCode, reason = ''] = /^(\d+) (\w*)/.exec(lastExit ?? '') ?? [];
+  const container: ContainerState = {
+    name,
+    ready,
+    state: state === 'CONTAINER_RUNNING' ? 'running' : 'terminated',
+    reason: '',
+    restarts: Number(restarts) || 0,
+    ...(exitCode && { lastTermination: { exitCode: Number(exitCode), reason, message: '' } }),
+  };
+  return {
+    state: 'present',
+    uid: '',
+    revision: 0,
+    env: {},
+    podIps: [],
+    containers: [container],
+    terminating: false,
+  };
 }

@@ -5,10 +5,10 @@ run_dir=$root/var/lib/etcd-recovery/$CPR_RUN
 data_is_own_mount() { [ -L "$data" ] || mountpoint -q "$data"; }
 is_other_file_system() { [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$root/var/lib")" ]; }
 
-# The containers of this master's etcd pod, newest first: name, state and ID, one per line.
+# The containers of this master's etcd pod, newest first: name, state, ID and restart count, one per line.
 etcd_containers() { # NODE
     cri_list 8 containers 'map(select(.labels["io.kubernetes.pod.namespace"] == $namespace and .labels["io.kubernetes.pod.name"] == $pod))
-        | sort_by(.createdAt | tonumber) | reverse | .[] | [.metadata.name, .state, .id] | @tsv' --arg namespace "$etcd_namespace" --arg pod "etcd-$1"
+        | sort_by(.createdAt | tonumber) | reverse | .[] | [.metadata.name, .state, .id, .metadata.attempt // 0] | @tsv' --arg namespace "$etcd_namespace" --arg pod "etcd-$1"
 }
 # Prefers `etcdctl`, which keeps running while `etcd` is crash-looping, and has the same environment and mounts.
 etcd_shell() { # the lines of etcd_containers on standard input; prints an ID, or nothing

@@ -8,6 +8,8 @@ kept=$aside/${manifest##*/}
 
 # Copies the manifest to quarantine before removing it, so at least one copy always exists.
 take_manifest_out() {
+    # An earlier run or an administrator has stopped etcd.
+    if [ "$platform" = kubeadm ] && [ ! -e "$manifest" ] && [ ! -e "$kept" ] && [ -e "$last_manifest" ]; then write_file "$kept" "$(<"$last_manifest")"$'\n'; fi
     # A killed attempt may have removed it already. Any later failure must still restore it.
     [ -e "$manifest" ] || { [ -e "$kept" ] && { manifest_out=yes; return 0; }; precondition "${manifest#"$root"} does not exist, so it cannot be quarantined"; }
     if [ -e "$kept" ] && [ "$(hash_of "$kept")" != "$(hash_of "$manifest")" ]; then
@@ -30,7 +32,7 @@ take_manifest_out() {
 }
 # Keeps a manifest that was written in the meantime. The kubelet ignores dotfiles. Returns 1 on error instead of
 # exiting, because the failure handler also calls it.
-place_manifest() {
+link_manifest() {
     local new=$manifests/.${manifest##*/}.cpr-$CPR_RUN
     rm -f "$new" || return 1
     [ ! -e "$manifest" ] || return 0
@@ -40,8 +42,13 @@ place_manifest() {
     ln -T "$new" "$manifest" 2>/dev/null || [ -e "$manifest" ] || return 1
     rm -f "$new" || :
     sync "$manifests" || :
+    [ "$platform" != kubeadm ] || rm -f "$last_manifest" || :
     note "restored ${manifest#"$root"}"
 }
+# Without data, the manifest that `kubeadm init` wrote starts a second cluster, with the same cluster ID. On kubeadm, only
+# join-etcd.sh may therefore start etcd without data.
+must_stay_stopped() { [ "$platform" = kubeadm ] && [ ! -e "$manifest" ] && [ ! -d "$member/wal" ]; }
+place_manifest() { must_stay_stopped || link_manifest; }
 put_manifest_back() {
     [ -e "$kept" ] || return 0
     place_manifest || fail "${manifest#"$root"} could not be restored"
@@ -52,7 +59,8 @@ manifest_out=no
 before_failing() {
     [ "$manifest_out" = yes ] || return 0
     manifest_out=no
-    if place_manifest; then afterword='; the etcd manifest is back in place'
+    if must_stay_stopped; then afterword='; etcd stays stopped, because it has no data'
+    elif place_manifest; then afterword='; the etcd manifest is back in place'
     else afterword="; THE ETCD MANIFEST IS NOT IN PLACE and could not be restored: it is saved at ${kept#"$root"}"; fi
 }
 # If ss fails, etcd counts as listening.

@@ -1,4 +1,4 @@
-import { type Evidence, factOf, type Reading, valueOf } from '../reading.ts';
+import { type Evidence, factOf, isNotOnPlatform, type Reading, valueOf } from '../reading.ts';
 import { type MemberState, memberStateText } from './assessment/member-state.ts';
 import type { EtcdMaster, EtcdObservation } from './observation.ts';
 
@@ -22,7 +22,7 @@ export type NamedReading = [what: string, reading: Reading<unknown>];
 /** One line for each reading that failed. */
 export function unreadFacts(readings: NamedReading[]): Evidence[] {
   return readings
-    .filter(([, reading]) => !reading.known)
+    .filter(([, reading]) => !reading.known && !isNotOnPlatform(reading))
     .map(([what, reading]) => factOf(reading, what, () => ''));
 }
 

@@ -1,6 +1,9 @@
 /** Names defined by the platform. */
 
 export const etcdNamespace = 'openshift-etcd';
+export const defaultDataDirectory = '/var/lib/etcd';
+/** Where the manifest is kept while etcd is stopped on kubeadm. A later run continues from it. */
+export const stoppedManifest = '/var/lib/etcd-recovery/etcd.yaml';
 export const allCertsSecret = 'etcd-all-certs';
 export const overrideKey = 'useUnsupportedUnsafeNonHANonProductionUnstableEtcd';
 
@@ -40,4 +43,6 @@ export const etcdScripts = {
   changeMember: 'change-member.sh',
   quarantine: 'quarantine-etcd.sh',
   restore: 'restore-etcd.sh',
+  addLearner: 'add-learner.sh',
+  join: 'join-etcd.sh',
 } as const;

@@ -38,7 +38,7 @@ export interface EtcdMaster {
   name: string;
   node: Reading<MasterNode>;
   machine: Reading<MasterMachine>;
-  /** The mirror pod `openshift-etcd/etcd-<name>`. */
+  /** The mirror pod `etcd-<name>` or, where its status goes stale with the member, the containers on the node. */
   pod: Reading<EtcdPod>;
   /** A kubelet that does not authenticate as its node can neither stop nor replace a static pod. */
   kubelet: Reading<{ authenticates: boolean; detail: string }>;
@@ -55,7 +55,10 @@ export interface MasterNode {
   uid: string;
   ready: 'True' | 'False' | 'Unknown';
   readyReason: string;
-  /** Every InternalIP, in the Node's order; two families on a dual-stack cluster. */
+  /**
+   * Every InternalIP, in the Node's order; two families on a dual-stack cluster. kubeadm does not derive the peer URL
+   * from the Node, so there this is the address in the master's etcd manifest, if it could be read.
+   */
   internalIps: string[];
 }
 
@@ -106,18 +109,26 @@ export interface ContainerState {
 /** The state of etcd on the node itself. */
 export interface EtcdHost {
   data: DataDirectory;
-  /** `/etc/kubernetes/manifests/etcd-pod.yaml`. `differs`: it does not match the stored copy of its revision. */
-  manifest: { state: 'present' | 'missing' | 'unparsable' | 'differs'; sha256?: string };
+  /** `differs`: it does not match the stored copy of its revision. `quarantined`: etcd was stopped for a recovery. */
+  manifest: { state: 'present' | 'missing' | 'unparsable' | 'differs' | 'quarantined'; sha256?: string };
   /** The member's own certificate and key files, as etcd would read them. */
   certificates: { state: 'usable' | 'missing' | 'expired' | 'key-mismatch' | 'unparsable'; detail: string };
   /** How often each signature appears in the logs of the most recent etcd containers. */
-  log: Record<EtcdLogSignature, number>;
+  log: Record<EtcdLogSignature, number> & { startedEmpty?: number };
   /** The corruption is in the database, and not only in the WAL. */
   databaseDamaged?: true;
+  /** From the manifest, if a run can edit it to join a cluster. This field and those below: only without an operator. */
+  peerUrl?: string;
+  /** An address that etcd is configured to listen on, and that the node does not have. */
+  missingAddress?: string;
+  kubeletResponds?: boolean;
+  apiServerReady?: boolean;
 }
 
 export interface DataDirectory {
-  /** Of `/var/lib/etcd/member`. */
+  /** Absent for /var/lib/etcd. */
+  path?: string;
+  /** Of its `member` directory. */
   state: 'present' | 'empty' | 'missing';
   /** Faults in the files, one sentence each: for example an unparsable WAL or a page that fails its check. */
   faults: string[];

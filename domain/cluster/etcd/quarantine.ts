@@ -1,11 +1,29 @@
+import { platformOf } from '../../platform/index.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 import { listOf } from '../../text.ts';
+import { defaultDataDirectory } from './names.ts';
 import type { EtcdHost } from './observation.ts';
 
 /** Where a run moves old etcd data. `lib/etcd-stop.sh` applies the same rule on the node. */
-export interface QuarantineParameters {
+export interface QuarantineParameters extends OnPlatform {
   runId: string;
   /** Nodes whose quarantine is next to /var/lib/etcd. Absent in plans up to a11d06fd, whose scripts put it inside. */
   quarantineBeside?: string[];
+  /** By node, where it is not /var/lib/etcd. */
+  dataDirectories?: Record<string, string>;
+}
+
+export function dataDirectoriesOf(
+  hosts: [node: string, host: EtcdHost | undefined][],
+): Pick<QuarantineParameters, 'dataDirectories'> {
+  const custom = hosts.flatMap(([node, host]) =>
+    host?.data.path === undefined ? [] : [[node, host.data.path] as const],
+  );
+  return custom.length === 0 ? {} : { dataDirectories: Object.fromEntries(custom) };
+}
+
+export function dataDirectory({ dataDirectories }: QuarantineParameters, node: string): string {
+  return dataDirectories?.[node] ?? defaultDataDirectory;
 }
 
 /** Data is moved by renaming, so it cannot leave its file system. */
@@ -13,11 +31,9 @@ export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
   return host?.data.ownMount === false;
 }
 
-export function quarantineDirectory(
-  { runId, quarantineBeside = [] }: QuarantineParameters,
-  node: string,
-): string {
-  return `/var/lib/etcd${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
+export function quarantineDirectory(pins: QuarantineParameters, node: string): string {
+  const { runId, quarantineBeside = [] } = pins;
+  return `${dataDirectory(pins, node)}${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
 }
 
 export function quarantinesOn(
@@ -29,8 +45,8 @@ export function quarantinesOn(
 }
 
 /** Empty unless OpenShift's own restore would destroy this directory. */
-export function vendorRestoreWarning(directory: string): string {
-  return directory.startsWith('/var/lib/etcd/')
+export function vendorRestoreWarning(directory: string, on: OnPlatform = {}): string {
+  return platformOf(on).hasOperators && directory.startsWith('/var/lib/etcd/')
     ? ' Move it out of /var/lib/etcd before you run cluster-restore.sh, which would either refuse to run or delete it.'
     : '';
 }

@@ -11,7 +11,14 @@ import {
 } from '../definition.ts';
 import { apiServerFacts, unhealthy } from '../health.ts';
 import { commandsFor, loggedRecently, ownErrorsOf } from '../own-errors.ts';
-import { etcdOutages, hostFaults, kubeletOutages, restarts, runtimeOutages } from '../possible-causes.ts';
+import {
+  etcdMemberFaults,
+  etcdOutages,
+  hostFaults,
+  kubeletOutages,
+  restarts,
+  runtimeOutages,
+} from '../possible-causes.ts';
 import { failedContainerOf, isCrashLooping } from '../programs.ts';
 import { isKubeletCrashLooping } from './units.ts';
 
@@ -22,10 +29,9 @@ export const apiFindings = {
     causedBy: [
       ...etcdOutages,
       ...restarts,
-      'EtcdMemberAddressChanged',
-      'EtcdMemberDataLost',
-      'EtcdMemberDataCorrupt',
-      'EtcdMemberCertificateBroken',
+      ...etcdMemberFaults,
+      'EtcdMemberUnhealthy',
+      'EtcdSplit',
       'ConnectionFailing',
       ...kubeletOutages,
       ...runtimeOutages,

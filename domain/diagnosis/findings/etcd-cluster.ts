@@ -1,6 +1,8 @@
+import { stoppedManifest } from '../../cluster/etcd/names.ts';
 import { healthFact } from '../../cluster/health-fact.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { quorumOf } from '../../cluster/topology.ts';
+import { platformOf } from '../../platform/index.ts';
 import { listOf } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';
@@ -36,7 +38,8 @@ export const etcdClusterFindings = {
 
   EtcdSplit: {
     headline: 'etcd on NODE has formed a separate cluster',
-    find: ({ members }) => {
+    find: ({ members, observation }) => {
+      const { members: lifecycle, layout } = platformOf(observation);
       const [largest = [], ...others] = clustersAmong(members);
       const evidence = members.flatMap(clusterFacts);
       return others.flat().map(({ name }): Occurrence => ({
@@ -49,6 +52,8 @@ export const etcdClusterFindings = {
             : `the etcd members on ${name} and ${largest[0]?.name} are two separate clusters, and both accept writes`,
         evidence,
         consequences: ['an API server that uses this member reads and writes different data'],
+        ...(lifecycle.addedBy === 'runbook' &&
+          largest.length > 1 && { commands: stopCommands(layout.etcdManifest) }),
       }));
     },
   },
@@ -155,3 +160,11 @@ export const etcdClusterFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** EtcdRecovery then finds the manifest, quarantines the data and adds a new member. */
+function stopCommands(manifest: string): string[] {
+  return [
+    `sudo mkdir -p ${stoppedManifest.replace(/\/[^/]*$/, '')}`,
+    `sudo mv ${manifest} ${stoppedManifest}`,
+  ];
+}

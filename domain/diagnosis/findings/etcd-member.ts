@@ -1,8 +1,9 @@
-import type { Cause, FaultKind } from '../../cluster/etcd/assessment/fault.ts';
+import { type Cause, type FaultKind, isRepairedByReplacement } from '../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../cluster/etcd/assessment/member-state.ts';
 import type { EtcdMember } from '../../cluster/etcd/member.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { toleranceOf } from '../../cluster/topology.ts';
+import { platformOf } from '../../platform/index.ts';
 import { type DiagnosisContext, type FindingDefinition, isUpdating, type Occurrence } from '../definition.ts';
 import { unhealthy } from '../health.ts';
 import { hostFaults, kubeletOutages, runtimeOutages } from '../possible-causes.ts';
@@ -46,7 +47,9 @@ export const etcdMemberFindings = {
         ...context.members.filter(dataFaultOf).map(({ name }) => name),
       ];
       const others = unhealthyMembers(context).filter(({ node }) => !explained.includes(node));
-      return [...memberFault(context, ['transient', 'host', 'unexplained', 'unseen']), ...others];
+      const found = [...memberFault(context, ['transient', 'host', 'unexplained', 'unseen']), ...others];
+      if (platformOf(context.observation).members.apiServerUsesLocalMember) return found;
+      return found.map((one) => Object.assign(one, { doesNotExplain: ['ApiServerUnhealthy'] }));
     },
   },
 
@@ -87,8 +90,11 @@ function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean
 const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
 function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
-  const find = (context: DiagnosisContext) =>
-    context.etcd ? memberFault(context, [cause], 'EtcdRecovery') : dataFaults(context, cause);
+  const find = (context: DiagnosisContext) => {
+    if (!context.etcd) return dataFaults(context, cause);
+    const isRepairable = platformOf(context.observation).hasOperators || isRepairedByReplacement(cause);
+    return memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined);
+  };
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
   return { headline, causedBy: ['EtcdSplit'], program: 'etcd', find };
 }

@@ -5,6 +5,7 @@ import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-mu
 import { missingMirrorPods } from '../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { existing, factOf, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -44,7 +45,7 @@ export const nodeFindings = {
     causedBy: [...apiOutages, 'MasterUpdating'],
     program: 'kubelet',
     find: onEachMaster((observed, { observation }) => {
-      if (!isCutOff(observed)) return undefined;
+      if (!isCutOff(observed) || lacksOwnApiServer(observed, observation)) return undefined;
       // The node's network may be down, so do not list it as healthy.
       return { ...kubeletOutage(observed, observation), working: healthyComponents(observation) };
     }),
@@ -130,6 +131,7 @@ function kubeletOutage({ master, kubelet }: ObservedMaster, observation: Observa
 const notReady = onEachMaster((observed, context) => {
   const { master, kubelet } = observed;
   if (kubelet.standing !== 'ailing' || hasSpecificFinding(observed)) return undefined;
+  if (lacksOwnApiServer(observed, context.observation)) return undefined;
   const { evidence } = kubelet;
   const sentence = kubelet.fault
     ? `the kubelet on ${master.name} is not renewing its Lease`
@@ -149,6 +151,16 @@ const notReady = onEachMaster((observed, context) => {
     ...(message.startsWith('container runtime network not ready') && { doesNotExplain: onHostNetwork }),
   };
 });
+
+/** A kubelet that uses only the local API server cannot report while that is down, which is a finding of its own. */
+function lacksOwnApiServer({ master }: ObservedMaster, observation: Observation): boolean {
+  return (
+    platformOf(observation).members.apiServerUsesLocalMember &&
+    valueOf(master.apiServer)?.healthy === false &&
+    valueOf(master.kubelet)?.healthz === 'answers' &&
+    notReadyMessage(master) === undefined
+  );
+}
 
 /** Static pods do not use the network plugin. */
 const onHostNetwork = ['EtcdMemberUnhealthy', 'ApiServerUnhealthy', 'StaticPodFailing'];

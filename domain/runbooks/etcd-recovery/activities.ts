@@ -25,7 +25,7 @@ export interface EtcdRecoveryActivities extends RemediatorActivities {
   copySnapshot(
     input: EtcdActivityInput & { snapshot: SnapshotTaken },
   ): Promise<ActivityResult & { path: string }>;
-  /** Removes the manifest, waits for the containers to exit, quarantines the data, and restores the manifest. */
+  /** Removes the manifest, waits for the containers to exit, and quarantines the data. */
   quarantineEtcd(input: EtcdActivityInput): Promise<ActivityResult & { directory: string }>;
   /** Throws `MemberRemoved` if the member was removed, because its data must never be restored. */
   restoreEtcd(input: EtcdActivityInput): Promise<ActivityResult>;
@@ -35,6 +35,8 @@ export interface EtcdRecoveryActivities extends RemediatorActivities {
    * confirm the removal; throws `MembershipUnclear` if they disagree.
    */
   removeMember(input: EtcdActivityInput): Promise<ActivityResult>;
+  /** Adds a learner at the plan's peer URL, starts it on the target and promotes it. */
+  addMember(input: EtcdActivityInput): Promise<ActivityResult>;
   /** Sets the approved member's peer URLs to `to`: the plan's new URL, or the old ones for a rollback. */
   updateMember(input: EtcdActivityInput & { to: string[] }): Promise<ActivityResult>;
   /** Sets `forceRedeploymentReason` to a value with this run's ID. */

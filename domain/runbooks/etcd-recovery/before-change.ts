@@ -2,6 +2,7 @@ import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment
 import type { EtcdMember, EtcdObservation, MemberView } from '../../cluster/etcd/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import type { EtcdParameters, EtcdPlan, MemberRef } from './plan/parameters.ts';
+import { addsMember } from './plan/strategy.ts';
 import { checkQuorum, checkRemediation, checkRequiredReadings } from './preflight/cluster.ts';
 import { checkEtcdCluster, type PreflightOptions } from './preflight/index.ts';
 
@@ -76,8 +77,19 @@ export function checkBeforeChange(
   return (
     early?.because ??
     checkMembership(membership, pins) ??
+    (touches === 'member' ? checkStopped(observation, pins) : undefined) ??
     checkClusterAndParameters(observation, pins, options, membership)
   );
+}
+
+/** An etcd that can still start would lead a cluster of its own once its member is removed. */
+function checkStopped({ masters }: EtcdObservation, pins: EtcdParameters): string | undefined {
+  const target = masters.find(({ name }) => name === pins.target.node);
+  const isStopped =
+    valueOf(target?.host)?.manifest.state === 'quarantined' && valueOf(target?.pod)?.state === 'absent';
+  return isStopped || !addsMember(pins)
+    ? undefined
+    : `etcd on ${pins.target.node} is not known to be stopped, and could start a second cluster`;
 }
 
 function checkMembership(membership: Membership, { target }: EtcdParameters): string | undefined {

@@ -27,6 +27,7 @@ import {
   checkCertificatesRead,
   checkLearnerSpace,
   checkMachine,
+  checkRepairable,
   checkSnapshotSpace,
   checkTargetNode,
 } from './preflight/target.ts';
@@ -69,6 +70,9 @@ export type EtcdVerdict = Verdict<EtcdPlan>;
  * 10. The Machine is eligible and up to date (`MachineUnfit`, `MachineNeverFollowed`), and the operator's grace period
  *     has passed.
  * 11. There is space for a snapshot and a key for its copy (`NoRoomForSnapshot`, `SnapshotRecipientMissing`).
+ *
+ * Without an operator, checks 3, 5 and 10 do not apply, the kubelet only has to respond, and only a fault that a new
+ * member repairs gets a plan (`ManualRepairNeeded`).
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
@@ -115,12 +119,15 @@ function nothingToRepair({ observation }: Assessment): EtcdPreflightFailure {
 function targetVerdict({ state, fault, assessment, decision }: PlanInput): Wait | Refuse | undefined {
   const { policy } = decision;
   const strategy = strategyFor(fault, policy);
-  const early = checkTargetNode(state);
+  const early = checkTargetNode(state, assessment.observation);
   if (early) return refuseFor(early);
   const failing = failingWait(assessment, fault);
   if (failing) return failing;
   const failure =
-    checkCause(fault, state) ?? checkMachine(state, assessment, strategy) ?? checkCertificatesRead(state);
+    checkCause(fault, state) ??
+    checkRepairable(fault, state, assessment.observation) ??
+    checkMachine(state, assessment, strategy) ??
+    checkCertificatesRead(state);
   if (failure) return refuseFor(failure);
   return (
     sightingWait(assessment, fault, policy) ??
@@ -129,11 +136,12 @@ function targetVerdict({ state, fault, assessment, decision }: PlanInput): Wait 
   );
 }
 
-function preflightRefusal({ state, fault, assessment, decision }: PlanInput): Refuse | undefined {
+function preflightRefusal(input: PlanInput): Refuse | undefined {
+  const { state, fault, assessment, decision } = input;
   const room =
     checkSnapshotSpace(assessment) ??
     checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy)) ??
-    checkScriptHashes(scriptsNeeded(fault, state), decision);
+    checkScriptHashes(scriptsNeeded(input), decision);
   return room && refuseFor(room);
 }
 
@@ -144,7 +152,10 @@ function proceed(input: PlanInput, digestOf: (plan: EtcdPlan) => string): EtcdVe
   const { clusterView, observation, memberStates } = assessment;
   const healthy = memberStates.filter((one) => one.state === 'healthy').length;
   const count = { voters: clusterView.voters.length, healthy };
-  const quorumImpact = evidenceFrom('counted', describeQuorumImpact(count, changeOf(plan)));
+  const quorumImpact = evidenceFrom(
+    'counted',
+    describeQuorumImpact(count, fault.member?.learner ? 'removed' : changeOf(plan)),
+  );
   const operator = valueOf(observation.operator);
   const quorumGuard = {
     fact: `the operator's quorum guard is ${operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
@@ -155,7 +166,7 @@ function proceed(input: PlanInput, digestOf: (plan: EtcdPlan) => string): EtcdVe
     plan,
     digest: digestOf(plan),
     because: plan.because,
-    evidence: [...fault.signals, ...quorumImpact, quorumGuard],
+    evidence: [...fault.signals, ...quorumImpact, ...(operator ? [quorumGuard] : [])],
   };
 }
 

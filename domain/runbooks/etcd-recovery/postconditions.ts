@@ -8,7 +8,7 @@ import { overrideKey } from '../../cluster/etcd/names.ts';
 import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
 import type { Rollout } from '../../cluster/etcd/rollout.ts';
-import { valueOf } from '../../cluster/reading.ts';
+import { isNotOnPlatform, valueOf } from '../../cluster/reading.ts';
 import {
   evaluatePostconditions,
   faultOf,
@@ -51,6 +51,28 @@ export function verifyEtcdRecovered(
     },
     { claim: 'there are no alarms', fault: alarmFault(observation) },
     { claim: 'all members have the same data at the same revision', fault: hashFault(assessment, hashes) },
+    ...(isNotOnPlatform(observation.operator)
+      ? [nodeIsReady(observation, pins)]
+      : ofOperator(assessment, pins)),
+  ]);
+}
+
+/** The kubelet may use only the local API server, which uses only this member. */
+function nodeIsReady({ masters }: EtcdObservation, { target }: GoalParameters) {
+  const master = masters.find(({ name }) => name === target.node);
+  const isReady =
+    valueOf(master?.node)?.ready === 'True' &&
+    valueOf(master?.kubelet)?.authenticates &&
+    valueOf(master?.host)?.apiServerReady;
+  return {
+    claim: `Node ${target.node} and its API server are ready`,
+    fault: isReady ? undefined : 'not yet',
+  };
+}
+
+function ofOperator(assessment: Assessment, pins: GoalParameters) {
+  const { observation } = assessment;
+  return [
     {
       claim: `the certificates of ${pins.target.node} cover its addresses`,
       fault: certificateFault(observation, pins),
@@ -58,7 +80,7 @@ export function verifyEtcdRecovered(
     { claim: 'the operator has settled', fault: operatorFault(assessment) },
     { claim: 'every etcd pod lists every voter as an endpoint', fault: endpointsFault(assessment) },
     { claim: 'no override remains', fault: overrideFault(valueOf(observation.operator), pins) },
-  ]);
+  ];
 }
 
 /** Most postconditions are trivially true for an empty list, so every reading must have succeeded. */

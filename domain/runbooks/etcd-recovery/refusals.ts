@@ -20,7 +20,7 @@ export const etcdRefusals = {
   TwoCandidates: { handOver: 'Manually identify the broken master before removing anything.' },
   SurvivorsDisagree: {
     handOver:
-      'Wait for any membership change to finish. If the members still disagree, check the network between the masters for a partition.',
+      'Wait for any membership change to finish. If the members still disagree, run `cpr diagnose`: there is a network partition, or one member has formed its own cluster.',
     lookAgain: 'always',
   },
   NoMemberMatches: {
@@ -85,6 +85,10 @@ export const etcdRefusals = {
   FaultNotExplained: {
     handOver:
       'Read the etcd logs on the node. If you replace the member without knowing the cause, the fault may recur.',
+  },
+  ManualRepairNeeded: {
+    handOver:
+      'Restore the node’s address, etcd manifest or etcd certificates manually, then run `cpr recover` again if the member does not recover. Do not remove the member while etcd can start on that node.',
   },
   NotAnEtcdFault: { handOver: 'Fix the node’s disk first: a new member would fail on it too.' },
   MachineNeverFollowed: {

@@ -16,13 +16,14 @@ const refused: readonly string[] = [
 
 /**
  * Replaces or repairs one etcd member that will not recover on its own, while all others are healthy. Takes a snapshot,
- * removes the member, and then does the minimum needed for the operator to add a new one.
+ * removes the member, and then adds a new one or does the minimum needed for the operator to add it.
  */
 export const etcdRecovery = {
   name: 'EtcdRecovery',
   command: 'recover',
   title: 'Recover an etcd member',
-  purpose: 'repairs or replaces this member. The operator may also restart the other members, one at a time',
+  purpose:
+    'repairs or replaces this member. On OpenShift, the operator may also restart the other members, one at a time',
   refusals: etcdRefusals,
   healthyRefusal: 'EtcdHealthy',
   decide: decideEtcdRecovery,

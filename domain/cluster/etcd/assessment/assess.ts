@@ -1,3 +1,5 @@
+import { platformOf } from '../../../platform/index.ts';
+import { isNotOnPlatform } from '../../reading.ts';
 import type { EtcdObservation } from '../observation.ts';
 import { type Rollout, rolloutOf } from '../rollout.ts';
 import { nextSighting, type Sighting } from '../sighting.ts';
@@ -19,11 +21,19 @@ export interface Assessment {
   sighting: Sighting | undefined;
 }
 
+/** Members can be matched to masters only if the API responded, including for the operator if there is one. */
+export function canAssess(observation: EtcdObservation | undefined): observation is EtcdObservation {
+  if (!observation) return false;
+  return isNotOnPlatform(observation.operator) ? observation.api.known : observation.operator.known;
+}
+
 export function assess(observation: EtcdObservation): Assessment {
   const { masters, operator, before, at } = observation;
   const clusterView = clusterViewOf(observation);
   const memberStates = memberStatesOf(masters, clusterView);
-  const broken = memberStates.filter(({ state }) => ['bad', 'absent', 'unmatched'].includes(state));
+  // Without an operator, nothing promotes a learner that was left behind.
+  const stuck = platformOf(observation).members.addedBy === 'runbook' ? ['joining'] : [];
+  const broken = memberStates.filter(({ state }) => ['bad', 'absent', 'unmatched', ...stuck].includes(state));
   const [only, ...more] = broken;
   const isOne = only !== undefined && more.length === 0 && only.state !== 'unmatched';
   const fault = isOne ? faultOf(only, clusterView, observation) : undefined;

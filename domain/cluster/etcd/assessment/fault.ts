@@ -1,3 +1,4 @@
+import { platformOf } from '../../../platform/index.ts';
 import { sentenceCase } from '../../../text.ts';
 import { valueOf } from '../../reading.ts';
 import { hostsOf, replacementAddress } from '../addresses.ts';
@@ -71,6 +72,10 @@ export function faultOf(state: MemberState, clusterView: ClusterView, observatio
   };
 }
 
+export function isRepairedByReplacement(cause: Cause): boolean {
+  return cause === 'data-lost' || cause === 'data-corrupt' || cause === 'not-rejoined';
+}
+
 /** The number of independent sources that show the fault. */
 export function countOrigins({ signals }: Fault): number {
   return new Set(signals.map(({ origin }) => origin)).size;
@@ -84,7 +89,7 @@ function causeOf(state: MemberState, observation: EtcdObservation): Explanation 
   if (address.length > 0) return { cause: 'address-changed', signals: address };
   const disk = hostSignals(state);
   if (disk.length > 0) return { cause: 'host', signals: disk };
-  if (state.state !== 'absent') return ownCause(state, observation);
+  if (state.state !== 'absent' && state.state !== 'joining') return ownCause(state, observation);
   // The member was already removed, and old data alone is not a fault.
   const signals = [
     ...dataCorruptSignals(state),
@@ -97,11 +102,14 @@ function causeOf(state: MemberState, observation: EtcdObservation): Explanation 
 function ownCause(state: MemberState, observation: EtcdObservation): Explanation {
   const { master } = state;
   const pod = podSignals(master);
+  const lost = dataLostSignals(state);
+  // No operator's script keeps etcd from starting without its data, and the files that it then creates look corrupt.
+  const startsEmpty = lost.length > 0 && !platformOf(observation).hasOperators;
   const explanations: Explanation[] = [
-    { cause: 'data-lost' as const, signals: dataLostSignals(state) },
-    { cause: 'data-corrupt' as const, signals: dataCorruptSignals(state) },
+    { cause: 'data-lost' as const, signals: lost },
+    { cause: 'data-corrupt' as const, signals: startsEmpty ? [] : dataCorruptSignals(state) },
     { cause: 'certificate' as const, signals: certificateSignals(state, observation) },
-    { cause: 'manifest' as const, signals: manifestSignals(state) },
+    { cause: 'manifest' as const, signals: manifestSignals(state, observation) },
   ].filter(({ signals }) => signals.length > 0);
   const all = [...pod, ...explanations.flatMap(({ signals }) => signals)];
   const isGone = valueOf(master.pod)?.state === 'absent';
@@ -123,8 +131,7 @@ function addressChangeOf(state: MemberState, { masters }: EtcdObservation): Faul
 }
 
 function describeFault({ master, member }: MemberState, cause: Cause, address: Fault['address']): string {
-  const change =
-    cause === 'address-changed' ? ` from ${address?.from ?? 'unknown'} to ${address?.to ?? 'unknown'}` : '';
+  const change = address ? ` from ${address.from} to ${address.to}` : '';
   const listed = member
     ? `: member ${member.id} (${member.peerUrls.join(', ')})`
     : ', and its member has already been removed';
@@ -136,7 +143,7 @@ const causeMessages: Record<Cause, string> = {
   'data-lost': 'etcd on NODE has lost its data',
   'data-corrupt': 'etcd data on NODE is corrupt',
   certificate: 'etcd on NODE is failing because of its certificates',
-  manifest: 'the etcd static pod manifest on NODE does not match its revision',
+  manifest: 'the etcd static pod manifest on NODE is missing or was modified',
   'not-rejoined': 'etcd on NODE has not rejoined the cluster',
   transient: 'etcd on NODE is not responding, but there is no sign of a permanent failure',
   host: 'the etcd disk on NODE is full or not writable',

@@ -1,7 +1,9 @@
+import { platformOf } from '../../../platform/index.ts';
 import { type Evidence, type Reading, valueOf } from '../../reading.ts';
 import { hostsOf, includesHost } from '../addresses.ts';
 import { certificateFaults } from '../certificates.ts';
 import { specMismatches } from '../mismatch.ts';
+import { defaultDataDirectory } from '../names.ts';
 import type { ContainerState, EtcdHost, EtcdMaster, EtcdObservation } from '../observation.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { MemberState } from './member-state.ts';
@@ -20,6 +22,8 @@ export function etcdSignals({ state, member, master }: MemberState, { survivors 
   if (state === 'absent') {
     return [{ origin: 'etcd', fact: `no member is listed at an address of ${master.name}`, source }];
   }
+  if (state === 'joining')
+    return [{ origin: 'etcd', fact: `member ${member?.id} is a learner or has not started`, source }];
   if (state !== 'bad' || !member) return [];
   const fact = `member ${member.id} at ${member.peerUrls.join(', ')} is unreachable from all ${survivors.length} surviving members`;
   return [{ origin: 'etcd', fact, source }];
@@ -29,6 +33,11 @@ export function addressSignals(
   { master, orphaned, member }: MemberState,
   { masters }: EtcdObservation,
 ): Signal[] {
+  const missing = valueOf(master.host)?.missingAddress;
+  if (missing !== undefined)
+    return signalsFrom('files', master.host, [
+      `etcd is configured for ${missing}, which ${master.name} does not have`,
+    ]);
   const mismatches = specMismatches(master, masters);
   // A survivor's pod at an older revision keeps the old address long after recovery, so that alone is not evidence.
   const relevant = mismatches.filter(({ own }) => own || orphaned);
@@ -54,8 +63,11 @@ type OnNode = { master: Pick<EtcdMaster, 'name' | 'host'> };
 
 export function dataLostSignals({ master }: OnNode): Signal[] {
   const state = valueOf(master.host)?.data.state ?? 'present';
-  const facts = state === 'present' ? [] : [`/var/lib/etcd/member on ${master.name} is ${state}`];
-  return [...logSignals(master, ['dataDestroyed']), ...signalsFrom('files', master.host, facts)];
+  const facts = state === 'present' ? [] : [`${dataPath(master)}/member on ${master.name} is ${state}`];
+  return [
+    ...logSignals(master, ['dataDestroyed', 'startedEmpty']),
+    ...signalsFrom('files', master.host, facts),
+  ];
 }
 
 export function dataCorruptSignals({ master }: OnNode): Signal[] {
@@ -75,10 +87,10 @@ export function certificateSignals({ master }: MemberState, { at }: EtcdObservat
   return [...signals, ...signalsFrom('secrets', master.certificates, faults)];
 }
 
-export function manifestSignals({ master }: MemberState): Signal[] {
+export function manifestSignals({ master }: MemberState, observation: EtcdObservation): Signal[] {
   const manifest = valueOf(master.host)?.manifest.state;
-  if (manifest === undefined || manifest === 'present') return [];
-  const fact = `/etc/kubernetes/manifests/etcd-pod.yaml on ${master.name} ${manifest === 'differs' ? 'differs from its revision' : `is ${manifest}`}`;
+  if (manifest === undefined || manifest === 'present' || manifest === 'quarantined') return [];
+  const fact = `${platformOf(observation).layout.etcdManifest} on ${master.name} ${manifest === 'differs' ? 'differs from its revision' : `is ${manifest}`}`;
   return [{ origin: 'files', fact, source: master.host.source }, ...podSignals(master)];
 }
 
@@ -99,8 +111,12 @@ export function unreadySignals({ name, pod }: EtcdMaster): Signal[] {
 /** Disk faults, which no change to the member can repair. */
 export function hostSignals({ master }: MemberState): Signal[] {
   const data = valueOf(master.host)?.data;
-  const facts = !data || data.writable ? [] : [`/var/lib/etcd on ${master.name} is not writable`];
+  const facts = !data || data.writable ? [] : [`${dataPath(master)} on ${master.name} is not writable`];
   return [...logSignals(master, ['diskFull']), ...signalsFrom('files', master.host, facts)];
+}
+
+function dataPath({ host }: OnNode['master']): string {
+  return valueOf(host)?.data.path ?? defaultDataDirectory;
 }
 
 function signalsFrom(origin: Signal['origin'], { source }: Reading<unknown>, facts: string[]): Signal[] {
@@ -108,13 +124,14 @@ function signalsFrom(origin: Signal['origin'], { source }: Reading<unknown>, fac
 }
 
 function logSignals({ name, host }: OnNode['master'], signatures: (keyof EtcdHost['log'])[]): Signal[] {
-  const logged = signatures.filter((signature) => host.known && host.value.log[signature] > 0);
+  const logged = signatures.filter((signature) => (valueOf(host)?.log[signature] ?? 0) > 0);
   const facts = logged.map((signature) => `etcd on ${name} logs: ${logMessages[signature]}`);
   return signalsFrom('log', host, facts);
 }
 
 const logMessages: Record<keyof EtcdHost['log'], string> = {
   dataDestroyed: "'dataDir has been destroyed'",
+  startedEmpty: 'the member started without its data',
   dataCorrupt: 'WAL or database unreadable',
   addressRefused: "'expected … IP to be <new>, got <old>'",
   certificateUnusable: 'certificate or key cannot be loaded',

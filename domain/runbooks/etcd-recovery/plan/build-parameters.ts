@@ -9,30 +9,32 @@ import { etcdScripts } from '../../../cluster/etcd/names.ts';
 import type { MasterNode } from '../../../cluster/etcd/observation.ts';
 import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import type { Json } from '../../../cluster/etcd/operator.ts';
-import { canQuarantineBeside } from '../../../cluster/etcd/quarantine.ts';
+import { canQuarantineBeside, dataDirectoriesOf } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { onPlatform } from '../../../platform/index.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
 import { withSnapshotSpace } from '../preflight/target.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import type { EtcdParameters, MemberRef } from './parameters.ts';
-import { certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
+import { addsMember, certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
 
 export interface PlanInput {
   state: MemberState;
   fault: Fault;
   assessment: Assessment;
-  kind: OperatorKind;
+  kind: OperatorKind | undefined;
   decision: { policy: EtcdPolicy; runId: string; scripts: Record<string, string> };
 }
 
 /** Scripts make every change on a master, including rollbacks, and the approval covers their contents. */
-export function scriptsNeeded(fault: Fault, state: MemberState): string[] {
+export function scriptsNeeded({ fault, state, assessment: { observation } }: PlanInput): string[] {
   return [
     ...Object.values(etcdScripts.always),
     ...(fault.member === undefined ? [] : [etcdScripts.changeMember]),
-    ...(needsQuarantine(fault, state) ? [etcdScripts.quarantine, etcdScripts.restore] : []),
+    ...(needsQuarantine(fault, state, observation) ? [etcdScripts.quarantine, etcdScripts.restore] : []),
+    ...(addsMember(observation) ? [etcdScripts.addLearner, etcdScripts.join] : []),
   ];
 }
 
@@ -45,20 +47,22 @@ export function parametersFor(input: PlanInput): EtcdParameters | EtcdPreflightF
   const withSpace = withSnapshotSpace(assessment).filter((name) => name !== fault.node);
   const executor = survivors.find((survivor) => withSpace.includes(survivor.node));
   const cause = repairableCause(fault);
-  if (!node || !rollOut || !executor || !cause || !areIds(fault, clusterView, survivors)) {
+  if (!node || !executor || !cause || !areIds(fault, clusterView, survivors)) {
     const because = 'the plan cannot be bound to one cluster, one target member and one surviving member';
     return preflightFailure('EvidenceIncomplete', because, memberStateFacts(memberStates));
   }
   const strategy = strategyFor(fault, decision.policy);
   return {
+    ...onPlatform(observation),
     runId: decision.runId,
-    scripts: pick(decision.scripts, scriptsNeeded(fault, state)),
+    scripts: pick(decision.scripts, scriptsNeeded(input)),
     clusterId: clusterView.clusterId,
     cause,
     strategy,
-    operator: kind,
-    target: targetParameters(fault, node, strategy),
-    quarantineBeside: quarantineBeside(fault, state),
+    ...(kind && { operator: kind }),
+    target: targetParameters(input, node, strategy),
+    quarantineBeside: quarantineBeside(input),
+    ...dataDirectoriesOf([[fault.node, valueOf(state.master.host)]]),
     executor,
     survivors,
     certificates: certificateRenewal(state, observation.at, { kind, rollOut }),
@@ -68,21 +72,26 @@ export function parametersFor(input: PlanInput): EtcdParameters | EtcdPreflightF
   };
 }
 
-function quarantineBeside(fault: Fault, state: MemberState): string[] {
-  return needsQuarantine(fault, state) && canQuarantineBeside(valueOf(state.master.host)) ? [fault.node] : [];
+function quarantineBeside({ fault, state, assessment }: PlanInput): string[] {
+  return needsQuarantine(fault, state, assessment.observation) &&
+    canQuarantineBeside(valueOf(state.master.host))
+    ? [fault.node]
+    : [];
 }
 
 function targetParameters(
-  { node, member, address }: Fault,
+  { fault: { node, member, address }, state }: PlanInput,
   { uid, internalIps }: MasterNode,
   strategy: Strategy,
 ) {
+  const newPeerUrl =
+    strategy === 'in-place' && address ? peerUrl(address.to) : valueOf(state.master.host)?.peerUrl;
   return {
     node,
     nodeUid: uid,
     addresses: internalIps,
     ...(member === undefined ? {} : { member: { id: member.id, peerUrls: member.peerUrls } }),
-    ...(strategy === 'in-place' && address ? { newPeerUrl: peerUrl(address.to) } : {}),
+    ...(newPeerUrl === undefined ? {} : { newPeerUrl }),
   };
 }
 

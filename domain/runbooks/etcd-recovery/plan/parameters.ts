@@ -16,7 +16,8 @@ export interface EtcdParameters extends RunParameters, QuarantineParameters {
   clusterId: string;
   cause: FaultKind;
   strategy: Strategy;
-  operator: OperatorKind;
+  /** Absent if the platform has none. */
+  operator?: OperatorKind;
   target: {
     node: string;
     nodeUid: string;
@@ -24,7 +25,7 @@ export interface EtcdParameters extends RunParameters, QuarantineParameters {
     addresses: string[];
     /** Absent if the member is no longer listed, so there is nothing to remove. */
     member?: { id: string; peerUrls: string[] };
-    /** Set for `in-place`. */
+    /** Set for `in-place`, and if the run adds the new member itself. */
     newPeerUrl?: string;
   };
   /** The member through which the snapshot is taken and the membership is changed. Never the target. */

@@ -9,7 +9,7 @@ import type { EtcdPreflightFailure } from '../refusals.ts';
 import { etcdSteps } from '../steps/index.ts';
 import { parametersFor, type PlanInput } from './build-parameters.ts';
 import type { EtcdParameters, EtcdPlan } from './parameters.ts';
-import type { Strategy } from './strategy.ts';
+import { addsMember, type Strategy } from './strategy.ts';
 
 export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFailure {
   const pins = parametersFor(input);
@@ -27,7 +27,10 @@ export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFail
   };
 }
 
-function describeStrategy({ strategy, target }: EtcdParameters): string {
+function describeStrategy(pins: EtcdParameters): string {
+  const { strategy, target } = pins;
+  if (addsMember(pins))
+    return `The plan stops etcd there, ${target.member ? 'removes the member, ' : ''}and adds a new member.`;
   return strategy === 'replace' && target.member === undefined
     ? 'No removal is needed, and the plan makes the operator add a new member.'
     : strategyDescriptions[strategy];
@@ -40,7 +43,8 @@ const strategyDescriptions: Record<Strategy, string> = {
   rewrite: 'The data is intact, so the member stays and the operator rewrites its files.',
 };
 
-function successCriteriaFor({ target, survivors, certificates, strategy }: EtcdParameters): string[] {
+function successCriteriaFor(pins: EtcdParameters): string[] {
+  const { target, survivors, strategy } = pins;
   const voters = survivors.length + 1;
   return [
     `${voters} voters and no other members, one of them at ${target.addresses.join(' or ')}, each healthy and reachable from all the others`,
@@ -49,6 +53,12 @@ function successCriteriaFor({ target, survivors, certificates, strategy }: EtcdP
       : []),
     'one leader, one term, little replication lag, and no alarms',
     'the same data hash on every member at the same revision',
+    ...(addsMember(pins) ? [`Node ${target.node} is Ready`] : operatorCriteria(pins)),
+  ];
+}
+
+function operatorCriteria({ target, certificates }: EtcdParameters): string[] {
+  return [
     `certificates for ${target.addresses.join(', ')}, in the secrets${certificates.cure === 'none' ? '' : ', renewed,'} and in etcd-all-certs`,
     'the operator’s conditions have settled, and every node is at the latest revision',
     'unsupportedConfigOverrides is exactly as it was before',
@@ -69,7 +79,7 @@ function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assess
     `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it. Its encrypted copy follows the retention setting in the inventory.`,
     ...(etcdScripts.quarantine in pins.scripts
       ? [
-          `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine)}`,
+          `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine, pins)}`,
         ]
       : []),
     rootCauseRisk(pins),

@@ -5,6 +5,8 @@ import { certificateFaults } from '../../../cluster/etcd/certificates.ts';
 import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import type { Rollout } from '../../../cluster/etcd/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
+import type { OnPlatform } from '../../../platform/platform.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 
 /**
@@ -18,6 +20,11 @@ export function strategyFor(fault: Fault, policy: EtcdPolicy): Strategy {
   if (fault.cause === 'certificate' || fault.cause === 'manifest') return 'rewrite';
   const isUpdatable = fault.cause === 'address-changed' && fault.member !== undefined;
   return isUpdatable && policy.inPlace ? 'in-place' : 'replace';
+}
+
+/** Whether the run adds the new member, because no operator does. */
+export function addsMember(on: OnPlatform): boolean {
+  return platformOf(on).members.addedBy === 'runbook';
 }
 
 /** How to renew certificates that are not valid for the node. */
@@ -36,7 +43,7 @@ export interface CertificateRenewal {
 export function certificateRenewal(
   { master }: MemberState,
   at: string,
-  { kind, rollOut }: { kind: OperatorKind; rollOut: Rollout },
+  { kind, rollOut }: { kind: OperatorKind | undefined; rollOut: Rollout | undefined },
 ): CertificateRenewal {
   const faults = certificateFaults(master, at);
   const secrets = [...new Set(faults.map(({ name }) => name))];
@@ -44,7 +51,7 @@ export function certificateRenewal(
   if (kind === 'all-gated') return { cure: 'operator', secrets };
   if (kind === 'copies-gated') return { cure: 'drop-from-all-certs', secrets };
   const deletable = faults.some(({ where, kind: fault }) => where === 'secret' && fault !== 'missing');
-  const isSettled = rollOut.state === 'settled';
+  const isSettled = rollOut?.state === 'settled';
   return { cure: isSettled && deletable ? 'delete-secrets' : 'drop-from-all-certs', secrets };
 }
 
@@ -58,9 +65,12 @@ export function needsOverride({ cause }: Fault, rollOut: Rollout): boolean {
   return rollOut.state === 'settled' || cause !== 'address-changed';
 }
 
-/** Intact data is never moved. After an address change, the pod archives the old data itself. */
-export function needsQuarantine(fault: Fault, { master }: MemberState): boolean {
-  if (fault.cause === 'data-corrupt') return true;
+/**
+ * OpenShift's pod waits for its member and archives old data itself. Any other etcd must be stopped before its member is
+ * removed, or it may start a cluster of its own.
+ */
+export function needsQuarantine(fault: Fault, { master }: MemberState, on: OnPlatform): boolean {
+  if (fault.cause === 'data-corrupt' || addsMember(on)) return true;
   return fault.cause === 'not-rejoined' && (valueOf(master.host)?.data.faults.length ?? 0) > 0;
 }
 

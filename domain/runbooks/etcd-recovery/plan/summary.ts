@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../../cluster/etcd/assessment/fault.ts';
 import type { EtcdPlan } from './parameters.ts';
-import type { Strategy } from './strategy.ts';
+import { addsMember, type Strategy } from './strategy.ts';
 
 export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }: EtcdPlan) {
   const { cause, strategy } = pins;
@@ -10,7 +10,9 @@ export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }
     title: `etcd on ${target} ${faults[cause]}`,
     // Drops the last sentence, which describes the plan.
     problem: because.replace(/(?<=\.) [^.]*\.$/, ''),
-    ...descriptions[strategy === 'replace' && !removes ? 'add' : strategy],
+    ...(addsMember(pins)
+      ? describeJoin(removes)
+      : descriptions[strategy === 'replace' && !removes ? 'add' : strategy]),
     impact: [
       ...residualRisk.filter((risk) => risk.startsWith('Until ')),
       ...(rolls ? ['The operator restarts etcd on the masters, one at a time.'] : []),
@@ -20,6 +22,13 @@ export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }
       cause === 'address-changed'
         ? 'Find out why the address changed, and what still uses the old address.'
         : 'Find the root cause of the member failure, or it will recur.',
+  };
+}
+
+function describeJoin(removes: boolean): { plan: string; done: string } {
+  return {
+    plan: `Take a snapshot, stop etcd, ${removes ? 'remove the member, ' : ''}and add a new member.`,
+    done: `Snapshot taken, ${removes ? 'member removed, ' : ''}new member added.`,
   };
 }
 

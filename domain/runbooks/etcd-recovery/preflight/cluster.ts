@@ -14,7 +14,7 @@ import type {
   MemberView,
 } from '../../../cluster/etcd/observation.ts';
 import { operatorKind, type OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
-import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, factOf, isNotOnPlatform, valueOf } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorName } from '../../../run/remediators/pausing.ts';
@@ -109,7 +109,8 @@ export function hasArbiter({ topology }: EtcdObservation): boolean {
 export function kindOf({
   version,
   operator,
-}: EtcdObservation): { kind: OperatorKind } | EtcdPreflightFailure {
+}: EtcdObservation): { kind: OperatorKind | undefined } | EtcdPreflightFailure {
+  if (isNotOnPlatform(operator)) return { kind: undefined };
   const release = valueOf(version);
   const seen = valueOf(operator);
   const found =

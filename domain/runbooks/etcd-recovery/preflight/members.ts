@@ -121,7 +121,7 @@ export function checkMemberCount(assessment: Assessment): EtcdPreflightFailure |
   const because = checkVoterCount(
     count,
     observation.masters.length,
-    target.fault.member ? 'listed' : 'removed',
+    target.state.state === 'bad' ? 'listed' : 'removed',
   );
   return because === undefined
     ? undefined

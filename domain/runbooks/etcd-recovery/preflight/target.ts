@@ -1,18 +1,26 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
-import { type Cause, countOrigins, type Fault } from '../../../cluster/etcd/assessment/fault.ts';
+import {
+  type Cause,
+  countOrigins,
+  type Fault,
+  isRepairedByReplacement,
+} from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import { operatorUsesMachines } from '../../../cluster/etcd/machines.ts';
 import { factOf, valueOf } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
+import type { OnPlatform } from '../../../platform/platform.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { sizeOf } from '../../../text.ts';
 import { spaceForMember } from '../../etcd-space/disk-space.ts';
-import type { Strategy } from '../plan/strategy.ts';
+import { addsMember, type Strategy } from '../plan/strategy.ts';
 import type { EtcdPreflightFailure, EtcdRefusal } from '../refusals.ts';
 import { nodeFact } from './members.ts';
 
 /** A node that is not Ready must be fixed first, and a kubelet that cannot authenticate never replaces a pod. */
-export function checkTargetNode({ master }: MemberState): EtcdPreflightFailure | undefined {
+export function checkTargetNode({ master }: MemberState, on: OnPlatform): EtcdPreflightFailure | undefined {
+  if (platformOf(on).members.apiServerUsesLocalMember) return checkKubeletResponds(master);
   const { node, kubelet, name } = master;
   if (valueOf(node)?.ready !== 'True') {
     return preflightFailure(
@@ -34,6 +42,38 @@ export function checkTargetNode({ master }: MemberState): EtcdPreflightFailure |
   return kubelet.value.authenticates
     ? undefined
     : preflightFailure('KubeletNotAuthenticated', `the kubelet on ${name} does not authenticate`, [fact]);
+}
+
+/** For a Node that is NotReady because of its member. Static pods need only a running kubelet. */
+function checkKubeletResponds({ name, host }: MemberState['master']): EtcdPreflightFailure | undefined {
+  if (valueOf(host)?.kubeletResponds) return undefined;
+  const fact = factOf(host, `kubelet on ${name}`, () => 'no response on port 10248');
+  return host.known
+    ? preflightFailure('NodeNotReady', `the kubelet on ${name} is down, so it could not start a new member`, [
+        fact,
+      ])
+    : preflightFailure('EvidenceIncomplete', `${name} could not be inspected`, [fact]);
+}
+
+/** Without an operator, a run can only replace the member, using the manifest and certificates that the node has. */
+export function checkRepairable(
+  fault: Fault,
+  { master }: MemberState,
+  on: OnPlatform,
+): EtcdPreflightFailure | undefined {
+  const host = valueOf(master.host);
+  if (!addsMember(on) || !host) return undefined;
+  const refusal = (why: string) =>
+    preflightFailure('ManualRepairNeeded', `${fault.sentence}; ${why}`, fault.signals);
+  if (!isRepairedByReplacement(fault.cause)) return refusal('a new member would fail in the same way');
+  if (host.peerUrl === undefined)
+    return refusal(
+      'its manifest is missing or lacks --name, --initial-cluster or --initial-advertise-peer-urls, so it cannot be edited to join the cluster',
+    );
+  if (host.certificates.state === 'usable') return undefined;
+  return refusal(
+    `its certificates (${host.certificates.detail}) are ${host.certificates.state}, so a new member could not join`,
+  );
 }
 
 const refusedCauses: Partial<Record<Cause, EtcdRefusal>> = {
@@ -115,7 +155,7 @@ export function checkLearnerSpace(
   const needed = spaceForMember(largestDatabase(assessment));
   if (strategy !== 'replace' || !master.host.known || master.host.value.data.freeBytes >= needed)
     return undefined;
-  const fact = `${sizeOf(master.host.value.data.freeBytes)} free in /var/lib/etcd, ${sizeOf(needed)} needed`;
+  const fact = `${sizeOf(master.host.value.data.freeBytes)} free for the etcd data, ${sizeOf(needed)} needed`;
   return preflightFailure(
     'NotAnEtcdFault',
     `${master.name} does not have enough disk space for a new member's database`,

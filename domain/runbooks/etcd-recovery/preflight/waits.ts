@@ -8,7 +8,7 @@ import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import { type Refuse, wait, type Wait } from '../../../run/verdict.ts';
-import type { Strategy } from '../plan/strategy.ts';
+import { addsMember, type Strategy } from '../plan/strategy.ts';
 import { refuse } from '../refusals.ts';
 import { checkRemediation } from './cluster.ts';
 
@@ -112,7 +112,7 @@ export function machineWait(
 
 /** The operator may recover the cluster on its own, which took two minutes when measured. */
 export function graceWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
-  if (seenMs(assessment) >= policy.operatorGraceMs) return undefined;
+  if (addsMember(assessment.observation) || seenMs(assessment) >= policy.operatorGraceMs) return undefined;
   const because = `${fault.sentence}; the operator has ${policy.operatorGraceMs / 1_000} s to fix it automatically`;
   return wait('OperatorGrace', because, fault.signals);
 }

@@ -1,6 +1,6 @@
 import { pausingSteps } from '../../../run/remediators/steps.ts';
 import type { EtcdPlanInput, EtcdStep } from '../context.ts';
-import { removeMember, updateMember } from './membership.ts';
+import { addMember, removeMember, updateMember } from './membership.ts';
 import { awaitRollout, awaitVoter, disableQuorumGuard, renewCertificates, verify } from './operator.ts';
 import { quarantine } from './quarantine.ts';
 import { copyOffNode, snapshot } from './snapshot.ts';
@@ -28,6 +28,7 @@ export const etcdSteps: readonly EtcdStep[] = [
   quarantine,
   renewCertificates,
   removeMember,
+  addMember,
   updateMember,
   disableQuorumGuard,
   awaitRollout,

@@ -1,14 +1,21 @@
 import { memberStateText } from '../../../cluster/etcd/assessment/member-state.ts';
 import { etcdScripts } from '../../../cluster/etcd/names.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { EtcdStep } from '../context.ts';
 import { survivorsIn } from '../plan/parameters.ts';
-import { needsUpdate } from '../plan/strategy.ts';
+import { addsMember, needsUpdate } from '../plan/strategy.ts';
 
 /** Covers the change and confirming it with every survivor. */
 const changeTimeouts: StepTimeouts = { startToCloseTimeout: '4m' };
 /** Fails if no worker picks up the change in time, so that a retry rechecks first. A rollback may wait longer. */
 const promptChangeTimeouts: StepTimeouts = { ...changeTimeouts, scheduleToCloseTimeout: '6m' };
+
+/** Covers the transfer of a large database. */
+const joinTimeouts: StepTimeouts = { startToCloseTimeout: '20m', scheduleToCloseTimeout: '30m' };
+
+const staysStopped =
+  'the health checks that this run paused are resumed, and the master stays without a voting member; `cpr recover` plans the rest';
 
 export function memberUnchangedAdvice(): string {
   return 'This step has not changed the member unless the error says so. Fix the reported error, then retry: the step first queries every surviving member again. Aborting rolls everything back, as long as the member has not been removed.';
@@ -39,10 +46,52 @@ export const removeMember: EtcdStep = {
     const { cluster, pins } = context.plan;
     return await context.pastPointOfNoReturn(
       () => context.activities.removeMember({ cluster, pins }, promptChangeTimeouts),
-      'the override is reverted and the health checks that this run paused are resumed; quarantined data stays in quarantine, and you must finish the remaining steps manually',
+      addsMember(pins)
+        ? staysStopped
+        : 'the override is reverted and the health checks that this run paused are resumed; quarantined data stays in quarantine, and you must finish the remaining steps manually',
     );
   },
   advice: memberUnchangedAdvice,
+};
+
+export const addMember: EtcdStep = {
+  id: 'add-member',
+  title: ({ target }) => `Add a new member on ${target}`,
+  when: ({ pins }) => addsMember(pins),
+  text: ({ pins, pins: { target, executor, clusterId } }) => ({
+    sentence: `Add a new member on ${target.node} as a learner through ${executor.node}, start it, and promote it once it has caught up`,
+    changes: [
+      {
+        what: `member at ${target.newPeerUrl} of cluster ${clusterId}`,
+        from: 'absent',
+        to: 'a learner, then a voter',
+      },
+      {
+        what: `${platformOf(pins).layout.etcdManifest} on ${target.node}`,
+        from: 'removed',
+        to: 'in place, with the current members in --initial-cluster and --initial-cluster-state=existing',
+      },
+      {
+        what: `the API server and the kubelet on ${target.node}`,
+        from: 'without etcd',
+        to: 'restarted; the kubelet only if it does not start etcd',
+      },
+    ],
+    risk: 'irreversible',
+    ...(target.member ? {} : { pointOfNoReturn: true }),
+    proof: `${executor.node} lists the member as a voter`,
+  }),
+  script: etcdScripts.join,
+  alsoRuns: [etcdScripts.addLearner],
+  run: (context) => {
+    const { cluster, pins } = context.plan;
+    return context.pastPointOfNoReturn(
+      () => context.activities.addMember({ cluster, pins }, joinTimeouts),
+      staysStopped,
+    );
+  },
+  advice: ({ target }) =>
+    `The other members keep quorum, because a learner does not vote. Check that ${target} is up and why etcd does not start there (\`cpr diagnose\` shows its last error), then retry.`,
 };
 
 export const updateMember: EtcdStep = {

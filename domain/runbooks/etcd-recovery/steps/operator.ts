@@ -7,7 +7,7 @@ import {
   signerTrigger,
 } from '../../../cluster/etcd/names.ts';
 import { deletionHint, type EtcdPlanInput, type EtcdStep } from '../context.ts';
-import { needsOverride } from '../plan/strategy.ts';
+import { addsMember, needsOverride } from '../plan/strategy.ts';
 
 /**
  * Masters get a revision one at a time. Each waits 30 s for its installer, up to a minute for connections on the etcd
@@ -107,6 +107,7 @@ export const awaitRollout: EtcdStep = {
 
 export const awaitVoter: EtcdStep = {
   id: 'await-voter',
+  when: ({ pins }) => !addsMember(pins),
   title: ({ target, pins }) =>
     pins.strategy === 'replace' ? `Wait for the new member on ${target}` : `Wait for the member on ${target}`,
   text: ({ pins: { target, strategy } }) => ({

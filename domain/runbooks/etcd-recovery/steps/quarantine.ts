@@ -1,9 +1,14 @@
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
-import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
+import {
+  dataDirectory,
+  quarantineDirectory,
+  vendorRestoreWarning,
+} from '../../../cluster/etcd/quarantine.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { RollbackResult } from '../../../run/step.ts';
 import { deletionHint, type EtcdContext, type EtcdStep } from '../context.ts';
-import { needsQuarantine } from '../plan/strategy.ts';
+import { addsMember, needsQuarantine } from '../plan/strategy.ts';
 import { memberUnchangedAdvice } from './membership.ts';
 
 /** Allows time for the containers to stop. */
@@ -14,23 +19,25 @@ const promptMoveTimeouts: StepTimeouts = { ...moveTimeouts, scheduleToCloseTimeo
 export const quarantine: EtcdStep = {
   id: 'quarantine',
   title: ({ target }) => `Stop etcd on ${target} and quarantine its data`,
-  when: ({ fault, state }) => needsQuarantine(fault, state),
+  when: ({ fault, state, pins }) => needsQuarantine(fault, state, pins),
   text: ({ pins, pins: { target } }) => ({
     sentence: `Stop etcd on ${target.node} and quarantine its data, which etcd cannot use`,
     changes: [
       {
-        what: `/var/lib/etcd/member on ${target.node}`,
+        what: `${dataDirectory(pins, target.node)}/member on ${target.node}`,
         from: 'data that etcd cannot use',
         to: `moved to ${quarantineDirectory(pins, target.node)}, on the same file system, after its containers have stopped`,
       },
       {
-        what: `/etc/kubernetes/manifests/etcd-pod.yaml on ${target.node}`,
+        what: `${platformOf(pins).layout.etcdManifest} on ${target.node}`,
         from: 'in place',
-        to: 'removed while the data is moved, then restored',
+        to: addsMember(pins)
+          ? 'removed until the new member is added, so that etcd cannot start a second cluster'
+          : 'removed while the data is moved, then restored',
       },
     ],
-    undo: 'the data is restored only while the member is still listed, never after its removal; the manifest is always restored',
-    proof: 'the data is in quarantine, and the manifest is back in place',
+    undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${addsMember(pins) ? 'restored only with the data' : 'always restored'}`,
+    proof: `the data is in quarantine, and ${addsMember(pins) ? 'etcd is stopped' : 'the manifest is back in place'}`,
   }),
   script: etcdScripts.quarantine,
   alsoRuns: [etcdScripts.restore],
@@ -54,7 +61,7 @@ function keepData(context: EtcdContext, directory: string): void {
   const { node } = context.plan.pins.target;
   context.keep(
     'quarantine',
-    `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory)} ${deletionHint(node, directory)}`,
+    `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory, context.plan.pins)} ${deletionHint(node, directory)}`,
   );
 }
 
