@@ -7,10 +7,11 @@ import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
 import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
 import { inventoryPath } from './cluster/cpr-identity.ts';
 import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
-import { AUDIT_DIR, etcdCredential } from './cluster/node-files/paths.ts';
+import { AUDIT_DIR } from './cluster/node-files/paths.ts';
 import { run, type RunOptions, type RunResult } from './host/run.ts';
-import { ETCD_CLIENT } from './kubeadm/paths.ts';
+import { etcdCredentialOf } from './kubeadm/paths.ts';
 import { currentAddress } from './node/address.ts';
+import { isConnected } from './node/network.ts';
 import { initPid, inNode } from './node/node.ts';
 import { ssh } from './node/ssh.ts';
 import { isPlatformRunning } from './platform/process.ts';
@@ -32,6 +33,8 @@ export interface Lab {
   platform: Platform;
   /** Which etcd operator implementation runs. */
   etcdOperator: EtcdOperator;
+  /** "v1.34.4". */
+  kubernetesVersion: string;
   apiUrl: string;
   /** As a member of system:masters. */
   api: Api;
@@ -87,9 +90,14 @@ export interface LabState {
  */
 export async function openLab(settings: LabSettings = labSettings()): Promise<Lab | undefined> {
   const state = readState(settings);
-  if (state?.phase !== 'up') return undefined;
-  if (NODES.every((node) => initPid(settings, node) === undefined)) return undefined;
-  return labOf(settings, state);
+  return state && isUp(settings, state) ? labOf(settings, state) : undefined;
+}
+
+/** A single master may be powered off by a fault. Its network namespace remains then, but not after a host reboot. */
+function isUp(settings: LabSettings, state: LabState): boolean {
+  if (state.phase !== 'up') return false;
+  if (state.masters === 1) return isConnected(settings, MASTERS[0]);
+  return NODES.some((node) => initPid(settings, node) !== undefined);
 }
 
 export interface LabStatus {
@@ -107,7 +115,7 @@ export async function labStatus(settings: LabSettings = labSettings()): Promise<
     address: currentAddress(settings, name),
     running: initPid(settings, name) !== undefined,
   }));
-  const up = state?.phase === 'up' && nodes.some(({ running }) => running);
+  const up = state !== undefined && isUp(settings, state);
   if (up && state.platform === 'kubeadm') return { state: 'up', nodes, platform: { name: state.platform } };
   if (up && hasOperators(state.platform)) {
     return { state: 'up', nodes, platform: { name: state.platform, running: isPlatformRunning(settings) } };
@@ -152,7 +160,6 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
   const pki = openPki(settings);
   const masters = mastersOf(state);
   const endpoint = endpointNode(masters);
-  const etcdClient = (node: string) => (platform === 'kubeadm' ? ETCD_CLIENT : etcdCredential(node));
   const sh: Lab['sh'] = (node, argv, options) => inNode(settings, node, argv, options);
   return {
     name: settings.name,
@@ -163,6 +170,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     workers: workersOf(state),
     platform,
     etcdOperator,
+    kubernetesVersion: foundations.kubernetesVersion,
     apiUrl: apiUrl(settings, endpoint),
     api: openApi(settings, pki.read(SERVER_CA), pairOf(pki, 'admin'), { endpoint }),
     pki,
@@ -170,7 +178,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     sh,
     ssh: (node, argv, options) => ssh(settings, node, argv, options),
     kubectl: (args, options) => kubectl(settings, foundations, args, options),
-    etcdctl: (node, args, options) => etcdctl(sh, node, etcdClient(node), args, options),
+    etcdctl: (node, args, options) => etcdctl(sh, node, etcdCredentialOf(platform, node), args, options),
     auditEvents: (filter) => auditEvents(sh, masters, filter),
     containers: (node) => containers(sh, node),
   };
@@ -203,7 +211,7 @@ async function kubectl(
 async function etcdctl(
   sh: Lab['sh'],
   node: string,
-  { ca, cert, key }: ReturnType<typeof etcdCredential>,
+  { ca, cert, key }: ReturnType<typeof etcdCredentialOf>,
   args: readonly string[],
   options: RunOptions = {},
 ): Promise<string> {

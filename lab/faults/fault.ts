@@ -13,6 +13,10 @@ export interface Fault {
   heal: string;
   /** The fault can also be injected into a worker node. */
   onWorkers?: true;
+  /** The fault can be injected only into this node. */
+  onlyOn?: string;
+  /** The fault affects the whole control plane, whichever node is named. */
+  onAllMasters?: true;
   /** Resolves once the symptom appears. Idempotent. */
   break(lab: Lab, node: string, options: FaultOptions): Promise<void>;
   /** Removes the fault without a runbook, and resolves once the node is healthy. Idempotent. */

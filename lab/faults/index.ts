@@ -1,3 +1,4 @@
+import type { Lab } from '../handle.ts';
 import {
   etcdAddressChange,
   etcdAddressChangeFast,
@@ -13,6 +14,7 @@ import { etcdAllCorrupt, etcdQuorumLost } from './etcd/outage.ts';
 import { powerCutOneDisk, powerCutTwoDisks } from './etcd/power-cut.ts';
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
+import { kubeadmFaults, kubeadmQuorumFaults } from './kubeadm/index.ts';
 import { kubeletAdminIdentity } from './kubelet/admin-identity.ts';
 import { allMastersExpired, allMastersOff, clusterOff } from './kubelet/all-expired.ts';
 import { kubeletAnonymous } from './kubelet/anonymous.ts';
@@ -38,6 +40,7 @@ import { installerPodPending, metal3Stuck } from './platform/stuck-pods.ts';
 
 export type { Fault } from './fault.ts';
 
+/** The faults of the OpenShift-like labs. */
 export const faults: readonly Fault[] = [
   kubeletAnonymous,
   kubeletStopped,
@@ -95,11 +98,43 @@ export const faults: readonly Fault[] = [
   nodeFrozen,
 ];
 
-/** Throws an error that lists all faults if the name is unknown. */
+export type LabShape = Pick<Lab, 'platform' | 'masters'>;
+
+/** The faults of this lab. Without a lab: the faults of all labs, each name once. */
+export function faultsOf(lab?: LabShape): readonly Fault[] {
+  const kubeadm = [...kubeadmFaults, ...(lab?.masters.length === 1 ? [] : kubeadmQuorumFaults)];
+  if (lab) return lab.platform === 'kubeadm' ? kubeadm : faults;
+  return [...faults, ...kubeadm.filter(({ name }) => !faults.some((fault) => fault.name === name))];
+}
+
+/** Why a known fault cannot be injected into this node of this lab, or undefined if it can. */
+export function whyNotApplicable(lab: LabShape, name: string, node: string): string | undefined {
+  const isNamed = (fault: Fault) => fault.name === name;
+  const fault = faultsOf(lab).find(isNamed);
+  if (fault) return (fault.onlyOn ?? node) === node ? undefined : `${name} applies only to ${fault.onlyOn}.`;
+  if (lab.platform !== 'kubeadm') return `${name} applies only to the kubeadm lab.`;
+  return kubeadmQuorumFaults.some(isNamed)
+    ? `${name} needs three masters, and this lab has one.`
+    : `${name} applies only to the OpenShift-like labs.`;
+}
+
+/**
+ * Throws an error that lists all faults if the name is unknown. The result runs the implementation for the lab that it
+ * is given, and throws if that lab has none.
+ */
 export function faultNamed(name: string): Fault {
-  const fault = faults.find((candidate) => candidate.name === name);
-  if (fault) return fault;
-  throw new Error(
-    `Unknown fault ${name}. Available faults: ${faults.map((known) => known.name).join(', ')}.`,
-  );
+  const named = (lab?: LabShape) => faultsOf(lab).find((candidate) => candidate.name === name);
+  const fault = named();
+  if (!fault) {
+    const names = faultsOf().map((known) => known.name);
+    throw new Error(`Unknown fault ${name}. Available faults: ${names.join(', ')}.`);
+  }
+  const forLab =
+    (action: 'break' | 'healByForce'): Fault['break'] =>
+    async (lab, node, options) => {
+      const why = whyNotApplicable(lab, name, node);
+      if (why !== undefined) throw new Error(why);
+      await named(lab)?.[action](lab, node, options);
+    };
+  return { ...fault, break: forLab('break'), healByForce: forLab('healByForce') };
 }

@@ -78,6 +78,16 @@ export function joinConfig({ apiUrl, ca, token, certificateKey }: JoinInput): st
   });
 }
 
+/** The file for commands that issue certificates. With it, kubeadm asks neither the API nor the internet. */
+export function signingConfig(kubernetesVersion: string, validSeconds: number): string {
+  return documents({
+    apiVersion,
+    kind: 'ClusterConfiguration',
+    kubernetesVersion,
+    certificateValidityPeriod: `${validSeconds}s`,
+  });
+}
+
 function documents(...objects: object[]): string {
   return objects.map((object) => stringify(object)).join('---\n');
 }

@@ -1,21 +1,20 @@
 import { randomBytes } from 'node:crypto';
-import { parse } from 'yaml';
 import { missingMirrorPods, notReady, unreachableKubelets } from '../cluster/api/health.ts';
 import { SERVER_CA, storePki } from '../cluster/certificates/cluster-pki.ts';
 import { makeIdentity } from '../cluster/cpr-identity.ts';
 import { imagesImported } from '../cluster/install.ts';
+import { credentialIn } from '../cluster/node-files/kubeconfig.ts';
 import { type Lab, labOf, type LabState, mastersOf, writeAdminKubeconfig } from '../handle.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
+import { together } from '../host/together.ts';
 import { showWaiting, waitUntil } from '../host/wait.ts';
 import { cgroupDriver, hierarchies } from '../node/cgroups.ts';
 import { inNode } from '../node/node.ts';
-import { type LabSettings, MASTERS, WORKER } from '../settings.ts';
+import { type LabSettings, WORKER } from '../settings.ts';
 import { initConfig, joinConfig } from './config.ts';
-import { PKI, SUPER_ADMIN_CONF } from './paths.ts';
+import { INIT_NODE, PKI, SUPER_ADMIN_CONF } from './paths.ts';
 import { kubeadm } from './run.ts';
 
-/** The master that runs `kubeadm init`. */
-export const INIT_NODE = MASTERS[0];
 const PODS_PER_MASTER = 4;
 const LONG_MS = 5 * 60_000;
 
@@ -35,14 +34,30 @@ export async function installWithKubeadm(
   await copyCredentials(settings);
   const lab = labOf(settings, state);
   writeAdminKubeconfig(lab);
-  for (const master of masters.slice(1)) await join(lab, master, options, certificateKey);
   const wait = (text: string, probe: () => Promise<true | string>, usually: string) =>
     showWaiting(progress, text, probe, { withinMs: LONG_MS, signal, usually });
+  const joins = masters.slice(1).map((master, index) => async (either: AbortSignal) => {
+    // etcd accepts one learner at a time. The rest of the previous join, two thirds of it, need not finish first.
+    await waitUntil(`${master} may join`, () => hasVoters(lab, index + 1), {
+      withinMs: LONG_MS,
+      signal: either,
+    });
+    await join(lab, master, { progress, signal: either }, certificateKey);
+  });
+  await together<void[]>(signal, joins);
   await wait('cpr service account and inventory', () => makeIdentity(lab, signal).then(() => true), '2 s');
   await wait('nodes Ready', () => notReady(lab.api, masters), '5 s');
   await wait('mirror pods Ready', () => missingMirrorPods(lab.api, masters.length * PODS_PER_MASTER), '10 s');
   await wait('kubelets reachable', () => unreachableKubelets(lab), '1 s');
   return lab;
+}
+
+async function hasVoters(lab: Lab, count: number): Promise<true | string> {
+  const list = await lab.etcdctl(INIT_NODE, ['member', 'list', '-w', 'json']);
+  const voters = (JSON.parse(list) as { members: { isLearner?: boolean }[] }).members.filter(
+    ({ isLearner }) => !isLearner,
+  );
+  return voters.length >= count || `etcd has ${voters.length} voting members`;
 }
 
 export async function joinWorker(lab: Lab, options: TaskOptions): Promise<void> {
@@ -95,14 +110,13 @@ async function copyCredentials(settings: LabSettings): Promise<void> {
     if (code !== 0) throw new Error(`Cannot read ${path} on ${INIT_NODE}: ${stderr.trim()}`);
     return stdout;
   };
-  const { users } = parse(await read(SUPER_ADMIN_CONF)) as { users: { user: Record<string, string> }[] };
-  const embedded = (field: string) => Buffer.from(users[0]?.user[field] ?? '', 'base64').toString();
+  const admin = credentialIn(await read(SUPER_ADMIN_CONF));
   const ca = await read(`${PKI}/ca.crt`);
   storePki(settings, {
     [SERVER_CA]: ca,
     'csr-signer.crt': ca,
-    'admin.crt': embedded('client-certificate-data'),
-    'admin.key': embedded('client-key-data'),
+    'admin.crt': admin.cert,
+    'admin.key': admin.key,
     'etcd-signer.crt': await read(`${PKI}/etcd/ca.crt`),
     'etcd-client.crt': await read(`${PKI}/apiserver-etcd-client.crt`),
     'etcd-client.key': await read(`${PKI}/apiserver-etcd-client.key`),

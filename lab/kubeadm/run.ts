@@ -2,7 +2,6 @@ import type { RunOptions } from '../host/run.ts';
 import { inNode } from '../node/node.ts';
 import type { LabSettings } from '../settings.ts';
 
-const CONFIG = '/run/lab-kubeadm.yaml';
 const TIMEOUT_MS = 10 * 60_000;
 
 interface KubeadmOptions extends Pick<RunOptions, 'signal' | 'onLine'> {
@@ -17,7 +16,7 @@ export async function kubeadm(
   args: readonly string[],
   { config, ...options }: KubeadmOptions = {},
 ): Promise<string> {
-  const withConfig = `umask 077; cat > ${CONFIG}; umask 022; trap 'rm -f ${CONFIG}' EXIT; kubeadm "$@" --config ${CONFIG}`;
+  const withConfig = `f=$(mktemp) && trap 'rm -f "$f"' EXIT && cat > "$f" && kubeadm "$@" --config "$f"`;
   const command = config === undefined ? ['kubeadm'] : ['sh', '-c', withConfig, 'sh'];
   const { code, stdout, stderr } = await inNode(settings, node, [...command, ...args], {
     ...options,

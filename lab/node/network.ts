@@ -71,8 +71,12 @@ export async function setLinkState(settings: LabSettings, node: string, state: '
 
 export async function disconnectNode(settings: LabSettings, node: string): Promise<void> {
   const namespace = namespaceOf(settings, node);
-  if (existsSync(`/run/netns/${namespace}`)) await run(['ip', 'netns', 'del', namespace]);
+  if (isConnected(settings, node)) await run(['ip', 'netns', 'del', namespace]);
   await run(['ip', 'link', 'del', hostVethOf(settings, node)]);
+}
+
+export function isConnected(settings: LabSettings, node: string): boolean {
+  return existsSync(`/run/netns/${namespaceOf(settings, node)}`);
 }
 
 export function namespaceOf({ prefix }: LabSettings, node: string): string {

@@ -8,7 +8,7 @@ import { run, type RunOptions, type RunResult } from '../host/run.ts';
 import { ETCD_TOOLS, type LabSettings, nodeDir } from '../settings.ts';
 import { cgroupDriver, hierarchies, kill, killCgroups, makeCgroups, removeCgroups } from './cgroups.ts';
 import { type NodeFile, writeTree } from './files.ts';
-import { connectNode, disconnectNode, namespaceOf } from './network.ts';
+import { connectNode, disconnectNode, isConnected, namespaceOf } from './network.ts';
 
 const SUPERVISOR = join(import.meta.dirname, 'node-run.sh');
 
@@ -66,7 +66,7 @@ function containerdConfig({ baseRoot, pauseImage }: NodeParts): string {
 export async function startNode(settings: LabSettings, node: string): Promise<void> {
   if (supervisorPid(settings, node) !== undefined) return;
   makeCgroups(hierarchies(), settings.prefix, node);
-  if (!existsSync(`/run/netns/${namespaceOf(settings, node)}`)) await connectNode(settings, node);
+  if (!isConnected(settings, node)) await connectNode(settings, node);
   const console = openSync(join(nodeDir(settings, node), 'console.log'), 'a');
   // The node must outlive the command that starts it.
   spawn(SUPERVISOR, [nodeDir(settings, node)], {

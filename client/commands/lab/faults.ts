@@ -31,7 +31,7 @@ export const declareBreak: Declare = (lab) => {
       await asLabFailure(context.io, () => fault.break(running, node, { progress: progressOf(context) }));
       await printResult(context, {
         data: { fault: name, node, symptom: fault.symptom },
-        text: () => `${node} is broken: ${fault.symptom}`,
+        text: () => `${fault.onAllMasters ? 'The control plane' : node} is broken: ${fault.symptom}`,
       });
     });
 };
@@ -49,7 +49,7 @@ export const declareHeal: Declare = (lab) => {
       const { fault, lab: running, node } = await requireTarget(name, given, options.node);
       const progress = progressOf(context);
       await asLabFailure(context.io, () => fault.healByForce(running, node, { progress }));
-      const text = () => `Reverted the fault on ${node}.`;
+      const text = () => `Reverted the fault on ${fault.onAllMasters ? 'all masters' : node}.`;
       await printResult(context, { data: { fault: name, node, healed: true }, text });
     });
 };
@@ -59,12 +59,15 @@ export const declareFaults: Declare = (lab) => {
     .command('faults')
     .summary('List the available faults')
     .description(
-      'List the available faults and what each one breaks. With -o wide, also show the symptom and how `cpr lab heal` reverts the fault.',
+      'List the faults of the running lab, or of all labs if none is running, and what each one breaks. With -o wide, also show the symptom and how `cpr lab heal` reverts the fault.',
     )
     .examples(['cpr lab faults -o wide', 'List the faults with all details'])
     .handle(async (context) => {
-      const { faults } = await import('../../../lab/faults/index.ts');
-      const data = faults.map(({ name, sentence, symptom, heal }) => ({ name, sentence, symptom, heal }));
+      const { faultsOf } = await import('../../../lab/faults/index.ts');
+      const { openLab } = await import('../../../lab/lab.ts');
+      const data = faultsOf(await asLabFailure(context.io, () => openLab())).map(
+        ({ name, sentence, symptom, heal }) => ({ name, sentence, symptom, heal }),
+      );
       const text = () => renderFaults(data, context.options.output === 'wide');
       await printResult(context, { data: { faults: data }, text });
     });
@@ -73,23 +76,29 @@ export const declareFaults: Declare = (lab) => {
 function addTarget(command: CprCommand, node: string): CprCommand {
   return command
     .argument('<fault>', 'Fault name (see `cpr lab faults`)')
-    .argument('[node]', `${node} (default: ${DEFAULT_NODE})`)
+    .argument('[node]', `${node} (default: ${DEFAULT_NODE}, or the only master)`)
     .option('--node <name>', 'Same as the node argument');
 }
 
 async function requireTarget(name: string, argument?: string, option?: string): Promise<FaultTarget> {
-  const { faults } = await import('../../../lab/faults/index.ts');
-  const fault = faults.find((each) => each.name === name);
-  if (!fault) {
-    const names = faults.map((each) => each.name);
+  const { faultsOf, whyNotApplicable } = await import('../../../lab/faults/index.ts');
+  const names = faultsOf().map((each) => each.name);
+  if (!names.includes(name))
     throw failure('UnknownFault', {
       what: `Unknown fault: ${name}.`,
       next: knownNames('faults', name, names),
     });
-  }
-  const node = chooseNode(argument, option);
+  // Conflicting names are a usage error, with or without a lab.
+  chooseNode(argument, option);
   const lab = await requireLab();
+  const fault = faultsOf(lab).find((each) => each.name === name);
+  const node = chooseNode(argument, option, lab.masters.length === 1 ? lab.masters[0] : fault?.onlyOn);
   requireNode(lab, node);
+  const why = whyNotApplicable(lab, name, node);
+  if (why !== undefined || !fault) {
+    const next = fault ? 'Omit the node.' : 'Run `cpr lab faults` to list the faults of this lab.';
+    throw failure('BadUsage', { what: why ?? `This lab has no fault ${name}.`, next });
+  }
   requireApplicableFault(lab, node, fault);
   return { fault, lab, node };
 }
@@ -108,11 +117,15 @@ export function requireApplicableFault(
 }
 
 /** The node can be given as an argument or as an option. */
-export function chooseNode(argument: string | undefined, option: string | undefined): string {
+export function chooseNode(
+  argument: string | undefined,
+  option: string | undefined,
+  fallback = DEFAULT_NODE,
+): string {
   if (argument !== undefined && option !== undefined && argument !== option)
     throw failure('BadUsage', {
       what: `Two different nodes were specified: ${argument} and ${option}.`,
       next: 'Specify only one node.',
     });
-  return argument ?? option ?? DEFAULT_NODE;
+  return argument ?? option ?? fallback;
 }

@@ -1,8 +1,9 @@
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import type { Lab } from '../../handle.ts';
 import { apiIntName } from '../../settings.ts';
 import type { ApiCredential } from '../api/client.ts';
 import { SERVER_CA } from '../certificates/cluster-pki.ts';
+import type { KeyPair } from '../certificates/issue.ts';
 
 export interface KubeconfigParts {
   server: string;
@@ -57,6 +58,13 @@ function userOf(credential: ApiCredential): Record<string, string> {
     'client-certificate-data': base64(credential.cert),
     'client-key-data': base64(credential.key),
   };
+}
+
+/** The client certificate and key that are embedded in a kubeconfig. */
+export function credentialIn(text: string): KeyPair {
+  const { users } = parse(text) as { users: { user: Record<string, string> }[] };
+  const embedded = (field: string) => Buffer.from(users[0]?.user[field] ?? '', 'base64').toString();
+  return { cert: embedded('client-certificate-data'), key: embedded('client-key-data') };
 }
 
 export function base64(text: string): string {

@@ -4,7 +4,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions, FaultTexts } from '../fault.ts';
-import { isEtcdHealthy } from '../shared/etcd-members.ts';
+import { hasExited, isEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { on, repairing } from '../shared/node-health.ts';
@@ -45,10 +45,13 @@ function dataFault({ spoil, ...texts }: DataFault): Fault {
 
     async break(lab, node, { progress, signal }) {
       if (!(await isEtcdHealthy(lab, node))) await requireNoOtherFault(lab, node);
+      const since = Date.now();
       await during(progress, `${node}: etcd stopped, data damaged, etcd restarted`, () =>
-        whileStopped(lab, [node], etcdManifest(texts.name, signal), () => on(lab, node, 'sh', '-c', spoil)),
+        whileStopped(lab, [node], etcdManifest(lab, texts.name, signal), () =>
+          on(lab, node, 'sh', '-c', spoil),
+        ),
       );
-      await untilCannotStart(lab, node, { progress, signal });
+      await untilCannotStart(lab, node, { progress, signal }, since);
     },
 
     healByForce: repairing(async (lab, node, { progress, signal }) => {
@@ -72,14 +75,17 @@ export async function untilCannotStart(
   lab: Lab,
   node: string,
   { progress, signal }: FaultOptions,
+  sinceMs = 0,
 ): Promise<void> {
   const text = `${node}: etcd cannot start`;
   const options = { withinMs: 5 * 60_000, signal, usually: '20 s' };
-  await showWaiting(progress, text, () => hasFailedToStart(lab, node), options);
+  await showWaiting(progress, text, () => hasFailedToStart(lab, node, sinceMs), options);
 }
 
 /** True when the etcd container has failed more than once. */
-async function hasFailedToStart(lab: Lab, node: string): Promise<true | string> {
+async function hasFailedToStart(lab: Lab, node: string, sinceMs = 0): Promise<true | string> {
+  // With kubeadm, the kubelet cannot update the mirror pod without the node's member.
+  if (lab.platform === 'kubeadm') return (await hasExited(lab, node, sinceMs)) || 'etcd has not exited';
   const path = `/api/v1/namespaces/openshift-etcd/pods?labelSelector=app%3Detcd&fieldSelector=spec.nodeName%3D${node}`;
   const statuses = (await listOf<PodObject>(lab.api, path)).flatMap(
     ({ status }) => status?.containerStatuses ?? [],

@@ -4,6 +4,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
+import { setQuota } from '../kubeadm/etcd.ts';
 import { etcdContainer } from '../shared/etcd-members.ts';
 import { crictl, on, repairing } from '../shared/node-health.ts';
 
@@ -68,12 +69,14 @@ function fullFault({ fill, ...texts }: QuotaFault): Fault {
 }
 
 export async function lowerQuota(lab: Lab, node: string, bytes: number, signal?: AbortSignal): Promise<void> {
+  if (lab.platform === 'kubeadm') return setQuota(lab, node, bytes, signal);
   if (await hasSmallQuota(lab, node)) return;
   await on(lab, node, 'sed', '-i', `1a ${QUOTA_LINE}${bytes}`, START);
   await restartEtcd(lab, node, signal);
 }
 
 export async function restoreQuota(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
+  if (lab.platform === 'kubeadm') return setQuota(lab, node, undefined, signal);
   if (!(await hasSmallQuota(lab, node))) return;
   await on(lab, node, 'sed', '-i', `/^${QUOTA_LINE}/d`, START);
   await restartEtcd(lab, node, signal);

@@ -1,7 +1,7 @@
-import { etcdCredential } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
+import { etcdCredentialOf } from '../../kubeadm/paths.ts';
 import type { Fault } from '../fault.ts';
 import { membersWithout, peerUrlOf, survivorOf } from '../shared/etcd-members.ts';
 import { on } from '../shared/node-health.ts';
@@ -68,7 +68,7 @@ async function raise(lab: Lab, node: string): Promise<void> {
   const [, memberID] = /"MemberID" : (\d+)/.exec(status) ?? [];
   if (memberID === undefined) throw new Error(`${node}: no member ID in the endpoint status: ${status}`);
   const body = JSON.stringify({ action: 'ACTIVATE', memberID, alarm: 'NOSPACE' });
-  const { ca, cert, key } = etcdCredential(node);
+  const { ca, cert, key } = etcdCredentialOf(lab.platform, node);
   const tls = ['--cacert', ca, '--cert', cert, '--key', key];
   const post = async (port: number) => {
     const url = `https://localhost:${port}/v3/maintenance/alarm`;

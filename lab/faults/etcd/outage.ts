@@ -2,6 +2,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting, succeeds } from '../../host/wait.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
+import { endBackOff } from '../kubeadm/control-plane.ts';
 import {
   backUpData,
   deleteDataBackup,
@@ -9,13 +10,13 @@ import {
   restoreData,
   stillDamaged,
 } from '../shared/data-backup.ts';
-import { isEtcdHealthy, untilAllEtcdHealthy } from '../shared/etcd-members.ts';
+import { hasExited, isEtcdHealthy, untilAllEtcdHealthy } from '../shared/etcd-members.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
-import { crictl, on, untilHealthy } from '../shared/node-health.ts';
+import { on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 
 /** Both faults take the API down, so they query the masters directly and must not restart the kubelets. */
-export const etcdQuorumLost: Fault = outage({
+export const QUORUM_LOST: Outage = {
   name: 'etcd-quorum-lost',
   sentence: "Two etcd members lost their data; only the node's member remains, without quorum.",
   symptom:
@@ -27,18 +28,21 @@ export const etcdQuorumLost: Fault = outage({
     const status = await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']);
     return status.includes('no leader') || 'the surviving member still has a leader';
   },
-});
+};
+
+export const etcdQuorumLost: Fault = outage(QUORUM_LOST);
 
 export const etcdAllCorrupt: Fault = outage({
   name: 'etcd-all-corrupt',
-  sentence: 'The etcd databases of all three masters are unreadable, as after a power failure.',
+  onAllMasters: true,
+  sentence: 'The etcd databases of all masters are unreadable, as after a power failure.',
   symptom: 'etcd on every master exits on startup because it cannot open its database; the API is down.',
   victims: ({ masters }) => masters,
   spoil: OVERWRITE_DATABASE,
   shows: () => Promise.resolve(true),
 });
 
-interface Outage extends FaultTexts {
+interface Outage extends FaultTexts, Pick<Fault, 'onAllMasters'> {
   /** The masters whose data is damaged. */
   victims: (lab: Lab, node: string) => readonly string[];
   /** Shell command that runs on each victim while its etcd is stopped. */
@@ -47,7 +51,7 @@ interface Outage extends FaultTexts {
   shows: (lab: Lab, node: string) => Promise<true | string>;
 }
 
-function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
+export function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
   const { name } = texts;
   return {
     ...texts,
@@ -59,7 +63,7 @@ function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
       await stillDamaged(lab, name, damaged);
       for (const master of damaged) await requireValidData(lab, name, master);
       await during(progress, `${damaged.join(', ')}: etcd data damaged`, async () => {
-        await whileStopped(lab, damaged, etcdManifest(name, signal), async (master) => {
+        await whileStopped(lab, damaged, etcdManifest(lab, name, signal), async (master) => {
           await backUpData(lab, name, master);
           await on(lab, master, 'sh', '-c', spoil);
         });
@@ -79,8 +83,11 @@ function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
       const since = new Date();
       const damaged = await stillDamaged(lab, name, victims(lab, node));
       await during(progress, `${damaged.join(', ')}: data restored`, () =>
-        whileStopped(lab, damaged, etcdManifest(name, signal), (master) => restoreData(lab, name, master)),
+        whileStopped(lab, damaged, etcdManifest(lab, name, signal), (master) =>
+          restoreData(lab, name, master),
+        ),
       );
+      await endBackOff(lab);
       await during(progress, 'etcd healthy', () => untilAllEtcdHealthy(lab, signal), { usually: '20 s' });
       for (const master of lab.masters) await untilHealthy(lab, master, since, { progress, signal });
       for (const master of damaged) deleteDataBackup(lab, name, master);
@@ -93,16 +100,5 @@ async function requireValidData(lab: Lab, fault: string, master: string): Promis
   if (hasDataBackup(lab, fault, master) || (await isEtcdHealthy(lab, master))) return;
   throw new Error(
     `${master}: the etcd member is already unhealthy. Remove that fault first with cpr lab heal.`,
-  );
-}
-
-/** True if the newest etcd container was created after `sinceMs` and has exited. The next restart can take minutes. */
-async function hasExited(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
-  const list = JSON.parse(await crictl(lab, master, 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
-    containers: { createdAt: string; state: string }[];
-  };
-  const [newest] = list.containers.toSorted((a, b) => Number(b.createdAt) - Number(a.createdAt));
-  return (
-    newest !== undefined && newest.state === 'CONTAINER_EXITED' && Number(newest.createdAt) / 1e6 > sinceMs
   );
 }

@@ -2,7 +2,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { isEtcdHealthy, parseMembers, peerUrlOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
+import { isAlone, isEtcdHealthy, peerUrlOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
@@ -25,7 +25,7 @@ export const etcdSplit: Fault = {
     if (await isAlone(lab, node)) return;
     await during(progress, `${node}: snapshot restored on this node only`, async () => {
       await lab.etcdctl(node, ['snapshot', 'save', SNAPSHOT]);
-      await whileStopped(lab, [node], etcdManifest(NAME, signal), () =>
+      await whileStopped(lab, [node], etcdManifest(lab, NAME, signal), () =>
         on(lab, node, 'sh', '-ec', restore(lab, node)),
       );
     });
@@ -44,11 +44,6 @@ export const etcdSplit: Fault = {
     for (const master of lab.masters) await untilHealthy(lab, master, since, { progress, signal });
   },
 };
-
-async function isAlone(lab: Lab, node: string): Promise<boolean> {
-  const members = await lab.etcdctl(node, ['member', 'list']).then(parseMembers, () => []);
-  return members.length === 1;
-}
 
 /** Deletes the snapshot afterwards, because it contains every Secret. */
 function restore(lab: Lab, node: string): string {

@@ -1,5 +1,6 @@
 import type { Container, Lab } from '../../handle.ts';
 import { succeeds, waitUntil } from '../../host/wait.ts';
+import { crictl } from './node-health.ts';
 
 export interface EtcdMember {
   /** Hexadecimal, as for etcdctl. */
@@ -29,6 +30,18 @@ export function parseMembers(list: string): EtcdMember[] {
     });
 }
 
+/** Removes the node's member, if it has one. Retries, because etcd rejects changes just after an election. */
+export async function removeMember(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
+  const remove = async () => {
+    for (const { id, name, peerUrl } of await membersWithout(lab, node)) {
+      if (name === node || peerUrl === peerUrlOf(lab.address(node)))
+        await lab.etcdctl(survivorOf(lab, node), ['member', 'remove', id]);
+    }
+    return true as const;
+  };
+  await waitUntil(`${node}: member removed`, remove, { withinMs: 60_000, signal });
+}
+
 export function survivorOf(lab: Lab, node: string): string {
   const survivor = lab.masters.find((master) => master !== node);
   if (survivor === undefined) throw new Error(`There is no master except ${node}.`);
@@ -52,4 +65,21 @@ export async function isEtcdHealthy(lab: Lab, node: string): Promise<boolean> {
 /** The node's etcd container, if it is running. */
 export async function etcdContainer(lab: Lab, node: string): Promise<Container | undefined> {
   return (await lab.containers(node)).find(({ name, pod }) => name === 'etcd' && pod.startsWith('etcd-'));
+}
+
+/** True if the newest etcd container was created after `sinceMs` and has exited. The next restart can take minutes. */
+export async function hasExited(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
+  const list = JSON.parse(await crictl(lab, master, 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
+    containers: { createdAt: string; state: string }[];
+  };
+  const [newest] = list.containers.toSorted((a, b) => Number(b.createdAt) - Number(a.createdAt));
+  return (
+    newest !== undefined && newest.state === 'CONTAINER_EXITED' && Number(newest.createdAt) / 1e6 > sinceMs
+  );
+}
+
+/** True if the node's member lists only itself. */
+export async function isAlone(lab: Lab, node: string): Promise<boolean> {
+  const members = await lab.etcdctl(node, ['member', 'list']).then(parseMembers, () => []);
+  return members.length === 1;
 }

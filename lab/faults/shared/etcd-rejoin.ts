@@ -1,6 +1,7 @@
 import { sleep } from '../../../lib/wait.ts';
 import type { Lab } from '../../handle.ts';
-import { membersWithout, peerUrlOf, survivorOf, untilEtcdHealthy } from './etcd-members.ts';
+import { rejoinWithKubeadm } from '../kubeadm/etcd.ts';
+import { membersWithout, peerUrlOf, removeMember, survivorOf, untilEtcdHealthy } from './etcd-members.ts';
 import { etcdManifest, whileStopped } from './manifest.ts';
 import { on } from './node-health.ts';
 
@@ -9,7 +10,8 @@ import { on } from './node-health.ts';
  * takes seven seconds. The operator may remove and add the member first.
  */
 export async function rejoin(lab: Lab, node: string, fault: string, signal?: AbortSignal): Promise<void> {
-  await whileStopped(lab, [node], etcdManifest(fault, signal), async () => {
+  if (lab.platform === 'kubeadm') return rejoinWithKubeadm(lab, node, signal);
+  await whileStopped(lab, [node], etcdManifest(lab, fault, signal), async () => {
     await on(lab, node, 'sh', '-c', 'rm -rf /var/lib/etcd/*');
     await replaceMember(lab, node, signal);
   });
@@ -19,10 +21,7 @@ export async function rejoin(lab: Lab, node: string, fault: string, signal?: Abo
 async function replaceMember(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   const peerUrl = peerUrlOf(lab.address(node));
   const survivor = survivorOf(lab, node);
-  const mine = (await membersWithout(lab, node)).filter(
-    (member) => member.name === node || member.peerUrl === peerUrl,
-  );
-  for (const { id } of mine) await lab.etcdctl(survivor, ['member', 'remove', id]);
+  await removeMember(lab, node, signal);
   // etcd rejects a membership change until the previous change is committed.
   for (let attempt = 0; ; attempt++) {
     const isMember = (await membersWithout(lab, node)).some((member) => member.peerUrl === peerUrl);

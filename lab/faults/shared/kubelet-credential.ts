@@ -3,6 +3,7 @@ import { CSRS, listCsrs } from '../../cluster/api/signing-requests.ts';
 import { KUBELET_KUBECONFIG, KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
+import { KUBELET_CONF } from '../../kubeadm/paths.ts';
 import type { FaultOptions } from '../fault.ts';
 import { startKubelet, stopKubelet } from './kubelet-unit.ts';
 import { readText, writeSecret } from './node-files.ts';
@@ -27,7 +28,11 @@ export async function saveCredential(lab: Lab, node: string): Promise<void> {
 export async function isOwnIdentity(lab: Lab, node: string): Promise<boolean> {
   const { code } = await lab.sh(node, ['test', '-L', CURRENT_PEM]);
   const pem = await readText(lab, node, CURRENT_PEM);
-  const kubeconfig = await readText(lab, node, KUBELET_KUBECONFIG);
+  const kubeconfig = await readText(
+    lab,
+    node,
+    lab.platform === 'kubeadm' ? KUBELET_CONF : KUBELET_KUBECONFIG,
+  );
   if (!kubeconfig?.includes(CURRENT_PEM)) return false;
   return code === 0 && pem !== undefined && isCertificateOf(pem, node, lab.pki.read('csr-signer.crt'));
 }

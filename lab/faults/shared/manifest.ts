@@ -1,6 +1,7 @@
 import { MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
+import { crashContainers } from '../kubeadm/control-plane.ts';
 import { restartKubelet } from './kubelet-unit.ts';
 import { crictl, on } from './node-health.ts';
 import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
@@ -38,8 +39,8 @@ export async function restoreManifest(lab: Lab, node: string, { fault }: Manifes
   deleteSavedFiles(lab, fault, node);
 }
 
-export function etcdManifest(fault: string, signal?: AbortSignal): ManifestFault {
-  return { fault, file: 'etcd-pod.yaml', container: 'etcd', signal };
+export function etcdManifest({ platform }: Lab, fault: string, signal?: AbortSignal): ManifestFault {
+  return { fault, file: platform === 'kubeadm' ? 'etcd.yaml' : 'etcd-pod.yaml', container: 'etcd', signal };
 }
 
 /** Stops the pod on all the nodes at the same time. Otherwise the remaining etcd members would keep writing. */
@@ -49,6 +50,7 @@ export async function whileStopped(
   manifest: ManifestFault,
   work: (node: string) => Promise<unknown>,
 ): Promise<void> {
+  if (lab.platform === 'kubeadm') return crashContainers(lab, nodes, [manifest.container], work);
   await Promise.all(nodes.map((node) => removeManifest(lab, node, manifest)));
   await Promise.all(nodes.map(work));
   await Promise.all(nodes.map((node) => restoreManifest(lab, node, manifest)));

@@ -21,10 +21,10 @@ export async function readText(lab: Lab, node: string, path: string): Promise<st
   return code === 0 ? stdout : undefined;
 }
 
-/** The kubelet's journal after `since`, across restarts. */
-export async function kubeletJournal(lab: Lab, node: string, since: Date): Promise<string> {
-  const seconds = Math.floor(since.getTime() / 1000);
-  const { stdout } = await lab.sh(node, ['journalctl', '-u', 'kubelet', `--since=@${seconds}`, '-o', 'cat']);
+/** The kubelet's journal after `since`, or since the node's last boot, across restarts. */
+export async function kubeletJournal(lab: Lab, node: string, since: Date | 'boot'): Promise<string> {
+  const from = since === 'boot' ? '--boot' : `--since=@${Math.floor(since.getTime() / 1000)}`;
+  const { stdout } = await lab.sh(node, ['journalctl', '-u', 'kubelet', from, '-o', 'cat']);
   return stdout;
 }
 
@@ -32,7 +32,7 @@ export async function journalShows(
   lab: Lab,
   node: string,
   message: RegExp,
-  since: Date,
+  since: Date | 'boot',
 ): Promise<true | string> {
   return message.test(await kubeletJournal(lab, node, since)) || `no match for ${message} in the journal yet`;
 }

@@ -59,6 +59,11 @@ export async function renewsItsLease(lab: Lab, node: string, since: Date): Promi
   return new Date(renewTime) >= since || 'the lease has not been renewed';
 }
 
+export async function isApiServerReady(lab: Lab, node: string): Promise<true> {
+  await on(lab, node, 'curl', '-fsSk', '--noproxy', '*', '-m', '5', 'https://localhost:6443/readyz');
+  return true;
+}
+
 export async function leaseOf(lab: Lab, namespace: string, name: string): Promise<Lease['spec']> {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`;
   return (await lab.api.get<Lease>(path)).spec;

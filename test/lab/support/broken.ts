@@ -30,7 +30,8 @@ export async function whileBroken<T>(
     return result;
   } finally {
     // After a failure, even a healthy kubelet may still have temporary credentials.
-    if (!isDone || (await checkMaster(lab, node)) !== true) await known.healByForce(lab, node, options);
+    if (!isDone || (await checkMaster(lab, node).catch(String)) !== true)
+      await known.healByForce(lab, node, options);
   }
 }
 

@@ -1,0 +1,183 @@
+import { X509Certificate } from 'node:crypto';
+import { formatDuration } from '../../../domain/text.ts';
+import { CONTROL_PLANE } from '../../base/images.ts';
+import type { Lab } from '../../handle.ts';
+import { during } from '../../host/progress.ts';
+import { showWaiting, succeeds, waitUntil } from '../../host/wait.ts';
+import { signingConfig } from '../../kubeadm/config.ts';
+import { PKI } from '../../kubeadm/paths.ts';
+import { kubeadm } from '../../kubeadm/run.ts';
+import { waitForSsh } from '../../node/ssh.ts';
+import type { Fault, FaultOptions } from '../fault.ts';
+import { isOwnIdentity } from '../shared/kubelet-credential.ts';
+import { restartKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
+import { journalShows } from '../shared/node-files.ts';
+import { leaseOf, on, renewsItsLease } from '../shared/node-health.ts';
+import { powerOff, switchOn } from '../shared/power.ts';
+import { restartContainers, STATIC_PODS, untilAllHealthy } from './control-plane.ts';
+import {
+  EXPIRED_IN_JOURNAL,
+  issueKubeletCertificate,
+  PAST_SECONDS,
+  YEAR_SECONDS,
+} from './kubelet-certificate.ts';
+
+const EXPIRING_SECONDS = 20 * 24 * 3600;
+/** Validity periods to try. The control plane must restart within the period, which takes longer on a busy machine. */
+const SHORT_SECONDS = [30, 60, 180];
+
+const heal = 'Renew the certificates with kubeadm on every master, and restart the control plane.';
+
+export const certificatesExpired: Fault = {
+  name: 'certificates-expired',
+  onAllMasters: true,
+  sentence:
+    "All of kubeadm's certificates and kubeconfigs expired while the cluster was running; the CAs are valid.",
+  symptom:
+    'kubectl reports an expired certificate; the containers keep running and /readyz reports ok, but the controller ' +
+    'manager and the scheduler lose their leases.',
+  heal,
+
+  async break(lab, _node, options) {
+    const { progress, signal } = options;
+    if ((await allExpired(lab)) === true) return;
+    await restartWithShortValidity(lab, options);
+    const wait = { withinMs: 4 * 60_000, signal, usually: '20 s' };
+    await showWaiting(progress, 'certificates expired', () => allExpired(lab), wait);
+  },
+
+  healByForce: renewAll,
+};
+
+export const certificatesExpiring: Fault = {
+  name: 'certificates-expiring',
+  onAllMasters: true,
+  sentence: "All of kubeadm's certificates and kubeconfigs expire in 20 days.",
+  symptom: 'None yet; kubeadm certs check-expiration shows a residual time of 19 days.',
+  heal,
+
+  async break(lab, _node, options) {
+    await untilWorking(lab, await renewAndRestart(lab, EXPIRING_SECONDS, CONTROL_PLANE, options), options);
+  },
+
+  healByForce: renewAll,
+};
+
+export const certificatesExpiredAfterShutdown: Fault = {
+  name: 'certificates-expired-after-shutdown',
+  onAllMasters: true,
+  sentence:
+    "The cluster was off while all of kubeadm's certificates and the kubelets' client certificates expired.",
+  symptom:
+    'No container runs, and port 6443 refuses connections; every kubelet exits on startup because its client ' +
+    'certificate is expired and it has no bootstrap kubeconfig.',
+  heal: 'Renew the certificates with kubeadm, issue new kubelet certificates, and restart the kubelets.',
+
+  async break(lab, _node, { progress, signal }) {
+    const nodes = [...lab.masters, ...lab.workers];
+    await during(progress, 'certificates replaced with expired ones', () =>
+      Promise.all(
+        nodes.map(async (node) => {
+          await stopKubelet(lab, node);
+          await issueKubeletCertificate(lab, node, PAST_SECONDS, signal);
+          if (lab.masters.includes(node)) await renew(lab, node, PAST_SECONDS, signal);
+        }),
+      ),
+    );
+    await during(progress, 'all nodes powered off and on', async () => {
+      await powerOff(lab, nodes);
+      for (const node of nodes) await switchOn(lab, node);
+      for (const node of nodes) await waitForSsh(lab.settings, node, signal);
+    });
+    const probe = async () => {
+      for (const node of nodes) {
+        const logged = await journalShows(lab, node, EXPIRED_IN_JOURNAL, 'boot');
+        if (logged !== true) return `${node}: ${logged}`;
+        if ((await lab.containers(node)).length > 0) return `${node} runs containers`;
+      }
+      return allExpired(lab);
+    };
+    await showWaiting(progress, 'no kubelet can start', probe, {
+      withinMs: 2 * 60_000,
+      signal,
+      usually: '5 s',
+    });
+  },
+
+  healByForce: renewAll,
+};
+
+/** The components must have loaded the certificates and be running when they expire. */
+async function restartWithShortValidity(lab: Lab, options: FaultOptions): Promise<void> {
+  const { progress, signal } = options;
+  for (const seconds of SHORT_SECONDS) {
+    const expiry = Date.now() + seconds * 1000;
+    const since = await renewAndRestart(lab, seconds, CONTROL_PLANE, options);
+    // Each kubelet uses its own API server, so the leases show that both are running.
+    const probe = async () => {
+      const leases = await Promise.all(lab.masters.map((master) => renewsItsLease(lab, master, since)));
+      return leases.find((renewed) => renewed !== true) ?? true;
+    };
+    const wait = { withinMs: Math.max(expiry - Date.now(), 0), signal };
+    if (await succeeds(waitUntil('control plane running', probe, wait))) return;
+    signal?.throwIfAborted();
+    progress.say(`The control plane did not restart within ${seconds} s.`);
+  }
+  throw new Error('The control plane did not restart before its certificates expired.');
+}
+
+async function allExpired(lab: Lab): Promise<true | string> {
+  for (const master of lab.masters) {
+    const { validTo } = new X509Certificate(await on(lab, master, 'cat', `${PKI}/apiserver.crt`));
+    // Certificates have whole seconds, and are valid through the last one.
+    if (Date.parse(validTo) + 1000 > Date.now()) return `${master}: valid until ${validTo}`;
+  }
+  return !(await succeeds(lab.api.get('/readyz'))) || 'the API still responds';
+}
+
+async function renewAll(lab: Lab, _node: string, options: FaultOptions): Promise<void> {
+  for (const node of [...lab.masters, ...lab.workers]) {
+    if (await isOwnIdentity(lab, node)) continue;
+    await issueKubeletCertificate(lab, node, YEAR_SECONDS, options.signal);
+    if (lab.workers.includes(node)) await restartKubelet(lab, node);
+  }
+  await untilWorking(lab, await renewAndRestart(lab, YEAR_SECONDS, STATIC_PODS, options), options);
+}
+
+/** Resolves to a time at which none of the old containers was running. */
+async function renewAndRestart(
+  lab: Lab,
+  seconds: number,
+  containers: readonly string[],
+  { progress, signal }: FaultOptions,
+): Promise<Date> {
+  await during(progress, `certificates issued for ${formatDuration(seconds * 1000)}`, async () => {
+    await Promise.all(lab.masters.map((master) => renew(lab, master, seconds, signal)));
+    await Promise.all(lab.masters.map((master) => restartContainers(lab, master, containers)));
+  });
+  return new Date();
+}
+
+async function renew(
+  lab: Lab,
+  master: string,
+  seconds: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const config = signingConfig(lab.kubernetesVersion, seconds);
+  await kubeadm(lab.settings, master, ['certs', 'renew', 'all'], { config, signal });
+}
+
+/** Nodes and pods look healthy even if the controllers cannot authenticate, so also check their leases. */
+async function untilWorking(lab: Lab, since: Date, options: FaultOptions): Promise<void> {
+  await untilAllHealthy(lab, since, options);
+  const probe = async () => {
+    for (const name of ['kube-controller-manager', 'kube-scheduler']) {
+      const { renewTime = '' } = await leaseOf(lab, 'kube-system', name);
+      if (!(new Date(renewTime) >= since)) return `${name} has not renewed its lease`;
+    }
+    return true as const;
+  };
+  const wait = { withinMs: 3 * 60_000, signal: options.signal, usually: '15 s' };
+  await showWaiting(options.progress, 'controller manager and scheduler lead', probe, wait);
+}

@@ -1,0 +1,63 @@
+import { etcdDataCorrupt, etcdDataLost, OVERWRITE_DATABASE } from '../etcd/data.ts';
+import { etcdFull, etcdFullOfObjects } from '../etcd/full.ts';
+import { etcdMemberStopped } from '../etcd/member-stopped.ts';
+import { etcdLearnerLeft, etcdNoSpace } from '../etcd/obstacles.ts';
+import { etcdAllCorrupt, outage, QUORUM_LOST } from '../etcd/outage.ts';
+import type { Fault } from '../fault.ts';
+import { kubeletStopped } from '../kubelet/stopped.ts';
+import { kubeletHung, runtimeHung } from '../node/hung.ts';
+import { nodeFrozen, nodeOff, sshClosed } from '../node/unreachable.ts';
+import {
+  certificatesExpired,
+  certificatesExpiredAfterShutdown,
+  certificatesExpiring,
+} from './certificates.ts';
+import { endBackOff, untilAllHealthy } from './control-plane.ts';
+import { kubeletCertificateExpired, kubeletCertificateMissing } from './kubelet-certificate.ts';
+import { etcdSplit } from './split.ts';
+
+/** With kubeadm, an API server uses only its own member, and a master's kubelet only its own API server. */
+const MEMBER_DOWN =
+  "the node's API server is not ready, and the Node becomes Unknown after 45 s while its mirror pods stay Running; " +
+  'two of three members are healthy, and the API is available.';
+
+/** The faults of a kubeadm lab of any size. */
+export const kubeadmFaults: readonly Fault[] = [
+  certificatesExpired,
+  certificatesExpiring,
+  certificatesExpiredAfterShutdown,
+  kubeletCertificateMissing,
+  kubeletCertificateExpired,
+  kubeletStopped,
+  kubeletHung,
+  runtimeHung,
+  ...[etcdNoSpace, etcdFull, etcdFullOfObjects].map(withControllers),
+  etcdAllCorrupt,
+  sshClosed,
+  nodeOff,
+  nodeFrozen,
+];
+
+/** The faults of a kubeadm lab that need a second and third member. */
+export const kubeadmQuorumFaults: readonly Fault[] = [
+  { ...etcdMemberStopped, symptom: `etcdctl endpoint health fails for the node; ${MEMBER_DOWN}` },
+  { ...etcdDataLost, symptom: `etcd on the node exits on startup; ${MEMBER_DOWN}` },
+  { ...etcdDataCorrupt, symptom: `etcd on the node cannot open its database; ${MEMBER_DOWN}` },
+  { ...etcdLearnerLeft, symptom: 'etcdctl member list shows a fourth, unstarted member.' },
+  etcdSplit,
+  // Empty members would start: one as a new cluster, the other as a voter that restores the quorum.
+  outage({ ...QUORUM_LOST, spoil: OVERWRITE_DATABASE }),
+];
+
+/** While etcd rejects writes, the controller manager and the scheduler lose their leases and exit. */
+function withControllers(fault: Fault): Fault {
+  return {
+    ...fault,
+    async healByForce(lab, node, options) {
+      const since = new Date();
+      await fault.healByForce(lab, node, options);
+      await endBackOff(lab);
+      await untilAllHealthy(lab, since, options);
+    },
+  };
+}
