@@ -12,7 +12,7 @@ import { journalShows } from '../shared/node-files.ts';
 import { on, repairing, showNodeNotReady } from '../shared/node-health.ts';
 
 export const YEAR_SECONDS = 365 * 24 * 3600;
-/** kubeadm accepts a negative validity period, and backdates the start of a certificate by five minutes. */
+/** kubeadm accepts a negative validity period, and a certificate starts with its CA, which is backdated. */
 export const PAST_SECONDS = -60;
 export const EXPIRED_IN_JOURNAL = /existing bootstrap client certificate.* is expired/;
 
@@ -88,7 +88,13 @@ export async function issueKubeletCertificate(
   signal?: AbortSignal,
 ): Promise<void> {
   const signer = lab.masters.includes(node) ? node : INIT_NODE;
-  const args = ['kubeconfig', 'user', '--org=system:nodes', `--client-name=system:node:${node}`];
+  const args = [
+    'kubeconfig',
+    'user',
+    '--org=system:nodes',
+    `--client-name=system:node:${node}`,
+    `--validity-period=${seconds}s`,
+  ];
   const config = signingConfig(lab.kubernetesVersion, seconds);
   const { cert, key } = credentialIn(await kubeadm(lab.settings, signer, args, { config, signal }));
   await putCertificate(lab, node, `${cert}${key}`);
