@@ -1,5 +1,6 @@
 import { valueOf } from '../domain/cluster/reading.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
+import { platformOf } from '../domain/platform/index.ts';
 import type { GatheredObservation } from './gathered-observation.ts';
 
 /** Information that a diagnosis needs but the must-gather lacks. Listed most useful first. */
@@ -11,7 +12,11 @@ export interface Gap {
 }
 
 export function gapsIn({ observation, etcd }: GatheredObservation, findings: Finding[]): Gap[] {
-  const { masters, platform } = observation;
+  const { masters, platform, installation } = observation;
+  if (installation?.mismatch) return [];
+  const { hasOperators, layout } = platformOf(observation);
+  const first = masters[0]?.name ?? '<master>';
+  const login = layout.sshUser === undefined ? '' : `${layout.sshUser}@`;
   const members = [...masters.map(({ member }) => member), ...(etcd?.masters ?? []).map(({ view }) => view)];
   const unexplained = findings.flatMap(({ node, cause, severity }) =>
     cause || severity === 'info' ? [] : node,
@@ -31,17 +36,24 @@ export function gapsIn({ observation, etcd }: GatheredObservation, findings: Fin
     },
     (masters.length === 0 || masters.some(({ node }) => !node.known)) && {
       what: 'whether the masters are Ready',
-      ask: 'oc adm inspect nodes',
+      ask: hasOperators ? 'oc adm inspect nodes' : 'kubectl get nodes -o wide',
     },
-    !members.some((view) => view?.members.known) && {
-      what: 'the status of the etcd members',
-      ask: `oc rsh -n openshift-etcd etcd-${masters[0]?.name ?? '<master>'} etcdctl endpoint status --cluster -w table`,
-    },
+    !installation?.externalEtcd &&
+      !members.some((view) => view?.members.known) && {
+        what: 'the status of the etcd members',
+        ask: hasOperators
+          ? `oc rsh -n ${layout.etcdNamespace} etcd-${first} etcdctl endpoint status --cluster -w table`
+          : `ssh ${first} sudo crictl ps -a --name etcd`,
+      },
     ...notReporting.map(({ name }) => ({
       what: `why the kubelet on ${name} is not reporting`,
-      ask: `ssh core@${name} sudo journalctl -u kubelet --since -1h`,
+      ask: `ssh ${login}${name} sudo journalctl -u kubelet --since -1h`,
     })),
-    isAboutEtcd && { what: 'the performance of the etcd disks', ask: 'oc adm must-gather -- gather_metrics' },
+    isAboutEtcd &&
+      hasOperators && {
+        what: 'the performance of the etcd disks',
+        ask: 'oc adm must-gather -- gather_metrics',
+      },
   ];
   return gaps.filter((gap) => gap !== false);
 }

@@ -1,12 +1,15 @@
 import { basename } from 'node:path';
 import { readManifests } from '../activities/access/manifests.ts';
 import { ownNamesOf } from '../activities/access/own-names.ts';
+import { platformOf } from '../domain/platform/index.ts';
+import type { Platform, PlatformName } from '../domain/platform/platform.ts';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
 import { buildCaBundle } from './cluster/ca-bundle.ts';
 import { chooseAddresses, type ClusterInfo, inspectCluster } from './cluster/inspect.ts';
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
+import { identifyPlatform } from './cluster/platform.ts';
 import { credentialStep } from './files/credential-step.ts';
 import { type ClusterPaths, clusterPaths } from './files/paths.ts';
 import type { SshSettings } from './files/ssh-config.ts';
@@ -24,23 +27,30 @@ export interface SetupRequest extends SshSettings {
 
 export interface SetupPlan extends SshPlan {
   server: string;
+  platform: Platform;
   seen: ClusterInfo;
+  /** The SSH user, if it is only the inventory's default and the platform's nodes need not have it. */
+  assumedUser?: string;
   masters: Record<string, string>;
   /** `none` if no approval mode is configured yet. */
   approvals: string;
 }
 
+const defaultUser = 'core';
+
 /** Read-only. The steps are ordered so that an interrupted setup can be resumed. */
 export async function planSetup({ api, endpoint }: Admin, request: SetupRequest): Promise<SetupPlan> {
   const { cluster, inventory } = request;
   const paths = clusterPaths(inventory, cluster);
+  const platformName = await identifyPlatform(api);
+  const platform = platformOf({ platformName });
   const seen = await inspectCluster(api);
   const identity = { uid: seen.uid, endpoint, masters: seen.masters };
   const written = await findEntry(inventory, cluster, identity);
   const masters = chooseAddresses(seen.masters, written?.masters);
   const pods = written?.nodeAccess === 'pod';
   const names = ownNamesOf(Object.keys(masters), seen.healthChecks);
-  const manifests = [...readManifests(names, { pods }).values()].flat();
+  const manifests = [...readManifests(names, { pods, platformName }).values()].flat();
   const objects = stepsForObjects(api, await compareObjects(api, cluster, manifests));
   const credential = await credentialStep(api, paths.kubeconfig, {
     cluster,
@@ -52,7 +62,10 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const ssh = isOwnSsh
     ? await sshSteps(paths, masters, { ...request, workers: seen.workers })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
+  const isUserAssumed =
+    !pods && !written && request.user === undefined && platform.layout.sshUser === undefined;
   const entry: Entry = {
+    ...platformIn(platformName, written),
     api: apiIn(paths, written, cluster),
     ssh: {
       ...(isOwnSsh &&
@@ -64,7 +77,9 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   return {
     ...ssh,
     server: endpoint.server,
+    platform,
     seen,
+    ...(isUserAssumed && { assumedUser: defaultUser }),
     masters,
     steps: [...objects, credential, ...ssh.steps, await inventoryStep(inventory, cluster, entry)],
     approvals: written?.policy.approvals ?? 'none',
@@ -77,8 +92,13 @@ function keepsSsh(written: RealCluster | undefined, own: string, { identity, jum
   return config !== undefined && config !== own && identity === undefined && jump === undefined;
 }
 
+/** An entry without the key means OpenShift, and stays readable by earlier releases. */
+function platformIn(platform: PlatformName, written: RealCluster | undefined): Pick<Entry, 'platform'> {
+  return platform === platformOf(written ?? {}).name ? {} : { platform };
+}
+
 function userIn({ user }: SetupRequest, written: RealCluster | undefined): { user?: string } {
-  const before = written?.ssh.user ?? 'core';
+  const before = written?.ssh.user ?? defaultUser;
   return user === undefined || user === before ? {} : { user };
 }
 

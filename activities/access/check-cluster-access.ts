@@ -1,9 +1,11 @@
-import { type Check, good, warning } from '../../domain/check.ts';
-import { shortListOf } from '../../domain/text.ts';
+import { type Check, good, warning, wrong } from '../../domain/check.ts';
+import { describeMismatch, fixForMismatch, type Installation } from '../../domain/platform/installation.ts';
+import { sentenceCase, shortListOf } from '../../domain/text.ts';
 import { parseWorkers } from '../cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
 import { listNodes } from '../connections/objects/reads.ts';
+import { askForInstallation } from '../platform/read-installation.ts';
 import { checkApi } from './api.ts';
 import { type AccessCheckOptions, checkMaster } from './masters.ts';
 import { checkSnapshotStorage } from './snapshot-storage.ts';
@@ -13,18 +15,49 @@ export async function checkClusterAccess(
   access: ClusterAccess,
   options: AccessCheckOptions = {},
 ): Promise<Check[]> {
-  const [masters, workers, api] = await Promise.all([
+  const [{ installation = {} }, masters, workers, api] = await Promise.all([
+    askForInstallation(access),
     Promise.all(Object.keys(access.cluster.masters).map((node) => checkMaster(access, node, options))),
     checkWorkerKeys(access),
     checkApi(access),
   ]);
+  const { cluster } = access;
+  const { mismatch, externalEtcd } = installation;
+  // The other checks would name the wrong programs and permissions.
+  if (mismatch)
+    return [
+      wrong(
+        'platform',
+        sentenceCase(describeMismatch(cluster.name, cluster, mismatch)),
+        fixForMismatch(cluster.name, mismatch),
+      ),
+    ];
   const sizes = masters.flatMap(({ etcdBytes }) => etcdBytes ?? []);
   return [
+    ...checkInstallation(installation),
     ...masters.map(({ check }) => check),
     ...workers,
     ...api,
-    await checkSnapshotStorage(access.cluster, sizes),
+    ...(externalEtcd ? [] : [await checkSnapshotStorage(cluster, sizes)]),
   ];
+}
+
+function checkInstallation({ externalEtcd, upgrade }: Installation): Check[] {
+  const checks = [
+    externalEtcd &&
+      warning(
+        'external-etcd',
+        'etcd is external, so the etcd runbooks do not apply',
+        'Monitor and back up etcd separately. The other runbooks work.',
+      ),
+    upgrade &&
+      warning(
+        'upgrade',
+        `An upgrade is not finished: ${upgrade.map(({ fact }) => fact).join('; ')}`,
+        'Finish it on every master. Until then, some runbooks are refused: see `cpr explain UpgradeUnfinished`.',
+      ),
+  ];
+  return checks.filter((check) => check !== undefined);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Check, good, wrong } from '../../domain/check.ts';
+import { platformOf } from '../../domain/platform/index.ts';
 import type { CommandResult } from '../../lib/command-limits.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { lastLine, runBounded } from '../connections/bounded-command.ts';
@@ -22,7 +23,6 @@ interface CheckedMaster {
   etcdBytes?: number;
 }
 
-let hostCheckScript: string | undefined;
 const LIMITS = { timeoutMs: 15_000, silentMs: 10_000, stdoutBytes: 64 * 1024 };
 
 /** Reports the first problem that prevents node scripts from running on a master. */
@@ -64,8 +64,8 @@ async function checkHostOverSsh(
   const { address } = masterOf(cluster, node);
   const what = { command: 'sudo -n -- /bin/bash -s' };
   const argv = [ssh, ...sshArguments(cluster, { name: node, address }, 'none', what)];
-  hostCheckScript ??= `set -- ${requiredPrograms().join(' ')}\n${readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8')}`;
-  const result = await runBounded(argv, hostCheckScript, { ...LIMITS, signal }).catch((error: unknown) => {
+  const script = `set -- ${requiredPrograms(platformOf(cluster)).join(' ')}\n${readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8')}`;
+  const result = await runBounded(argv, script, { ...LIMITS, signal }).catch((error: unknown) => {
     signal.throwIfAborted();
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : Promise.reject(error);
   });
@@ -80,7 +80,7 @@ async function checkHostOverSsh(
   if (missing.length > 0)
     return {
       fault: `missing commands: ${missing.join(', ')}`,
-      remedy: 'Install the missing commands on the master: node scripts need them.',
+      remedy: `Install the missing commands on the master: node scripts need them.${missing.includes('crictl') ? ' The package cri-tools has crictl.' : ''}`,
     };
   const bytes = Number(output.get('cpr-etcd'));
   return bytes > 0 ? { etcdBytes: bytes } : {};
@@ -102,7 +102,7 @@ function faultOf(result: CommandResult, { name, ssh }: ClusterConnection, addres
   if (/Permission denied/.test(stderr))
     return {
       fault: `SSH login as ${ssh.user} was denied`,
-      remedy: `Add the worker's public key to the authorized keys of ${ssh.user} on every master, and check \`ssh.config\`.`,
+      remedy: `Add the worker's public key to the authorized keys of ${ssh.user} on every master, and check \`ssh.config\`. For another user, run \`cpr setup ${name} --user NAME\`.`,
     };
   if (/sudo/.test(stderr) || (code !== 255 && cut === undefined))
     return {

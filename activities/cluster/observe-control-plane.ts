@@ -15,6 +15,7 @@ import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { readPlatform } from '../platform/observe-platform.ts';
+import { readDetection, readInstallation } from '../platform/read-installation.ts';
 import { readUnreached } from '../platform/read-unreached.ts';
 import {
   type ApiSession,
@@ -27,12 +28,13 @@ import {
 } from './api-session.ts';
 import { createDeadline } from './deadline.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
-import { type NodeScripts, observeMaster, startScripts } from './observe-master.ts';
+import { type NodeScripts, observeMaster, startScripts, withOwnMember } from './observe-master.ts';
 import { parseBootstrapSecret, parseSigner } from './parse-objects.ts';
 import { readCsrs } from './read-csrs.ts';
 import { readFunctions } from './read-functions.ts';
 import { readNodes } from './read-nodes.ts';
 import { readPermissions } from './read-permissions.ts';
+import { mapReading } from './readings.ts';
 
 /**
  * The budget for one observation. On three healthy masters a brief observation takes 21 calls and less than 200 KiB;
@@ -144,12 +146,24 @@ async function observe(context: ObservationContext): Promise<Observation> {
     readUnreachedIfUnhealthy(session, operators, observed),
     context.forDiagnosis ? readFunctions(session, layout) : undefined,
   ]);
+  const inspected = await Promise.all(
+    [...context.nodes].map(async ([name, { kubelet }]) => ({
+      name,
+      node: mapReading(await kubelet, ({ installation }) => installation),
+    })),
+  );
+  const found = await readInstallation(context, inspected, async () =>
+    valueOf(await read(session, 'GET nodes, pods', readDetection)),
+  );
   return {
     cluster: cluster.name,
     ...onPlatform(cluster),
+    ...found,
     at,
     api: await finalEndpoint(session),
-    masters,
+    masters: found.installation?.externalEtcd
+      ? masters
+      : masters.map((master, index) => withOwnMember(master, inspected[index]!)),
     signer,
     ...requests,
     bootstrapSecret,

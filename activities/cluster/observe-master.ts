@@ -1,5 +1,6 @@
 import type { MasterObservation } from '../../domain/cluster/observation.ts';
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import type { InspectedMaster } from '../../domain/platform/installation.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { type HostObservation, observeHost } from '../host/observe-host.ts';
@@ -74,6 +75,15 @@ export async function observeMaster(
       programs: mapReading(host, (own) => own.programs),
     }),
     ...(podLogs && { podLogs }),
+  };
+}
+
+/** Where the masters run etcd, one that appears to use external etcd has lost its member. */
+export function withOwnMember(master: MasterObservation, { node }: InspectedMaster): MasterObservation {
+  if (valueOf(node)?.externalEtcd === undefined) return master;
+  return {
+    ...master,
+    etcd: known({ healthy: false, detail: 'its manifest is missing' }, master.etcd.source),
   };
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import canonicalize from 'canonicalize';
 import { isAnotherStarting } from '../../domain/cluster/starting.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
+import { decideOnPlatform } from '../../domain/run/platform-refusals.ts';
 import { checkBeforeChange } from '../../domain/runbooks/etcd-recovery/before-change.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 import {
@@ -38,9 +39,9 @@ export function createDecideActivities(): DecideActivities & RunbookDecisions & 
 
 /** `decide<name>` for each runbook. */
 function runbookDecisions(): RunbookDecisions {
-  const entries = runbooks.map(({ name, decide }) => [
-    `decide${name}`,
-    async (question: never) => decide(question, digestOf),
+  const entries = runbooks.map((runbook) => [
+    `decide${runbook.name}`,
+    async (question: never) => decideOnPlatform(runbook, question, digestOf),
   ]);
   return Object.fromEntries(entries) as RunbookDecisions;
 }

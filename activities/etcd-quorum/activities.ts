@@ -1,9 +1,11 @@
+import { onPlatform } from '../../domain/platform/index.ts';
 import type {
   QuorumActivities,
   QuorumActivityInput,
 } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { DetailedObservations } from '../contract.ts';
+import { inspectInstallation } from '../platform/read-installation.ts';
 import { admitNext } from './admit.ts';
 import type { RestoreContext } from './context.ts';
 import { inspectEtcd } from './inspect.ts';
@@ -24,9 +26,12 @@ export function createQuorumActivities(
   }
   return {
     surveyEtcd: ({ cluster, snapshot }) =>
-      withCluster(access, { cluster }, (session) =>
-        inspectEtcd(session, { scope: 'all', runId: 'observe', snapshot }),
-      ),
+      withCluster(access, { cluster }, async (session) => {
+        const inspection = await inspectEtcd(session, { scope: 'all', runId: 'observe', snapshot });
+        const masters = inspection.masters.map(({ name, seen }) => ({ name, reading: seen }));
+        const found = await inspectInstallation(session, masters, inspection.apiReads);
+        return { ...inspection, ...onPlatform(session.cluster), ...found };
+      }),
     prepareRestore: (input) => onMasters(input, prepareRestore),
     noteLoss: (input) => onMasters(input, noteLoss),
     fenceMasters: (input) => onMasters(input, fenceMasters),

@@ -5,6 +5,7 @@ import type {
 import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import { inspectInstallation } from '../platform/read-installation.ts';
 import { pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
 import { isRecoveryOver } from '../temporal/run-over.ts';
 import { renewCertificates } from './change/certificates.ts';
@@ -39,7 +40,12 @@ export function createEtcdActivities(
     return withCluster(access, { cluster }, work);
   }
   return {
-    observeEtcd: (input) => onCluster(input, (session) => observeEtcd(session, input)),
+    observeEtcd: (input) =>
+      onCluster(input, async (session) => {
+        const observation = await observeEtcd(session, input);
+        const seen = observation.masters.map(({ name, host }) => ({ name, reading: host }));
+        return { ...observation, ...(await inspectInstallation(session, seen, observation.api.known)) };
+      }),
     awaitEtcd: (input) =>
       withCluster(access, { cluster: input.cluster, nodes: [input.pins.target.node] }, (session) =>
         awaitEtcd(session, input),

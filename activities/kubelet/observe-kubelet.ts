@@ -1,6 +1,8 @@
+import type { NodeInstallation } from '../../domain/platform/installation.ts';
 import type { Values } from '../connections/node/script-values.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { failure, messageOf } from '../failure.ts';
+import { parseInstallation } from './parse/installation.ts';
 import {
   type NodeHealth,
   type NodeObservation,
@@ -38,6 +40,15 @@ export function observeNodeHealth(
   options: ObserveOptions,
 ): Promise<NodeHealth> {
   return runObservation(transport, node, ['health'], options, parseNodeHealth);
+}
+
+/** Reads only how this master was installed. Throws like `observeNode`. */
+export function observeNodeInstallation(
+  transport: NodeTransport,
+  node: string,
+  options: ObserveOptions,
+): Promise<NodeInstallation> {
+  return runObservation(transport, node, ['installation'], options, parseInstallation);
 }
 
 async function runObservation<T>(

@@ -1,17 +1,19 @@
 # observe-kubelet.sh NODE WINDOW_MINUTES [RUN]: reports the state of this master's kubelet, etcd member and API server.
-# With `health` instead of the minutes, reports only the health of etcd and the API server.
+# With `health` instead of the minutes, reports only the health of etcd and the API server; with
+# `installation`, only how the node was installed.
 # Read-only, takes no lock. Returns certificates, hashes, dates and counts, never a key, a token or a kubeconfig.
 #
 # Starting processes is the main cost of an observation. So the shell reads what it can, openssl, sha256sum and curl
 # each run once in a batch, and only anomalies are checked individually.
-# uses: container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-leftovers kubelet-log
+# uses: installation container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-leftovers kubelet-log
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
+say_installation
+[ "$window" != installation ] || end ok
 
 ask_later api "$local_api/readyz" insecure
 ask_later etcd "$etcd_readyz" insecure
 ask_later metrics "$etcd_health"
-[ -z "$external_etcd" ] || say externalEtcd "$external_etcd"
 say_health() { # NAME...
     local name
     for name; do

@@ -1,4 +1,5 @@
 import { type Command, parse } from 'unbash';
+import type { Platform } from '../../domain/platform/platform.ts';
 import { codeOf, nodeScripts } from './scripts.ts';
 
 const builtins = new Set(
@@ -7,12 +8,19 @@ const builtins = new Set(
 );
 /** The scripts work without these. */
 const optional = new Set(['chcon', 'ionice', 'logger', 'renice', 'restorecon']);
+/** Only the scripts' branches for a platform without operators call these. */
+const kubeadmOnly = new Set(['ctr', 'kubeadm']);
 /** Commands that run another command, and how many operands come before it. */
 const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 
+let inAllScripts: string[] | undefined;
+
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
-export function requiredPrograms(): string[] {
-  return [...new Set(nodeScripts.flatMap((name) => programsIn(codeOf(name))))].toSorted();
+export function requiredPrograms({ hasOperators }: Platform): string[] {
+  inAllScripts ??= nodeScripts.flatMap((name) => programsIn(codeOf(name)));
+  // Some scripts run kubeadm through a variable or a function.
+  const all = new Set([...inAllScripts, 'kubeadm']);
+  return [...all].filter((name) => !hasOperators || !kubeadmOnly.has(name)).toSorted();
 }
 
 /** The external commands that a script calls by name. */

@@ -1,6 +1,6 @@
 import type { OverrideTargetName } from '../overrides/override.ts';
 import type { OverrideReading } from '../overrides/rules.ts';
-import type { OnPlatform } from '../platform/platform.ts';
+import type { WithInstallation } from '../platform/installation.ts';
 import type { MemberView } from './etcd/member.ts';
 import type { ControlPlaneFunctions, LeaderLease } from './functions.ts';
 import type { Health } from './health.ts';
@@ -18,7 +18,7 @@ export type * from './kubelet-evidence.ts';
  * One observation of a control plane: the only input to decisions. It is stored in Temporal history, so it contains
  * hashes, subjects, dates and paths, never a key or a token.
  */
-export interface Observation extends OnPlatform {
+export interface Observation extends WithInstallation {
   cluster: string;
   /** Absent for a live observation. With a must-gather, neither the nodes nor the API can be queried. */
   origin?: 'must-gather';

@@ -3,6 +3,7 @@ import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components } from '../cluster/programs.ts';
 import { known, type Reading, unknown, valueOf } from '../cluster/reading.ts';
 import { timedOut } from '../cluster/timed-out.ts';
+import { platformOf } from '../platform/index.ts';
 import type { Finding, FindingCode } from './finding.ts';
 import { etcdMemberFaults } from './possible-causes.ts';
 import { faultOf } from './programs.ts';
@@ -16,7 +17,7 @@ export interface Check {
 }
 
 export interface HealthVerdict {
-  /** Absent if the observation is from a version without functional checks. */
+  /** Absent if the observation is from a version without functional checks, or of another platform. */
   checks?: Check[];
   /** `inconclusive`: no fault was found, but there is too little evidence to call the cluster healthy. */
   verdict: 'healthy' | 'unhealthy' | 'inconclusive';
@@ -26,6 +27,8 @@ export interface HealthVerdict {
 type Readings = (Reading<unknown> | undefined)[];
 
 interface CheckDefinition {
+  /** Whether the cluster has this part. Defaults to always. */
+  appliesTo?: (observation: Observation) => boolean;
   failsWith: readonly FindingCode[];
   /** Also fails the check, if there is a fault that another check reports. */
   failsIf?: (master: MasterObservation) => boolean;
@@ -46,6 +49,10 @@ function having<T>(reading: Reading<T> | undefined, has: (value: T) => unknown, 
 const resources = onMasters(({ host, node }) => [
   host ?? having(node, ({ pressure }) => pressure, 'not reported'),
 ]);
+
+function hasLocalEtcd({ installation }: Observation): boolean {
+  return !installation?.externalEtcd;
+}
 
 /** In dependency order. */
 const definitions = {
@@ -82,7 +89,8 @@ const definitions = {
       onMasters(({ host }) => [
         having(
           host,
-          ({ connections }) => connections.length > 0 || observation.masters.length === 1,
+          ({ connections }) =>
+            connections.length > 0 || observation.masters.length === 1 || !hasLocalEtcd(observation),
           'etcd listed no peers',
         ),
       ])(observation),
@@ -97,6 +105,7 @@ const definitions = {
           ])(observation),
   },
   etcd: {
+    appliesTo: hasLocalEtcd,
     failsWith: [
       ...etcdMemberFaults,
       'EtcdMemberUnhealthy',
@@ -109,6 +118,7 @@ const definitions = {
     needs: onMasters(({ etcd }) => [etcd]),
   },
   'etcd members': {
+    appliesTo: hasLocalEtcd,
     failsWith: [
       'EtcdMemberWithoutNode',
       'EtcdMemberNotRejoined',
@@ -139,6 +149,7 @@ const definitions = {
   'controller manager': { failsWith: ['SignerDown'], needs: ({ signer }) => [signer] },
   scheduler: { failsWith: ['SchedulerDown'], needs: ({ functions }) => [functions?.scheduler] },
   operators: {
+    appliesTo: (observation) => platformOf(observation).hasOperators,
     failsWith: ['OperatorDegraded', 'UpdateStuck', 'ConfigurationStuck'],
     needs: ({ platform }) => [platform.clusterOperators],
   },
@@ -163,10 +174,11 @@ function recentWrite({ masters, signer }: Observation): Reading<unknown> {
 /** Runs the functional checks. A cluster is healthy only if it has no fault and enough checks pass. */
 export function verdictOf(observation: Observation, findings: Finding[]): HealthVerdict {
   const hasFault = findings.some(isFault);
-  if (!observation.functions) return { verdict: hasFault ? 'unhealthy' : 'healthy', healthy: !hasFault };
-  const results = Object.entries<CheckDefinition>(definitions).map(([name, definition]) =>
-    runCheck(name as CheckName, definition, observation, findings),
-  );
+  if (!observation.functions || observation.installation?.mismatch)
+    return { verdict: hasFault ? 'unhealthy' : 'healthy', healthy: !hasFault };
+  const results = Object.entries<CheckDefinition>(definitions)
+    .filter(([, { appliesTo }]) => appliesTo?.(observation) ?? true)
+    .map(([name, definition]) => runCheck(name as CheckName, definition, observation, findings));
   const checks = results.map(({ check }) => check);
   if (hasFault) return { checks, verdict: 'unhealthy', healthy: false };
   const healthy = observation.origin

@@ -9,6 +9,7 @@ import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
+import { mismatchFindings } from './findings/installation.ts';
 import { observedMembers } from './findings/members.ts';
 import { commandsFor, ownErrorsOf } from './own-errors.ts';
 
@@ -37,12 +38,19 @@ export function diagnose(
     open,
   };
   return causesFirst(
-    findingCodes.flatMap((code) =>
-      occurrencesOf(findings[code].find, context)
-        .filter((one) => !isDueToTimeout(one))
-        .map((one) => toFinding(code, one, observation)),
-    ),
+    findingCodes
+      .filter((code) => applies(code, observation))
+      .flatMap((code) =>
+        occurrencesOf(findings[code].find, context)
+          .filter((one) => !isDueToTimeout(one))
+          .map((one) => toFinding(code, one, observation)),
+      ),
   );
+}
+
+function applies(code: FindingCode, { installation }: Observation): boolean {
+  if (installation?.mismatch) return code in mismatchFindings;
+  return !installation?.externalEtcd || !(code.startsWith('Etcd') || code === 'MastersMoved');
 }
 
 /** What the user's timeout left unread says nothing about the cluster. */

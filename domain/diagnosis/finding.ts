@@ -13,6 +13,7 @@ import { etcdClusterFindings } from './findings/etcd-cluster.ts';
 import { etcdMemberFindings } from './findings/etcd-member.ts';
 import { etcdSpaceFindings } from './findings/etcd-space.ts';
 import { hostFindings } from './findings/host.ts';
+import { installationFindings, mismatchFindings } from './findings/installation.ts';
 import { leftoverFindings } from './findings/leftovers.ts';
 import { nodeFindings } from './findings/node.ts';
 import { operatorFindings } from './findings/operators.ts';
@@ -25,6 +26,8 @@ import { unitFindings } from './findings/units.ts';
 
 /** In dependency order, deepest first. Findings of equal severity are listed in this order. */
 const entries = {
+  ...mismatchFindings,
+  ...installationFindings,
   ...changeFindings,
   ...hostFindings,
   ...clockFindings,

@@ -45,10 +45,10 @@ export const operatorNames = {
 };
 
 /** Lists healthy control plane components. `fault` excludes a faulty component whose health check may still pass. */
-export function healthyComponents({ api, masters }: Observation, fault?: 'etcd'): string[] {
+export function healthyComponents({ api, masters, installation }: Observation, fault?: 'etcd'): string[] {
   const allHealthy = (part: 'etcd' | 'apiServer') =>
     masters.every((master) => valueOf(master[part])?.healthy);
-  const isEtcdHealthy = fault !== 'etcd' && allHealthy('etcd');
+  const isEtcdHealthy = fault !== 'etcd' && !installation?.externalEtcd && allHealthy('etcd');
   return [
     isEtcdHealthy ? `etcd (${masters.length} of ${masters.length} healthy)` : '',
     allHealthy('apiServer') ? 'API servers' : '',

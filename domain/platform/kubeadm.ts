@@ -9,6 +9,7 @@ export const kubeadm: Platform = {
     etcdNamespace: 'kube-system',
     etcdSelector: 'component=etcd,tier=control-plane',
     etcdManifest: '/etc/kubernetes/manifests/etcd.yaml',
+    etcdImageHasShell: false,
     schedulerNamespace: 'kube-system',
     kubeletKubeconfig: '/etc/kubernetes/kubelet.conf',
     bootstrapKubeconfig: '/etc/kubernetes/bootstrap-kubelet.conf',

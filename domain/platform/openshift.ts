@@ -11,6 +11,8 @@ export const openshift: Platform = {
     etcdNamespace,
     etcdSelector: 'app=etcd',
     etcdManifest: '/etc/kubernetes/manifests/etcd-pod.yaml',
+    etcdImageHasShell: true,
+    sshUser: 'core',
     schedulerNamespace: 'openshift-kube-scheduler',
     kubeletKubeconfig: kubeconfigPath,
     bootstrapKubeconfig: bootstrapPath,

@@ -25,6 +25,9 @@ export interface Layout {
   /** A label selector for the etcd pods. */
   etcdSelector: string;
   etcdManifest: string;
+  etcdImageHasShell: boolean;
+  /** The account that every node has, if there is one. */
+  sshUser?: string;
   /** The namespace of the scheduler's pods and Lease. */
   schedulerNamespace: string;
   kubeletKubeconfig: string;

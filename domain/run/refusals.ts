@@ -64,7 +64,7 @@ export const commonRefusals = {
       'Restore access to the API server first. Check etcd, kube-apiserver and the load balancer, in that order. If etcd has lost quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
     lookAgain: 'was-seen',
   },
-  UnknownNode: { handOver: 'Use the name shown by `oc get nodes`, or add the node to clusters.yaml.' },
+  UnknownNode: { handOver: 'Use the name shown by `kubectl get nodes`, or add the node to clusters.yaml.' },
   NodeUnreachable: {
     handOver: 'Restore SSH access to the node (console, BMC or jump host), then try again.',
     lookAgain: 'was-seen',
@@ -85,7 +85,7 @@ export const commonRefusals = {
   },
   TwoMatchingCsrs: {
     handOver:
-      'Find out who submitted the CSRs, deny those that are not the kubelet’s (`oc adm certificate deny`), then try again.',
+      'Find out who submitted the CSRs, deny those that are not the kubelet’s (`kubectl certificate deny`), then try again.',
   },
   BootstrapSecretMissing: {
     handOver: 'Restore the secret openshift-machine-config-operator/node-bootstrapper-token first.',

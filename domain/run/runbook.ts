@@ -45,6 +45,10 @@ export interface Runbook<P extends Plan = Plan> {
   explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
   /** The health check does not propose the runbook while any of these findings is present. */
   blockedBy?: readonly string[];
+  /** The runbook is refused if etcd does not run on the masters. */
+  needsLocalEtcd?: true;
+  /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
+  yieldsToUpgrade?: (input: never) => boolean;
   /** The runbook also repairs worker nodes, which the inventory does not list. */
   includesWorkers?: true;
   /** The run is not tied to one node: it covers the whole cluster, or the affected nodes in turn. */

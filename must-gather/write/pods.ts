@@ -1,6 +1,8 @@
 import type { ContainerState, EtcdMaster, EtcdPod } from '../../domain/cluster/etcd/observation.ts';
 import type { MasterObservation } from '../../domain/cluster/observation.ts';
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import { platformOf } from '../../domain/platform/index.ts';
+import type { Layout } from '../../domain/platform/platform.ts';
 import type { GatheredObservation } from '../gathered-observation.ts';
 import { condition, objectFile, type ObjectFile } from './objects.ts';
 
@@ -8,7 +10,8 @@ type Pod = { metadata: { namespace: string; name: string } };
 
 /** The static pods, in one list per namespace, and the masters' Machines. */
 export function namespacedFiles({ observation, etcd }: GatheredObservation): ObjectFile[] {
-  const pods = observation.masters.flatMap((master) => podsOn(master, etcd?.masters));
+  const { layout } = platformOf(observation);
+  const pods = observation.masters.flatMap((master) => podsOn(master, layout, etcd?.masters));
   const lists = Map.groupBy(pods, ({ metadata }) => metadata.namespace);
   return [
     ...[...lists].map(([namespace, items]): ObjectFile => [
@@ -19,9 +22,13 @@ export function namespacedFiles({ observation, etcd }: GatheredObservation): Obj
   ];
 }
 
-function podsOn({ name: node, mirrorPods }: MasterObservation, etcdMasters: EtcdMaster[] = []): Pod[] {
+function podsOn(
+  { name: node, mirrorPods }: MasterObservation,
+  layout: Layout,
+  etcdMasters: EtcdMaster[] = [],
+): Pod[] {
   const own = etcdMasters.find(({ name }) => name === node);
-  const etcd = own && etcdPod(node, own.pod);
+  const etcd = own && etcdPod(node, own.pod, layout);
   const mirrors = (valueOf(mirrorPods) ?? []).map(
     ({ namespace, name, uid, configHash, phase, ready, statusTime, terminating }) => ({
       apiVersion: 'v1',
@@ -47,18 +54,21 @@ function podsOn({ name: node, mirrorPods }: MasterObservation, etcdMasters: Etcd
   return [...mirrors.filter((one) => one !== mirror), whole];
 }
 
-function etcdPod(node: string, reading: Reading<EtcdPod>) {
+function etcdPod(node: string, reading: Reading<EtcdPod>, { etcdNamespace, etcdSelector }: Layout) {
   const pod = valueOf(reading);
   if (pod?.state !== 'present') return undefined;
+  const labels = Object.fromEntries(
+    etcdSelector.split(',').map((label) => label.split('=') as [string, string]),
+  );
   const isReady = pod.containers.every(({ ready, reason }) => ready || reason === 'Completed');
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      labels: { app: 'etcd', revision: String(pod.revision) },
+      labels: { ...labels, revision: String(pod.revision) },
       ...(pod.terminating ? { deletionTimestamp: '' } : {}),
       name: `etcd-${node}`,
-      namespace: 'openshift-etcd',
+      namespace: etcdNamespace,
       uid: pod.uid,
     },
     spec: {

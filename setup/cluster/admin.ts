@@ -96,7 +96,7 @@ async function endpointOf(cluster: Cluster, kubeconfig: string): Promise<Endpoin
     const what = skipTLSVerify ? 'skips TLS verification' : 'has no certificate authority';
     throw setupRefused(
       `${kubeconfig} ${what}, so \`cpr\` cannot determine which CA to trust.`,
-      'Use a kubeconfig with `certificate-authority-data`, such as the one created by the installer.',
+      'Use a kubeconfig with `certificate-authority-data`, such as the one created by the installer or by kubeadm.',
       server,
     );
   }

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/approvals/input.ts';
+import type { PlatformName } from '../../domain/platform/platform.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
 import { setupRefused } from '../error.ts';
 import { deleteIn, setIn, type Value } from './edit-yaml.ts';
@@ -10,6 +11,7 @@ import { type WrittenText, writtenTextOf } from './written-text.ts';
 /** The keys that setup manages in a cluster's entry. All other keys are left untouched. */
 export interface Entry {
   /** Absent keys are left unchanged. */
+  platform?: PlatformName;
   api: { kubeconfig?: string; context?: string };
   ssh: { config?: string; user?: string };
   /** Addresses by node name. */
@@ -68,9 +70,10 @@ function entryText(name: string, entry: Entry): string {
   return setIn(writtenTextOf(), ['clusters', name], nestedEntry(entry)).plain.trimEnd();
 }
 
-function nestedEntry({ api, ssh, masters }: Entry) {
+function nestedEntry({ platform, api, ssh, masters }: Entry) {
   const addresses = Object.entries(masters).map(([name, address]) => [name, { address }] as const);
   return {
+    ...(platform && { platform }),
     ...(Object.keys(api).length > 0 ? { api: { ...api } } : {}),
     ...(Object.keys(ssh).length > 0 ? { ssh: { ...ssh } } : {}),
     masters: Object.fromEntries(addresses),

@@ -1,8 +1,13 @@
+import { platformRefusals } from '../../domain/run/platform-refusals.ts';
 import { commonRefusals } from '../../domain/run/refusals.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 
 /** Every refusal reason of every runbook. */
-export const refusalReasons = [...new Set(runbooks.flatMap(({ refusals }) => Object.keys(refusals)))];
+export const refusalReasons = [
+  ...new Set(
+    [platformRefusals, ...runbooks.map(({ refusals }) => refusals)].flatMap((table) => Object.keys(table)),
+  ),
+];
 
 /** The refusal reasons that are specific to one runbook. */
 export function ownRefusals(refusals: object): string[] {

@@ -19,7 +19,8 @@ export async function observeMembers(
   leftMs = Infinity,
 ): Promise<EtcdObservation | undefined> {
   if (leftMs <= 0 || areMembersHealthy(observedMembers(observation))) return undefined;
-  const { cluster, api, masters } = observation;
+  const { cluster, api, masters, installation } = observation;
+  if (installation?.mismatch || installation?.externalEtcd) return undefined;
   if (!api.known && !masters.some(isReached) && patched('second-look-if-reached')) return undefined;
   const before = previousSighting(cluster);
   const input = {

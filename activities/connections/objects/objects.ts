@@ -24,7 +24,7 @@ export interface Condition {
 export interface NodeObject {
   metadata?: ObjectMeta;
   spec?: { unschedulable?: boolean };
-  status?: { conditions?: Condition[]; addresses?: Address[] };
+  status?: { conditions?: Condition[]; addresses?: Address[]; nodeInfo?: { osImage?: string } };
 }
 
 export interface Address {

@@ -59,6 +59,19 @@ export function listFullNodes(api: Kubernetes): Promise<NodeObject[]> {
   return listAll(api, '/api/v1/nodes', recent, MAX_NODES);
 }
 
+/** A few masters and a few other Nodes, to identify the platform. */
+export async function listSomeNodes(api: Kubernetes): Promise<NodeObject[]> {
+  const queries = [
+    { labelSelector: 'node-role.kubernetes.io/control-plane' },
+    { labelSelector: 'node-role.kubernetes.io/master' },
+    {},
+  ];
+  const lists = await Promise.all(
+    queries.map((query) => api.get<ObjectList<NodeObject>>('/api/v1/nodes', { ...query, limit: '3' })),
+  );
+  return lists.flatMap(({ items = [] }) => items);
+}
+
 /** The Leases show when each kubelet last sent a heartbeat. */
 export function listNodeLeases(api: Kubernetes): Promise<LeaseObject[]> {
   return listAll(api, '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases', recent, MAX_NODES);
@@ -73,6 +86,17 @@ const MAX_PODS = 10_000;
 export function listMirrorPods(api: Kubernetes, node: string): Promise<PodObject[]> {
   const fieldSelector = `spec.nodeName=${node},spec.serviceAccountName=`;
   return listAsTable(api, '/api/v1/pods', { ...recent, fieldSelector }, podTableView, MAX_PODS);
+}
+
+/** The API servers' pods, under the labels of OpenShift and of most other installers. Only their metadata is complete. */
+export async function listApiServerPods(api: Kubernetes): Promise<PodObject[]> {
+  const lists = await Promise.all(
+    ['component=kube-apiserver', 'k8s-app=kube-apiserver', 'app=openshift-kube-apiserver'].map(
+      (labelSelector) =>
+        listAsTable(api, '/api/v1/pods', { ...recent, labelSelector }, podTableView, MAX_PODS),
+    ),
+  );
+  return lists.flat();
 }
 
 /** Guard and installer pods of the static-pod operators, on all masters. */

@@ -1,5 +1,7 @@
+import type { Platform } from '../../../domain/platform/platform.ts';
 import { poll } from '../../../lib/wait.ts';
 import { failure } from '../../failure.ts';
+import { redact } from '../../redact.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import type { ObjectList, PodObject } from '../objects/objects.ts';
 import { orUndefined } from '../objects/reads.ts';
@@ -47,8 +49,19 @@ export async function startNodePod(
   throw failure('NodeUnreachable', `${pod.node}: ${why}`);
 }
 
-function describe({ phase = 'no phase', reason = '', message = '' }: NodePod['status'] = {}): string {
-  return `${phase} ${reason} ${message}`.trim();
+/** Only the container's state says that the image is missing or has no shell. */
+function describe({
+  phase = 'no phase',
+  reason,
+  message,
+  containerStatuses = [],
+}: NodePod['status'] = {}): string {
+  const { waiting, terminated } = containerStatuses[0]?.state ?? {};
+  const container = terminated ?? waiting;
+  return redact(
+    [phase, reason, message, container?.reason, container?.message].filter(Boolean).join(' '),
+    400,
+  );
 }
 
 export async function removeNodePod(api: Kubernetes, name: string): Promise<void> {
@@ -73,10 +86,21 @@ const pinned = /@sha256:[0-9a-f]{64}$/;
  * The etcd pod's image, preferably from this master. It is part of the cluster's release, is pinned by digest and needs
  * no pull. Throws `PreconditionFailed` if there is none.
  */
-export async function readPinnedImage(api: Kubernetes, node: string): Promise<string> {
-  const path = '/api/v1/namespaces/openshift-etcd/pods';
+export async function readPinnedImage(
+  api: Kubernetes,
+  node: string,
+  { title, layout }: Platform,
+): Promise<string> {
+  if (!layout.etcdImageHasShell) {
+    const why = `\`nodeAccess: pod\` needs an image with a shell, and the etcd image of ${title} has none`;
+    throw failure(
+      'PreconditionFailed',
+      `${why}: set nodePod.image in the inventory to one with sh, sleep and chroot`,
+    );
+  }
+  const path = `/api/v1/namespaces/${layout.etcdNamespace}/pods`;
   const { items = [] } = await api.get<ObjectList<NodePod>>(path, {
-    labelSelector: 'app=etcd',
+    labelSelector: layout.etcdSelector,
     limit: '100',
   });
   const own = items.toSorted((one, other) => rank(one, node) - rank(other, node));

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
+import { platformOf } from '../../../domain/platform/index.ts';
 import { API_PORT, withApi } from '../api/cluster-api.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import { createScriptTransport } from '../node/script-transport.ts';
@@ -43,7 +44,7 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
     const name = `node-${randomBytes(8).toString('hex')}`;
     await withApi(accessWith(signal), async (api) => {
       await removeStalePods(api, node, Date.now() + api.clockOffsetMs());
-      const image = cluster.nodePod?.image ?? (await readPinnedImage(api, node));
+      const image = cluster.nodePod?.image ?? (await readPinnedImage(api, node, platformOf(cluster)));
       await startNodePod(api, { name, node, image }, signal).catch(async (error: unknown) => {
         await removePod(name);
         throw error;
@@ -118,7 +119,10 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
     if (detour === undefined) return undefined;
     const { address } = masterOf(cluster, detour.master);
     const host = address.includes(':') ? `[${address}]` : address;
-    return { server: `https://${host}:${API_PORT}`, tlsServerName: 'localhost' };
+    return {
+      server: `https://${host}:${API_PORT}`,
+      tlsServerName: platformOf(cluster).layout.localServerNames[0],
+    };
   }
 
   return { ...scripts, dial };

@@ -8,6 +8,7 @@ import type {
   KubeletUnit,
   Snapshot,
 } from '../../../domain/cluster/observation.ts';
+import type { NodeInstallation } from '../../../domain/platform/installation.ts';
 import { readCertificate } from '../../cluster/parse-certificates.ts';
 import {
   count,
@@ -19,6 +20,7 @@ import {
 } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 import { parseCredentials } from './credentials.ts';
+import { parseInstallation } from './installation.ts';
 import { parseLeftovers } from './leftovers.ts';
 import { parseLog } from './log.ts';
 import { parseManifests } from './manifests.ts';
@@ -31,6 +33,7 @@ export interface NodeHealth {
 
 export interface NodeObservation extends NodeHealth {
   kubelet: KubeletEvidence;
+  installation: NodeInstallation;
   /** The etcd member's own view. Older scripts omit this and `snapshot`. */
   member?: MemberView;
   /** The newest etcd snapshot on this node. */
@@ -61,6 +64,7 @@ export function parseNodeObservation(values: Values): NodeObservation {
       ...parseHealthz(values['health.kubelet.code'] ?? ''),
       ...parseServing(values['servingPem']),
     },
+    installation: parseInstallation(values),
     ...parseNodeHealth(values),
     ...(member ? { member } : {}),
     ...parseSnapshot(values),
@@ -68,10 +72,11 @@ export function parseNodeObservation(values: Values): NodeObservation {
 }
 
 export function parseNodeHealth(values: Values): NodeHealth {
-  return {
-    etcd: parseEtcd(values),
-    apiServer: healthOf(values, 'api', (body) => body.trim() === 'ok'),
-  };
+  const apiServer = healthOf(values, 'api', (body) => body.trim() === 'ok');
+  if (values['externalEtcd'] === undefined) return { etcd: parseEtcd(values), apiServer };
+  // An API server is ready only while it can read from etcd.
+  const detail = `external, and the API server is ${apiServer.healthy ? 'ready' : 'not ready'}`;
+  return { etcd: { healthy: apiServer.healthy, detail }, apiServer };
 }
 
 function parseSnapshot({

@@ -4,17 +4,19 @@ import { needsChange, type Step } from '../../../setup/step.ts';
 import { PAGE_WIDTH, plural, type Style, wrap, wrapKeepingCode } from '../../render/text.ts';
 
 export function renderCluster(
-  { server, seen, masters, hostKeys, skippedWorkers }: SetupPlan,
+  { server, platform, seen, masters, assumedUser, hostKeys, skippedWorkers }: SetupPlan,
   cluster: string,
   style: Style,
 ): string {
   const width = Math.max(...Object.keys(masters).map((name) => name.length));
+  const release = platform.hasOperators ? seen.release : `${seen.release} (${platform.title})`;
   const checks = seen.healthChecks.map(({ kind, name }) => `${kind} ${name}`);
   return [
-    wrap(`${style.bold(cluster)} runs ${seen.release} at ${server}`),
+    wrap(`${style.bold(cluster)} runs ${release} at ${server}`),
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
     ...(checks.length > 0 ? [wrap(`Paused during a recovery: ${checks.join(', ')}`, '  ')] : []),
-    ...(hostKeys.length > 0 ? ['', renderKeys(hostKeys)] : []),
+    ...(hostKeys.length > 0 ? ['', renderKeys(hostKeys, platform)] : []),
+    ...(assumedUser === undefined ? [] : ['', wrapKeepingCode(userNote(cluster, assumedUser))]),
     ...(skippedWorkers.length > 0
       ? [
           '',
@@ -26,10 +28,15 @@ export function renderCluster(
   ].join('\n');
 }
 
+export function userNote(cluster: string, user: string): string {
+  return `cpr will log in to the masters as ${user}. If your account with passwordless sudo has another name, run \`cpr setup ${cluster} --user NAME\`.`;
+}
+
 /** Host keys cannot be verified automatically, so the user must compare them. */
-function renderKeys(hostKeys: SetupPlan['hostKeys']): string {
-  const how =
-    'Verify these host keys before you continue. Run `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on the console of each machine or, for a node, through `oc debug node/NAME -- chroot /host`.';
+function renderKeys(hostKeys: SetupPlan['hostKeys'], { hasOperators }: SetupPlan['platform']): string {
+  // `kubectl debug` needs an image that the cluster can pull.
+  const debug = hasOperators ? ' or, for a node, through `oc debug node/NAME -- chroot /host`' : '';
+  const how = `Verify these host keys before you continue. Run \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the console of each machine${debug}.`;
   const width = Math.max(...hostKeys.map(({ name }) => name.length));
   const rows = hostKeys.map(({ name, fingerprint }) => {
     const line = `  ${name.padEnd(width)}  ${fingerprint}`;

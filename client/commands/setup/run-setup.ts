@@ -10,7 +10,7 @@ import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import { applySteps, confirm } from './apply-steps.ts';
 import { inventoryFor, type SetupOptions } from './options.ts';
-import { renderCluster, renderSteps, stepData, summary } from './render.ts';
+import { renderCluster, renderSteps, stepData, summary, userNote } from './render.ts';
 import { temporalSteps } from './temporal-steps.ts';
 
 export async function runSetup(context: Context, cluster: string, options: SetupOptions): Promise<ExitCode> {
@@ -38,8 +38,16 @@ async function confirmAndApply(
   );
   const steps = [...plan.steps, ...(temporal.result ?? [])];
   const text = () => `${renderCluster(plan, cluster, style)}\n\n${renderSteps(steps, style)}`;
-  const { server, seen, masters, hostKeys, approvals } = plan;
-  const facts = { cluster, server, release: seen.release, masters, hostKeys, approvals };
+  const { server, platform, seen, masters, hostKeys, approvals } = plan;
+  const facts = {
+    cluster,
+    server,
+    platform: platform.name,
+    release: seen.release,
+    masters,
+    hostKeys,
+    approvals,
+  };
   if (options.dryRun) {
     const open = [...plan.open, ...temporal.open];
     const data = { ...facts, steps: steps.map(stepData), open };
@@ -68,7 +76,7 @@ async function tryTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; ope
 }
 
 function renderEnd(
-  { approvals }: SetupPlan,
+  { approvals, assumedUser }: SetupPlan,
   cluster: string,
   steps: Step[],
   open: string[],
@@ -84,6 +92,7 @@ function renderEnd(
     ].join('\n');
   }
   const next = [
+    ...(assumedUser === undefined ? [] : [userNote(cluster, assumedUser)]),
     ...(approvals === 'none' ? [chooseApprovals] : []),
     'Start or restart `cpr worker`: it reads the inventory only at startup.',
     `Run \`cpr doctor ${cluster}\` to check that everything is ready.`,

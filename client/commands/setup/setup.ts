@@ -15,7 +15,7 @@ export const declareSetup: Declare = (parent) => {
     .command('setup')
     .summary('Set up or update access to a cluster')
     .description(
-      "Set up cpr for a cluster. This requires an admin kubeconfig, which is used once and never stored.\n\nThe command discovers the masters, shows the account and roles that it will create, and asks for confirmation. It then writes a kubeconfig for the account, an SSH configuration with the nodes' host keys, and the cluster's inventory entry, and schedules the health check.\n\nRun it again to apply changes or to continue after an interruption.",
+      "Set up cpr for a cluster. This requires an admin kubeconfig, which is used once and never stored.\n\nThe command discovers the platform (OpenShift or kubeadm) and the masters, shows the account and roles that it will create, and asks for confirmation. It then writes a kubeconfig for the account, an SSH configuration with the nodes' host keys, and the cluster's inventory entry, and schedules the health check.\n\nRun it again to apply changes or to continue after an interruption.",
     )
     .argument('<cluster>', 'Name for the cluster, such as prod-eu-1')
     .option('--kubeconfig <file>', 'Admin kubeconfig (default: KUBECONFIG, ~/.kube/config)')

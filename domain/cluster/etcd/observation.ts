@@ -1,4 +1,4 @@
-import type { OnPlatform } from '../../platform/platform.ts';
+import type { WithInstallation } from '../../platform/installation.ts';
 import type { ApiEndpoint, ObservationCost } from '../observation.ts';
 import type { Remediator } from '../platform-view.ts';
 import type { Reading } from '../reading.ts';
@@ -12,7 +12,7 @@ export type * from './member.ts';
  * One observation of etcd, its operator and the masters: the only input to decisions about a member. It is stored in
  * Temporal history, so it contains addresses, dates and hashes, never a key.
  */
-export interface EtcdObservation extends OnPlatform {
+export interface EtcdObservation extends WithInstallation {
   cluster: string;
   /** When the observation started, ISO 8601 in UTC, by the worker's clock. */
   at: string;

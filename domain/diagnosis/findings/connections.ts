@@ -2,6 +2,7 @@ import { isAboutConnection } from '../../cluster/error-classes.ts';
 import { type Connection, controlPlanePorts } from '../../cluster/host.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
 import { listOf } from '../../text.ts';
 import {
   type DiagnosisContext,
@@ -49,6 +50,7 @@ export const connectionFindings = {
         .map(({ master }) => master)
         .filter(({ podLogs }) => valueOf(podLogs)?.healthy === false);
       if (failing.length === 0) return undefined;
+      const { cli } = platformOf(observation);
       const errors = failing.map(({ name, podLogs }) =>
         factOf(podLogs!, `logs from ${name}`, ({ detail }) => detail),
       );
@@ -57,7 +59,7 @@ export const connectionFindings = {
         ...(failing.length === 1
           ? { node: failing[0]!.name }
           : { headline: 'the API server cannot get logs from the kubelets' }),
-        sentence: `requests from the API server to the kubelet fail on ${listOf(failing.map(({ name }) => name))}, so \`oc logs\`, \`oc exec\` and \`oc debug\` do not work there`,
+        sentence: `requests from the API server to the kubelet fail on ${listOf(failing.map(({ name }) => name))}, so \`${cli} logs\`, \`${cli} exec\` and \`${cli} debug\` do not work there`,
         evidence: [],
         errors: [...gatherErrors(observation), ...errors],
       };

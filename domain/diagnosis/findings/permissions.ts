@@ -44,7 +44,8 @@ export const permissionFindings = {
       const evidence = [observation.workers, ...healthReadings, ...platformReadings].flatMap((reading) =>
         isForbidden(reading) ? [{ fact: reading.why, source: reading.source }] : [],
       );
-      const sentence = `the RBAC roles for cpr in ${observation.cluster} lack some read permissions: apply deploy/rbac/${files.join(' and ')}`;
+      const { cluster } = observation;
+      const sentence = `the RBAC roles for cpr in ${cluster} lack some read permissions (${files.join(', ')}): run \`cpr setup ${cluster}\` again`;
       return { severity: 'info', sentence, evidence };
     },
   },

@@ -19,6 +19,7 @@ export const etcdQuorumRestore = {
   refusals: quorumRefusals,
   healthyRefusal: 'EtcdHasQuorum',
   decide: decideQuorumRestore,
+  needsLocalEtcd: true,
   steps: quorumSteps,
   detailActivity: 'surveyEtcd' as const,
   healthCheckInput: ({ closer, ...question }: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({

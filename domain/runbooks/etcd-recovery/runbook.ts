@@ -27,6 +27,8 @@ export const etcdRecovery = {
   refusals: etcdRefusals,
   healthyRefusal: 'EtcdHealthy',
   decide: decideEtcdRecovery,
+  needsLocalEtcd: true,
+  yieldsToUpgrade: () => true,
   steps: etcdSteps,
   advice: {
     MachineNotFollowing: `${etcdRefusals.MachineNeverFollowed.handOver} Then retry.`,

@@ -17,6 +17,8 @@ export const etcdSpace = {
   refusals: spaceRefusals,
   healthyRefusal: 'EtcdHasRoom',
   decide: decideEtcdSpace,
+  needsLocalEtcd: true,
+  yieldsToUpgrade: () => true,
   steps: spaceSteps,
   detailActivity: 'measureEtcdSpace' as const,
   summary: () => ({

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHash } from '../../../activities/etcd/observe/read-hashes.ts';
 import { programsIn, requiredPrograms } from '../../../activities/node-scripts/programs.ts';
+import { platformOf } from '../../../domain/platform/index.ts';
 import { run } from '../../../lab/host/run.ts';
 import { hashOutput } from '../support/fakes/etcd.ts';
 import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
@@ -45,7 +46,7 @@ test('programs are found in pipelines, substitutions and behind wrappers, but no
 });
 
 test('the required programs include those for a restore, but no etcd tools or undefined functions', () => {
-  const programs = requiredPrograms();
+  const programs = requiredPrograms(platformOf({}));
   for (const name of ['basenc', 'crictl', 'setpriv', 'ss', 'tac']) assert.ok(programs.includes(name), name);
   assert.deepEqual(
     programs.filter((name) => /^etcd|_/.test(name)),

@@ -1,0 +1,51 @@
+import { platformOf } from '../../platform/index.ts';
+import { describeMismatch, fixForMismatch } from '../../platform/installation.ts';
+import type { DiagnosisContext, FindingDefinition, Occurrence } from '../definition.ts';
+
+/** Each replaces all other findings, which would come from looking in the wrong places. */
+export const mismatchFindings = {
+  UnsupportedPlatform: {
+    headline: 'cpr does not support this platform',
+    find: (context) => mismatchIn(context, false),
+  },
+  WrongPlatform: {
+    headline: 'the inventory names the wrong platform',
+    find: (context) => mismatchIn(context, true),
+  },
+} satisfies Record<string, FindingDefinition>;
+
+/** Notes on why some runbooks do not apply. */
+export const installationFindings = {
+  ExternalEtcd: {
+    headline: 'etcd is external',
+    find: ({ observation: { installation } }) =>
+      installation?.externalEtcd && {
+        severity: 'info',
+        sentence:
+          'this cluster uses external etcd, so cpr does not check its members and the etcd runbooks do not apply',
+        evidence: installation.externalEtcd,
+      },
+  },
+  UpgradeUnfinished: {
+    headline: 'an upgrade is not finished',
+    find: ({ observation: { installation } }) =>
+      installation?.upgrade && {
+        severity: 'info',
+        sentence: 'an upgrade of the control plane is in progress or was interrupted',
+        evidence: installation.upgrade,
+      },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+function mismatchIn({ observation }: DiagnosisContext, isSupported: boolean): Occurrence | undefined {
+  const { cluster, installation: { mismatch } = {} } = observation;
+  if (!mismatch || (mismatch.platformName !== undefined) !== isSupported) return undefined;
+  return {
+    severity: 'warning',
+    headline: mismatch.platformName
+      ? `the inventory says ${platformOf(observation).title}, but this is ${platformOf(mismatch).title}`
+      : `${mismatch.runs} is not supported`,
+    sentence: `${describeMismatch(cluster, observation, mismatch)}, so its health is unknown. ${fixForMismatch(cluster, mismatch)}`,
+    evidence: mismatch.evidence,
+  };
+}

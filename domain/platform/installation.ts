@@ -1,0 +1,111 @@
+import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
+import type { Detection } from './detect.ts';
+import { platformOf } from './index.ts';
+import { type OnPlatform, platformNames } from './platform.ts';
+
+/** What a master's files show. Source: `say_installation` in `node-scripts/lib/installation.sh`. */
+export interface NodeInstallation {
+  /** The node has the files of the inventory's platform. */
+  isRecognized: boolean;
+  /** The API server's `--etcd-servers`, if the node has no member. */
+  externalEtcd?: string;
+  /** The images in the manifests of the API server, the controller manager and the scheduler. */
+  images: string[];
+  /** `kubeadm upgrade` is running. */
+  isUpgrading?: true;
+}
+
+export interface InspectedMaster {
+  name: string;
+  node: Reading<NodeInstallation>;
+}
+
+/** The ways in which a cluster's installation limits the runbooks. */
+export interface Installation {
+  /** The cluster does not run the inventory's platform, so everything else in the observation is misread. */
+  mismatch?: Detection;
+  externalEtcd?: Evidence[];
+  upgrade?: Evidence[];
+}
+
+/** Part of every observation. Omitted if nothing applies. */
+export interface WithInstallation extends OnPlatform {
+  installation?: Installation;
+}
+
+/** `detected`: what the API shows, which counts only if no master can tell. */
+export function installationOf(
+  inventory: OnPlatform,
+  masters: InspectedMaster[],
+  detected?: Detection,
+): Pick<WithInstallation, 'installation'> {
+  const found = masters.some(isRecognized) ? undefined : (reportedByScripts(masters) ?? detected);
+  if (found && found.platformName !== platformOf(inventory).name)
+    return { installation: { mismatch: found } };
+  const [externalEtcd, upgrade] = [externalEtcdOn(masters), upgradeOn(masters)];
+  if (!externalEtcd && !upgrade) return {};
+  return { installation: { ...(externalEtcd && { externalEtcd }), ...(upgrade && { upgrade }) } };
+}
+
+export function isRecognized({ node }: InspectedMaster): boolean {
+  return valueOf(node)?.isRecognized === true;
+}
+
+function reportedByScripts(masters: InspectedMaster[]): Detection | undefined {
+  const evidence = masters.flatMap(({ node }) =>
+    !node.known && node.cause === 'WrongPlatform' ? { fact: node.why, source: node.source } : [],
+  );
+  const [, runs] = /this node runs (\w+),/.exec(evidence[0]?.fact ?? '') ?? [];
+  if (runs === undefined) return undefined;
+  const platformName = platformNames.find((name) => name === runs);
+  return platformName ? { platformName, evidence } : { runs, evidence };
+}
+
+/** Every inspected master must agree: one whose API server uses all members looks the same if it loses its manifest. */
+function externalEtcdOn(masters: InspectedMaster[]): Evidence[] | undefined {
+  const inspected = masters.flatMap(({ name, node }) => (node.known ? { name, ...node } : []));
+  if (inspected.length === 0 || inspected.some(({ value }) => value.externalEtcd === undefined))
+    return undefined;
+  return inspected.map(({ name, value, source }) => ({
+    fact: `${name} has no etcd manifest, and its API server uses ${value.externalEtcd}`,
+    source,
+  }));
+}
+
+/**
+ * kubeadm upgrades one master at a time, and on it one component at a time. Kubelets are upgraded later and may lag for
+ * months. etcd's image is not compared, because a wrong one is a fault that EtcdRecovery repairs.
+ */
+export function upgradeOn(masters: InspectedMaster[]): Evidence[] | undefined {
+  const inspected = masters.flatMap(({ name, node }) =>
+    node.known ? { name, source: node.source, ...node.value, versions: versionsIn(node.value.images) } : [],
+  );
+  const differ = new Set(inspected.flatMap(({ versions }) => versions)).size > 1;
+  const evidence = inspected.flatMap(({ name, source, versions, isUpgrading }) => [
+    ...(isUpgrading ? [{ fact: `kubeadm upgrade is running on ${name}`, source }] : []),
+    ...(differ
+      ? [{ fact: `the manifests on ${name} name ${versions.join(' and ') || 'no version'}`, source }]
+      : []),
+  ]);
+  return evidence.length > 0 ? evidence : undefined;
+}
+
+/** Ignores the registry, a vendor's suffix, and a tag that is not a version. */
+function versionsIn(images: string[]): string[] {
+  return [...new Set(images.flatMap((image) => /:(v\d+\.\d+\.\d+)[^/]*$/.exec(image)?.[1] ?? []))].toSorted();
+}
+
+/** One sentence, without a final period, for every command that reports a mismatch. */
+export function describeMismatch(cluster: string, inventory: OnPlatform, found: Detection): string {
+  if (!found.platformName) return `the cluster ${cluster} runs ${found.runs}, which cpr does not support`;
+  const [actual, listed] = [platformOf(found).title, platformOf(inventory).title];
+  return `the cluster ${cluster} runs ${actual}, but the inventory says ${listed}`;
+}
+
+export const supportedPlatforms = 'cpr supports OpenShift and kubeadm clusters whose masters are Nodes.';
+
+export function fixForMismatch(cluster: string, { platformName }: Detection): string {
+  return platformName
+    ? `Run \`cpr setup ${cluster}\`, which sets \`platform: ${platformName}\` and installs its roles. Then restart the worker.`
+    : `${supportedPlatforms} Use this platform's own recovery procedures.`;
+}

@@ -1,0 +1,49 @@
+import { describeMismatch, supportedPlatforms, type WithInstallation } from '../platform/installation.ts';
+import type { Plan } from './plan.ts';
+import { createRefusers, type Refusal } from './refusals.ts';
+import type { DecisionInput, Runbook } from './runbook.ts';
+import type { Verdict } from './verdict.ts';
+
+/** Refusals that precede or override the decision of any runbook. */
+export const platformRefusals = {
+  UnsupportedPlatform: { handOver: `${supportedPlatforms} Use this platform's own recovery procedures.` },
+  WrongPlatform: {
+    handOver:
+      'Run `cpr setup` for this cluster again, which corrects `platform` in the inventory and the roles. Then restart the worker.',
+  },
+  ExternalEtcd: { handOver: 'Repair etcd on its own machines, with the tools that installed it.' },
+  UpgradeUnfinished: {
+    handOver:
+      'Finish the upgrade on every master (`kubeadm upgrade apply`, then `kubeadm upgrade node`), then try again. If this fault prevents that, repair it manually.',
+  },
+} satisfies Record<string, Refusal>;
+
+const { refuse } = createRefusers(platformRefusals);
+
+/** The runbook's decision, unless the cluster's installation rules the runbook out. */
+export function decideOnPlatform(
+  runbook: Pick<Runbook, 'name' | 'decide' | 'needsLocalEtcd' | 'yieldsToUpgrade'>,
+  input: DecisionInput<WithInstallation & { cluster: string }>,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation } = input;
+  const { mismatch, externalEtcd, upgrade } = observation.installation ?? {};
+  if (mismatch) {
+    const reason = mismatch.platformName ? 'WrongPlatform' : 'UnsupportedPlatform';
+    return refuse(reason, describeMismatch(observation.cluster, observation, mismatch), mismatch.evidence);
+  }
+  if (externalEtcd && runbook.needsLocalEtcd)
+    return refuse(
+      'ExternalEtcd',
+      `${runbook.name} does not apply, because etcd does not run on the masters`,
+      externalEtcd,
+    );
+  const verdict = runbook.decide(input as never, digestOf);
+  // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
+  if (!upgrade || verdict.kind === 'refuse' || !runbook.yieldsToUpgrade?.(input as never)) return verdict;
+  return refuse(
+    'UpgradeUnfinished',
+    'an upgrade of the control plane is in progress or was interrupted',
+    upgrade,
+  );
+}
