@@ -76,7 +76,7 @@ function externalEtcdOn(masters: InspectedMaster[]): Evidence[] | undefined {
  * kubeadm upgrades one master at a time, and on it one component at a time. Kubelets are upgraded later and may lag for
  * months. etcd's image is not compared, because a wrong one is a fault that EtcdRecovery repairs.
  */
-export function upgradeOn(masters: InspectedMaster[]): Evidence[] | undefined {
+function upgradeOn(masters: InspectedMaster[]): Evidence[] | undefined {
   const inspected = masters.flatMap(({ name, node }) =>
     node.known ? { name, source: node.source, ...node.value, versions: versionsIn(node.value.images) } : [],
   );

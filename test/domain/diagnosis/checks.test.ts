@@ -60,7 +60,7 @@ test('checks that lack permission are listed with the file to apply, and the clu
     [verdict, checks],
     ['healthy', ['aggregated APIs: no permission', 'scheduler: no permission']],
   );
-  assert.match(findings[0]?.sentence ?? '', /apply deploy\/rbac\/11-observe-health\.yaml/);
+  assert.match(findings[0]?.sentence ?? '', /11-observe-health\.yaml.*`cpr setup lab`/);
 });
 
 test('a check neither passes nor fails while a rollout restarts its component', () => {

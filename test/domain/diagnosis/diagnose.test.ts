@@ -7,6 +7,7 @@ import { type Finding, findingCodes, headlineOf } from '../../../domain/diagnosi
 import { componentFaults } from '../../support/faults/components.ts';
 import { etcdFaults } from '../../support/faults/etcd.ts';
 import { hostFaults } from '../../support/faults/hosts.ts';
+import { installationFaults } from '../../support/faults/installation.ts';
 import { nodeFaults, throughMaster } from '../../support/faults/nodes.ts';
 import { permissionFaults } from '../../support/faults/permissions.ts';
 import { platformFaults } from '../../support/faults/platform.ts';
@@ -85,6 +86,7 @@ const faults = [
   ...platformFaults,
   ...podFaults,
   ...permissionFaults,
+  ...installationFaults,
 ];
 
 for (const [name, expected, change, text] of faults) {

@@ -1,0 +1,40 @@
+import { known } from '../../../domain/cluster/reading.ts';
+import { apiUnreachable, unreachableBySsh } from '../observations.ts';
+import type { Fault } from './faults.ts';
+
+const evidence = [{ fact: 'seen', source: 'the test' }];
+
+/** Clusters on which some or all runbooks do not apply. */
+export const installationFaults: Fault[] = [
+  [
+    'the cluster runs Talos, which has no SSH',
+    ['UnsupportedPlatform'],
+    (observation) => {
+      for (const { name } of observation.masters) unreachableBySsh(observation, name);
+      observation.installation = { mismatch: { runs: 'Talos', evidence } };
+    },
+    /runs Talos, which cpr does not support/,
+  ],
+  [
+    'an entry without a platform names a kubeadm cluster whose API is down',
+    ['WrongPlatform'],
+    (observation) =>
+      (apiUnreachable(observation).installation = { mismatch: { platformName: 'kubeadm', evidence } }),
+    /runs kubeadm, but the inventory says .* Run `cpr setup lab`/,
+  ],
+  [
+    'etcd is external and no master has a member',
+    ['ExternalEtcd'],
+    (observation) => {
+      for (const master of observation.masters)
+        master.etcd = known({ healthy: false, detail: 'connection refused' }, '');
+      observation.installation = { externalEtcd: evidence };
+    },
+    /the etcd runbooks do not apply/,
+  ],
+  [
+    'the masters run different versions',
+    ['UpgradeUnfinished'],
+    (observation) => (observation.installation = { upgrade: evidence }),
+  ],
+];
