@@ -10,6 +10,7 @@ import { type DiagnosisCost, measureDiagnosis } from './bench/diagnosis.ts';
 import type { Share } from './bench/etcd-shares.ts';
 import { type EtcdTimes, measureEtcd } from './bench/etcd.ts';
 import { incidents } from './bench/incidents.ts';
+import { kubeadmIncidents } from './bench/kubeadm-incidents.ts';
 import { type KubeletTimes, measureKubelet } from './bench/kubelet.ts';
 import { measureQuorum, type QuorumTimes } from './bench/quorum.ts';
 import { measureResume, type ResumeTimes } from './bench/resume.ts';
@@ -25,7 +26,7 @@ const { values, positionals } = parseArgs({
   options: { help: { type: 'boolean', short: 'h' }, output: { type: 'string', short: 'o' } },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|diagnosis|start|checks|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|diagnosis|start|checks|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -38,6 +39,10 @@ or starts one and stops it afterward.
 
 quorum: Restore lost quorum from the surviving member, once with a bare script and once with the runbook, and
 compare the steps. Uses the same lab as etcd.
+
+kubeadm-member, kubeadm-certificates: On three kubeadm masters, replace a member that lost its data, or renew
+certificates that expire soon, one master at a time. Recover once with a bare script that waits for the same
+end state and once with the runbook. Uses a running kubeadm lab, or starts one and stops it afterward.
 
 diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five times each.
 
@@ -88,7 +93,11 @@ const ranBefore = (await openLab()) !== undefined;
 try {
   process.env['TEMPORAL_CLI_PATH'] = await resolveTemporalBinary({ progress, signal });
   const incident = incidents[positionals[0] ?? ''];
-  if (incident) {
+  const onKubeadm = kubeadmIncidents[positionals[0] ?? ''];
+  if (onKubeadm) {
+    const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 3 });
+    printRunbook(await measureRunbook(onKubeadm, lab, log));
+  } else if (incident) {
     const lab = await labUp({ progress, signal, worker: true });
     printRunbook(await measureRunbook(incident, lab, log));
   } else if (positionals[0] === 'etcd')

@@ -45,7 +45,10 @@ export function sharesOf(
     last = done;
     rows.push(...rowsOf({ id, began, done }, bare, { seen, soakMs }));
   }
-  return [...rows, overheadShare('between and after the steps', between + ended - last)];
+  const onlyInScript = [...bare]
+    .filter(([id]) => !steps.some((step) => step.id === id))
+    .map(([id, ms]) => ({ phase: `script only: ${id}`, run: 0, others: 0, own: 0, bare: ms }));
+  return [...rows, overheadShare('between and after the steps', between + ended - last), ...onlyInScript];
 }
 
 function rowsOf(

@@ -10,7 +10,11 @@ export interface Incident {
   fault: string;
   /** The node to break. Cluster-wide faults ignore it. */
   node: string;
-  /** Equivalent commands without any checks, keyed by the runbook's step IDs. */
+  /** Inventory policy in addition to the tests'. */
+  policy?: object;
+  /** Waits for later effects of the fault, before either recovery starts. */
+  settle?: (lab: Lab) => Promise<void>;
+  /** Equivalent commands without any checks, keyed by the runbook's step IDs where they correspond. */
   bare: (lab: Lab) => Record<string, () => Promise<unknown>>;
   /** Whether the cluster has recovered. */
   isRecovered: (lab: Lab) => Promise<boolean>;
@@ -70,13 +74,16 @@ export const incidents: Readonly<Record<string, Incident>> = {
 const SNAPSHOT = '/var/lib/bench-snapshot.db';
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
-async function asRoot(lab: Lab, node: string, command: string): Promise<void> {
-  const { code, stderr } = await lab.ssh(node, ['sudo', command]);
+export async function asRoot(lab: Lab, node: string, command: string): Promise<void> {
+  const { code, stderr } = await lab.ssh(node, ['sudo', 'sh', '-e'], {
+    input: `{ ${command}; } </dev/null\n`,
+    timeoutMs: WITHIN_MS,
+  });
   if (code !== 0) throw new Error(`${node}: ${command} exited with code ${code}: ${stderr}`);
 }
 
 /** The nodes are Ready (which lags by 45 s), and the API server reaches and trusts their kubelets. */
-async function areServing(lab: Lab, nodes: readonly string[]): Promise<boolean> {
+export async function areServing(lab: Lab, nodes: readonly string[]): Promise<boolean> {
   const ready = await readyNodes(lab.api).catch((): string[] => []);
   if (!nodes.every((node) => ready.includes(node))) return false;
   const probes = nodes.map((node) => lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`));
@@ -103,7 +110,7 @@ async function acceptsWrites({ api }: Lab): Promise<boolean> {
   return written;
 }
 
-async function until(holds: () => Promise<boolean>): Promise<void> {
+export async function until(holds: () => Promise<boolean>): Promise<void> {
   const deadline = Date.now() + WITHIN_MS;
   while (!(await holds())) {
     if (Date.now() > deadline) throw new Error('the script did not recover the cluster within five minutes');

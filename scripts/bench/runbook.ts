@@ -23,17 +23,29 @@ export async function measureRunbook(
   say: (text: string) => void,
 ): Promise<Share[]> {
   say(`${incident.fault}, recovered by a bare script`);
-  await requireHealthy(lab);
-  const bare = await withFault(lab, incident.fault, incident.node, () => timesOf(incident.bare(lab)));
+  const bare = await whileBroken(incident, lab, () => timesOf(incident.bare(lab)));
   const seconds = [...bare].map(([step, ms]) => `${step} ${(ms / 1000).toFixed(1)} s`);
   say(`the script took ${seconds.join(', ')}`);
-  await using stage = await openLabFixture();
+  await using stage = await openLabFixture((cluster) => {
+    cluster.policy = { ...cluster.policy, ...incident.policy };
+  });
   await stage.startWorker();
   say(`${incident.fault}, recovered by ${incident.runbook}`);
-  await requireHealthy(lab);
-  const shares = await withFault(lab, incident.fault, incident.node, () => byRunbook(stage, incident, bare));
+  const shares = await whileBroken(incident, lab, () => byRunbook(stage, incident, bare));
   await removeRetained(lab);
   return shares;
+}
+
+async function whileBroken<T>(
+  { fault, node, settle }: Incident,
+  lab: Lab,
+  work: () => Promise<T>,
+): Promise<T> {
+  await requireHealthy(lab);
+  return withFault(lab, fault, node, async () => {
+    await settle?.(lab);
+    return work();
+  });
 }
 
 export async function timesOf(actions: Record<string, () => Promise<unknown>>): Promise<Map<string, number>> {
@@ -57,6 +69,7 @@ async function byRunbook(
   const { outcome, state } = await waitForResult(recovery);
   if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
   const run = { voted: await approvedAt(recovery), ended: Date.parse(outcome.endedAt), steps: state.steps };
-  const seen = { voterAt: () => undefined, wholeAt: () => healthySince(watched.samples) };
+  const wholeAt = () => healthySince(watched.samples);
+  const seen = { voterAt: wholeAt, wholeAt };
   return sharesOf(run, bare, { seen, soakMs: SOAK_MS });
 }

@@ -31,6 +31,8 @@ export interface DemoEnvironmentOptions {
   progress: Progress;
   signal: AbortSignal;
   chooseSource?: ChooseSource;
+  /** Default: the running lab's platform, or `none` for a new lab. */
+  platform?: 'kubeadm' | undefined;
 }
 
 /** Sets up the environment, runs the demo, and always tears down. A lab that was already running is left running. */
@@ -38,11 +40,13 @@ export async function withLabEnvironment<T>(
   options: DemoEnvironmentOptions,
   runScenario: (stage: DemoEnvironment) => Promise<T>,
 ): Promise<T> {
-  const { progress, signal, chooseSource } = options;
+  const { progress, signal, chooseSource, platform } = options;
   const wasUp = (await openLab()) !== undefined;
   // Build first: it takes twice as long while the masters are running.
   await resolveTemporalBinary({ progress, signal });
-  const lab = await labUp({ progress, signal, chooseSource });
+  // A single master starts in half a minute.
+  const masters = platform && !wasUp ? 1 : undefined;
+  const lab = await labUp({ progress, signal, chooseSource, platform, masters });
   try {
     const demoCluster = { cluster: lab.name, inventory: lab.inventory, lab, labWasRunning: wasUp };
     return await withTemporal(options, async () => demoCluster, runScenario);

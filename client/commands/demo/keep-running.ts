@@ -3,7 +3,7 @@ import { sleepUnlessAborted } from '../../../lib/wait.ts';
 import { root } from '../../../worker/version.ts';
 import type { Context } from '../../context.ts';
 import type { DemoEnvironment } from './environment.ts';
-import { FAULT } from './incident.ts';
+import type { Incident } from './incident.ts';
 import type { Narrator } from './narrator.ts';
 import { STATE_FILE } from './simulated-environment.ts';
 
@@ -11,11 +11,12 @@ export async function keepRunning(
   context: Context,
   narrator: Narrator,
   stage: DemoEnvironment,
+  { again }: Incident,
 ): Promise<void> {
   const { cluster, inventory, temporal, lab } = stage;
   narrator.chapter('Running until you press Ctrl-C');
   narrator.say('To continue in another terminal:');
-  const breakAgain = lab ? `cpr lab break ${FAULT} master-2` : `rm ${join(dirname(inventory), STATE_FILE)}`;
+  const breakAgain = lab ? `cpr lab break ${again}` : `rm ${join(dirname(inventory), STATE_FILE)}`;
   narrator.show(
     [
       `   export PATH=${join(root, 'bin')}:$PATH`,

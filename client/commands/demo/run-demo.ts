@@ -1,5 +1,6 @@
 import type { RunState } from '../../../domain/run/run.ts';
 import { messageOf } from '../../../lab/host/message.ts';
+import { openLab } from '../../../lab/lab.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
@@ -14,17 +15,24 @@ import { isText, printResult } from '../../terminal/output.ts';
 import { chooseSource, type SourceOptions } from '../lab/kubernetes-source.ts';
 import { progressOf, requireLabSupport } from '../lab/lab-work.ts';
 import { type DemoEnvironment, withLabEnvironment } from './environment.ts';
-import { breakKubelet, FAULT, NODE, podsOn } from './incident.ts';
+import {
+  certificatesIncident,
+  type Incident,
+  injectFault,
+  kubeletIncident,
+  showEvidence,
+} from './incident.ts';
 import { keepRunning } from './keep-running.ts';
 import { createNarrator, type Narrator } from './narrator.ts';
 import { demoContext, runDemoCommand } from './run-command.ts';
 import { saveReport } from './save-report.ts';
 import { withSimulatedEnvironment } from './simulated-environment.ts';
-import { realTexts, simulatedTexts } from './texts.ts';
+import { kubeadmTexts, realTexts, simulatedTexts, type Texts } from './texts.ts';
 import { waitForDecision } from './wait-for-decision.ts';
 
 export interface DemoOptions extends SourceOptions {
   simulated?: boolean;
+  platform?: 'kubeadm';
   yes?: boolean;
   keep?: boolean;
 }
@@ -33,9 +41,9 @@ export interface DemoOptions extends SourceOptions {
 export async function demo(context: Context, options: DemoOptions): Promise<ExitCode> {
   const { io } = context;
   const { signal } = io;
-  const texts = options.simulated ? simulatedTexts : realTexts;
   const withEnvironment = options.simulated ? withSimulatedEnvironment : withLabEnvironment;
   if (!options.simulated) requireLabSupport('DemoFailed');
+  const { texts, incident, platform } = await scenarioOf(options);
   const narrator = createNarrator(context);
   narrator.show(`${texts.title}\n`);
   for (const sentence of texts.introduction) narrator.say(sentence);
@@ -47,17 +55,20 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   narrator.chapter(texts.opening);
   const source = chooseSource(io, options);
   try {
-    return await withEnvironment({ progress, signal, chooseSource: source }, async (environment) => {
-      const code = await runScenario(context, options, narrator, environment);
-      if (options.keep) await keepRunning(context, narrator, environment);
-      narrator.chapter('Shutting down');
-      narrator.say(
-        environment.labWasRunning
-          ? 'Stopping Temporal and the worker. The lab was already running and stays up.'
-          : texts.ending,
-      );
-      return code;
-    });
+    return await withEnvironment(
+      { progress, signal, chooseSource: source, platform },
+      async (environment) => {
+        const code = await runScenario(context, options, narrator, environment, incident);
+        if (options.keep) await keepRunning(context, narrator, environment, incident);
+        narrator.chapter('Shutting down');
+        narrator.say(
+          environment.labWasRunning
+            ? 'Stopping Temporal and the worker. The lab was already running and stays up.'
+            : texts.ending,
+        );
+        return code;
+      },
+    );
   } catch (error) {
     if (signal.aborted) throw cancelled('Stopped. Everything that the demo started has been removed.');
     if (error instanceof CommandFailure) throw error;
@@ -69,6 +80,19 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   }
 }
 
+/** A running kubeadm lab is used like any other running lab, even without `--platform`. */
+async function scenarioOf({ simulated, platform }: DemoOptions): Promise<Scenario> {
+  if (simulated) return { texts: simulatedTexts, incident: kubeletIncident };
+  if ((platform ?? (await openLab())?.platform) !== 'kubeadm')
+    return { texts: realTexts, incident: kubeletIncident };
+  return { texts: kubeadmTexts, incident: certificatesIncident, platform: 'kubeadm' };
+}
+
+interface Scenario extends Pick<DemoOptions, 'platform'> {
+  texts: Texts;
+  incident: Incident;
+}
+
 /** The running demo and its own Temporal connection. */
 interface DemoSession {
   /** Context for the commands that the demo runs. */
@@ -76,6 +100,7 @@ interface DemoSession {
   narrator: Narrator;
   gateway: Gateway;
   cluster: string;
+  incident: Incident;
 }
 
 async function runScenario(
@@ -83,16 +108,17 @@ async function runScenario(
   options: DemoOptions,
   narrator: Narrator,
   environment: DemoEnvironment,
+  incident: Incident,
 ): Promise<ExitCode> {
   const { cluster, temporal } = environment;
   const inner = demoContext(context, environment);
   const gateway = await openGateway({ address: temporal.address, env: inner.io.env });
-  const session: DemoSession = { inner, narrator, gateway, cluster };
+  const session: DemoSession = { inner, narrator, gateway, cluster, incident };
   try {
-    await breakKubelet(context, narrator, environment);
+    await injectFault(context, narrator, environment, incident);
     if (environment.labWasRunning)
       narrator.say(
-        `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${FAULT} ${NODE}\`.`,
+        `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${incident.fault} ${incident.node}\`.`,
       );
     narrator.chapter('Diagnosis: cpr inspects the cluster without changing it');
     await runExpecting(session, `diagnose ${cluster}`, exitCodes.findings);
@@ -161,7 +187,7 @@ async function followRecovery(
 
 async function showOutcome(
   context: Context,
-  { inner, narrator, gateway, cluster }: DemoSession,
+  { inner, narrator, gateway, cluster, incident }: DemoSession,
   { lab, workerLog }: DemoEnvironment,
   run: RunRef,
   { outcome }: RunState,
@@ -169,10 +195,8 @@ async function showOutcome(
   if (!outcome) throw failure('DemoFailed', { what: 'The recovery has no outcome.', where: workerLog });
   narrator.chapter(outcome.status === 'healed' ? 'Recovered' : `Recovery finished: ${outcome.status}`);
   narrator.say(outcome.sentence);
-  if (lab) {
-    narrator.say(`Pods that the API server now lists on ${NODE}:`);
-    narrator.show(await podsOn(lab));
-  } else await runDemoCommand(inner, narrator, `diagnose ${cluster}`);
+  if (lab) await showEvidence(narrator, lab, incident, 'after');
+  else await runDemoCommand(inner, narrator, `diagnose ${cluster}`);
   narrator.chapter('Incident report');
   const { report } = await gateway.result(run);
   const path = await saveReport(report, new Date(context.io.now()));

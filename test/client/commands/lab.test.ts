@@ -80,4 +80,8 @@ test('the lab status shows whether the operators are running, and how to start t
   assert.match(status(true), /The main operators are running\.$/);
   assert.match(status(false), /The main operators are not running; run `cpr lab up` to start them\.$/);
   assert.doesNotMatch(renderLabStatus({ state: 'up', nodes }), /operators/);
+  assert.match(
+    renderLabStatus({ state: 'up', nodes, platform: { name: 'kubeadm' } }),
+    /Platform: kubeadm\.$/,
+  );
 });

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { test } from 'node:test';
+import { parseAllDocuments } from 'yaml';
+import { makeSigner } from '../../../lab/cluster/certificates/issue.ts';
+import { initConfig, joinConfig, signingConfig } from '../../../lab/kubeadm/config.ts';
+import { labSettings, MASTERS } from '../../../lab/settings.ts';
+
+const settings = labSettings({ CPR_LAB_SUBNET: '10.1.2' });
+
+function documentOf(text: string, kind: string): Record<string, unknown> {
+  const documents = parseAllDocuments(text).map((document) => document.toJS() as Record<string, unknown>);
+  return documents.find((document) => document['kind'] === kind) ?? assert.fail(`no ${kind}`);
+}
+
+function init(masters: readonly string[]): string {
+  return initConfig({ settings, masters, kubernetesVersion: 'v1.34.3' }, 'systemd', 'ab');
+}
+
+test('only a cluster with several masters has a control plane endpoint', () => {
+  assert.equal(documentOf(init(MASTERS), 'ClusterConfiguration')['controlPlaneEndpoint'], '10.1.2.14:6443');
+  assert.equal(documentOf(init(['master-0']), 'ClusterConfiguration')['controlPlaneEndpoint'], undefined);
+});
+
+test('every cluster configuration has a version, so that kubeadm does not ask the internet', () => {
+  for (const text of [init(MASTERS), signingConfig('v1.34.3', 30)])
+    assert.equal(documentOf(text, 'ClusterConfiguration')['kubernetesVersion'], 'v1.34.3');
+});
+
+test("the kubelet uses the host's cgroup driver", () => {
+  assert.equal(documentOf(init(MASTERS), 'KubeletConfiguration')['cgroupDriver'], 'systemd');
+});
+
+test('a joining node pins the CA as the kubeadm documentation describes, and only a master gets the key', async () => {
+  const { cert: ca } = await makeSigner('kubernetes', 'RSA');
+  const publicKey = execFileSync('openssl', ['x509', '-pubkey', '-noout'], { input: ca });
+  const der = execFileSync('openssl', ['pkey', '-pubin', '-outform', 'der'], { input: publicKey });
+  const input = { apiUrl: 'https://10.1.2.14:6443', ca, token: 'a.b' };
+  const worker = documentOf(joinConfig(input), 'JoinConfiguration');
+  assert.deepEqual(worker['discovery'], {
+    bootstrapToken: {
+      apiServerEndpoint: '10.1.2.14:6443',
+      token: 'a.b',
+      caCertHashes: [`sha256:${createHash('sha256').update(der).digest('hex')}`],
+    },
+  });
+  assert.equal(worker['controlPlane'], undefined);
+  const master = documentOf(joinConfig({ ...input, certificateKey: 'ab' }), 'JoinConfiguration');
+  assert.deepEqual(master['controlPlane'], { certificateKey: 'ab' });
+});
