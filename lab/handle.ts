@@ -5,7 +5,6 @@ import type { Foundations } from './base/foundations.ts';
 import { type AuditEvent, parseAuditLog } from './cluster/api/audit-log.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
 import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
-import { inventoryPath } from './cluster/cpr-identity.ts';
 import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
 import { AUDIT_DIR } from './cluster/node-files/paths.ts';
 import { run, type RunOptions, type RunResult } from './host/run.ts';
@@ -16,7 +15,15 @@ import { initPid, inNode } from './node/node.ts';
 import { ssh } from './node/ssh.ts';
 import { isPlatformRunning } from './platform/process.ts';
 import { type EtcdOperator, hasOperators, type MasterCount, type Platform } from './platforms.ts';
-import { endpointNode, labSettings, type LabSettings, MASTERS, NODES, WORKER } from './settings.ts';
+import {
+  endpointNode,
+  inventoryPath,
+  labSettings,
+  type LabSettings,
+  MASTERS,
+  NODES,
+  WORKER,
+} from './settings.ts';
 
 /** A running control plane on this machine. */
 export interface Lab {

@@ -61,6 +61,10 @@ export function apiIntName(settings: LabSettings): string {
   return `api-int.${settings.domain}`;
 }
 
+export function inventoryPath(settings: LabSettings): string {
+  return join(settings.dir, 'clusters.yaml');
+}
+
 export function nodeDir(settings: LabSettings, node: string): string {
   return join(settings.dir, 'nodes', node);
 }

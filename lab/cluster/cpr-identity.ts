@@ -6,7 +6,7 @@ import { readManifests } from '../../activities/access/manifests.ts';
 import { exampleNames } from '../../activities/access/own-names.ts';
 import type { Lab } from '../handle.ts';
 import { sshConfigPath } from '../node/ssh.ts';
-import { addressOf, type LabSettings, LOGIN_USER } from '../settings.ts';
+import { addressOf, inventoryPath, type LabSettings, LOGIN_USER } from '../settings.ts';
 import { mintToken } from './api/client.ts';
 import { hostKubeconfig } from './node-files/kubeconfig.ts';
 
@@ -14,10 +14,6 @@ import { hostKubeconfig } from './node-files/kubeconfig.ts';
 const CPR_NAMESPACE = 'control-plane-recovery';
 const CPR_ACCOUNT = 'cpr';
 export const CPR_USER = `system:serviceaccount:${CPR_NAMESPACE}:${CPR_ACCOUNT}`;
-
-export function inventoryPath(settings: LabSettings): string {
-  return join(settings.dir, 'clusters.yaml');
-}
 
 /** Creates cpr's service account and roles, and writes its kubeconfig and inventory for the lab. */
 export async function makeIdentity(lab: Lab, signal?: AbortSignal): Promise<void> {

@@ -42,7 +42,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     isRecovered: (lab) => isMasterHealthy(lab, NODE),
   },
   'kubeadm-certificates': {
-    runbook: 'ControlPlaneCertificates',
+    runbook: 'ControlPlaneCertificates' as Incident['runbook'],
     fault: 'certificates-expiring',
     node: NODE,
     bare: (lab) => ({

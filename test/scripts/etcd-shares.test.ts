@@ -55,3 +55,9 @@ test('an event that the watcher never observed yields NaN', () => {
   assert.ok(Number.isNaN(voter?.own));
   assert.ok(Number.isNaN(verification?.own));
 });
+
+test('an action of the script that the run has no step for still counts', () => {
+  const blind = { voterAt: () => undefined, wholeAt: () => undefined };
+  const shares = sharesOf(run, new Map([['join', 7000]]), { seen: blind, soakMs: 5000 });
+  assert.deepEqual(shares.at(-1), { phase: 'script only: join', run: 0, others: 0, own: 0, bare: 7000 });
+});

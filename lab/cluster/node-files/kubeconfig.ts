@@ -1,8 +1,8 @@
 import { parse, stringify } from 'yaml';
-import type { Lab } from '../../handle.ts';
-import { apiIntName } from '../../settings.ts';
+import type { Platform } from '../../platforms.ts';
+import { apiIntName, type LabSettings } from '../../settings.ts';
 import type { ApiCredential } from '../api/client.ts';
-import { SERVER_CA } from '../certificates/cluster-pki.ts';
+import { type ClusterPki, SERVER_CA } from '../certificates/cluster-pki.ts';
 import type { KeyPair } from '../certificates/issue.ts';
 
 export interface KubeconfigParts {
@@ -38,9 +38,16 @@ export function kubeconfig({ server, ca, user, credential, tlsServerName }: Kube
   );
 }
 
+interface HostAccess {
+  settings: LabSettings;
+  pki: ClusterPki;
+  platform: Platform;
+  apiUrl: string;
+}
+
 /** For use on the host, where the endpoint's name does not resolve. kubeadm's certificates include the address. */
 export function hostKubeconfig(
-  { settings, pki, platform, apiUrl }: Pick<Lab, 'settings' | 'pki' | 'platform' | 'apiUrl'>,
+  { settings, pki, platform, apiUrl }: HostAccess,
   user: string,
   credential: ApiCredential,
 ): string {

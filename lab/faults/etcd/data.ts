@@ -82,10 +82,14 @@ export async function untilCannotStart(
   await showWaiting(progress, text, () => hasFailedToStart(lab, node, sinceMs), options);
 }
 
-/** True when the etcd container has failed more than once. */
 async function hasFailedToStart(lab: Lab, node: string, sinceMs = 0): Promise<true | string> {
   // With kubeadm, the kubelet cannot update the mirror pod without the node's member.
   if (lab.platform === 'kubeadm') return (await hasExited(lab, node, sinceMs)) || 'etcd has not exited';
+  return mirrorPodShowsFailures(lab, node);
+}
+
+/** True when the etcd container has failed more than once. */
+async function mirrorPodShowsFailures(lab: Lab, node: string): Promise<true | string> {
   const path = `/api/v1/namespaces/openshift-etcd/pods?labelSelector=app%3Detcd&fieldSelector=spec.nodeName%3D${node}`;
   const statuses = (await listOf<PodObject>(lab.api, path)).flatMap(
     ({ status }) => status?.containerStatuses ?? [],

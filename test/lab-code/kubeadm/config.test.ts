@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
@@ -32,10 +31,9 @@ test("the kubelet uses the host's cgroup driver", () => {
   assert.equal(documentOf(init(MASTERS), 'KubeletConfiguration')['cgroupDriver'], 'systemd');
 });
 
-test('a joining node pins the CA as the kubeadm documentation describes, and only a master gets the key', async () => {
-  const { cert: ca } = await makeSigner('kubernetes', 'RSA');
-  const publicKey = execFileSync('openssl', ['x509', '-pubkey', '-noout'], { input: ca });
-  const der = execFileSync('openssl', ['pkey', '-pubin', '-outform', 'der'], { input: publicKey });
+test('a joining node pins the public key of the CA, and only a master gets the key', async () => {
+  const { cert: ca, certificate } = await makeSigner('kubernetes', 'RSA');
+  const der = Buffer.from(certificate.publicKey.rawData);
   const input = { apiUrl: 'https://10.1.2.14:6443', ca, token: 'a.b' };
   const worker = documentOf(joinConfig(input), 'JoinConfiguration');
   assert.deepEqual(worker['discovery'], {

@@ -1,6 +1,7 @@
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
 import type { Platform } from '../../../lab/platforms.ts';
+import type { UpOptions } from '../../../lab/up.ts';
 
 export interface OwnLab {
   lab: Lab;
@@ -20,13 +21,13 @@ export async function ownLab(
   name: string,
   subnet: string,
   platform: Platform,
-  { worker = false, delays = {} } = {},
+  options: Pick<UpOptions, 'worker' | 'delays' | 'masters'> = {},
 ): Promise<OwnLab> {
   process.env['CPR_LAB_NAME'] ??= name;
   process.env['CPR_LAB_SUBNET'] ??= subnet;
   const progress = silentProgress();
   const wasRunning = (await openLab()) !== undefined;
-  const lab = await labUp({ progress, platform, worker, delays });
+  const lab = await labUp({ progress, platform, ...options });
   return {
     lab,
     close: async () => {

@@ -21,7 +21,6 @@ export type Runbook =
   | 'EtcdSpace'
   | 'EtcdRecovery'
   | 'EtcdQuorumRestore'
-  | 'ControlPlaneCertificates'
   | 'Cleanup';
 
 export function startRecovery(

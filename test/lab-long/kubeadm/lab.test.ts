@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { faultsOf } from '../../../lab/faults/index.ts';
+import { etcdContainer, parseMembers } from '../../../lab/faults/shared/etcd-members.ts';
+import { silentProgress } from '../../../lab/host/progress.ts';
+import { openLab } from '../../../lab/lab.ts';
+import { MASTER_COUNTS } from '../../../lab/platforms.ts';
+import { MASTERS } from '../../../lab/settings.ts';
+import { requireHealthy } from '../../lab/support/broken.ts';
+import { type OwnLab, ownLab } from '../support/own-lab.ts';
+
+const options = { progress: silentProgress() };
+const running = process.env['CPR_LAB_NAME'] ? await openLab() : undefined;
+
+for (const masters of MASTER_COUNTS.filter((count) => !running || running.masters.length === count)) {
+  describe(`the kubeadm lab with ${masters} of three masters`, () => {
+    let own: OwnLab;
+    before(async () => {
+      own = await ownLab('kubeadm', '10.97.0', 'kubeadm', { masters });
+    });
+    after(() => own.close());
+
+    it('has no etcd commands on the host, and no shell in the etcd image', async () => {
+      const { lab } = own;
+      for (const command of ['etcdctl', 'etcdutl'])
+        assert.equal((await lab.ssh('master-0', ['sudo', '-i', 'command', '-v', command])).code, 1, command);
+      const { id = '' } = (await etcdContainer(lab, 'master-0')) ?? {};
+      const runs = async (...argv: string[]) =>
+        (await lab.sh('master-0', ['crictl', 'exec', id, ...argv])).code === 0;
+      assert.ok(await runs('etcdutl', 'version'));
+      assert.ok(!(await runs('sh', '-c', ':')));
+      assert.ok(!(await runs('env')));
+    });
+
+    // Each fault waits for its symptom, and throws if it does not appear.
+    for (const fault of faultsOf({ platform: 'kubeadm', masters: MASTERS.slice(0, masters) })) {
+      it(`shows and reverts ${fault.name}`, async () => {
+        const { lab } = own;
+        const node = fault.onlyOn ?? lab.masters[1] ?? 'master-0';
+        try {
+          await fault.break(lab, node, options);
+        } finally {
+          await fault.healByForce(lab, node, options);
+        }
+        await requireHealthy(lab);
+        const members = parseMembers(await lab.etcdctl(node, ['member', 'list']));
+        assert.deepEqual(members.map(({ name }) => name).toSorted(), lab.masters);
+      });
+    }
+  });
+}
