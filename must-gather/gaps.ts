@@ -1,6 +1,7 @@
 import { valueOf } from '../domain/cluster/reading.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
 import { platformOf } from '../domain/platform/index.ts';
+import type { Platform } from '../domain/platform/platform.ts';
 import type { GatheredObservation } from './gathered-observation.ts';
 
 /** Information that a diagnosis needs but the must-gather lacks. Listed most useful first. */
@@ -12,11 +13,9 @@ export interface Gap {
 }
 
 export function gapsIn({ observation, etcd }: GatheredObservation, findings: Finding[]): Gap[] {
-  const { masters, platform, installation } = observation;
-  if (installation?.mismatch) return [];
-  const { hasOperators, layout } = platformOf(observation);
-  const first = masters[0]?.name ?? '<master>';
-  const login = layout.sshUser === undefined ? '' : `${layout.sshUser}@`;
+  const { masters, platform, installation: { mismatch, externalEtcd } = {} } = observation;
+  if (mismatch) return [];
+  const ask = commandsOn(platformOf(observation), masters[0]?.name);
   const members = [...masters.map(({ member }) => member), ...(etcd?.masters ?? []).map(({ view }) => view)];
   const unexplained = findings.flatMap(({ node, cause, severity }) =>
     cause || severity === 'info' ? [] : node,
@@ -36,24 +35,35 @@ export function gapsIn({ observation, etcd }: GatheredObservation, findings: Fin
     },
     (masters.length === 0 || masters.some(({ node }) => !node.known)) && {
       what: 'whether the masters are Ready',
-      ask: hasOperators ? 'oc adm inspect nodes' : 'kubectl get nodes -o wide',
+      ask: ask.nodes,
     },
-    !installation?.externalEtcd &&
+    !externalEtcd &&
       !members.some((view) => view?.members.known) && {
         what: 'the status of the etcd members',
-        ask: hasOperators
-          ? `oc rsh -n ${layout.etcdNamespace} etcd-${first} etcdctl endpoint status --cluster -w table`
-          : `ssh ${first} sudo crictl ps -a --name etcd`,
+        ask: ask.members,
       },
     ...notReporting.map(({ name }) => ({
       what: `why the kubelet on ${name} is not reporting`,
-      ask: `ssh ${login}${name} sudo journalctl -u kubelet --since -1h`,
+      ask: `ssh ${ask.login}${name} sudo journalctl -u kubelet --since -1h`,
     })),
-    isAboutEtcd &&
-      hasOperators && {
-        what: 'the performance of the etcd disks',
-        ask: 'oc adm must-gather -- gather_metrics',
-      },
+    isAboutEtcd && { what: 'the performance of the etcd disks', ask: ask.metrics },
   ];
   return gaps.filter((gap) => gap !== false);
+}
+
+function commandsOn({ hasOperators, layout }: Platform, master = '<master>') {
+  const login = layout.sshUser === undefined ? '' : `${layout.sshUser}@`;
+  return hasOperators
+    ? {
+        login,
+        nodes: 'oc adm inspect nodes',
+        members: `oc rsh -n ${layout.etcdNamespace} etcd-${master} etcdctl endpoint status --cluster -w table`,
+        metrics: 'oc adm must-gather -- gather_metrics',
+      }
+    : {
+        login,
+        nodes: 'kubectl get nodes -o wide',
+        members: `ssh ${master} sudo crictl ps -a --name etcd`,
+        metrics: `ssh ${master} curl -s 127.0.0.1:2381/metrics | grep etcd_disk`,
+      };
 }

@@ -62,8 +62,6 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const ssh = isOwnSsh
     ? await sshSteps(paths, masters, { ...request, workers: seen.workers })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
-  const isUserAssumed =
-    !pods && !written && request.user === undefined && platform.layout.sshUser === undefined;
   const entry: Entry = {
     ...platformIn(platformName, written),
     api: apiIn(paths, written, cluster),
@@ -79,7 +77,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     server: endpoint.server,
     platform,
     seen,
-    ...(isUserAssumed && { assumedUser: defaultUser }),
+    ...assumedUserOn(platform, request, written),
     masters,
     steps: [...objects, credential, ...ssh.steps, await inventoryStep(inventory, cluster, entry)],
     approvals: written?.policy.approvals ?? 'none',
@@ -95,6 +93,10 @@ function keepsSsh(written: RealCluster | undefined, own: string, { identity, jum
 /** An entry without the key means OpenShift, and stays readable by earlier releases. */
 function platformIn(platform: PlatformName, written: RealCluster | undefined): Pick<Entry, 'platform'> {
   return platform === platformOf(written ?? {}).name ? {} : { platform };
+}
+
+function assumedUserOn({ layout }: Platform, { user }: SetupRequest, written: RealCluster | undefined) {
+  return layout.sshUser === undefined && user === undefined && !written ? { assumedUser: defaultUser } : {};
 }
 
 function userIn({ user }: SetupRequest, written: RealCluster | undefined): { user?: string } {

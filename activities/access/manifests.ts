@@ -7,7 +7,7 @@ import { type Manifest, ownManifests, type OwnNames } from './own-names.ts';
 const directory = join(import.meta.dirname, '../../deploy/rbac');
 
 /** The files in deploy/rbac/ that each platform needs, in the order to apply them. */
-export const manifestFiles: Record<PlatformName, readonly string[]> = {
+const manifestFiles: Record<PlatformName, readonly string[]> = {
   openshift: [
     '00-identity.yaml',
     '05-own-token.yaml',

@@ -77,9 +77,10 @@ function externalEtcdOn(masters: InspectedMaster[]): Evidence[] | undefined {
  * months. etcd's image is not compared, because a wrong one is a fault that EtcdRecovery repairs.
  */
 function upgradeOn(masters: InspectedMaster[]): Evidence[] | undefined {
-  const inspected = masters.flatMap(({ name, node }) =>
-    node.known ? { name, source: node.source, ...node.value, versions: versionsIn(node.value.images) } : [],
-  );
+  const inspected = masters.flatMap(({ name, node }) => {
+    const { images = [], isUpgrading } = valueOf(node) ?? {};
+    return node.known ? { name, source: node.source, isUpgrading, versions: versionsIn(images) } : [];
+  });
   const differ = new Set(inspected.flatMap(({ versions }) => versions)).size > 1;
   const evidence = inspected.flatMap(({ name, source, versions, isUpgrading }) => [
     ...(isUpgrading ? [{ fact: `kubeadm upgrade is running on ${name}`, source }] : []),

@@ -4,8 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { readManifests } from '../../activities/access/manifests.ts';
 import { exampleNames } from '../../activities/access/own-names.ts';
 import { allCertsSecret, certificateSecrets } from '../../domain/cluster/etcd/names.ts';
+import { platformNames } from '../../domain/platform/platform.ts';
 
 const root = join(import.meta.dirname, '../..');
 const directory = join(root, 'deploy/rbac');
@@ -32,6 +34,15 @@ function namesOf(roles: Role[], resource: string, verb: string): string[] {
     .flatMap(({ rules = [] }) => rules)
     .filter(({ resources, verbs }) => resources.includes(resource) && verbs.includes(verb))
     .flatMap(({ resourceNames = [] }) => resourceNames);
+}
+
+function grantsOf(roles: Role[]): Set<string> {
+  const rules = roles.flatMap((role) => role.rules ?? []);
+  return new Set(
+    rules.flatMap(({ resources, verbs }) =>
+      resources.flatMap((one) => verbs.map((verb) => `${verb} ${one}`)),
+    ),
+  );
 }
 
 /** Ignores the order of resource names. */
@@ -91,7 +102,13 @@ describe('the roles generated for a cluster', () => {
   });
 
   it('are not generated for an invalid name or without masters', () => {
-    for (const args of [['--masters', 'cp-a,"*"'], ['--masters', 'CP'], [], ['--mastres', 'cp-a']]) {
+    for (const args of [
+      ['--masters', 'cp-a,"*"'],
+      ['--masters', 'CP'],
+      [],
+      ['--mastres', 'cp-a'],
+      ['--masters', 'cp-a', '--platform', 'k3s'],
+    ]) {
       const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/rbac.ts', ...args], {
         cwd: root,
         encoding: 'utf8',
@@ -99,6 +116,31 @@ describe('the roles generated for a cluster', () => {
       assert.deepEqual([status, stdout], [2, ''], args.join(' '));
       assert.match(stderr, /--masters NAME/);
     }
+  });
+
+  it('grant on kubeadm only what OpenShift gets too, and no Secret and nothing of OpenShift', () => {
+    const roles = rbac('--platform', 'kubeadm', '--masters', 'cp-a,cp-master-0', ...checks);
+    assert.doesNotMatch(JSON.stringify(roles), /openshift|secrets|metal3/);
+    assert.deepEqual(namesOf(roles, 'pods/log', 'get'), [
+      'kube-scheduler-cp-a',
+      'kube-scheduler-cp-master-0',
+    ]);
+    assert.deepEqual(namesOf(roles, 'nodehealthchecks', 'patch'), ['nhc']);
+    assert.deepEqual([...grantsOf(roles).difference(grantsOf(given))], []);
+    const withPods = readManifests(exampleNames, { pods: true, platformName: 'kubeadm' });
+    assert.ok(
+      [...withPods.values()].flat().every(({ rules }) => !JSON.stringify(rules ?? []).includes('openshift')),
+    );
+  });
+
+  it('use every file', () => {
+    const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
+      file.endsWith('.yaml'),
+    );
+    const used = platformNames.flatMap((platformName) => [
+      ...readManifests(exampleNames, { pods: true, platformName }).keys(),
+    ]);
+    assert.deepEqual(new Set(used), new Set(files));
   });
 
   it('are documented in deploy/rbac', () => {

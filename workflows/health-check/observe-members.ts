@@ -18,9 +18,8 @@ export async function observeMembers(
   observation: Observation,
   leftMs = Infinity,
 ): Promise<EtcdObservation | undefined> {
-  if (leftMs <= 0 || areMembersHealthy(observedMembers(observation))) return undefined;
-  const { cluster, api, masters, installation } = observation;
-  if (installation?.mismatch || installation?.externalEtcd) return undefined;
+  if (leftMs <= 0 || !hasMemberProblem(observation)) return undefined;
+  const { cluster, api, masters } = observation;
   if (!api.known && !masters.some(isReached) && patched('second-look-if-reached')) return undefined;
   const before = previousSighting(cluster);
   const input = {
@@ -40,6 +39,11 @@ export async function observeMembers(
     // The first observation is still useful on its own.
     return undefined;
   }
+}
+
+function hasMemberProblem(observation: Observation): boolean {
+  const { mismatch, externalEtcd } = observation.installation ?? {};
+  return !mismatch && !externalEtcd && !areMembersHealthy(observedMembers(observation));
 }
 
 /** Lists what just failed to respond, to avoid waiting for the same timeouts again. */

@@ -1,0 +1,190 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, describe, it, type TestContext } from 'node:test';
+import type { Check } from '../../../domain/check.ts';
+import { recoveries } from '../../../domain/runbooks/index.ts';
+import { makeIdentity } from '../../../lab/cluster/cpr-identity.ts';
+import { adminKubeconfig } from '../../../lab/handle.ts';
+import { poll } from '../../../lib/wait.ts';
+import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import { installed, packed, root } from '../../installed/support/install.ts';
+import type { WorkerProcess } from '../../temporal/support/worker-process.ts';
+import { ownFixture } from '../support/kubelet-lab.ts';
+
+const site = await mkdtemp(join(tmpdir(), 'cpr-site-'));
+const inventory = join(site, 'clusters.yaml');
+const [product, fixture] = await Promise.all([
+  packed(root, site).then((tarball) => installed(tarball, join(site, 'global'))),
+  ownFixture('kubeadm'),
+]);
+const { lab } = fixture;
+const last = lab.masters.at(-1)!;
+const openShiftTerms = /\boc |openshift/i;
+let worker: WorkerProcess | undefined;
+
+const cpr = (...args: string[]) =>
+  product.cpr(args, { TEMPORAL_ADDRESS: fixture.temporal.server.address, CPR_CONFIG: inventory });
+const setup = (...args: string[]) =>
+  cpr('setup', 'prod', '--kubeconfig', adminKubeconfig(lab.settings), '--yes', ...args);
+
+async function restartWorker(): Promise<void> {
+  await worker?.stop();
+  worker = await fixture.startWorker({ inventory, entry: join(product.folder, 'dist/worker/main.js') });
+}
+
+async function diagnose(what = 'prod'): Promise<HealthCheckResult & { codes: string[] }> {
+  const result = JSON.parse((await cpr('diagnose', what, '-o', 'json')).stdout) as HealthCheckResult;
+  return { ...result, codes: result.findings.map(({ code }) => code) };
+}
+
+async function doctorsComplaints(): Promise<Check[]> {
+  const { checks } = JSON.parse((await cpr('doctor', 'prod', '-o', 'json')).stdout) as { checks: Check[] };
+  return checks.filter(({ state, name }) => state !== 'good' && !['retention', 'notifiers'].includes(name));
+}
+
+async function editInventory(change: (text: string) => string): Promise<void> {
+  await writeFile(inventory, change(await readFile(inventory, 'utf8')));
+  await restartWorker();
+}
+
+async function changeUntilEnd(t: TestContext, node: string, change: string, undo: string): Promise<void> {
+  await lab.sh(node, ['sh', '-ec', change]);
+  t.after(() => lab.sh(node, ['sh', '-ec', undo]));
+}
+
+/** The tests run in order, and each depends on the state that the previous one left. */
+describe('the installed cpr on a kubeadm cluster', () => {
+  after(async () => {
+    await makeIdentity(lab);
+    await rm(site, { recursive: true, force: true });
+  });
+
+  it('records the platform, and grants nothing of OpenShift and no Secret', async () => {
+    await lab.kubectl(['delete', '-f', join(lab.dir, 'rbac.yaml')]);
+    const { code, stdout, stderr } = await setup('--identity', join(lab.dir, 'ssh/id'), '--every', '1h');
+    assert.equal(code, 0, stdout + stderr);
+    assert.doesNotMatch(stdout + stderr, openShiftTerms);
+    assert.doesNotMatch(stderr, /skip /);
+    assert.match(stdout, /--user NAME/);
+    assert.match(await readFile(inventory, 'utf8'), /^ {4}platform: kubeadm$/m);
+    const as = '--as=system:serviceaccount:control-plane-recovery:cpr';
+    assert.doesNotMatch(
+      await lab.kubectl(['auth', 'can-i', '--list', as, '-n', 'kube-system']),
+      /openshift|secrets/,
+    );
+    assert.match((await setup()).stdout, /no changes needed/);
+  });
+
+  it('has a doctor without complaints', async () => {
+    const [, recipient] = /recipient: (\S+)/.exec(await readFile(fixture.inventory, 'utf8')) ?? [];
+    await editInventory(
+      (text) =>
+        `${text}    approvals: open\n    snapshots: { directory: ./snapshots, recipient: ${recipient} }\n`,
+    );
+    assert.deepEqual(
+      (await doctorsComplaints()).filter(({ name }) => name !== 'approvers'),
+      [],
+    );
+    assert.equal((await cpr('doctor', 'prod')).code, 0);
+  });
+
+  it('calls the cluster healthy, live and from its archive', async () => {
+    const live = await diagnose();
+    assert.deepEqual([live.verdict, live.codes], ['healthy', ['NoRecentSnapshot']], JSON.stringify(live));
+    assert.deepEqual(
+      live.checks?.filter(({ status }) => status !== 'pass'),
+      [],
+    );
+    const archive = join(site, 'gathered.tar.gz');
+    assert.equal((await cpr('gather', 'prod', '--out', archive)).code, 0);
+    const read = await diagnose(archive);
+    assert.deepEqual([read.verdict, read.codes, read.checks], [live.verdict, live.codes, live.checks]);
+    for (const what of ['prod', archive])
+      assert.doesNotMatch((await cpr('diagnose', what, '-o', 'wide')).stdout, openShiftTerms);
+  });
+
+  it('runs the scheduled health check', async () => {
+    assert.equal((await setup('--every', '10s')).code, 0);
+    const shown = await poll(() => cpr('schedule', 'show', 'prod', '-o', 'json'), {
+      until: ({ stdout }) => stdout.includes('"said"'),
+      maxTries: 30,
+      everyMs: 2000,
+    });
+    assert.match(shown.stdout, /"healthy": ?true/);
+    assert.equal((await setup('--every', '1h')).code, 0);
+  });
+
+  it('names missing programs', async (t) => {
+    const hide = 'cd /usr/bin; for name in crictl kubeadm; do mv $name $name.away; done';
+    await changeUntilEnd(t, last, hide, hide.replace('$name $name.away', '$name.away $name'));
+    const missing = (await doctorsComplaints()).find(({ name }) => name === `node/${last}`);
+    assert.deepEqual(
+      [missing?.state, missing?.sentence],
+      ['wrong', `${last}: missing commands: crictl, kubeadm`],
+    );
+    assert.match((await cpr('diagnose', 'prod')).stdout, /crictl/);
+  });
+
+  it('names a distribution that it does not support', async (t) => {
+    const flags = '/var/lib/kubelet/kubeadm-flags.env';
+    for (const node of lab.masters) {
+      const [change, undo] = [`mv ${flags} ${flags}.away`, `mv ${flags}.away ${flags}`];
+      await changeUntilEnd(
+        t,
+        node,
+        `${change}; mkdir -p /var/lib/rancher/k3s/agent`,
+        `${undo}; rm -r /var/lib/rancher`,
+      );
+    }
+    assert.deepEqual((await diagnose()).codes, ['UnsupportedPlatform']);
+    assert.match((await cpr('doctor', 'prod')).stdout, /runs k3s/);
+    assert.match((await cpr('recover', 'prod')).stdout, /UnsupportedPlatform/);
+  });
+
+  it('names a wrong platform everywhere, until setup corrects it', async () => {
+    await editInventory((text) => text.replace('    platform: kubeadm\n', ''));
+    assert.deepEqual((await diagnose()).codes, ['WrongPlatform']);
+    assert.ok(
+      (await doctorsComplaints()).some(({ name, state }) => name === 'platform' && state === 'wrong'),
+    );
+    for (const { name } of recoveries)
+      assert.match((await cpr('recover', 'prod', '--runbook', name)).stdout, /WrongPlatform/, name);
+    assert.match((await setup()).stderr, /platform: kubeadm/);
+  });
+
+  it('names a wrong platform from the API alone, if SSH fails', async () => {
+    const correct = await readFile(inventory, 'utf8');
+    await editInventory((text) =>
+      text.replace('    platform: kubeadm\n', '').replace('    ssh:\n', '    ssh:\n      user: nobody\n'),
+    );
+    assert.deepEqual((await diagnose()).codes, ['WrongPlatform']);
+    await writeFile(inventory, correct);
+  });
+
+  it('explains why pods need an image', async () => {
+    const correct = await readFile(inventory, 'utf8');
+    await writeFile(inventory, `${correct}    nodeAccess: pod\n`);
+    assert.equal((await setup()).code, 0);
+    await restartWorker();
+    const complaint = (await doctorsComplaints()).find(({ name }) => name === `node/${last}`);
+    assert.match(complaint?.sentence ?? '', /etcd image of kubeadm has none: set nodePod\.image/);
+    await writeFile(inventory, correct);
+  });
+
+  it('removes everything that setup created', async () => {
+    const { code, stderr } = await setup('--remove');
+    assert.equal(code, 0, stderr);
+    const roles = await lab.kubectl([
+      'get',
+      'clusterroles,clusterrolebindings,roles,rolebindings,namespaces',
+      '-A',
+    ]);
+    assert.doesNotMatch(roles, /control-plane-recovery/);
+    assert.deepEqual(
+      (await readdir(site)).filter((name) => name.startsWith('prod.')),
+      [],
+    );
+  });
+});
