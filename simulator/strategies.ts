@@ -30,6 +30,18 @@ export function simulatedStrategies(cluster: SimulatedCluster, clock: () => Date
       return change(cluster, `relink ${input.node}`, `Linked the certificate of ${input.node}.`);
     },
 
+    signKubeletCertificate: async (input) => {
+      const node = approvedNode(cluster, input);
+      const issuedAt = clock().toISOString();
+      if (node.certificate === 'present')
+        return { ...unchanged(`${input.node} already has its certificate.`), issuedAt };
+      node.certificate = 'present';
+      return {
+        ...change(cluster, `sign certificate ${input.node}`, `Signed a certificate on ${input.node}.`),
+        issuedAt,
+      };
+    },
+
     makeKubeletKey: async (input) => {
       const node = approvedNode(cluster, input);
       if (node.key)

@@ -11,6 +11,7 @@ import { parseMirrorPods, parseOperatorPods, parsePressure } from './parse-objec
 import { readPodLogAccess } from './read-functions.ts';
 import type { NodeReadings } from './read-nodes.ts';
 import { mapReading, readingOf } from './readings.ts';
+import { withoutRewrites } from './rewritten-manifests.ts';
 
 /** Allows for a busy master. An unreachable one is detected sooner, because the script never starts. */
 const NODE_TIMEOUT_MS = 25_000;
@@ -49,7 +50,7 @@ export async function observeMaster(
     readUnlessBrief(session, `GET guard and installer pods on ${name}`, async (api) =>
       parseOperatorPods(await reads.listOperatorPods(api), name),
     ),
-    scripts.kubelet,
+    scripts.kubelet.then((reading) => withoutRewrites(reading, session)),
     scripts.host?.then((reading) => withPressure(reading, name, session)),
     scripts.host && pods.then((listed) => readPodLogAccess(session, name, listed)),
   ]);

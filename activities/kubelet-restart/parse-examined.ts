@@ -50,8 +50,8 @@ function parseProcess(values: Values): Pick<InspectedKubelet, 'process'> {
 
 function parseApi(values: Values): InspectedKubelet['api'] {
   const accepted = requireValue(values, 'api.accepted');
-  if (accepted === 'yes' || accepted === 'rejected') return { accepted };
-  const fault = faultNames.find((each) => each === values['api.fault']);
   const detail = redact(values['api.detail'] ?? '', 200);
+  if (accepted === 'yes' || accepted === 'rejected') return { accepted, ...(detail !== '' && { detail }) };
+  const fault = faultNames.find((each) => each === values['api.fault']);
   return { accepted: 'unknown', ...(fault && { fault }), detail };
 }

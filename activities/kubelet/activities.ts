@@ -6,7 +6,11 @@ import { ourName } from '../our-name.ts';
 import { withNode } from '../worker-access.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from './back-up.ts';
 import { approveKubeletCsr } from './certificate/approve-csr.ts';
-import { installKubeletCertificate, relinkCertificate } from './certificate/install-certificate.ts';
+import {
+  installKubeletCertificate,
+  relinkCertificate,
+  signKubeletCertificate,
+} from './certificate/install-certificate.ts';
 import { approveOwnRequest, fileKubeletRequest, makeKubeletKey } from './certificate/manual-csr.ts';
 import { noteWaitingRequest, recordCsrs } from './certificate/read-csrs.ts';
 import { installBootstrapCredential, installDurableBootstrap } from './install-bootstrap.ts';
@@ -33,6 +37,7 @@ export function createKubeletActivities(registry: ClusterRegistry): KubeletActiv
     concludeRun: (input) => withNode(registry, input, (access) => concludeRun(access, input)),
     noteWaitingRequest: on(noteWaitingRequest),
     relinkCertificate: on(relinkCertificate),
+    signKubeletCertificate: on(signKubeletCertificate),
     makeKubeletKey: on(makeKubeletKey),
     fileKubeletRequest: on(fileKubeletRequest),
     approveOwnRequest: on((access, input) => approveOwnRequest(access, input, ourName())),

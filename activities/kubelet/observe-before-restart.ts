@@ -1,5 +1,5 @@
 import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
-import { unknown } from '../../domain/cluster/reading.ts';
+import { unknown, valueOf } from '../../domain/cluster/reading.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
 import { checkBeforeRestart } from '../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
 import { finalEndpoint, openApiSession, read } from '../cluster/api-session.ts';
@@ -40,6 +40,7 @@ export async function observeBeforeRestart(
       read(session, `GET nodes/${name}`, (api) => readNodeStatus(api, name)),
       readingOf(pending, `ssh ${name}: observe-kubelet.sh`),
     ]);
+    const member = valueOf(observed)?.member;
     return {
       name,
       address: cluster.masters[name]?.address ?? '',
@@ -49,6 +50,7 @@ export async function observeBeforeRestart(
       kubelet: name === target ? mapReading(observed, ({ kubelet }) => kubelet!) : notChecked,
       etcd: mapReading(observed, ({ etcd }) => etcd),
       apiServer: mapReading(observed, ({ apiServer }) => apiServer),
+      ...(member && { member }),
     };
   };
   try {

@@ -1,4 +1,5 @@
 import type { KubeletEvidence } from '../../domain/cluster/kubelet-evidence.ts';
+import { onPlatform } from '../../domain/platform/index.ts';
 import type { RunRef } from '../../domain/run/activities.ts';
 import type { VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
@@ -35,7 +36,8 @@ export async function verifyKubeletRecovery(
   signal: AbortSignal,
 ): Promise<VerifyResult> {
   const criteria: Criteria = {
-    verify: (observed, apiAheadMs) => verifiers[input.stage](observed, { ...input, apiAheadMs }),
+    verify: (observed, apiAheadMs) =>
+      verifiers[input.stage](observed, { ...input, ...onPlatform(cluster), apiAheadMs }),
     lacksIdentity: ({ clientCertificate, nodeTime }) =>
       input.stage !== 'serving' && certificateFault(clientCertificate, input.node, nodeTime) !== undefined,
   };

@@ -1,4 +1,5 @@
 import { isLeaseFresh } from '../../domain/cluster/kubelet/identity.ts';
+import { platformOf } from '../../domain/platform/index.ts';
 import type { NodeCertificateActivities } from '../../domain/runbooks/node-certificates/activities.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
@@ -51,9 +52,10 @@ export async function proveNodesServe(
       failure('NotYetHealthy', `the nodes failed verification after ${timeoutMs / 1000} s: ${missing}`);
     await waitUntilStable(checkOnce, timeoutError, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
+    const { cli } = platformOf(access.cluster);
     const proofs = [
       `${all}: Ready for ${soakMs / 1000} s, with Leases renewed within 40 s`,
-      `${all}: the kubelet presents a serving certificate, which \`oc logs\` and \`oc exec\` require`,
+      `${all}: the kubelet presents a serving certificate, which \`${cli} logs\` and \`${cli} exec\` require`,
     ];
     return { changed: false, sentence: proofs.join('; '), proofs };
   });

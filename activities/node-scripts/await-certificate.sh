@@ -6,6 +6,7 @@
 node=$1 kind=$2 known=$3 seconds=$4
 expect_node "$node"
 [[ $seconds =~ ^[0-9]{1,2}$ ]] || fail "'$seconds' is not a valid timeout"
+[ -e "$current" ] || follow_embedded_certificate
 case $kind in
 client) file=$current ;;
 serving) file=$pki/kubelet-server-current.pem ;;

@@ -18,7 +18,7 @@ sweep() { # FILE OR DIRECTORY
     if [ -e "$1" ] || [ -L "$1" ]; then rm -rf "$1"; note "removed partially written ${1#"$root"}"; changed=yes; fi
 }
 for file in "$recovery/.$CPR_RUN".unfinished.* "$bootstrap.cpr-$CPR_RUN" "$kubeconfig.cpr-$CPR_RUN" "$pki"/*.cpr-"$CPR_RUN" "$pki/.kubelet-client.cpr-$CPR_RUN" "$run_dir"/restart-*.new "$run_dir/own" \
-    "$root/var/lib/etcd/.cpr-snapshot-$CPR_RUN".* "$root/var/lib/etcd-recovery/$CPR_RUN"/.snapshot.*; do sweep "$file"; done
+    "$data/.cpr-snapshot-$CPR_RUN".* "$root/var/lib/etcd-recovery/$CPR_RUN"/.snapshot.*; do sweep "$file"; done
 if [ -e "$run_dir/bootstrap-kubeconfig" ] && is_temporary "$run_dir/bootstrap-kubeconfig"; then
     # Update the manifest first, so that the backup always matches it.
     grep -v ' [ *]\./bootstrap-kubeconfig$' "$run_dir/manifest.sha256" >"$run_dir/manifest.new" || :

@@ -17,5 +17,6 @@ prove_with() { # CERTIFICATE KUBECONFIG
 }
 issue_kubelet_certificate prove_with
 say changed "$changed"
-say file "$(readlink "$current")"
+say file "${pki#"$root"}/$(<"$run_dir/issued-for-kubelet")"
+say issuedAt "$(stat -Lc %Y "$current")"
 end ok

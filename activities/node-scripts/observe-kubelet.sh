@@ -5,7 +5,7 @@
 #
 # Starting processes is the main cost of an observation. So the shell reads what it can, openssl, sha256sum and curl
 # each run once in a batch, and only anomalies are checked individually.
-# uses: installation container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-leftovers kubelet-log
+# uses: installation container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-issue kubelet-leftovers kubelet-log
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
 say_installation
@@ -69,6 +69,12 @@ at=${EPOCHREALTIME:-$(date +%s.%6N)}
 printf -v now '%(%FT%T)T' "${at%.*}"
 say nodeTime "$now.${at:(-6):3}Z"
 say unit "$unit"
+if [ "$platform" = kubeadm ]; then
+    say paths.kubeconfig "${kubeconfig#"$root"}"
+    say paths.bootstrap "${bootstrap#"$root"}"
+    say paths.clientCertificate "${current#"$root"}"
+    if [ -d "$root/run/crio" ]; then say runtimeUnit crio; else say runtimeUnit containerd; fi
+fi
 { read -r _ && read -r _ _ _ free _; } < <(exec df -PB1 "$root/var/lib/kubelet")
 say disk "$free"
 if [ -w "$root/var/lib/kubelet" ]; then say diskWritable yes; else say diskWritable no; fi
@@ -123,6 +129,9 @@ credentials() {
     say identity.groups "$who_groups"
     certificate
     client_files
+    if [ "$platform" = kubeadm ]; then
+        if [ "$named $who_name" = "yes system:node:$node" ] && [ "$admins" = none ]; then say_issuer no; else say_issuer yes; fi
+    fi
     [ "$who_name" != "system:node:$node" ] || return 0
     admin_kubeconfig localhost admin.0
     admin_kubeconfig localhost-recovery admin.1

@@ -7,7 +7,7 @@ expect_node "$node"
 lock
 refuse_late
 require_backup
-[[ $file =~ ^/var/lib/kubelet/pki/kubelet-client-[A-Za-z0-9_-]+\.pem$ ]] || fail "'$file' is not a kubelet client certificate"
+[[ $root$file =~ ^"$pki"/kubelet-client-[A-Za-z0-9_-]+\.pem$ ]] || fail "'$file' is not a kubelet client certificate"
 place=$root$file
 # Already linked by an attempt whose response was lost.
 if [ -L "$current" ] && [ "$(hash_of "$current")" = "$expected" ]; then say changed no; end ok; fi

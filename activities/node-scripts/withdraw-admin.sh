@@ -1,7 +1,7 @@
 # withdraw-admin.sh NODE MEANS: removes cluster-admin credentials from the kubelet's kubeconfig (regenerated from the
 # bootstrap kubeconfig at the next start), its client certificates, and partial files from a killed run. Nothing is
-# quarantined: any copy grants cluster-admin, and the platform keeps the original. The bootstrap kubeconfig is replaced
-# by another step, never removed.
+# quarantined: any copy grants cluster-admin, and the platform keeps the original. On OpenShift, the bootstrap kubeconfig
+# is replaced by another step, never removed.
 # MEANS: the credential that the kubelet will use, `certificate` or `bootstrap`. It is verified with the API server
 # immediately beforehand.
 # uses: credentials ask-api bootstrap-origin
@@ -31,6 +31,8 @@ if is_admin "$kubeconfig"; then
     rm -f "$kubeconfig"
     removed+=" ${kubeconfig#"$root"}"
 fi
+# A kubeadm node needs no bootstrap kubeconfig once it has a certificate.
+if [ "$platform" = kubeadm ] && is_admin "$bootstrap"; then begin_withdrawal; rm -f "$bootstrap"; removed+=" ${bootstrap#"$root"}"; fi
 for file in "$pki"/kubelet-client*.pem; do
     [ ! -L "$file" ] || continue
     if is_admin "$file"; then begin_withdrawal; rm -f "$file"; removed+=" ${file#"$root"}"; fi

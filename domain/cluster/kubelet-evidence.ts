@@ -40,7 +40,35 @@ export interface KubeletEvidence {
   runtime?: 'answers' | 'silent';
   /** `kubelet-server-current.pem`. Without it `oc logs` and `oc exec` fail. */
   servingCertificate?: { state: 'missing' | 'unreadable' } | ({ state: 'present' } & CertificateFacts);
+  /** From the kubelet's flags. Absent where they are fixed: see `pathsOf`. */
+  paths?: KubeletPaths;
+  /** The container runtime's systemd unit, where there is a choice. */
+  runtimeUnit?: string;
+  /** Whether this master's kube-controller-manager is configured to sign CSRs. Absent if an operator configures it. */
+  signsCsrs?: boolean;
+  /** Only on a master that normally holds the CA's key, and only if its kubelet may need a certificate. */
+  issuer?: LocalIssuer;
 }
+
+export interface KubeletPaths {
+  kubeconfig: string;
+  bootstrap: string;
+  clientCertificate: string;
+}
+
+/** The cluster CA on a master. Its key never leaves the node. */
+export type LocalIssuer =
+  | { state: 'external' | 'expired' | 'damaged'; fault: string }
+  | {
+      state: 'usable';
+      /** The CA certificate. */
+      path: string;
+      sha256: string;
+      /** What the kubelet's kubeconfig would point to afterwards. The server is empty if no file specifies one. */
+      endpoint: ClusterEntry;
+      /** Hash of the kubelet's kubeconfig, even if it cannot be parsed, or `missing`. */
+      kubeconfigSha256: string;
+    };
 
 export interface KubeletUnit {
   activeState: string;
@@ -181,7 +209,7 @@ export interface StaticPodManifest {
   podName: string;
   /** `kubernetes.io/config.hash` of the sandbox that runs it; undefined when none runs. */
   runningHash?: string;
-  /** The file was written after the sandbox was created, so the pod runs an older manifest. */
+  /** The file was written after the sandbox was created, and is not known to describe the same pod. */
   writtenSince?: true;
 }
 

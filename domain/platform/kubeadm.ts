@@ -20,5 +20,8 @@ export const kubeadm: Platform = {
     controlPlaneRenewedBy: 'runbook',
     keepsBootstrapKubeconfig: false,
     approvesClientCsrs: true,
+    approvesServingCsrs: false,
+    kubeletCertificateLifetime: 'one year',
+    adminGroups: ['system:masters', 'kubeadm:cluster-admins'],
   },
 };

@@ -24,5 +24,8 @@ export const openshift: Platform = {
     controlPlaneRenewedBy: 'operator',
     keepsBootstrapKubeconfig: true,
     approvesClientCsrs: false,
+    approvesServingCsrs: true,
+    kubeletCertificateLifetime: '30 days',
+    adminGroups: ['system:masters'],
   },
 };

@@ -53,4 +53,10 @@ export interface Credentials {
   keepsBootstrapKubeconfig: boolean;
   /** The kube-controller-manager approves kubelet client CSRs, so they do not normally wait. */
   approvesClientCsrs: boolean;
+  /** Something approves kubelet serving CSRs. Otherwise they wait at every rotation, if the kubelets submit any. */
+  approvesServingCsrs: boolean;
+  /** The default lifetime of a kubelet certificate, in words. */
+  kubeletCertificateLifetime: string;
+  /** The certificate groups that are cluster-admin. */
+  adminGroups: readonly string[];
 }

@@ -21,6 +21,7 @@ export function KubeletAuthRecovery(input: RecoveryInput): Promise<RecoveryResul
       'backUpKubelet',
       'pauseRemediators',
       'relinkCertificate',
+      'signKubeletCertificate',
       'installBootstrapCredential',
       'makeKubeletKey',
       'fileKubeletRequest',

@@ -88,6 +88,12 @@ export function listMirrorPods(api: Kubernetes, node: string): Promise<PodObject
   return listAsTable(api, '/api/v1/pods', { ...recent, fieldSelector }, podTableView, MAX_PODS);
 }
 
+/** The same with their specs, which is several times larger. */
+export function listWholeMirrorPods(api: Kubernetes, node: string): Promise<PodObject[]> {
+  const fieldSelector = `spec.nodeName=${node},spec.serviceAccountName=`;
+  return listAll(api, '/api/v1/pods', { ...recent, fieldSelector }, MAX_PODS);
+}
+
 /** The API servers' pods, under the labels of OpenShift and of most other installers. Only their metadata is complete. */
 export async function listApiServerPods(api: Kubernetes): Promise<PodObject[]> {
   const lists = await Promise.all(

@@ -21,9 +21,10 @@ import {
 import { redact, verbatim } from '../../redact.ts';
 import { parseCredentials } from './credentials.ts';
 import { parseInstallation } from './installation.ts';
+import { parseLayout } from './layout.ts';
 import { parseLeftovers } from './leftovers.ts';
 import { parseLog } from './log.ts';
-import { parseManifests } from './manifests.ts';
+import { parseManifests, parsePodDigests } from './manifests.ts';
 import { parseMember } from './member.ts';
 
 export interface NodeHealth {
@@ -38,11 +39,15 @@ export interface NodeObservation extends NodeHealth {
   member?: MemberView;
   /** The newest etcd snapshot on this node. */
   snapshot?: Snapshot | 'none';
+  /** By manifest file. Only on kubeadm, and only if a manifest is newer than its pod. */
+  podDigests?: Record<string, string>;
 }
 
 /** Throws an Error that names a missing or invalid key; the entire observation is then discarded. */
 export function parseNodeObservation(values: Values): NodeObservation {
   const member = parseMember(values);
+  const [pods, layout] = [parseManifests(values), parseLayout(values)];
+  const isRewritten = layout.paths !== undefined && pods.manifests.some(({ writtenSince }) => writtenSince);
   return {
     kubelet: {
       nodeName: verbatim(requireValue(values, 'nodeName')),
@@ -53,7 +58,7 @@ export function parseNodeObservation(values: Values): NodeObservation {
       kubeconfig: parseKubeconfig(values, 'kubeconfig'),
       bootstrap: parseBootstrap(values),
       ...parseLog(values),
-      ...parseManifests(values),
+      ...pods,
       adminCredentials: shownLines(requireValue(values, 'admin')),
       temporaryCredentials: shownLines(requireValue(values, 'temporary')),
       traces: parseLeftovers(values),
@@ -63,11 +68,13 @@ export function parseNodeObservation(values: Values): NodeObservation {
       },
       ...parseHealthz(values['health.kubelet.code'] ?? ''),
       ...parseServing(values['servingPem']),
+      ...layout,
     },
     installation: parseInstallation(values),
     ...parseNodeHealth(values),
     ...(member ? { member } : {}),
     ...parseSnapshot(values),
+    ...(isRewritten && { podDigests: parsePodDigests(values) }),
   };
 }
 

@@ -2,6 +2,7 @@ import { parse } from 'yaml';
 import type { KubeletEvidence, StaticPodManifest } from '../../../domain/cluster/observation.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
+import { podDigest } from './pod-digest.ts';
 
 /** Only their operators write these manifests. The machine-config operator rewrites its own on every update. */
 const controlPlanePods = new Set([
@@ -52,6 +53,17 @@ export function parseManifests(
     .filter((sandbox) => !manifests.some((manifest) => runs(sandbox, manifest)))
     .map(({ namespace = '', name = '' }) => ({ namespace: verbatim(namespace), name: verbatim(name) }));
   return { manifests, orphanPods, runtime };
+}
+
+/** The `podDigest` of each control plane manifest, by file name. */
+export function parsePodDigests(values: Values): Record<string, string> {
+  const digests: Record<string, string> = {};
+  for (let number = 0; values[`manifest.${number}.file`] !== undefined; number += 1) {
+    const body = values[`manifest.${number}.body`] ?? '';
+    if (controlPlanePods.has(parsePod(body).podName))
+      digests[values[`manifest.${number}.file`]!] = podDigest(parse(body, { maxAliasCount: 20 }) as object);
+  }
+  return digests;
 }
 
 /** 124 is the exit code of `timeout`. Other errors may come from crictl itself and say nothing about the runtime. */

@@ -47,6 +47,17 @@ is_own_and_valid() { # CERTIFICATE
     grep -qxE "subject= ?CN=system:node:${node//./\\.},O=system:nodes" "$work/its-subject"
 }
 
+# A kubeadm master's kubelet may use only the API server that it starts itself, so after a reboot there is nothing to
+# query. Succeeds if that is the case, and that server's CA has signed the certificate.
+own_server_would_accept() { # PEM
+    local own_server client_ca rc=0
+    [ "$platform" = kubeadm ] || return 1
+    find_own_server
+    [ "$api_url" = "$own_server" ] || return 1
+    curl -q -gsk --noproxy '*' -m 3 -o /dev/null "$own_server/livez" || rc=$?
+    [ "$rc" = 7 ] && openssl verify -partial_chain -purpose sslclient -CAfile "$client_ca" "$1" >/dev/null 2>&1
+}
+
 # Call immediately before the kubelet comes to depend on this certificate alone. Verifies that it can read its own Node
 # from the server that the kubelet will use: a cluster-admin kubeconfig is regenerated from the bootstrap kubeconfig.
 prove_certificate() { # PEM
@@ -58,7 +69,9 @@ prove_certificate() { # PEM
     case $status in
     200) ;;
     401 | 403 | 404) precondition "the API server does not accept the certificate in $shown as $node: HTTP $status for its own Node" ;;
-    *) end_with unknown "could not query the API server with $shown: HTTP $status" ;;
+    *)
+        if own_server_would_accept "$1"; then return 0; fi
+        end_with unknown "could not query the API server with $shown: HTTP $status" ;;
     esac
     answered=$(jq -r '.metadata.name // ""' "$work/answer" 2>/dev/null || :)
     [ "$answered" = "$node" ] || precondition "the server queried with $shown did not return Node $node"

@@ -31,7 +31,9 @@ link_current() { # FILE STEP
     note "linked ${current#"$root"} to ${1#"$root"}"
 }
 
-# Does the file contain a certificate with O=system:masters, as PEM or inside a kubeconfig? An unreadable certificate
+# The groups that are cluster-admin. Since Kubernetes 1.29, kubeadm's admin.conf has the second.
+admin_groups='(system:masters|kubeadm:cluster-admins)'
+# Does the file contain a certificate for one of them, as PEM or inside a kubeconfig? An unreadable certificate
 # counts as one. Sets found to a description, which callers match on. Subjects go through a file because, under
 # pipefail, `… | grep -q` fails on an early match.
 subjects() { # certificates on standard input
@@ -52,7 +54,7 @@ holds_admin() { # FILE
     written=$(($(count . "$work/written") + $(count . "$work/embedded")))
     [ "$(count '^subject' "$work/subjects")" -ge "$written" ] || return 0
     found='a credential of system:masters'
-    grep -qE '^subject.*[=,/+ ]O ?= ?system:masters([,/+ ]|$)' "$work/subjects"
+    grep -qE "^subject.*[=,/+ ]O ?= ?$admin_groups([,/+ ]|$)" "$work/subjects"
 }
 
 # Reads a kubeconfig's current context into the array form, one field per line. Raw values never leave this shell.
@@ -127,6 +129,25 @@ read_form() { # FILE; sets form, or unreadable to the reason and returns 1
 form_ca() { # prints the form's CA bundle unchanged
     if [ -n "${form[ca_data]}" ]; then base64 -d <<<"${form[ca_data]}" 2>/dev/null || :
     elif [ -n "${form[ca_file]}" ]; then cat "$root${form[ca_file]}" 2>/dev/null || :; fi
+}
+# kubeadm can embed the kubelet's certificate in its kubeconfig, and the kubelet then starts with that one. Points
+# `current` at a copy in /run, for checks only.
+follow_embedded_certificate() {
+    local form
+    [ "$platform" = kubeadm ] && [ -e "$kubeconfig" ] && plain_form "$kubeconfig" && [ -n "${form[cert_data]}" ] || return 0
+    { base64 -d <<<"${form[cert_data]}" && echo && base64 -d <<<"$client_key"; } >"$work/embedded-pair" 2>/dev/null || :
+    current=$work/embedded-current
+    ln -sf embedded-pair "$current"
+}
+# On a kubeadm master, sets own_server to the URL of its API server, and client_ca to the CA that the server trusts.
+find_own_server() {
+    local -A flag=() mounted=()
+    client_ca=''
+    read_manifest "$api_manifest"
+    own_server=${flag[advertise-address]:-}
+    [[ $own_server != *:* ]] || own_server=[$own_server]
+    own_server=${own_server:+https://$own_server:${flag[secure-port]:-6443}}
+    on_host client_ca "${flag[client-ca-file]:-/etc/kubernetes/pki/ca.crt}"
 }
 form_ca_hash() {
     form_ca >"$work/form-ca"

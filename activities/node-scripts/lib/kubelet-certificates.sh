@@ -34,7 +34,7 @@ look_at_certificates() {
         *) return 0 ;;
         esac
     done <"$work/beside"
-    { openssl storeutl -noout -text -certs "$work/certificates" 2>/dev/null | awk -v written="$work/certificates" '
+    { openssl storeutl -noout -text -certs "$work/certificates" 2>/dev/null | awk -v written="$work/certificates" -v groups="$admin_groups" '
         # At least one certificate is expected after each file name.
         BEGIN {
             while ((getline line <written) > 0) {
@@ -48,7 +48,7 @@ look_at_certificates() {
             gsub(/:/, "", $6)
             printf "%04d%02d%02d%s %s\n", $7, (index("JanFebMarAprMayJunJulAugSepOctNovDec", $4) + 2) / 3, $5, $6, now
         }
-        /^ +Subject:/ && /[=,\/+ ]O ?= ?"?system:masters"?([,\/+ ]|$)/ { masters++ }
+        /^ +Subject:/ && $0 ~ "[=,/+ ]O ?= ?\"?" groups "\"?([,/+ ]|$)" { masters++ }
         /^Total found: / && $3 >= count && !masters { print "none" }' || :; } >"$work/ends"
     while read -r what file; do if [ "$what" = none ]; then admins=none; else ends[$file]=$what; fi; done <"$work/ends"
 }
@@ -81,11 +81,16 @@ say_hash() { # KEY FILE
 }
 # The files that may contain a credential.
 candidates() { # ACTION OF FIND...
-    local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet expected=()
-    # kubeadm keeps its own admin kubeconfigs here. super-admin.conf is the way back in if RBAC is broken.
-    if [ "$platform" = kubeadm ]; then expected=(-o -path "$root/etc/kubernetes/admin.conf" -o -path "$root/etc/kubernetes/super-admin.conf"); fi
+    local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet file
+    # kubeadm keeps the CA keys and its admin kubeconfigs in /etc/kubernetes, so only the kubelet's files there count.
+    if [ "$platform" = kubeadm ]; then
+        places=("$kubelet")
+        for file in "$kubeconfig" "$kubeconfig".cpr-* "$bootstrap" "$pki"; do
+            if [ -e "$file" ] && [[ $file != "$kubelet"/* ]]; then places+=("$file"); fi
+        done
+    fi
     if [ -d "$recovery" ]; then places+=("$recovery"); fi
     # Each directory may itself be a symlink to another disk.
     find -H "${places[@]}" -xdev \( -path "$kubelet/pods" -o -path "$kubelet/plugins*" -o -path "$kubelet/device-plugins" \
-        -o -path "$root/etc/kubernetes/*" -type d "${expected[@]}" \) -prune -o -type f -size -1024k "$@"
+        -o -path "$root/etc/kubernetes/*" -type d ! -path "$pki" \) -prune -o -type f -size -1024k "$@"
 }

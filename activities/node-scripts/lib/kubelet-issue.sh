@@ -1,13 +1,16 @@
 # Issues the kubelet's client certificate from the CA on a kubeadm master. Needs `credentials`, but no API server. Uses
 # openssl, because kubeadm's commands and their defaults differ between releases.
 
-# Finds the CA that the kube-controller-manager signs kubelet certificates with. Sets issuer_cert, issuer_key, and
-# issuer_seconds to the lifetime of a new certificate. Starts no process.
+issuer_cert='' issuer_key=''
+# Finds the CA that the kube-controller-manager signs kubelet certificates with. Sets issuer_cert, issuer_key,
+# issuer_seconds to the lifetime of a new certificate, and signs_csrs to `no` if it is not configured to sign.
 find_issuer() {
     local -A flag=() mounted=()
     read_manifest "$manifests/kube-controller-manager.yaml"
     on_host issuer_cert "${flag[cluster-signing-kubelet-client-cert-file]:-${flag[cluster-signing-cert-file]:-${flag[client-ca-file]:-/etc/kubernetes/pki/ca.crt}}}"
     on_host issuer_key "${flag[cluster-signing-kubelet-client-key-file]:-${flag[cluster-signing-key-file]:-/etc/kubernetes/pki/ca.key}}"
+    signs_csrs=no
+    [ -z "${flag[cluster-signing-kubelet-client-key-file]:-}${flag[cluster-signing-key-file]:-}" ] || signs_csrs=yes
     issuer_seconds=$((365 * 86400))
     if [[ ${flag[cluster-signing-duration]:-} =~ ^([1-9][0-9]{0,3})h ]]; then issuer_seconds=$((BASH_REMATCH[1] * 3600)); fi
 }
@@ -52,32 +55,32 @@ sign_kubelet_certificate() { # FILE: receives the certificate and its new key
     cat "$signing/certificate" "$signing/key" >"$1"
 }
 
-# Sets linked_kubeconfig to the contents of a kubeconfig that references the current certificate, or to empty if the
-# kubelet's already does. Keeps its server and CA. If it is lost, uses this master's API server, as kubeadm does.
-render_kubeconfig() {
-    local -A flag=() mounted=()
-    local url='' name='' authority path=${current#"$root"}
-    linked_kubeconfig=''
+# Sets kubelet_server and kubelet_tls_name, and writes the CA bundle to $work/authority. Keeps those in the kubelet's
+# kubeconfig. If it is lost, uses this master's API server, as kubeadm does. Sets is_linked if nothing needs to change.
+find_kubelet_endpoint() {
+    local own_server client_ca path=${current#"$root"}
+    kubelet_server='' kubelet_tls_name='' is_linked=no
     : >"$work/authority"
     if [ -e "$kubeconfig" ] && read_form "$kubeconfig"; then
-        url=${form[server]} name=${form[tls_name]}
+        kubelet_server=${form[server]} kubelet_tls_name=${form[tls_name]}
         form_ca >"$work/authority"
-        if [ -n "$url" ] && [ -s "$work/authority" ] &&
-            [ "${form[cert_file]} ${form[key_file]} ${form[cert_data]}${form[token]}${form[token_file]}${form[other]}" = "$path $path " ]; then return 0; fi
+        if [ -n "$kubelet_server" ] && [ -s "$work/authority" ] &&
+            [ "${form[cert_file]} ${form[key_file]} ${form[cert_data]}${form[token]}${form[token_file]}${form[other]}" = "$path $path " ]; then is_linked=yes; fi
     fi
-    read_manifest "$api_manifest"
-    if [ -z "$url" ]; then
-        url=${flag[advertise-address]:-}
-        [ -n "$url" ] || precondition "neither ${kubeconfig#"$root"} nor ${api_manifest#"$root"} specifies an API server"
-        [[ $url != *:* ]] || url=[$url]
-        url=https://$url:${flag[secure-port]:-6443}
-    fi
-    if [ ! -s "$work/authority" ]; then
-        on_host authority "${flag[client-ca-file]:-/etc/kubernetes/pki/ca.crt}"
-        cp "$authority" "$work/authority"
-    fi
+    find_own_server
+    : "${kubelet_server:=$own_server}"
+    [ -s "$work/authority" ] || cat "$client_ca" >"$work/authority" 2>/dev/null || :
+}
+# Sets linked_kubeconfig to the contents of a kubeconfig that references the current certificate, or to empty if the
+# kubelet's already does.
+render_kubeconfig() {
+    local path=${current#"$root"}
+    linked_kubeconfig=''
+    find_kubelet_endpoint
+    [ "$is_linked" = no ] || return 0
+    [ -n "$kubelet_server" ] && [ -s "$work/authority" ] || precondition "neither ${kubeconfig#"$root"} nor ${api_manifest#"$root"} specifies an API server and its CA"
     printf -v linked_kubeconfig '%s\n' 'apiVersion: v1' 'kind: Config' 'clusters:' '- cluster:' \
-        "    certificate-authority-data: $(base64 -w0 <"$work/authority")" "    server: $url" ${name:+"    tls-server-name: $name"} \
+        "    certificate-authority-data: $(base64 -w0 <"$work/authority")" "    server: $kubelet_server" ${kubelet_tls_name:+"    tls-server-name: $kubelet_tls_name"} \
         '  name: default-cluster' 'contexts:' '- context:' '    cluster: default-cluster' '    user: default-auth' '  name: default-context' \
         'current-context: default-context' 'users:' '- name: default-auth' '  user:' "    client-certificate: $path" "    client-key: $path"
 }
@@ -109,4 +112,21 @@ issue_kubelet_certificate() { # [CHECK]: a function that receives the new certif
         note "${kubeconfig#"$root"} now references ${current#"$root"}"
         changed=yes
     fi
+}
+
+# For observe-kubelet.sh. The CA is inspected only if the kubelet may need a certificate.
+say_issuer() { # NEEDED
+    [ -e "$api_manifest" ] || return 0
+    find_issuer
+    say signsCsrs "$signs_csrs"
+    [ "$1" = yes ] || return 0
+    check_issuer
+    find_kubelet_endpoint
+    say issuer.state "$issuer_state"
+    say issuer.fault "$issuer_fault"
+    say issuer.path "${issuer_cert#"$root"}"
+    say issuer.sha256 "$(hash_of "$issuer_cert")"
+    say issuer.server "$kubelet_server"
+    say issuer.caSha256 "$(hash_of "$work/authority")"
+    say issuer.kubeconfigSha256 "$(hash_of "$kubeconfig")"
 }

@@ -33,7 +33,7 @@ half_written() {
         if [ -e "$file" ]; then printf '%s\t%s\n' "${name##*/}" "${file#"$root"}"; fi
     done
     # Partial etcd snapshots: in the data directory, where they fill etcd's disk, and in the recovery directory.
-    for file in "$root"/var/lib/etcd/.cpr-snapshot-*; do
+    for file in "$data"/.cpr-snapshot-*; do
         name=${file##*/.cpr-snapshot-}
         if [ -e "$file" ]; then printf '%s\t%s\n' "${name%.*}" "${file#"$root"}"; fi
     done
@@ -45,15 +45,15 @@ half_written() {
 # Lists what etcd recoveries keep on purpose: kind, run, path, bytes, modification time, whether it has the only copy of
 # the etcd manifest, and whether it contains any data.
 kept_of_etcd() {
-    local path kind run manifest content bytes at archives=0
-    for path in "$root"/var/lib/etcd{-,/}quarantine-* "$root"/var/lib/etcd/member-removed-archive-* "$root"/var/lib/etcd-recovery/*; do
+    local path kind run placed content bytes at archives=0
+    for path in "$data"{-,/}quarantine-* "$data"/member-removed-archive-* "$root"/var/lib/etcd-recovery/*; do
         [ ! -L "$path" ] && [ -d "$path" ] || continue
-        manifest=in content=data kind=snapshot run=${path##*/}
+        placed=in content=data kind=snapshot run=${path##*/}
         case $path in
-        */etcd[-/]quarantine-*)
-            kind=quarantine run=${path##*/etcd[-/]quarantine-}
+        "$data"[-/]quarantine-*)
+            kind=quarantine run=${path#"$data"[-/]quarantine-}
             compgen -G "$path/member*/*" >/dev/null || [ -d "$path/restored/member" ] || content=empty
-            [ ! -e "$path/etcd-pod.yaml" ] || [ -e "$root/etc/kubernetes/manifests/etcd-pod.yaml" ] || manifest=out ;;
+            [ ! -e "$path/${manifest##*/}" ] || [ -e "$manifest" ] || placed=out ;;
         # The operator's pod archives a removed member's data, repeatedly if the member cannot join.
         */member-removed-archive-*)
             archives=$((archives + 1)) kind=archive run=none
@@ -66,7 +66,7 @@ kept_of_etcd() {
         bytes=$(du -sxB1 --apparent-size "$path" 2>/dev/null || :) at=$(stat -c %Y "$path" 2>/dev/null || :)
         # The directory was just deleted.
         [ -n "$bytes" ] && [ -n "$at" ] || continue
-        printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$kind" "$run" "${path#"$root"}" "${bytes%%$'\t'*}" "$at" "$manifest" "$content"
+        printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$kind" "$run" "${path#"$root"}" "${bytes%%$'\t'*}" "$at" "$placed" "$content"
     done
 }
 

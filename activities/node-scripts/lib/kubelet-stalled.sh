@@ -104,6 +104,7 @@ ask_both() {
 ask_as_kubelet() {
     local status rc
     accepted=unknown fault='' detail=''
+    follow_embedded_certificate
     if [ ! -e "$current" ]; then detail='the kubelet has no client certificate'; return 0; fi
     if holds_admin "$current"; then detail="the kubelet's client certificate is $found, which is never used for checks"; return 0; fi
     server_of "$kubeconfig" "$bootstrap"
@@ -122,6 +123,10 @@ ask_as_kubelet() {
     0:401 | 0:403) accepted=rejected; return 0 ;;
     0:*) detail="the API server returned HTTP $status"; return 0 ;;
     esac
+    if is_own_and_valid "$current" && own_server_would_accept "$current"; then
+        accepted=yes detail="its own API server is not running, so the certificate was verified with that server's CA"
+        return 0
+    fi
     detail=$(tail -n1 "$work/why" | cut -c1-200)
     case $rc:$detail in
     6:* | 28:*esolving*) fault=dns ;;

@@ -1,3 +1,5 @@
+import { platformOf } from '../../platform/index.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 import type { BootstrapFile, KubeletEvidence } from '../observation.ts';
 import { bootstrapRequester } from './names.ts';
 
@@ -21,7 +23,7 @@ export function isLongLived({
 }
 
 /** Whether the node can bootstrap unaided next time: long-lived, accepted, node-bootstrapper's, and for this server. */
-export function isDurable(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>, server: string): boolean {
+function isDurable(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>, server: string): boolean {
   const { file, accepted } = kubelet.bootstrap;
   return (
     isLongLived(kubelet) &&
@@ -30,4 +32,9 @@ export function isDurable(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime
     accepted === 'yes' &&
     bootstrapOwner(kubelet.bootstrap) === bootstrapRequester
   );
+}
+
+/** Whether a recovery must leave the node with a better bootstrap kubeconfig than it has. */
+export function lacksDurableBootstrap(kubelet: KubeletEvidence, server: string, on: OnPlatform): boolean {
+  return platformOf(on).credentials.keepsBootstrapKubeconfig && !isDurable(kubelet, server);
 }

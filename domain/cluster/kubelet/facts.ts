@@ -1,7 +1,13 @@
-import type { ApiFaults, JournalCounts, KubeletEvidence, MasterObservation } from '../observation.ts';
+import type {
+  ApiFaults,
+  JournalCounts,
+  KubeletEvidence,
+  LocalIssuer,
+  MasterObservation,
+} from '../observation.ts';
 import { type Evidence, evidenceFrom, factOf } from '../reading.ts';
 import { mirrorGaps } from './mirror-pods.ts';
-import { bootstrapPath, clientCertificatePath } from './names.ts';
+import { pathsOf } from './names.ts';
 
 /** The evidence about one master's kubelet, one fact per line. */
 export function kubeletFacts(master: MasterObservation): Evidence[] {
@@ -33,11 +39,13 @@ function logFacts({ journal, apiFaults }: Pick<KubeletEvidence, 'journal' | 'api
 }
 
 function nodeFacts(kubelet: KubeletEvidence): string[] {
-  const { unit, nodeTime, healthz, runtime } = kubelet;
+  const { unit, nodeTime, healthz, runtime, issuer } = kubelet;
+  const paths = pathsOf(kubelet);
   return [
     `kubelet.service: ${unit.activeState}/${unit.subState}, started ${unit.startedAt ?? 'never'}, restarts ${unit.restarts}, node time ${nodeTime}`,
-    `client certificate ${clientCertificatePath}: ${certificateFact(kubelet)}`,
-    `bootstrap credential ${bootstrapPath}: ${bootstrapFact(kubelet)}`,
+    `client certificate ${paths.clientCertificate}: ${certificateFact(kubelet)}`,
+    `bootstrap credential ${paths.bootstrap}: ${bootstrapFact(kubelet)}`,
+    ...(issuer ? [`kubeconfig ${paths.kubeconfig}: ${kubeconfigFact(kubelet)}`, issuerFact(issuer)] : []),
     healthz === undefined || healthz === 'answers' ? '' : `health port 10248: ${healthz}`,
     runtime === 'silent' ? 'the container runtime is unresponsive' : '',
     ...logFacts(kubelet),
@@ -55,6 +63,19 @@ function certificateFact({ clientCertificate: certificate }: KubeletEvidence): s
     case 'present':
       return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}, issued by ${certificate.issuer}, valid until ${certificate.notAfter}${certificate.isSymlink ? '' : ', a regular file instead of a symlink'}`;
   }
+}
+
+function kubeconfigFact({ kubeconfig }: KubeletEvidence): string {
+  if (kubeconfig.state !== 'present') return kubeconfig.state;
+  const { server, certificatePath, embeddedNotAfter, credential } = kubeconfig;
+  const embedded = embeddedNotAfter && `embedded, valid until ${embeddedNotAfter}`;
+  return `server ${server}, credential ${certificatePath ?? embedded ?? credential}`;
+}
+
+function issuerFact(issuer: LocalIssuer): string {
+  return issuer.state === 'usable'
+    ? `cluster CA ${issuer.path}: valid, and its key is on the node`
+    : issuer.fault;
 }
 
 function bootstrapFact({ bootstrap }: KubeletEvidence): string {

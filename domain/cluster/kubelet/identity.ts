@@ -1,3 +1,5 @@
+import { platformOf } from '../../platform/index.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 import type { CertificateFacts } from '../observation.ts';
 import { nodeCommonName, nodesOrganization } from './names.ts';
 
@@ -15,6 +17,10 @@ export function isLeaseFresh(renewedAt: string | undefined, nodeTime: string, si
 }
 
 export const mastersGroup = 'system:masters';
+
+export function adminGroupsOf(on: OnPlatform): string {
+  return platformOf(on).credentials.adminGroups.join(' or ');
+}
 
 /** Requires exactly one organization: adding `system:masters` would make the subject cluster-admin. */
 export function isOwnSubject(

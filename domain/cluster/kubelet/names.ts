@@ -1,9 +1,22 @@
+import type { KubeletEvidence, KubeletPaths } from '../kubelet-evidence.ts';
+
 /** Platform names and paths. A wrong path here would overwrite the wrong file on a master. */
 
 export const kubeconfigPath = '/var/lib/kubelet/kubeconfig';
 export const clientCertificatePath = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 export const bootstrapPath = '/etc/kubernetes/kubeconfig';
 const backupRoot = '/var/lib/kubelet-recovery';
+
+/** The paths above are OpenShift's. Other nodes report their own. */
+export function pathsOf({ paths }: Pick<KubeletEvidence, 'paths'> = {}): KubeletPaths {
+  return (
+    paths ?? {
+      kubeconfig: kubeconfigPath,
+      bootstrap: bootstrapPath,
+      clientCertificate: clientCertificatePath,
+    }
+  );
+}
 
 export const bootstrapNamespace = 'openshift-machine-config-operator';
 export const bootstrapSecretName = 'node-bootstrapper-token';
@@ -20,13 +33,13 @@ const clientUsages = ['digital signature', 'client auth', 'key encipherment'];
  * A run removes admin credentials only from the kubelet's own credential paths. Credentials found elsewhere, and
  * unreadable certificates, need manual review.
  */
-export function isRemovable(path: string): boolean {
-  return (
-    path === kubeconfigPath ||
-    path === bootstrapPath ||
-    // Partially written by an install that was killed.
-    /^\/(var\/lib\/kubelet|etc\/kubernetes)\/kubeconfig\.cpr-[A-Za-z0-9.-]+$/.test(path) ||
-    /^\/var\/lib\/kubelet\/pki\/kubelet-client-[\w-]+\.pem$/.test(path)
+export function removableAdminFiles(kubelet: Pick<KubeletEvidence, 'paths' | 'adminCredentials'>): string[] {
+  const { kubeconfig, bootstrap, clientCertificate } = pathsOf(kubelet);
+  return kubelet.adminCredentials.filter(
+    (path) =>
+      // Includes a file that was partially written by an install that was killed.
+      [kubeconfig, bootstrap].includes(path.replace(/\.cpr-[A-Za-z0-9.-]+$/, '')) ||
+      path.replace(/\/kubelet-client-[\w-]+\.pem$/, '/kubelet-client-current.pem') === clientCertificate,
   );
 }
 

@@ -1,4 +1,5 @@
 import { kubeletClasses } from '../../cluster/kubelet/classification/classes.ts';
+import { adminGroupsOf } from '../../cluster/kubelet/identity.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import {
   type DiagnosisContext,
@@ -49,7 +50,7 @@ export const authenticationFindings = {
       const { name, kubelet } = observed.master;
       const files = evidenceFrom(kubelet.source, valueOf(kubelet)?.adminCredentials ?? []);
       if (files.length === 0) return undefined;
-      const sentence = `a system:masters certificate is stored with the kubelet's credentials on ${name}: anyone who can read it is cluster-admin`;
+      const sentence = `a ${adminGroupsOf(context.observation)} certificate is stored with the kubelet's credentials on ${name}: anyone who can read it is cluster-admin`;
       if (!isClusterAdmin(observed)) return { severity: 'warning', sentence, evidence: files };
       const found = authenticationFault(observed, context, files);
       return { ...found, sentence: `${found.sentence}; ${sentence}` };

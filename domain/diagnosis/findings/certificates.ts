@@ -1,5 +1,6 @@
 import type { KubeletEvidence, PendingKubeletCsr } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
 import { listOf, shortListOf } from '../../text.ts';
 import {
   type DiagnosisContext,
@@ -49,13 +50,18 @@ export const certificateFindings = {
       const serving = waiting.filter(({ kind }) => kind === 'serving').map(nodeOf);
       const client = waiting.filter(({ kind }) => kind === 'client').map(nodeOf);
       if (waiting.length === 0) return undefined;
+      const { cli, credentials } = platformOf(context.observation);
+      // Without a permanent bootstrap credential, cpr approves only what a node has requested itself.
+      const isApprovable =
+        credentials.keepsBootstrapKubeconfig ||
+        waiting.some(({ requester }) => requester.startsWith('system:node:'));
       const effects = [
         client.length === 0
           ? ''
           : `${shortListOf(client)} cannot join the cluster without a client certificate`,
         serving.length === 0
           ? ''
-          : `\`oc logs\`, \`oc exec\` and \`oc debug\` fail on ${shortListOf(serving)} without a serving certificate`,
+          : `\`${cli} logs\`, \`${cli} exec\` and \`${cli} debug\` fail on ${shortListOf(serving)} without a serving certificate`,
       ].filter((text) => text !== '');
       return {
         severity: 'warning',
@@ -64,7 +70,14 @@ export const certificateFindings = {
           fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
           source: context.observation.waitingRequests?.source ?? '',
         })),
-        remedy: { runbook: 'NodeCertificates', target: context.observation.cluster },
+        ...(isApprovable
+          ? { remedy: { runbook: 'NodeCertificates', target: context.observation.cluster } }
+          : {
+              commands: [
+                `${cli} get csr`,
+                `${cli} get clusterrolebinding kubeadm:node-autoapprove-bootstrap`,
+              ],
+            }),
       };
     },
   },

@@ -4,6 +4,7 @@ import { runFacts } from '../../cluster/kubelet/leftovers.ts';
 import { bootstrapPath } from '../../cluster/kubelet/names.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeOverride, findLeftoverOverrides } from '../../overrides/leftovers.ts';
+import { platformOf } from '../../platform/index.ts';
 import { describePause, findLeftoverPauses } from '../../run/remediators/leftovers.ts';
 import {
   type DiagnosisContext,
@@ -101,12 +102,14 @@ export const leftoverFindings = {
   EtcdDataKept: {
     headline: 'etcd on NODE was left stopped by an earlier recovery',
     find: leftBehind(
-      onEachMaster(({ master: { name, kubelet }, left }) => {
+      onEachMaster(({ master: { name, kubelet }, left }, { observation }) => {
         if (!kubelet.known || !left || left.etcd.length === 0) return undefined;
         const { nodeTime } = kubelet.value;
         const isStopped = left.etcd.some(({ manifestOut }) => manifestOut);
         const withData = left.etcd.filter(({ empty }) => !empty);
-        const warning = withData.map(({ path }) => vendorRestoreWarning(path)).find(Boolean) ?? '';
+        const warning = platformOf(observation).hasOperators
+          ? (withData.map(({ path }) => vendorRestoreWarning(path)).find(Boolean) ?? '')
+          : '';
         const kept =
           withData.length > 0
             ? `Data kept by etcd recoveries is still on ${name}, and it contains every Secret in the cluster.${warning}`

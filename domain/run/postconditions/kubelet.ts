@@ -2,6 +2,8 @@ import type { KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
 import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
+import { platformOf } from '../../platform/index.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 import { faultOf, type Postcondition } from './postcondition.ts';
 
 /** One observation of a node whose kubelet was restarted. */
@@ -19,7 +21,9 @@ export interface PriorFaults {
   etcdWasUnhealthy?: true | undefined;
 }
 
-export function priorFaultsOf(master: MasterObservation | undefined): PriorFaults {
+export function priorFaultsOf(master: MasterObservation | undefined, on: OnPlatform): PriorFaults {
+  // There the node cannot be healthy without its member, which after a reboot may only be waiting for the kubelet.
+  if (platformOf(on).members.apiServerUsesLocalMember) return {};
   return master?.etcd.known && !master.etcd.value.healthy ? { etcdWasUnhealthy: true } : {};
 }
 

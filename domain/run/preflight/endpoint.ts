@@ -1,8 +1,10 @@
 import type { ClusterEntry, Kubeconfig } from '../../cluster/kubelet-evidence.ts';
 import { mastersGroup } from '../../cluster/kubelet/identity.ts';
-import { bootstrapPath, kubeconfigPath } from '../../cluster/kubelet/names.ts';
+import { pathsOf } from '../../cluster/kubelet/names.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { isSingleNode } from '../../cluster/topology.ts';
+import { platformOf } from '../../platform/index.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import type { Situation } from './masters.ts';
 
@@ -25,17 +27,26 @@ export function endpointFor(input: EndpointInput): Endpoint | PreflightFailure<C
   const kubelet = valueOf(target.kubelet);
   const others = serversOfOthers(input);
   const mismatch = (because: string) => mismatchOf(input, because);
+  const paths = pathsOf(kubelet);
+  if (!platformOf(input.observation).credentials.keepsBootstrapKubeconfig) {
+    // Each master's kubelet may use its own API server, so there is nothing to compare.
+    const entry =
+      kubelet?.issuer?.state === 'usable' ? kubelet.issuer.endpoint : clusterEntryOf(kubelet?.kubeconfig);
+    if (!entry || !isValid({ ...entry, tlsServerName: '' }))
+      return mismatch(`no file on ${target.name} specifies a usable server and CA`);
+    return { server: entry.server, caSha256: entry.caSha256, source: paths.kubeconfig };
+  }
   const candidates: [string, ClusterEntry | undefined][] = willBeRegenerated(input)
     ? [
-        [bootstrapPath, clusterEntryOf(kubelet?.bootstrap.file)],
+        [paths.bootstrap, clusterEntryOf(kubelet?.bootstrap.file)],
         ...(kubelet?.adminKubeconfigs ?? []).map((file): [string, ClusterEntry] => [file.path, file]),
       ]
-    : [[kubeconfigPath, clusterEntryOf(kubelet?.kubeconfig)]];
+    : [[paths.kubeconfig, clusterEntryOf(kubelet?.kubeconfig)]];
   const usable = candidates.flatMap(([source, form]) => (form && isValid(form) ? [{ source, form }] : []));
   if (usable.length === 0) return mismatch(`no file on ${target.name} specifies a usable server and CA`);
-  if (others.length === 0)
+  if (others.length === 0 && !isSingleNode(input.observation.masters))
     return mismatch('could not determine which server the kubelets on the other masters use');
-  const agreed = usable.find(({ form }) => others.every((server) => server === form.server));
+  const agreed = usable.find(({ form }) => isUsable(form, input));
   if (agreed) return { server: agreed.form.server, caSha256: agreed.form.caSha256, source: agreed.source };
   return mismatch(
     `the kubelets use different servers; ${target.name} uses ${usable[0]?.form.server ?? 'none'}`,
@@ -46,7 +57,7 @@ export function endpointFor(input: EndpointInput): Endpoint | PreflightFailure<C
 export function checkEndpoint(input: EndpointInput): PreflightFailure<CommonRefusal> | undefined {
   const endpoint = endpointFor(input);
   if ('reason' in endpoint) return endpoint;
-  return endpoint.source === kubeconfigPath
+  return endpoint.source === pathsOf(valueOf(input.target.kubelet)).kubeconfig
     ? undefined
     : mismatchOf(input, `${input.target.name} has no kubeconfig of its own`);
 }
@@ -54,7 +65,16 @@ export function checkEndpoint(input: EndpointInput): PreflightFailure<CommonRefu
 /** Whether the entry is valid for a kubelet kubeconfig and points to the server that the other masters use. */
 export function isUsable(form: ClusterEntry, input: EndpointInput): boolean {
   const others = serversOfOthers(input);
-  return isValid(form) && others.length > 0 && others.every((server) => server === form.server);
+  if (!isValid(form)) return false;
+  if (isSingleNode(input.observation.masters)) return isOwnServer(form, input);
+  return others.length > 0 && others.every((server) => server === form.server);
+}
+
+/** A single node has only its own kubeconfig to compare with. Its admin kubeconfigs for localhost are never used. */
+function isOwnServer({ server }: ClusterEntry, input: EndpointInput): boolean {
+  const own = clusterEntryOf(valueOf(input.target.kubelet)?.kubeconfig);
+  if (own && !willBeRegenerated(input)) return server === own.server;
+  return !/^https:\/\/localhost[:/-]/.test(server);
 }
 
 function mismatchOf({ observation }: EndpointInput, because: string): PreflightFailure<CommonRefusal> {

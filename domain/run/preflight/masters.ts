@@ -2,7 +2,8 @@ import { healthFact } from '../../cluster/health-fact.ts';
 import type { Classification } from '../../cluster/kubelet/classification/classes.ts';
 import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
-import { evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
+import { isSingleNode } from '../../cluster/topology.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import { remediatorName } from '../remediators/pausing.ts';
 
@@ -16,18 +17,18 @@ export interface Situation {
   classes: Classification[];
 }
 
-/** With fewer, the inventory may be missing some masters. */
+/** With fewer, the inventory may be missing some masters, unless etcd confirms a single node. */
 const minMasters = 3;
 
 /** Only one master is changed at a time, and only while all others are known to be healthy. */
 export function checkOtherMasters({ observation, target, classes }: Situation): CheckResult {
   const { masters } = observation;
-  if (masters.length < minMasters) {
+  if (masters.length < minMasters && !isSingleNode(masters)) {
     const names = masters.map(({ name }) => name).join(', ');
     return preflightFailure(
       'OtherMasterUnknown',
-      `the inventory lists ${masters.length} of the nodes that run an etcd member, but must list at least three: all masters, and the arbiter if there is one`,
-      [{ fact: `masters: ${names}`, source: 'clusters.yaml' }],
+      `the inventory lists ${masters.length} of the nodes that run an etcd member, but must list at least three: all masters, and the arbiter if there is one${masters.length === 1 ? '. A single master is accepted only if its etcd member reports no other members' : ''}`,
+      [{ fact: `masters: ${names}`, source: 'clusters.yaml' }, ...masters.flatMap(membersFact)],
     );
   }
   for (const other of masters.filter(({ name }) => name !== target.name)) {
@@ -38,6 +39,15 @@ export function checkOtherMasters({ observation, target, classes }: Situation): 
     if (failure) return failure;
   }
   return undefined;
+}
+
+function membersFact({ name, member }: MasterObservation): Evidence[] {
+  if (!member) return [];
+  return [
+    factOf(member.members, `etcd members according to ${name}`, (all) =>
+      all.map((one) => one.name).join(', '),
+    ),
+  ];
 }
 
 function checkComponentHealth(other: MasterObservation, part: 'etcd' | 'apiServer'): CheckResult {
@@ -149,10 +159,10 @@ export function checkBootstrapSecret({ observation: { bootstrapSecret } }: Situa
 export function checkManifests({ target }: Pick<Situation, 'target'>): CheckResult {
   const { kubelet, name } = target;
   if (!kubelet.known) return undefined;
-  const { manifests, orphanPods, runtime } = kubelet.value;
+  const { manifests, orphanPods, runtime, runtimeUnit = 'crio' } = kubelet.value;
   if (runtime === 'silent') {
     const fact = `the container runtime on ${name} is unresponsive`;
-    const because = `the container runtime on ${name} is unresponsive, so its static pods are unknown; \`sudo systemctl restart crio\` restarts it`;
+    const because = `the container runtime on ${name} is unresponsive, so its static pods are unknown; \`sudo systemctl restart ${runtimeUnit}\` restarts it`;
     return preflightFailure('EvidenceIncomplete', because, [{ fact, source: kubelet.source }]);
   }
   const facts = [

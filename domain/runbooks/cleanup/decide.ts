@@ -4,6 +4,7 @@ import {
   findLeftoverOverrides,
   type LeftoverOverrides,
 } from '../../overrides/leftovers.ts';
+import { onPlatform } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
 import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
 import type { Refuse, Verdict, Wait } from '../../run/verdict.ts';
@@ -92,6 +93,7 @@ function proceedWithPlan(
     stays: describeRemaining(found),
     pins: {
       runId,
+      ...onPlatform(observation),
       scripts: node ? scripts : {},
       ...(node?.bootstrap ? { bootstrap: node.bootstrap } : {}),
       leases: leases.held.map(({ lease, back }) => ({ lease, back })),

@@ -62,6 +62,13 @@ export interface KubeletActivities {
    * it for this node.
    */
   relinkCertificate(input: RunRef & { kept: FileWithHash }): Promise<ActivityResult>;
+  /**
+   * Signs a certificate with the cluster CA on the node, once per run, and makes the kubelet's kubeconfig reference it.
+   * Throws `PreconditionFailed` if either file changed after approval. `issuedAt` is on the node's clock, ISO 8601.
+   */
+  signKubeletCertificate(
+    input: RunRef & { issuer: FileWithHash; kubeconfigSha256: string },
+  ): Promise<ActivityResult & { issuedAt: string }>;
   /** Generates a private key that never leaves the node. Returns the hash of the public key in PEM form. */
   makeKubeletKey(input: RunRef): Promise<ActivityResult & { publicKeySha256: string }>;
   /** Submits a CSR for that key, named after this run. An existing CSR with that name must be identical. */

@@ -1,10 +1,11 @@
-import { isDurable } from '../../cluster/kubelet/bootstrap.ts';
+import { lacksDurableBootstrap } from '../../cluster/kubelet/bootstrap.ts';
 import { type Classification, kubeletClassNames } from '../../cluster/kubelet/classification/classes.ts';
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { apiAheadMs } from '../../cluster/kubelet/kubelet-csrs.ts';
-import { bootstrapPath, isRemovable, kubeconfigPath } from '../../cluster/kubelet/names.ts';
+import { bootstrapPath, kubeconfigPath, removableAdminFiles } from '../../cluster/kubelet/names.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
+import { platformOf } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
 import { type Endpoint, endpointFor } from '../../run/preflight/endpoint.ts';
 import {
@@ -31,6 +32,7 @@ import { buildParameters } from './plan/build-parameters.ts';
 import { planRecovery } from './plan/plan.ts';
 import { type KubeletPreflightFailure, refuse, refuseFor } from './refusals.ts';
 import { kubeletSteps } from './steps/index.ts';
+import { signCertificate } from './steps/sign.ts';
 import { chooseStrategy, mostUsefulReason } from './strategies/choose-strategy.ts';
 import { kubeletStrategies, type KubeletStrategy, type StrategyInput } from './strategies/strategy.ts';
 import { chooseTargets, type ChosenTarget, targetRefusal } from './target.ts';
@@ -51,8 +53,8 @@ export type KubeletDecision = DecisionInput;
  * 5. etcd and the API server are healthy on every other master (`OtherMasterUnhealthy`, `OtherMasterUnknown`), and the
  *    CSRs and remediators are readable (`EvidenceIncomplete`). The run waits for an API server that is starting or a
  *    CSR that is being issued.
- * 6. A strategy applies. If none does, the most useful reason is reported (`EvidenceIncomplete`, `TwoMatchingCsrs`,
- *    `SignerDown`, `PowersMissing`, `BootstrapSecretMissing`, `ClassNotSupported`).
+ * 6. A strategy applies. If none does, the most useful reason is reported (`EvidenceIncomplete`, `CannotSignOnNode`,
+ *    `TwoMatchingCsrs`, `SignerDown`, `PowersMissing`, `BootstrapSecretMissing`, `ClassNotSupported`).
  * 7. The static pods match their manifests (`ManifestChanged`), the server and CA are unambiguous (`EndpointMismatch`),
  *    there is space for the backup (`NoRoomForBackup`), no unremovable admin credential exists (`ClassNotSupported`),
  *    and the worker reports the hashes of its scripts (`EvidenceIncomplete`).
@@ -109,7 +111,11 @@ function judgeStrategy(
   if (rung === undefined) {
     const useful = mostUsefulReason(failures);
     if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence]);
-    return refuse('ClassNotSupported', `${withFaultClass(seen)}, and no recovery strategy applies`, evidence);
+    return refuse(
+      'ClassNotSupported',
+      `${withFaultClass(input)}, and no recovery strategy applies`,
+      evidence,
+    );
   }
   const late = firstPreflightFailure(input, [checkManifests, checkBackupSpace]);
   if (late) return refuseFor(late);
@@ -140,12 +146,14 @@ function isBeingIssued({ observation, now }: KubeletDecision): boolean {
 }
 
 /** Admin credentials are removed only from the kubelet's own paths. One elsewhere would fail the final check. */
-function adminRefusal({ kubelet: { adminCredentials }, seen }: StrategyInput): Refuse | undefined {
-  const elsewhere = adminCredentials.filter((path) => !isRemovable(path));
+function adminRefusal(input: StrategyInput): Refuse | undefined {
+  const { kubelet, seen } = input;
+  const removable = removableAdminFiles(kubelet);
+  const elsewhere = kubelet.adminCredentials.filter((path) => !removable.includes(path));
   if (elsewhere.length === 0) return undefined;
   return refuse(
     'ClassNotSupported',
-    `${withFaultClass(seen)}: the node has a system:masters certificate or an unreadable certificate (${elsewhere.join(', ')}); remove it first`,
+    `${withFaultClass(input)}: the node has a system:masters certificate or an unreadable certificate (${elsewhere.join(', ')}); remove it first`,
     seen.evidence,
   );
 }
@@ -160,7 +168,9 @@ function planFor(
   if ('reason' in endpoint) return refuseFor(endpoint);
   const secretRefusal = bootstrapSecretRefusal(input, rung, endpoint);
   if (secretRefusal) return secretRefusal;
-  const scriptsFailure = checkScriptHashes(scriptsOf(kubeletSteps), { scripts, runId });
+  // A run that an earlier release started has no hash for the signing script, and does not need it.
+  const steps = kubeletSteps.filter((step) => step !== signCertificate || rung === 'CA');
+  const scriptsFailure = checkScriptHashes(scriptsOf(steps), { scripts, runId });
   if (scriptsFailure) return refuseFor(scriptsFailure);
   const pins = buildParameters(input, rung, endpoint, { runId, scripts });
   if (!pins)
@@ -175,7 +185,7 @@ function bootstrapSecretRefusal(
   rung: KubeletStrategy,
   { server, source }: Endpoint,
 ): Refuse | undefined {
-  if (isDurable(input.kubelet, server)) return undefined;
+  if (!lacksDurableBootstrap(input.kubelet, server, input.observation)) return undefined;
   // A bootstrap kubeconfig with cluster-admin must be replaced before the run can finish.
   const bootstrapHasAdmin = input.kubelet.adminCredentials.includes(bootstrapPath);
   const mayDefer = (rung === 'R1' || rung === 'R3') && source === kubeconfigPath && !bootstrapHasAdmin;
@@ -184,17 +194,20 @@ function bootstrapSecretRefusal(
   return failure && !(mayDefer && failure.reason !== 'EvidenceIncomplete') ? refuseFor(failure) : undefined;
 }
 
-function planRationale({ seen, target, classes }: StrategyInput, rung: KubeletStrategy): string {
+function planRationale(input: StrategyInput, rung: KubeletStrategy): string {
+  const { target, classes } = input;
   const others = classes.filter(({ node, standing }) => standing === 'lost' && node !== target.name);
   const several =
     others.length === 0
       ? ''
       : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} cannot authenticate either. This run recovers only ${target.name}; each master needs its own run.`;
   const { name, description } = kubeletStrategies[rung];
-  return `${sentenceCase(withFaultClass(seen))}. Strategy "${name}": ${description}.${several}`;
+  return `${sentenceCase(withFaultClass(input))}. Strategy "${name}": ${description}.${several}`;
 }
 
 /** The plan summary strips this suffix by pattern; keep the two in sync. */
-function withFaultClass({ sentence, class: kind }: Classification): string {
+function withFaultClass({ seen: { sentence, class: kind }, observation }: StrategyInput): string {
+  if (kind === 'C5' && !platformOf(observation).credentials.keepsBootstrapKubeconfig)
+    return `${sentence} (fault class: no bootstrap credential)`;
   return `${sentence} (fault class: ${kind === undefined ? 'unknown' : kubeletClassNames[kind]})`;
 }

@@ -1,7 +1,9 @@
-import type { ClientCertificate, Kubeconfig, KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
+import type { ClientCertificate, KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
 import { bootstrapOwner, isLongLived } from '../../cluster/kubelet/bootstrap.ts';
 import { isOwnSubject } from '../../cluster/kubelet/identity.ts';
-import { bootstrapRequester, clientCertificatePath, nodeCommonName } from '../../cluster/kubelet/names.ts';
+import { bootstrapRequester, nodeCommonName, pathsOf } from '../../cluster/kubelet/names.ts';
+import { platformOf } from '../../platform/index.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 import {
   controlPlanePostconditions,
   type RestartInfo,
@@ -14,7 +16,7 @@ import {
   type VerificationResult,
 } from '../../run/postconditions/postcondition.ts';
 
-export interface RecoveryExpectation extends RestartInfo {
+export interface RecoveryExpectation extends RestartInfo, OnPlatform {
   node: string;
   /** The API server that the plan is bound to. */
   server: string;
@@ -54,7 +56,7 @@ export function verifyFinalized(
   ];
   return evaluatePostconditions([
     ...recoveredPostconditions(observed, expected),
-    ...(bootstrapOwed ? [] : bootstrap),
+    ...(bootstrapOwed || !platformOf(expected).credentials.keepsBootstrapKubeconfig ? [] : bootstrap),
     {
       claim: 'no system:masters certificate is in the kubelet’s directories or in cpr’s backups',
       fault: foundIn(kubelet.adminCredentials),
@@ -82,7 +84,7 @@ function recoveredPostconditions(
     },
     {
       claim: `the kubeconfig is canonical and points to ${server}`,
-      fault: kubeconfigFault(kubelet.kubeconfig, server),
+      fault: kubeconfigFault(kubelet, server),
     },
     ...others,
   ];
@@ -136,7 +138,9 @@ function identityFault(
   return username === nodeCommonName(node) ? undefined : `authenticated as ${username}`;
 }
 
-function kubeconfigFault(kubeconfig: Kubeconfig, server: string): string | undefined {
+function kubeconfigFault(kubelet: KubeletEvidence, server: string): string | undefined {
+  const { kubeconfig } = kubelet;
+  const clientCertificatePath = pathsOf(kubelet).clientCertificate;
   if (kubeconfig.state !== 'present') return `it is ${kubeconfig.state}`;
   const { credential, certificatePath, keyPath } = kubeconfig;
   if (kubeconfig.server !== server) return `it points to ${kubeconfig.server}`;

@@ -18,6 +18,10 @@ export const kubeletRefusals = {
     // After a manual repair, the mirror pods appear a few seconds after the certificate.
     lookAgain: 'was-shown',
   },
+  CannotSignOnNode: {
+    handOver:
+      'If the CA is external, have it sign a client certificate for O=system:nodes, CN=system:node:NODE. Save the certificate and its key on the node as /var/lib/kubelet/pki/kubelet-client-manual.pem, then try again. If the CA files are damaged, copy them from another master. An expired CA must be replaced manually.',
+  },
   PowersMissing: {
     handOver:
       'Grant the cpr worker’s account the permissions in deploy/rbac/20-kubelet-auth-recovery.yaml, then try again. If that is not possible, use `cpr recover --break-glass`.',

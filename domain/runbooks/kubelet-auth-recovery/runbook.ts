@@ -8,7 +8,7 @@ import { kubeletSteps } from './steps/index.ts';
 
 /**
  * Recovers a master's kubelet that cannot authenticate, using the safest strategy that applies. Afterwards the kubelet
- * has its own identity again, and a bootstrap kubeconfig that lets it recover automatically next time.
+ * has its own identity again and, if the platform keeps one, a bootstrap kubeconfig to recover with next time.
  */
 export const kubeletAuthRecovery = {
   name: 'KubeletAuthRecovery',
@@ -24,9 +24,9 @@ export const kubeletAuthRecovery = {
   achieved,
   // A kubelet that cannot authenticate restarts automatically every five minutes.
   afterRollback:
-    'The original bootstrap kubeconfig is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
+    'The original bootstrap kubeconfig, if any, is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
   abortRefusal: (target: string) =>
-    `The kubelet on ${target} has already been restarted. Restoring the rejected credential would only bring the outage back.`,
+    `The kubelet on ${target} has already been restarted, or has its new certificate. Restoring the rejected credential would only bring the outage back.`,
   changedParameters,
   // CSRs cannot be created while etcd rejects writes.
   blockedBy: ['EtcdOutOfSpace'],

@@ -1,6 +1,7 @@
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { PriorFaults } from '../../run/postconditions/kubelet.ts';
+import type { OnSingleNode } from '../../run/single-node.ts';
 import type { Step } from '../../run/step.ts';
 import type { KubeletActivities } from '../kubelet-auth-recovery/activities.ts';
 import type { KubeletRestartActivities } from './activities.ts';
@@ -14,7 +15,7 @@ export interface KubeletRestartPlanInput {
   pins: KubeletRestartParameters;
 }
 
-export interface KubeletRestartParameters extends RunParameters, PriorFaults {
+export interface KubeletRestartParameters extends RunParameters, PriorFaults, OnSingleNode {
   isMaster: boolean;
   stall: Stall;
 }

@@ -1,6 +1,7 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { evidenceFrom, type Unknown } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
+import { onPlatform } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
 import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
 import { checkOtherMasters, checkRemediators, type Situation } from '../../run/preflight/masters.ts';
@@ -8,6 +9,7 @@ import { checkApiReachable, checkObservationAge } from '../../run/preflight/obse
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
+import { onSingleNode } from '../../run/single-node.ts';
 import { scriptsOf } from '../../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
 import { sentenceCase } from '../../text.ts';
@@ -86,7 +88,12 @@ function judgeNode(
     scripts,
     isMaster,
     stall,
-    ...priorFaultsOf(observation.masters.find((master) => master.name === name)),
+    ...onPlatform(observation),
+    ...onSingleNode(observation, name),
+    ...priorFaultsOf(
+      observation.masters.find((master) => master.name === name),
+      observation,
+    ),
   };
   const plan = planRestart({ cluster: observation.cluster, node: name, because, pins });
   const evidence = [...evidenceOf(node), ...evidenceFrom(kubelet.source, seen.traces)];

@@ -18,7 +18,7 @@ function kubeletFacts(
   return [
     `kubelet on ${node}: ${activeState} (${subState}), result ${result}, started ${startedAt}; ${running}`,
     `port 10248: ${healthz}; ${runtime.unit}: ${runtime.state}`,
-    `kubelet certificate accepted by the API server (checked from ${node}): ${api.accepted}`,
+    `kubelet certificate accepted by the API server (checked from ${node}): ${api.accepted}${api.accepted === 'yes' && api.detail ? ` (${api.detail})` : ''}`,
     `${disk.path}: ${sizeOf(disk.freeBytes)} free${disk.writable ? '' : ', not writable'}`,
   ];
 }

@@ -33,7 +33,9 @@ export interface InspectedKubelet {
   /** Absent if the kubelet is not running. `stuckIn`: where its threads in uninterruptible sleep (state D) wait. */
   process?: { state: string; threads: number; stuckIn: string[] };
   /** Whether the API server authenticates the kubelet's certificate as this node, checked from the node. */
-  api: { accepted: 'yes' | 'rejected' } | { accepted: 'unknown'; fault?: keyof ApiFaults; detail: string };
+  api:
+    | { accepted: 'yes' | 'rejected'; detail?: string }
+    | { accepted: 'unknown'; fault?: keyof ApiFaults; detail: string };
   /** The fault in the client certificate file, if any. */
   certificateFault?: string;
   /** The fullest of the file systems that the kubelet writes to. */

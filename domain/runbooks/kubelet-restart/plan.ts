@@ -1,5 +1,7 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
+import { kubeletDowntime } from '../../run/single-node.ts';
 import { planSteps } from '../../run/step.ts';
+import { sshAccessNote } from '../kubelet-auth-recovery/plan/plan.ts';
 import type { KubeletRestartPlan, KubeletRestartPlanInput } from './context.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 
@@ -19,9 +21,10 @@ export function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan 
         : []),
     ],
     residualRisk: [
+      ...kubeletDowntime(pins),
       `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
       'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
-      `On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`,
+      ...sshAccessNote(node, pins),
     ],
     pins,
   };
@@ -38,7 +41,7 @@ export function summaryOfRestart({ target, because, pins }: KubeletRestartPlan) 
     problem: because,
     plan: isStopped ? 'Start the kubelet.' : `Save diagnostics, then restart ${what}.`,
     done: isStopped ? 'Started the kubelet.' : `Restarted ${what}.`,
-    impact: 'Running containers are not affected.',
+    impact: ['Running containers are not affected.', ...kubeletDowntime(pins)].join(' '),
     success: `Recovered when ${target} is Ready and stays Ready.`,
     afterwards: `Find the root cause, or the fault will recur. The kubelet journal is saved in ${backupDirectory(pins.runId)}/traces on ${target}.`,
   };

@@ -1,5 +1,6 @@
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
+import type { OnSingleNode } from '../../run/single-node.ts';
 import type { Step } from '../../run/step.ts';
 import type { NodeCertificateActivities } from './activities.ts';
 import type { PendingCertificates } from './observation.ts';
@@ -10,7 +11,7 @@ export type NodeCertificatePlan = Plan<'NodeCertificates', NodeCertificateParame
  * The nodes whose kubelets may get certificates: all nodes, or the named one, rather than those waiting right now. A
  * cluster that was powered off starts over many minutes, and each newly waiting node would invalidate the approvals.
  */
-export interface NodeCertificateParameters extends RunParameters {
+export interface NodeCertificateParameters extends RunParameters, OnSingleNode {
   masters: string[];
   workers: string[];
   /** Worker nodes that cannot be recovered because their SSH host key is unknown, if any. */

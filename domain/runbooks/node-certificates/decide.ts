@@ -1,11 +1,13 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
+import { onPlatform } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
 import { checkSigner } from '../../run/preflight/masters.ts';
 import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { type PreflightFailure, preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
+import { onSingleNode } from '../../run/single-node.ts';
 import { scriptsOf } from '../../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
 import { listOf } from '../../text.ts';
@@ -56,7 +58,14 @@ export function decideNodeCertificates(
   const plan = planCertificates({
     cluster,
     ...(request.node === undefined ? {} : { node: request.node }),
-    pins: { runId, scripts, masters: namesOf(true), ...workerParameters(namesOf(false), closer) },
+    pins: {
+      runId,
+      scripts,
+      ...onPlatform(observation),
+      ...onSingleNode(observation, namesOf(true)[0]),
+      masters: namesOf(true),
+      ...workerParameters(namesOf(false), closer),
+    },
   });
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }

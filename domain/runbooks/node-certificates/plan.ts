@@ -1,3 +1,5 @@
+import { platformOf } from '../../platform/index.ts';
+import { kubeletDowntime } from '../../run/single-node.ts';
 import { planSteps } from '../../run/step.ts';
 import { shortListOf } from '../../text.ts';
 import type { NodeCertificatePlan, NodeCertificatePlanInput } from './context.ts';
@@ -6,6 +8,7 @@ import { certificateSteps } from './steps/index.ts';
 export function planCertificates(input: NodeCertificatePlanInput): NodeCertificatePlan {
   const { cluster, node, pins } = input;
   const target = node ?? cluster;
+  const { cli, title, credentials } = platformOf(pins);
   return {
     runbook: 'NodeCertificates',
     cluster,
@@ -17,12 +20,15 @@ export function planCertificates(input: NodeCertificatePlanInput): NodeCertifica
     steps: planSteps(certificateSteps, input, target),
     proof: [
       'each node that received certificates is Ready and stays Ready',
-      'its kubelet presents a serving certificate, which `oc logs` and `oc exec` require',
+      `its kubelet presents a serving certificate, which \`${cli} logs\` and \`${cli} exec\` require`,
     ],
     residualRisk: [
+      ...kubeletDowntime(pins),
       ...hostKeyWarning(input),
-      'An issued certificate cannot be revoked. It stays valid until it expires, for up to 30 days.',
-      'This run did not determine why the CSRs were not approved. If the cluster was not powered off, find out why its CSR approver is not working, or the kubelets will be stuck again at their next rotation.',
+      `An issued certificate cannot be revoked. It stays valid until it expires, for up to ${credentials.kubeletCertificateLifetime}.`,
+      credentials.approvesServingCsrs
+        ? 'This run did not determine why the CSRs were not approved. If the cluster was not powered off, find out why its CSR approver is not working, or the kubelets will be stuck again at their next rotation.'
+        : `Nothing in ${title} approves serving CSRs, so with serverTLSBootstrap the kubelets wait again at their next rotation, unless you install an approver.`,
       'A node that starts later will also be stuck. Run the recovery again, or let the health check propose it.',
     ],
     pins,

@@ -1,4 +1,6 @@
+import { platformOf } from '../../platform/index.ts';
 import type { PlanResult, Runbook } from '../../run/runbook.ts';
+import { kubeletDowntime } from '../../run/single-node.ts';
 import type { NodeCertificatePlan } from './context.ts';
 import { decideNodeCertificates } from './decide.ts';
 import { hostKeyWarning } from './plan.ts';
@@ -33,10 +35,13 @@ export const nodeCertificates = {
     done: 'Approved only the CSRs that kubelets were waiting for.',
     impact: [
       'A kubelet with several pending CSRs restarts once. Running containers are not affected.',
+      ...kubeletDowntime(pins),
       ...hostKeyWarning({ cluster, pins }),
     ].join(' '),
-    success: `Recovered when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`oc logs\` and \`oc exec\` work there.`,
-    afterwards: 'If the cluster was not powered off, find out why the CSRs were not approved.',
+    success: `Recovered when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`${platformOf(pins).cli} logs\` and \`${platformOf(pins).cli} exec\` work there.`,
+    afterwards: platformOf(pins).credentials.approvesServingCsrs
+      ? 'If the cluster was not powered off, find out why the CSRs were not approved.'
+      : 'Install an approver for kubelet serving CSRs, or they will wait again at the next rotation.',
   }),
   achieved,
   // A full etcd rejects approvals, which is why the CSRs pile up.

@@ -1,11 +1,18 @@
+import { platformOf } from '../../../platform/index.ts';
 import type { MasterObservation, Observation } from '../../observation.ts';
 import { valueOf } from '../../reading.ts';
-import { clientFileFault, needsReplacement, reusableFiles } from '../certificate.ts';
+import {
+  clientFileFault,
+  expiringEmbeddedCertificate,
+  needsRelinkedKubeconfig,
+  needsReplacement,
+  reusableFiles,
+} from '../certificate.ts';
 import { kubeletFacts } from '../facts.ts';
 import { isLeaseFresh, isOwnSubject, mastersGroup } from '../identity.ts';
 import { kubeletCsrs } from '../kubelet-csrs.ts';
 import { mirrorGaps } from '../mirror-pods.ts';
-import { bootstrapRequester, isRemovable } from '../names.ts';
+import { bootstrapRequester, removableAdminFiles } from '../names.ts';
 import { apiUnreachableReason } from './api-connectivity.ts';
 import type { Classification, KubeletClass, KubeletStatus, ObservedKubelet } from './classes.ts';
 import { consequencesOf } from './consequences.ts';
@@ -51,7 +58,7 @@ function assess(observed: ObservedKubelet): Assessment {
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
   const hasValidCertificate =
-    clientFileFault(kubelet) === undefined && foreignSubject(observed) === undefined;
+    clientFileFault(observed) === undefined && foreignSubject(observed) === undefined;
   const since = hasValidCertificate ? undefined : kubelet.unit.startedAt;
   const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, since);
   const foreign = foreignIdentity(observed, authenticates);
@@ -72,19 +79,23 @@ function foreignIdentity(observed: ObservedKubelet, authenticates: boolean): Ass
   return assessment(authenticates ? 'latent' : 'lost', 'C7', sentence);
 }
 
-function foreignSubject({ master, kubelet }: ObservedKubelet): string | undefined {
+function foreignSubject(observed: ObservedKubelet): string | undefined {
+  const { master, kubelet } = observed;
   const { clientCertificate: certificate, kubeconfig } = kubelet;
   if (certificate.state === 'present' && !isOwnSubject(certificate, master.name))
     return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}`;
-  const embedded = kubeconfig.state === 'present' ? (kubeconfig.embeddedOrganizations ?? []) : [];
-  return embedded.includes(mastersGroup)
-    ? `its kubeconfig contains a ${mastersGroup} certificate`
-    : undefined;
+  if (kubeconfig.state !== 'present') return undefined;
+  const { embeddedOrganizations: organizations = [], embeddedCommonName: commonName } = kubeconfig;
+  if (organizations.includes(mastersGroup)) return `its kubeconfig contains a ${mastersGroup} certificate`;
+  if (commonName === undefined || !needsRelinkedKubeconfig(observed)) return undefined;
+  return isOwnSubject({ commonName, organizations }, master.name)
+    ? undefined
+    : `its kubeconfig contains a certificate for O=${organizations.join('+')}, CN=${commonName}`;
 }
 
 /** Left behind by a manual fix or an unfinished break-glass strategy. */
 function leftoverAdmin({ master, kubelet }: ObservedKubelet): Assessment | undefined {
-  const left = kubelet.adminCredentials.filter((path) => isRemovable(path));
+  const left = removableAdminFiles(kubelet);
   if (left.length === 0) return undefined;
   const sentence = `the kubelet on ${master.name} has the correct identity but also a leftover cluster-admin credential (${left.join(', ')})`;
   return assessment('latent', 'C7', sentence);
@@ -94,8 +105,9 @@ function leftoverAdmin({ master, kubelet }: ObservedKubelet): Assessment | undef
  * The kubelet still works with the certificate in memory. It rereads the file at the next start or renewal, so it must
  * not be restarted.
  */
-function latentFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
-  const wrong = clientFileFault(kubelet);
+function latentFault(observed: ObservedKubelet): Assessment | undefined {
+  const { master } = observed;
+  const wrong = clientFileFault(observed) ?? expiringEmbeddedCertificate(observed);
   if (!wrong) return undefined;
   const sentence = `the kubelet on ${master.name} still works, but its client certificate on disk is ${wrong}`;
   return assessment('latent', needsReplacement(wrong) ? 'C6' : 'C3', sentence);
@@ -149,7 +161,7 @@ function hungFault({ master, kubelet }: ObservedKubelet): Assessment | undefined
 
 function authenticationFault(observed: ObservedKubelet): Assessment {
   const { master, kubelet } = observed;
-  const wrong = clientFileFault(kubelet);
+  const wrong = clientFileFault(observed);
   if (!wrong) return hungFault(observed) ?? networkFault(observed) ?? unexplained(master.name);
   const sentence = `the client certificate of the kubelet on ${master.name} is ${wrong}`;
   if (needsReplacement(wrong)) return assessment('lost', 'C6', sentence);
@@ -184,6 +196,10 @@ function bootstrapFault(observed: ObservedKubelet, because: string): Assessment 
   const { file, accepted, tokenSubject } = kubelet.bootstrap;
   const lost = (kind: KubeletClass, what: string) =>
     assessment('lost', kind, `${because}, and its bootstrap credential ${what}`);
+  const { title, credentials } = platformOf(observed.observation);
+  // A bootstrap kubeconfig there is left over from a join, and its token is likely to have expired.
+  if (!credentials.keepsBootstrapKubeconfig && accepted !== 'yes')
+    return assessment('lost', 'C5', `${because}, and a ${title} node keeps no bootstrap credential`);
   if (file.state === 'missing') return lost('C5', 'is missing');
   if (file.state === 'unreadable') return lost('C5', 'cannot be parsed');
   if (file.embeddedOrganizations?.includes(mastersGroup)) return lost('C5', 'is cluster-admin');

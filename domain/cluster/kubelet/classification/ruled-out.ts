@@ -13,7 +13,7 @@ export function ruledOut(observed: ObservedKubelet, found: KubeletClass | undefi
 }
 
 const exclusions: [KubeletClass, (observed: ObservedKubelet) => string | undefined][] = [
-  ['C0', ({ kubelet }) => wrongCertificate(kubelet)],
+  ['C0', wrongCertificate],
   ['C1', (observed) => noCsr(observed, 'Pending', 'is pending approval')],
   ['C2', (observed) => noCsr(observed, 'Approved', 'is approved but not issued')],
   ['C3', noReusableCertificate],
@@ -28,8 +28,8 @@ const exclusions: [KubeletClass, (observed: ObservedKubelet) => string | undefin
   ['C8', healthyHost],
 ];
 
-function wrongCertificate(kubelet: ObservedKubelet['kubelet']): string | undefined {
-  const fault = clientFileFault(kubelet);
+function wrongCertificate(observed: ObservedKubelet): string | undefined {
+  const fault = clientFileFault(observed);
   return fault && `the client certificate is ${fault}`;
 }
 
@@ -56,11 +56,13 @@ function badCredential({ accepted, file }: ObservedKubelet['kubelet']['bootstrap
     : undefined;
 }
 
-function readableCertificate({ kubelet }: ObservedKubelet): string | undefined {
-  const fault = clientFileFault(kubelet);
+function readableCertificate(observed: ObservedKubelet): string | undefined {
+  const fault = clientFileFault(observed);
   if (fault !== undefined)
     return needsReplacement(fault) ? undefined : `the certificate is ${fault}, not corrupt`;
-  return 'the certificate is intact and the symlink points to it';
+  return observed.kubelet.clientCertificate.state === 'present'
+    ? 'the certificate is intact and the symlink points to it'
+    : undefined;
 }
 
 function ownIdentity({ kubelet, master }: ObservedKubelet): string | undefined {

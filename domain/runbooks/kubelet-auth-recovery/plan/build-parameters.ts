@@ -1,13 +1,15 @@
-import { isDurable } from '../../../cluster/kubelet/bootstrap.ts';
+import { lacksDurableBootstrap } from '../../../cluster/kubelet/bootstrap.ts';
 import { reusableFiles } from '../../../cluster/kubelet/certificate.ts';
 import { isOwnSubject } from '../../../cluster/kubelet/identity.ts';
-import { bootstrapPath, csrPredicate, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import { bootstrapPath, csrPredicate, pathsOf } from '../../../cluster/kubelet/names.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { onPlatform, platformOf } from '../../../platform/index.ts';
 import { priorFaultsOf } from '../../../run/postconditions/kubelet.ts';
 import { hasPlatform, operatorsUnhealthyBeforeNode } from '../../../run/postconditions/platform.ts';
 import type { Endpoint } from '../../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret } from '../../../run/preflight/masters.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { onSingleNode } from '../../../run/single-node.ts';
 import { findAdminKubeconfig } from '../strategies/break-glass.ts';
 import type { KubeletStrategy, StrategyInput } from '../strategies/strategy.ts';
 import type { KubeletParameters } from './parameters.ts';
@@ -22,20 +24,25 @@ export function buildParameters(
   const { kubelet, target, observation } = input;
   const { file } = kubelet.bootstrap;
   // An unparsable file has no hash in the evidence, so the plan cannot be bound to it.
-  if (file.state === 'unreadable') return undefined;
+  if (file.state === 'unreadable' && platformOf(observation).credentials.keepsBootstrapKubeconfig)
+    return undefined;
   const requester = rung === 'R3' ? valueOf(observation.powers)?.username : undefined;
   const isBootstrapDeferred =
-    (rung === 'R1' || rung === 'R3') && !isDurable(kubelet, server) && checkBootstrapSecret(input);
+    (rung === 'R1' || rung === 'R3') &&
+    lacksDurableBootstrap(kubelet, server, observation) &&
+    checkBootstrapSecret(input);
   const pins: KubeletParameters = {
     ...run,
+    ...onPlatform(observation),
+    ...onSingleNode(observation, target.name),
     server,
     caSha256,
     bootstrapSha256: file.state === 'present' ? file.sha256 : 'missing',
     csr: { ...csrPredicate(target.name), ...(requester === undefined ? {} : { requester }) },
     rung,
-    ...(source === kubeconfigPath ? {} : { source }),
+    ...(source === pathsOf(kubelet).kubeconfig ? {} : { source }),
     ...platformParameters(input),
-    ...priorFaultsOf(target),
+    ...priorFaultsOf(target, observation),
     ...(isBootstrapDeferred ? { bootstrapOwed: true as const } : {}),
   };
   return withCredentialParameters(input, pins);
@@ -51,7 +58,7 @@ function platformParameters({
   const before = operatorsUnhealthyBeforeNode(observation, target);
   const unwell = before.length === 0 ? {} : { unwellBefore: before };
   const isOnlyFault =
-    !priorFaultsOf(target).etcdWasUnhealthy &&
+    !priorFaultsOf(target, observation).etcdWasUnhealthy &&
     observation.masters.every(({ name, node }) => name === target.name || valueOf(node)?.ready === 'True') &&
     classes.every(({ node, standing }) => node === target.name || standing === 'healthy');
   return {
@@ -69,6 +76,7 @@ function withCredentialParameters(
     const [kept] = reusableFiles(input.kubelet, input.target.name);
     return kept && { ...pins, kept: { path: kept.path, sha256: kept.sha256 } };
   }
+  if (rung === 'CA') return withSigningParameters(input, pins);
   if (rung === 'R2a' || rung === 'R2b') return { ...pins, ...unusableFile(input) };
   if (rung !== 'R4a' && rung !== 'R4b') return pins;
   const admin = findAdminKubeconfig(input);
@@ -78,6 +86,16 @@ function withCredentialParameters(
   return rung === 'R4a' && pins.source === bootstrapPath
     ? { ...withAdmin, source: admin.path, caSha256: admin.caSha256 }
     : withAdmin;
+}
+
+function withSigningParameters(
+  { kubelet: { issuer }, seen }: StrategyInput,
+  pins: KubeletParameters,
+): KubeletParameters | undefined {
+  if (issuer?.state !== 'usable') return undefined;
+  const { path, sha256, kubeconfigSha256 } = issuer;
+  const signing = { issuer: { path, sha256 }, kubeconfigSha256 };
+  return { ...pins, signing, ...(seen.standing === 'lost' && { wasDown: true }) };
 }
 
 /** A readable certificate that must not be used: another node's, from an unknown CA, or not a symlink. */

@@ -1,6 +1,7 @@
-import { isDurable } from '../../../cluster/kubelet/bootstrap.ts';
-import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import { lacksDurableBootstrap } from '../../../cluster/kubelet/bootstrap.ts';
+import { pathsOf, removableAdminFiles } from '../../../cluster/kubelet/names.ts';
 import type { KubeletEvidence } from '../../../cluster/observation.ts';
+import { platformOf } from '../../../platform/index.ts';
 import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
 import type { KubeletParameters } from './parameters.ts';
 
@@ -18,10 +19,15 @@ export function strategyOf({ pins }: Pick<KubeletPlanInput, 'pins'>): KubeletStr
   return pins.rung ?? 'R2b';
 }
 
-/** Whether the kubelet's own credentials include cluster-admin. Finalizing replaces the bootstrap kubeconfig. */
+/** The kubelet's own credentials with cluster-admin, except the kubeconfig that another step replaces. */
+export function adminFilesToRemove({ kubelet, pins }: KubeletPlanInput): string[] {
+  const { bootstrap, kubeconfig } = pathsOf(kubelet);
+  const replaced = platformOf(pins).credentials.keepsBootstrapKubeconfig ? bootstrap : kubeconfig;
+  return removableAdminFiles(kubelet).filter((path) => path !== replaced);
+}
+
 export function removesAdmin(input: KubeletPlanInput): boolean {
-  const held = input.kubelet.adminCredentials.some((path) => isRemovable(path) && path !== bootstrapPath);
-  return held && strategyOf(input) !== 'R4b';
+  return adminFilesToRemove(input).length > 0 && strategyOf(input) !== 'R4b';
 }
 
 /** No restart is needed if nothing the running kubelet reads changes and it need not write a kubeconfig. */
@@ -33,12 +39,14 @@ export function restarts(input: KubeletPlanInput): boolean {
 
 /** A running kubelet reads its kubeconfig and certificates, and the bootstrap kubeconfig only if it has neither. */
 function isReadByKubelet({ kubelet }: Pick<KubeletPlanInput, 'kubelet'>): boolean {
-  return kubelet.adminCredentials.some((path) => path === kubeconfigPath || path.endsWith('.pem'));
+  return kubelet.adminCredentials.some(
+    (path) => path === pathsOf(kubelet).kubeconfig || path.endsWith('.pem'),
+  );
 }
 
 export function finalizesCredentials({ kubelet, pins }: KubeletPlanInput): boolean {
   if (pins.bootstrapOwed || pins.rung === 'R4b') return false;
-  return pins.rung === 'R2b' || pins.rung === 'R4a' || !isDurable(kubelet, pins.server);
+  return pins.rung === 'R2b' || pins.rung === 'R4a' || lacksDurableBootstrap(kubelet, pins.server, pins);
 }
 
 /** A kubelet without a kubeconfig generates one from the bootstrap kubeconfig, which must be long-lived by then. */

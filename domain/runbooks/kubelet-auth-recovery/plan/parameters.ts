@@ -2,12 +2,13 @@ import type { CsrPredicate } from '../../../cluster/kubelet/names.ts';
 import type { PlannedRemediator } from '../../../cluster/platform-view.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
 import type { PriorFaults } from '../../../run/postconditions/kubelet.ts';
+import type { OnSingleNode } from '../../../run/single-node.ts';
 import type { KubeletStrategy } from '../strategies/strategy.ts';
 
 export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletParameters>;
 
 /** The plan parameters of KubeletAuthRecovery. */
-export interface KubeletParameters extends RunParameters, PriorFaults {
+export interface KubeletParameters extends RunParameters, PriorFaults, OnSingleNode {
   /** Server and CA for both bootstrap kubeconfigs, taken from the node's own kubeconfig. */
   server: string;
   caSha256: string;
@@ -21,6 +22,10 @@ export interface KubeletParameters extends RunParameters, PriorFaults {
   source?: string;
   /** R1: the new target of the symlink. */
   kept?: FileWithHash;
+  /** CA: the CA certificate, and the hash of the kubelet's kubeconfig or `missing`. */
+  signing?: { issuer: FileWithHash; kubeconfigSha256: string };
+  /** CA: the kubelet does not work at all, so any sign of life after the certificate is installed is due to it. */
+  wasDown?: true;
   /** SHA-256 of a readable client certificate file that the restart quarantines. */
   unusable?: string;
   /** R4a, R4b: the admin kubeconfig. */

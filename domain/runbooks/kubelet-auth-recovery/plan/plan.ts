@@ -1,5 +1,8 @@
 import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
+import { platformOf } from '../../../platform/index.ts';
+import type { OnPlatform } from '../../../platform/platform.ts';
+import { kubeletDowntime } from '../../../run/single-node.ts';
 import { planSteps } from '../../../run/step.ts';
 import { stepsByStrategy } from '../steps/index.ts';
 import type { KubeletStrategy } from '../strategies/strategy.ts';
@@ -31,7 +34,7 @@ function successCriteria({ pins }: KubeletPlanInput): string[] {
     `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName}), and the API server authenticates it as that identity`,
     `the kubeconfig is canonical and points to ${pins.server}`,
     ...serving,
-    ...(pins.bootstrapOwed
+    ...(pins.bootstrapOwed || !platformOf(pins).credentials.keepsBootstrapKubeconfig
       ? []
       : ['the bootstrap kubeconfig is accepted and its credential does not expire']),
     'no temporary credential or system:masters certificate remains',
@@ -44,17 +47,27 @@ function successCriteria({ pins }: KubeletPlanInput): string[] {
 function residualRiskOf(input: KubeletPlanInput): string[] {
   const { node, pins } = input;
   return [
+    ...kubeletDowntime(pins),
     ...strategyRisks(input),
     `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
     `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
     'The kubelet rotates its certificate at 70–90% of its lifetime. The first rotation has not been observed yet; if the certificate is new, the KubeletFollowUp workflow watches for it.',
-    `On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`,
+    ...sshAccessNote(node, pins),
   ];
+}
+
+export function sshAccessNote(node: string, on: OnPlatform): string[] {
+  return platformOf(on).hasOperators
+    ? [`On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`]
+    : [];
 }
 
 function strategyRisks(input: KubeletPlanInput): string[] {
   const { node, pins } = input;
   const risks: Partial<Record<KubeletStrategy, string[]>> = {
+    CA: [
+      `A certificate cannot be revoked. The new one is valid for up to one year, and an earlier certificate of ${node} stays valid until it expires.`,
+    ],
     R2b: [
       `The temporary token stays valid for up to one hour after it was created, although no file on ${node} contains it anymore. It can only create CSRs, and those are not approved automatically.`,
     ],

@@ -1,3 +1,4 @@
+import { kubeletDowntime } from '../../../run/single-node.ts';
 import type { KubeletStrategy } from '../strategies/strategy.ts';
 import type { KubeletPlan } from './parameters.ts';
 
@@ -20,6 +21,7 @@ export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPl
       ...(rung === 'R4a' || rung === 'R4b'
         ? ['Until cluster-admin is removed, anyone who can read the files on this node has cluster-admin.']
         : []),
+      ...kubeletDowntime(pins),
     ].join(' '),
     success:
       rung === 'R4b'
@@ -44,6 +46,7 @@ const plans: Record<KubeletStrategy, string> = {
   R0: "Approve the kubelet's pending CSR.",
   R1: 'Relink the valid certificate that is still on the node, and restart the kubelet.',
   G: 'Remove cluster-admin from the kubelet, which has its own certificate.',
+  CA: 'Sign a new certificate with the cluster CA on the node, install it, and restart the kubelet.',
   R2a: 'Restart the kubelet and approve the single CSR that it submits.',
   R2b: 'Install a new bootstrap credential, restart the kubelet, and approve the single CSR that it submits.',
   R3: 'Generate a key on the node, submit and approve a CSR for it, install the certificate, and restart the kubelet.',
@@ -55,6 +58,7 @@ const done: Record<KubeletStrategy, string> = {
   R0: "Approved the kubelet's pending CSR.",
   R1: 'Relinked the valid certificate that was still on the node, and restarted the kubelet.',
   G: 'Removed cluster-admin from the kubelet, which has its own certificate.',
+  CA: 'Signed a new certificate with the cluster CA on the node, installed it, and restarted the kubelet.',
   R2a: 'Restarted the kubelet and approved one CSR.',
   R2b: 'Installed a new bootstrap credential, restarted the kubelet, and approved one CSR.',
   R3: 'Approved one CSR for a new key on the node, installed the certificate, and restarted the kubelet.',

@@ -1,8 +1,8 @@
-import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
-import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import { adminGroupsOf, mastersGroup } from '../../../cluster/kubelet/identity.ts';
+import { bootstrapPath, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
 import type { StepText } from '../../../run/step.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
+import { adminFilesToRemove, type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
 import { nextCredentials } from '../strategies/strategy.ts';
 import { restoreBackup, runRefOf } from './backup.ts';
 import { describeBootstrap } from './bootstrap.ts';
@@ -16,18 +16,16 @@ export const withdrawAdmin: KubeletStep = {
   id: 'withdraw-admin',
   title: 'Remove cluster-admin from the kubelet',
   when: removesAdmin,
-  text: ({ node, kubelet }) => ({
-    sentence: `Remove cluster-admin from the kubelet's credential files on ${node}`,
-    changes: kubelet.adminCredentials
-      .filter((path) => isRemovable(path) && path !== bootstrapPath)
-      .map((what) => ({
-        what,
-        from: `contains a ${mastersGroup} certificate`,
-        to: what === kubeconfigPath ? 'removed; the kubelet regenerates it' : 'removed',
-      })),
+  text: (input) => ({
+    sentence: `Remove cluster-admin from the kubelet's credential files on ${input.node}`,
+    changes: adminFilesToRemove(input).map((what) => ({
+      what,
+      from: `contains a ${adminGroupsOf(input.pins)} certificate`,
+      to: what === kubeconfigPath ? 'removed; the kubelet regenerates it' : 'removed',
+    })),
     risk: 'irreversible',
-    proof: `immediately before, the API server accepts the kubelet's remaining credential from the node; afterwards, no ${mastersGroup} certificate remains at these paths`,
-    pointOfNoReturn: true,
+    proof: `immediately before, the API server accepts the kubelet's remaining credential from the node; afterwards, no ${adminGroupsOf(input.pins)} certificate remains at these paths`,
+    ...(strategyOf(input) === 'CA' ? {} : { pointOfNoReturn: true }),
   }),
   script: 'withdraw-admin.sh',
   run: (context) =>

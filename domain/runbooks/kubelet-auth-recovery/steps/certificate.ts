@@ -1,9 +1,4 @@
-import {
-  backupDirectory,
-  clientCertificatePath,
-  clientSigner,
-  manualCsrName,
-} from '../../../cluster/kubelet/names.ts';
+import { backupDirectory, pathsOf, clientSigner, manualCsrName } from '../../../cluster/kubelet/names.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
 import { restoreBackup, runRefOf } from './backup.ts';
 
@@ -26,10 +21,10 @@ const noRollbackNeeded =
 export const relink: KubeletStep = {
   id: 'relink',
   title: 'Relink the valid certificate',
-  text: ({ node, pins }) => ({
+  text: ({ node, kubelet, pins }) => ({
     sentence: `Relink the valid certificate that is still on ${node}`,
     changes: {
-      what: clientCertificatePath,
+      what: pathsOf(kubelet).clientCertificate,
       from: 'current state',
       to: `a symlink to ${pins.kept?.path ?? ''} (SHA-256 ${pins.kept?.sha256 ?? ''}); any existing file is moved to ${backupDirectory(pins.runId)}`,
     },
@@ -108,10 +103,10 @@ export const approveManualCsr: KubeletStep = {
 export const installCertificate: KubeletStep = {
   id: 'install-certificate',
   title: 'Install the certificate',
-  text: ({ node, pins }) => ({
+  text: ({ node, kubelet, pins }) => ({
     sentence: `Install the certificate and its key for the kubelet on ${node}`,
     changes: {
-      what: clientCertificatePath,
+      what: pathsOf(kubelet).clientCertificate,
       from: 'current state',
       to: `a symlink to a new file with the certificate and its key; any existing file is moved to ${backupDirectory(pins.runId)}`,
     },

@@ -9,6 +9,7 @@ import { bootstrap, finalizeCredentials, finalizeCredentialsFirst } from './boot
 import { approveManualCsr, generateKey, installCertificate, relink, submitCsr } from './certificate.ts';
 import { watchRenewal, watchTemporaryAdmin } from './follow-up.ts';
 import { restart } from './restart.ts';
+import { signCertificate } from './sign.ts';
 import { verify, verifyCredentialsFinalized, verifyPlatform, verifyServing } from './verify.ts';
 
 const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletPlanInput>({
@@ -38,6 +39,8 @@ export const stepsByStrategy: Record<KubeletStrategy, readonly KubeletStep[]> = 
   R1: [...prepare, finalizeCredentialsFirst, relink, withdrawAdmin, restart, ...confirm, ...finish],
   // Remove cluster-admin.
   G: [...prepare, finalizeCredentialsFirst, withdrawAdmin, restart, ...confirm, ...finish],
+  // Sign with the local CA.
+  CA: [...prepare, signCertificate, withdrawAdmin, restart, ...confirm, watchRenewal, ...finish],
   // Reuse the bootstrap token.
   R2a: [...prepare, withdrawAdmin, restart, approveCsr, ...confirm, watchRenewal, ...finish],
   // New bootstrap token.

@@ -1,8 +1,10 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { RunParameters } from '../../../run/plan.ts';
 import type { StepText } from '../../../run/step.ts';
 import { listOf } from '../../../text.ts';
 import type { KubeletStep } from '../context.ts';
+import type { KubeletParameters } from '../plan/parameters.ts';
 import { retryFromCredential } from './restart.ts';
 
 /** The text of a verification step that also records the run's outcome on the node. */
@@ -26,7 +28,7 @@ export const verify: KubeletStep = {
   retryFrom: { from: retryFromCredential, after: ['IdentityMissing'] },
   advice: ({ target }, errorType) =>
     errorType === 'IdentityMissing'
-      ? `The kubelet on ${target} has no valid certificate of its own yet. Check why (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet again.`
+      ? `The kubelet on ${target} has no valid certificate of its own yet. Check why (journalctl -u kubelet). A retry renews the credential if it has expired, and restarts the kubelet again.`
       : undefined,
 };
 
@@ -56,7 +58,7 @@ export const verifyCredentialsFinalized: KubeletStep = {
       pins,
       '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
     ),
-    proof: `the node passes verification again; ${pins.bootstrapOwed ? 'the bootstrap kubeconfig needs follow-up and is not checked' : 'the bootstrap kubeconfig is long-lived'}; no other credential is in the kubelet’s directories or in cpr’s backups`,
+    proof: `the node passes verification again; ${bootstrapProof(pins)}no other credential is in the kubelet’s directories or in cpr’s backups`,
   }),
   script: 'conclude-run.sh',
   verifies: true,
@@ -66,6 +68,11 @@ export const verifyCredentialsFinalized: KubeletStep = {
     return report;
   },
 };
+
+function bootstrapProof(pins: KubeletParameters): string {
+  if (!platformOf(pins).credentials.keepsBootstrapKubeconfig) return '';
+  return `the bootstrap kubeconfig ${pins.bootstrapOwed ? 'needs follow-up and is not checked' : 'is long-lived'}; `;
+}
 
 export const verifyPlatform: KubeletStep = {
   id: 'verify-platform',

@@ -1,6 +1,7 @@
 import type { AdminKubeconfig } from '../../../cluster/kubelet-evidence.ts';
 import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
 import { isUsable } from '../../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret, checkNoCompetingCsrs, checkSigner } from '../../../run/preflight/masters.ts';
 import type { KubeletPreflightFailure } from '../refusals.ts';
@@ -14,6 +15,8 @@ import { inapplicable, type StrategyInput, type StrategyRule } from './strategy.
  */
 export const breakGlassStrategies = {
   R4a: (input) => {
+    const unsupported = checkRemovableAfterwards(input);
+    if (unsupported) return unsupported;
     if (checkSigner(input))
       return inapplicable('no certificate signer is available, so the kubelet would not get a certificate');
     // The signer is running, so nothing depends on this strategy. It is used only on request.
@@ -22,6 +25,8 @@ export const breakGlassStrategies = {
     return checkNotDenied(input) ?? checkNoCompetingCsrs(input) ?? checkBreakGlass(input);
   },
   R4b: (input) => {
+    const unsupported = checkRemovableAfterwards(input);
+    if (unsupported) return unsupported;
     const signer = valueOf(input.observation.signer);
     if (!signer) return checkSigner(input);
     if (signer.alive)
@@ -31,6 +36,15 @@ export const breakGlassStrategies = {
     return checkBreakGlass(input);
   },
 } satisfies Record<string, StrategyRule>;
+
+function checkRemovableAfterwards({ observation }: StrategyInput): KubeletPreflightFailure | undefined {
+  const { title, credentials } = platformOf(observation);
+  return credentials.keepsBootstrapKubeconfig
+    ? undefined
+    : inapplicable(
+        `break-glass is not supported on ${title}, which has no bootstrap credential to replace cluster-admin with`,
+      );
+}
 
 function checkBreakGlass(input: StrategyInput): KubeletPreflightFailure | undefined {
   if (input.seen.standing !== 'lost') return inapplicable('the kubelet still works');

@@ -1,4 +1,5 @@
 import type { Evidence } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { KubeletPreflightFailure } from '../refusals.ts';
 import { breakGlassStrategies } from './break-glass.ts';
 import { certificateStrategies } from './certificate.ts';
@@ -26,7 +27,10 @@ const rules: Record<KubeletStrategy, StrategyRule> = {
 };
 
 /** A kubelet that still works gets a new certificate before it is restarted, if possible. */
-function order({ seen }: StrategyInput): KubeletStrategy[] {
+function order({ seen, observation, request }: StrategyInput): KubeletStrategy[] {
+  // Break-glass never applies here. It is listed on request, so that the refusal says why.
+  if (!platformOf(observation).credentials.keepsBootstrapKubeconfig)
+    return ['R1', 'G', 'CA', 'R3', ...(request.breakGlass === true ? (['R4a', 'R4b'] as const) : [])];
   return seen.standing === 'latent'
     ? ['R1', 'G', 'R3', 'R2a', 'R2b']
     : ['R0', 'R1', 'G', 'R2a', 'R2b', 'R3', 'R4a', 'R4b'];
@@ -52,6 +56,7 @@ export function chooseStrategy(found: StrategyInput): StrategyChoice {
 /** The most actionable reasons first. */
 const mostUsefulFirst = [
   'EvidenceIncomplete',
+  'CannotSignOnNode',
   'TwoMatchingCsrs',
   'SignerDown',
   'PowersMissing',

@@ -2,11 +2,12 @@ import type { BootstrapFile } from '../../../cluster/kubelet-evidence.ts';
 import { bootstrapOwner } from '../../../cluster/kubelet/bootstrap.ts';
 import { kubeletCsrs } from '../../../cluster/kubelet/kubelet-csrs.ts';
 import { isTemporary } from '../../../cluster/kubelet/leftovers.ts';
-import { bootstrapRequester, isRemovable } from '../../../cluster/kubelet/names.ts';
+import { bootstrapRequester, removableAdminFiles } from '../../../cluster/kubelet/names.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { isUsable } from '../../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret, checkNoCompetingCsrs, checkSigner } from '../../../run/preflight/masters.ts';
 import type { KubeletPreflightFailure } from '../refusals.ts';
+import { checkKubeconfigLinked } from './certificate.ts';
 import { checkPermission, inapplicable, type StrategyInput, type StrategyRule } from './strategy.ts';
 
 /** Strategies that need a CSR: the signer must be running, and cpr must have permission to approve it. */
@@ -16,7 +17,7 @@ export const csrStrategies = {
     const waiting = csrsOf(input).filter(({ state }) => state === 'Pending').length;
     if (waiting !== 1)
       return inapplicable('several CSRs are pending, and the running kubelet can only use its newest');
-    if (input.kubelet.adminCredentials.some(isRemovable))
+    if (removableAdminFiles(input.kubelet).length > 0)
       return inapplicable('cluster-admin must also be removed, which requires a restart');
     return checkBootstrapReusable(input) ?? checkIssuing(input);
   },
@@ -30,8 +31,8 @@ export const csrStrategies = {
     checkPermission(input, 'mintBootstrapToken') ??
     checkPermission(input, 'approveRequests'),
   R3: (input) => {
-    const denied = checkNotDenied(input);
-    if (denied) return denied;
+    const unfit = checkNotDenied(input) ?? checkKubeconfigLinked(input) ?? checkLeaderSigns(input);
+    if (unfit) return unfit;
     const powers = valueOf(input.observation.powers);
     if (!powers?.fileRequests)
       return inapplicable('could not confirm that cpr has permission to create CSRs');
@@ -45,6 +46,17 @@ export const csrStrategies = {
 
 function csrsOf({ target, kubelet, observation }: StrategyInput) {
   return kubeletCsrs({ master: target, kubelet, observation });
+}
+
+/** With an external CA, kubeadm turns off signing in the kube-controller-manager, and an approved CSR is never issued. */
+function checkLeaderSigns({ kubelet, observation }: StrategyInput): KubeletPreflightFailure | undefined {
+  if (kubelet.signsCsrs === undefined) return undefined;
+  const holder = valueOf(observation.signer)?.leaseHolder ?? '';
+  const leader = observation.masters.filter(({ name }) => holder.startsWith(`${name}_`));
+  const possible = leader.length > 0 ? leader : observation.masters;
+  if (!possible.every((master) => valueOf(master.kubelet)?.signsCsrs))
+    return inapplicable('the leading kube-controller-manager is not known to sign CSRs');
+  return kubelet.issuer?.state === 'expired' ? inapplicable('the cluster CA has expired') : undefined;
 }
 
 function checkIssuing(input: StrategyInput): KubeletPreflightFailure | undefined {

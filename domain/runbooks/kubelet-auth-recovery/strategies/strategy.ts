@@ -24,6 +24,10 @@ export const kubeletStrategies = {
     name: 'remove cluster-admin',
     description: 'remove cluster-admin from a kubelet that has its own certificate, then restart',
   },
+  CA: {
+    name: 'sign with the local CA',
+    description: 'sign a new certificate with the cluster CA on the node, then restart',
+  },
   R2a: {
     name: 'reuse the bootstrap token',
     description: 'restart with the existing, valid bootstrap credential and approve the resulting CSR',
@@ -58,6 +62,7 @@ export const nextCredentials: Record<KubeletStrategy, NextCredential | undefined
   R0: undefined,
   R1: 'certificate',
   G: 'certificate',
+  CA: 'certificate',
   R2a: 'bootstrap',
   R2b: 'bootstrap',
   R3: 'certificate',

@@ -30,5 +30,5 @@ export const verify: KubeletRestartStep = {
   // Responsive components are left alone, so a retry restarts only those that are hung again.
   retryFrom: { from: ['restart-runtime', 'restart'], after: ['NotYetHealthy'] },
   advice: ({ target }) =>
-    `Check \`journalctl -u kubelet\` on ${target}. If a component in this plan is hung again, a retry restarts it. If a different component is hung, abort and run \`cpr recover\` again.`,
+    `Check \`journalctl -u kubelet\` on ${target}. If a component in this plan is hung again, a retry restarts it. If a different component is hung, or the etcd member has failed, abort and run \`cpr recover\` again.`,
 };

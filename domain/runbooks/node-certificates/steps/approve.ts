@@ -1,4 +1,6 @@
 import { bootstrapRequester, clientSigner, servingSigner } from '../../../cluster/kubelet/names.ts';
+import { platformOf } from '../../../platform/index.ts';
+import type { OnPlatform } from '../../../platform/platform.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { Change } from '../../../run/plan.ts';
@@ -16,9 +18,9 @@ export const approveMasters: NodeCertificateStep = {
   id: 'masters',
   title: 'Approve CSRs for masters',
   when: ({ pins }) => pins.masters.length > 0,
-  text: ({ pins: { masters } }) => ({
+  text: ({ pins, pins: { masters } }) => ({
     sentence: `Approve CSRs for masters, one at a time: the kubelet${masters.length === 1 ? '' : 's'} on ${listOf(masters)}`,
-    changes: changesOn(listOf(masters)),
+    changes: changesOn(listOf(masters), pins),
     risk: 'irreversible',
     pointOfNoReturn: true,
     proof:
@@ -36,9 +38,9 @@ export const approveWorkers: NodeCertificateStep = {
   id: 'workers',
   title: 'Approve CSRs for worker nodes',
   when: ({ pins }) => pins.workers.length > 0,
-  text: ({ pins: { masters, workers } }) => ({
+  text: ({ pins, pins: { masters, workers } }) => ({
     sentence: `Approve CSRs for worker nodes${workers.length === 1 ? '' : `, ${workerConcurrency} at a time`}: the kubelet${workers.length === 1 ? '' : 's'} on ${shortListOf(workers)}`,
-    changes: masters.length === 0 ? changesOn(shortListOf(workers)) : sameAsMasters,
+    changes: masters.length === 0 ? changesOn(shortListOf(workers), pins) : sameAsMasters,
     risk: 'irreversible',
     ...(masters.length === 0 ? { pointOfNoReturn: true as const } : {}),
     proof: 'each kubelet has picked up its certificates',
@@ -50,11 +52,12 @@ export const approveWorkers: NodeCertificateStep = {
 };
 
 /** The criteria that approvers approve instead of a list of CSRs. */
-function changesOn(nodes: string): Change[] {
+function changesOn(nodes: string, on: OnPlatform): Change[] {
+  const bootstrapper = platformOf(on).credentials.keepsBootstrapKubeconfig ? `${bootstrapRequester} or ` : '';
   const subject = 'O=system:nodes, CN=system:node:<its node>';
   return [
     {
-      what: `CertificateSigningRequest for ${clientSigner}, for each of ${nodes} that is waiting for a client certificate: requester ${bootstrapRequester} or the node itself, ${subject}, usage client auth, no subject alternative names, created after the kubelet started`,
+      what: `CertificateSigningRequest for ${clientSigner}, for each of ${nodes} that is waiting for a client certificate: requester ${bootstrapper}the node itself, ${subject}, usage client auth, no subject alternative names, created after the kubelet started`,
       from: 'Pending',
       to: 'Approved, if it is the only one',
     },
