@@ -50,7 +50,7 @@ export function diagnose(
 
 function applies(code: FindingCode, { installation }: Observation): boolean {
   if (installation?.mismatch) return code in mismatchFindings;
-  return !installation?.externalEtcd || !(code.startsWith('Etcd') || code === 'MastersMoved');
+  return !installation?.externalEtcd || !/^(Etcd|MastersMoved|NoRecentSnapshot)/.test(code);
 }
 
 /** What the user's timeout left unread says nothing about the cluster. */

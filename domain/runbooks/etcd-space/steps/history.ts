@@ -51,4 +51,4 @@ export const objectsFit: SpaceStep = {
 };
 
 const deleteFirst =
-  'Delete unneeded objects of these kinds, then retry. While the alarm is active, `oc delete` works for ConfigMaps, Secrets, Events and custom resources without finalizers. It does not work for Pods or objects with finalizers, because deleting those requires an update, which etcd rejects. This run’s snapshot contains everything that you delete.';
+  'Delete unneeded objects of these kinds, then retry. While the alarm is active, `kubectl delete` works for ConfigMaps, Secrets, Events and custom resources without finalizers. It does not work for Pods or objects with finalizers, because deleting those requires an update, which etcd rejects. This run’s snapshot contains everything that you delete.';

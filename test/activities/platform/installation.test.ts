@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { stringify } from 'yaml';
+import { runBounded } from '../../../activities/connections/bounded-command.ts';
+import { createScriptTransport } from '../../../activities/connections/node/script-transport.ts';
+import { observeNodeHealth } from '../../../activities/kubelet/observe-kubelet.ts';
+import { askForInstallation } from '../../../activities/platform/read-installation.ts';
+import type { PlatformName } from '../../../domain/platform/platform.ts';
+import { fakeApi } from '../support/fakes/api.ts';
+import { clusterWith, fakeNode } from '../support/fakes/node.ts';
+
+const kubeadm = { 'var/lib/kubelet/kubeadm-flags.env': '' };
+
+function manifest(name: string, tag: string, ...flags: string[]): Record<string, string> {
+  const containers = [
+    { image: `registry.k8s.io/${name}:${tag}`, command: [name, ...flags] },
+    { image: 'sidecar:v9.9.9' },
+  ];
+  return { [`etc/kubernetes/manifests/${name}.yaml`]: stringify({ spec: { containers } }) };
+}
+
+/** Runs the real script on a master with these files. The API shows only this version and no Nodes. */
+async function masterWith(
+  t: TestContext,
+  platformName: PlatformName,
+  files: Record<string, string>,
+  gitVersion = 'v1.34.3',
+) {
+  const node = fakeNode(t);
+  for (const [path, text] of Object.entries(files)) node.write(path, text);
+  const api = await fakeApi(t, ({ path }) => ({
+    body: path === '/version' ? { gitVersion } : { items: [] },
+  }));
+  const cluster = { ...clusterWith('master-1', api.kubeconfig), platformName };
+  const shell = ['env', `CPR_ROOT=${node.root}`, `CPR_BIN=${node.root}/bin`, 'bash', '-s'];
+  const transport = {
+    ...node.transport,
+    ...createScriptTransport(cluster, 'ssh', (_, text, limits) => runBounded(shell, text, limits)),
+  };
+  const { installation } = await askForInstallation({ cluster, transport, signal: t.signal });
+  return { installation, transport, calls: api.calls };
+}
+
+describe('the installation of a master', { concurrency: 2 }, () => {
+  const mismatches: [PlatformName, string, object][] = [
+    ['openshift', 'var/lib/kubelet/kubeadm-flags.env', { platformName: 'kubeadm' }],
+    ['kubeadm', 'etc/machine-config-daemon/currentconfig', { platformName: 'openshift' }],
+    ['kubeadm', 'var/lib/rancher/k3s/agent/x', { runs: 'k3s' }],
+    ['kubeadm', 'var/lib/rancher/rke2/agent/x', { runs: 'RKE2' }],
+    ['openshift', 'var/lib/k0s/x', { runs: 'k0s' }],
+    ['openshift', 'var/snap/microk8s/x', { runs: 'MicroK8s' }],
+  ];
+  for (const [listed, file, mismatch] of mismatches)
+    it(`is not ${listed} with /${file}`, async (t) => {
+      assert.partialDeepStrictEqual((await masterWith(t, listed, { [file]: '' })).installation, { mismatch });
+    });
+
+  it('is read from the API if the files show nothing', async (t) => {
+    const { installation } = await masterWith(t, 'kubeadm', {}, 'v1.31.2-eks-7f9249a');
+    assert.partialDeepStrictEqual(installation, { mismatch: { runs: 'EKS' } });
+  });
+
+  it('costs no request and ignores sidecars if it is as listed', async (t) => {
+    const files = {
+      ...kubeadm,
+      ...manifest('kube-apiserver', 'v1.34.3'),
+      ...manifest('kube-scheduler', 'v1.34.3'),
+    };
+    const { installation, calls } = await masterWith(t, 'kubeadm', files);
+    assert.deepEqual([installation, calls], [undefined, []]);
+  });
+
+  it('shows an upgrade by its images', async (t) => {
+    const files = {
+      ...kubeadm,
+      ...manifest('kube-apiserver', 'v1.34.3'),
+      ...manifest('kube-scheduler', 'v1.33.7'),
+    };
+    const { installation } = await masterWith(t, 'kubeadm', files);
+    assert.equal(installation?.upgrade?.[0]?.fact, 'the manifests on master-1 name v1.33.7 and v1.34.3');
+  });
+
+  for (const [command, expected] of [
+    ['upgrade apply v1.35.0', true],
+    ['upgrade --v=5 node', true],
+    ['upgrade plan', false],
+  ] as const)
+    it(`${expected ? 'shows' : 'shows no'} upgrade during kubeadm ${command}`, async (t) => {
+      const cmdline = `kubeadm ${command} `.replaceAll(' ', '\0');
+      const files = {
+        ...kubeadm,
+        'etc/kubernetes/tmp/x': '',
+        'proc/71/comm': 'kubeadm\n',
+        'proc/71/cmdline': cmdline,
+      };
+      assert.equal((await masterWith(t, 'kubeadm', files)).installation?.upgrade !== undefined, expected);
+    });
+
+  it("shows external etcd, whose health is then the API server's", async (t) => {
+    const files = {
+      ...kubeadm,
+      ...manifest('kube-apiserver', 'v1.34.3', '--etcd-servers=https://10.0.0.5:2379'),
+    };
+    const { installation, transport } = await masterWith(t, 'kubeadm', files);
+    assert.match(installation?.externalEtcd?.[0]?.fact ?? '', /uses https:\/\/10\.0\.0\.5:2379/);
+    const { etcd, apiServer } = await observeNodeHealth(transport, 'master-1', {});
+    assert.equal(etcd.healthy, apiServer.healthy);
+    assert.match(etcd.detail, /^external/);
+  });
+});

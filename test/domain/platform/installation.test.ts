@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { digestOf } from '../../../activities/decide/index.ts';
+import { known, type Reading, unknown } from '../../../domain/cluster/reading.ts';
+import type { Detection } from '../../../domain/platform/detect.ts';
+import {
+  type Installation,
+  installationOf,
+  type NodeInstallation,
+} from '../../../domain/platform/installation.ts';
+import { decideOnPlatform } from '../../../domain/run/platform-refusals.ts';
+import type { Verdict } from '../../../domain/run/verdict.ts';
+import { runbooks } from '../../../domain/runbooks/index.ts';
+import { decisionOn } from '../../support/decisions.ts';
+import { healthyObservation } from '../../support/observations.ts';
+
+const evidence = [{ fact: 'seen', source: 'the test' }];
+const down = unknown('no route to host', 'ssh', 'NodeUnreachable');
+const node = (more: Partial<NodeInstallation> = {}) =>
+  known({ isRecognized: true, images: [], ...more }, 'ssh');
+const running = (...tags: string[]) =>
+  node({ images: tags.map((tag) => `registry.example:5000/kube-apiserver${tag}`) });
+
+function onKubeadm(nodes: Reading<NodeInstallation>[], detected?: Detection): Installation | undefined {
+  const masters = nodes.map((one, index) => ({ name: `master-${index}`, node: one }));
+  return installationOf({ platformName: 'kubeadm' }, masters, detected).installation;
+}
+
+describe('the installation', () => {
+  const k3s = unknown(
+    'master-0: observe-kubelet: this node runs k3s, which cpr does not support',
+    'ssh',
+    'WrongPlatform',
+  );
+
+  it('is a mismatch only if no master has the expected files', () => {
+    assert.partialDeepStrictEqual(onKubeadm([k3s, down]), { mismatch: { runs: 'k3s' } });
+    assert.equal(onKubeadm([k3s, node()], { runs: 'k3s', evidence }), undefined);
+  });
+
+  it('goes by the API if the masters cannot tell', () => {
+    const nodes = [down, node({ isRecognized: false })];
+    assert.equal(
+      onKubeadm(nodes, { platformName: 'openshift', evidence })?.mismatch?.platformName,
+      'openshift',
+    );
+    assert.equal(onKubeadm(nodes, { platformName: 'kubeadm', evidence }), undefined);
+    assert.equal(onKubeadm(nodes), undefined);
+  });
+
+  it('has external etcd only if every inspected master says so', () => {
+    const external = node({ externalEtcd: 'https://10.0.0.5:2379' });
+    assert.equal(onKubeadm([external, external, down])?.externalEtcd?.length, 2);
+    assert.equal(onKubeadm([external, node(), node()]), undefined);
+  });
+
+  const upgrades: [string, boolean, Reading<NodeInstallation>[]][] = [
+    ['masters differ', true, [running(':v1.34.3'), down, running(':v1.33.7')]],
+    ['components of one master differ', true, [running(':v1.34.3', ':v1.34.2')]],
+    ['kubeadm is at work', true, [node({ isUpgrading: true })]],
+    ['only suffixes and digests differ', false, [running(':v1.34.3-eks-1'), running(':v1.34.3@sha256:ab')]],
+    ['a tag is not a version', false, [running(':v1.34.3'), running(':lates', '@sha256:ab', '')]],
+  ];
+  for (const [when, expected, nodes] of upgrades)
+    it(`is ${expected ? '' : 'not '}being upgraded if ${when}`, () =>
+      assert.equal(onKubeadm(nodes)?.upgrade !== undefined, expected));
+});
+
+describe('the shared refusals', () => {
+  const waiting: Verdict = { kind: 'wait', reason: 'own', because: '', evidence };
+
+  /** The runbooks by their reason, if each would itself have decided `own`. */
+  function reasons(installation: Installation, own = waiting as Verdict): Record<string, string> {
+    const input = decisionOn({ ...healthyObservation(), installation });
+    return Object.fromEntries(
+      runbooks.map((runbook) => {
+        const verdict = decideOnPlatform({ ...runbook, decide: () => own }, input, digestOf);
+        return [runbook.name, verdict.kind === 'proceed' ? 'proceed' : verdict.reason];
+      }),
+    );
+  }
+  const refused = (all: Record<string, string>, reason: string) =>
+    Object.keys(all)
+      .filter((name) => all[name] === reason)
+      .toSorted();
+
+  it('stop every runbook on another platform', () => {
+    const all = runbooks.map(({ name }) => name).toSorted();
+    assert.deepEqual(refused(reasons({ mismatch: { runs: 'k0s', evidence } }), 'UnsupportedPlatform'), all);
+    assert.deepEqual(
+      refused(reasons({ mismatch: { platformName: 'kubeadm', evidence } }), 'WrongPlatform'),
+      all,
+    );
+  });
+
+  it('stop only the etcd runbooks if etcd is external', () => {
+    assert.deepEqual(refused(reasons({ externalEtcd: evidence }), 'ExternalEtcd'), [
+      'EtcdQuorumRestore',
+      'EtcdRecovery',
+      'EtcdSpace',
+    ]);
+  });
+
+  it('let an upgrade stop changes to a working etcd, but neither a restore nor a kubelet repair', () => {
+    assert.partialDeepStrictEqual(reasons({ upgrade: evidence }), {
+      EtcdRecovery: 'UpgradeUnfinished',
+      EtcdSpace: 'UpgradeUnfinished',
+      EtcdQuorumRestore: 'own',
+      KubeletAuthRecovery: 'own',
+      KubeletRestart: 'own',
+    });
+  });
+
+  it("keep a runbook's own refusal during an upgrade", () => {
+    const own: Verdict = { kind: 'refuse', reason: 'QuorumLost', because: '', evidence, handOver: '' };
+    assert.equal(reasons({ upgrade: evidence }, own)['EtcdRecovery'], 'QuorumLost');
+  });
+});
