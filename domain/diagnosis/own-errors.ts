@@ -108,6 +108,8 @@ export function eventsIn({ functions }: Observation, matches: (event: WarningEve
 export function commandsFor(master: MasterObservation | undefined, program: Program): string[] {
   if (isComponent(program))
     return [`sudo crictl ps -a --name ${program}`, `sudo sh -c 'tail /var/log/pods/*/${program}/*.log'`];
-  const unit = program === 'kubelet' ? program : (valueOf(master?.host)?.units.runtime.name ?? 'crio');
+  const runtime =
+    valueOf(master?.host)?.units.runtime.name ?? valueOf(master?.kubelet)?.runtimeUnit ?? 'crio';
+  const unit = program === 'kubelet' ? program : runtime;
   return [`systemctl status ${unit}`, `sudo journalctl -u ${unit} -n 50`];
 }

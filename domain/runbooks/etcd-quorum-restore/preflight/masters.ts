@@ -9,7 +9,7 @@ import type { SizedSource } from '../sources.ts';
 const obstacles: [is: (master: ReachableMaster) => boolean, what: string][] = [
   [
     ({ stalled }) => stalled === 'runtime',
-    'the container runtime is not responding (`sudo systemctl restart crio kubelet`)',
+    'the container runtime is not responding (restart it, then the kubelet)',
   ],
   [({ stalled }) => stalled === 'kubelet', 'the kubelet is hung (`sudo systemctl restart kubelet`)'],
   [({ kubeletRuns }) => !kubeletRuns, 'the kubelet is not running (`sudo systemctl start kubelet`)'],
