@@ -46,7 +46,7 @@ sign_kubelet_certificate() { # FILE: receives the certificate and its new key
         '[cluster]' "database = $signing/index" "serial = $signing/serial" "new_certs_dir = $signing" 'default_md = default' \
         'policy = names' 'x509_extensions = client' '[names]' 'organizationName = supplied' 'commonName = supplied' \
         '[client]' 'keyUsage = critical, digitalSignature' 'extendedKeyUsage = clientAuth' 'basicConstraints = critical, CA:FALSE' \
-        'authorityKeyIdentifier = keyid' >"$signing/openssl.cnf"
+        >"$signing/openssl.cnf"
     openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$signing/key"
     openssl req -new -config "$signing/openssl.cnf" -key "$signing/key" -subj "/O=system:nodes/CN=system:node:$node" -out "$signing/request"
     openssl ca -batch -notext -config "$signing/openssl.cnf" -cert "$issuer_cert" -keyfile "$issuer_key" -in "$signing/request" \

@@ -7,6 +7,7 @@ import type { ClusterConnection } from '../../../../activities/connections/clust
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
 import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
 import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
+import type { OnPlatform } from '../../../../domain/platform/platform.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
 
@@ -32,7 +33,7 @@ export const nodeServer = 'https://api-int.lab.test:6443';
 export const nodeCa = '-----BEGIN CERTIFICATE-----\nbm90IHJlYWxseQ==\n-----END CERTIFICATE-----\n';
 const bin = join(import.meta.dirname, 'bin');
 
-export function fakeNode(t: TestContext, name = 'master-1'): FakeNode {
+export function fakeNode(t: TestContext, name = 'master-1', on: OnPlatform = {}): FakeNode {
   const root = mkdtempSync(join(tmpdir(), 'cpr-node-'));
   t.after(() => rmSync(root, { recursive: true }));
   const path = (file: string) => join(root, file);
@@ -42,6 +43,7 @@ export function fakeNode(t: TestContext, name = 'master-1'): FakeNode {
       t,
       name,
       `export CPR_ROOT='${root}' CPR_BIN='${root}/bin' BASH_ENV='${root}/fake/die'\nexec bash -s`,
+      on,
     ),
     write(file, content) {
       mkdirSync(dirname(path(file)), { recursive: true });
@@ -116,7 +118,12 @@ export function kubeconfigText(server: string, user: object): string {
 }
 
 /** A transport whose ssh runs this shell code, with the script on stdin. */
-export function fakeSshTransport(t: TestContext, name: string, ssh: string): NodeTransport {
+export function fakeSshTransport(
+  t: TestContext,
+  name: string,
+  ssh: string,
+  on: OnPlatform = {},
+): NodeTransport {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-ssh-'));
   const command = join(directory, 'ssh');
   writeFileSync(command, `#!/bin/bash\n${ssh}\n`, { mode: 0o755 });
@@ -125,7 +132,7 @@ export function fakeSshTransport(t: TestContext, name: string, ssh: string): Nod
     sockets.remove();
     rmSync(directory, { recursive: true });
   });
-  return createSshTransport(clusterWith(name), { ssh: command, sockets });
+  return createSshTransport({ ...clusterWith(name), ...on }, { ssh: command, sockets });
 }
 
 export function clusterWith(node: string, kubeconfig = '/nonexistent'): ClusterConnection {

@@ -4,6 +4,7 @@ import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRefusals } from '../../../../domain/runbooks/kubelet-auth-recovery/refusals.ts';
 import { type Change, decideChanged, named } from '../../../support/decisions.ts';
+import { withKubeadmKubelets } from '../../../support/kubeadm-kubelets.ts';
 import { leavePaused } from '../../../support/leftovers.ts';
 import {
   apiUnreachable,
@@ -19,6 +20,14 @@ import {
 
 /** Each case is the incident on master-1 plus one change. Similar cases that are accepted are in decide.test.ts. */
 const refused: [string, string, Change][] = [
+  [
+    'the CA of a kubeadm cluster has expired',
+    'CannotSignOnNode',
+    (observation, kubelet) => {
+      withKubeadmKubelets(observation);
+      kubelet.issuer = { state: 'expired', fault: 'the CA certificate has expired' };
+    },
+  ],
   ['the API is unreachable', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
   [
     'the API server is too old to report a kubelet’s identity',
