@@ -82,7 +82,7 @@ test('the KubeletAuthRecovery page names every fault class', () => {
 });
 
 test('the KubeletAuthRecovery page lists the steps of every strategy, in order', () => {
-  const rows = kubeletRows(/^(R\d\w?|G)$/);
+  const rows = kubeletRows(/^(R\d\w?|G|CA)$/);
   assert.deepEqual(
     rows.map(({ code, name }) => [code, name]),
     Object.entries(kubeletStrategies).map(([code, { name }]) => [code, name]),

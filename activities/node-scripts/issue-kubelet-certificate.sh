@@ -8,6 +8,7 @@ lock
 refuse_late
 require_backup
 [ -e "$run_dir/issued-for-kubelet" ] || unbegun=yes
+refuse_empty_etcd
 find_issuer
 [ "$(hash_of "$issuer_cert")" = "$approved_issuer" ] || precondition "${issuer_cert#"$root"} changed after approval"
 if [ -n "$unbegun" ] && [ "$(hash_of "$kubeconfig")" != "$approved_kubeconfig" ]; then precondition "${kubeconfig#"$root"} changed after approval"; fi

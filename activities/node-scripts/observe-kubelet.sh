@@ -73,6 +73,7 @@ if [ "$platform" = kubeadm ]; then
     say paths.kubeconfig "${kubeconfig#"$root"}"
     say paths.bootstrap "${bootstrap#"$root"}"
     say paths.clientCertificate "${current#"$root"}"
+    if etcd_would_start_empty; then say etcdWouldStartEmpty yes; fi
     if [ -d "$root/run/crio" ]; then say runtimeUnit crio; else say runtimeUnit containerd; fi
 fi
 { read -r _ && read -r _ _ _ free _; } < <(exec df -PB1 "$root/var/lib/kubelet")

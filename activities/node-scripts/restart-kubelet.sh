@@ -38,6 +38,7 @@ await_start() { # CHANGED
 if [ -e "$mark" ]; then
     if since active || since activating; then await_start no; fi
 fi
+refuse_empty_etcd
 prove_means "$means"
 if [ ! -e "$mark" ]; then
     unbegun=''

@@ -52,6 +52,7 @@ if ! is_stopped; then
     fi
 fi
 [ "$others" = well ] || precondition "$others"
+refuse_empty_etcd
 begin
 systemctl reset-failed "$runtime_unit" || :
 systemctl restart --no-block "$runtime_unit"

@@ -37,6 +37,7 @@ ended=no
 if [ -e "$mark" ] && [ "${is[ActiveState]}" != active ]; then ended=yes; fi
 if [ $ended = no ]; then
     [ "$others" = well ] || precondition "$others"
+    refuse_empty_etcd
     ask_as_kubelet
     case $accepted in
     yes) ;;

@@ -44,6 +44,8 @@ export interface KubeletEvidence {
   paths?: KubeletPaths;
   /** The container runtime's systemd unit, where there is a choice. */
   runtimeUnit?: string;
+  /** etcd has no data here, and its manifest would create a new cluster instead of joining one. */
+  etcdWouldStartEmpty?: true;
   /** Whether this master's kube-controller-manager is configured to sign CSRs. Absent if an operator configures it. */
   signsCsrs?: boolean;
   /** Only on a master that normally holds the CA's key, and only if its kubelet may need a certificate. */

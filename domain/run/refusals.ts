@@ -97,6 +97,10 @@ export const commonRefusals = {
     handOver:
       'Revert each manifest to the version that its running pod was created from, or stop the pod if it must not run. Then try again.',
   },
+  EtcdWouldStartEmpty: {
+    handOver:
+      'If the etcd disk is only unmounted, mount it. If the data is lost, move etcd.yaml out of /etc/kubernetes/manifests, repair the kubelet manually, then run `cpr recover` for the member.',
+  },
   NoRoomForBackup: { handOver: 'Free up space under /var on the node, then try again.' },
   ClassNotSupported: {
     handOver: 'Repair the fault manually. The evidence shows why no automatic recovery is safe here.',

@@ -5,7 +5,7 @@ import { redact, verbatim } from '../../redact.ts';
 /** Parses what only a kubeadm node reports: its configurable paths, and the CA that it holds. */
 export function parseLayout(
   values: Values,
-): Pick<KubeletEvidence, 'paths' | 'runtimeUnit' | 'signsCsrs' | 'issuer'> {
+): Pick<KubeletEvidence, 'paths' | 'runtimeUnit' | 'etcdWouldStartEmpty' | 'signsCsrs' | 'issuer'> {
   if (values['paths.kubeconfig'] === undefined) return {};
   const text = (key: string) => verbatim(requireValue(values, key));
   return {
@@ -15,6 +15,7 @@ export function parseLayout(
       clientCertificate: text('paths.clientCertificate'),
     },
     runtimeUnit: text('runtimeUnit'),
+    ...(values['etcdWouldStartEmpty'] === 'yes' && { etcdWouldStartEmpty: true }),
     ...(values['signsCsrs'] !== undefined && { signsCsrs: values['signsCsrs'] === 'yes' }),
     ...(values['issuer.state'] !== undefined && { issuer: parseIssuer(values) }),
   };

@@ -160,3 +160,12 @@ kubeadm_layout() { # also sets etcd_flag, etcd_ca, etcd_cert, etcd_key, and exte
 external_etcd=''
 if [ "$platform" = kubeadm ]; then kubeadm_layout; else openshift_layout; fi
 current=$pki/kubelet-client-current.pem
+
+# The manifest that `kubeadm init` wrote creates a new cluster whenever etcd starts without data.
+etcd_would_start_empty() {
+    [ "$platform" = kubeadm ] && [ -e "$manifest" ] && [ "${etcd_flag[initial-cluster-state]:-new}" != existing ] &&
+        [ ! -d "$data/member/wal" ] && [ -z "${etcd_flag[wal-dir]:-}" ]
+}
+refuse_empty_etcd() { # call before anything that lets the kubelet start containers
+    ! etcd_would_start_empty || precondition "${data#"$root"} has no data, so the kubelet would start a new, empty etcd cluster"
+}

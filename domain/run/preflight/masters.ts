@@ -179,6 +179,18 @@ export function checkManifests({ target }: Pick<Situation, 'target'>): CheckResu
   );
 }
 
+/** A working kubelet starts etcd. On the master that ran `kubeadm init`, that could split the cluster. */
+export function checkEtcdData({ target: { kubelet, name } }: Pick<Situation, 'target'>): CheckResult {
+  if (!valueOf(kubelet)?.etcdWouldStartEmpty) return undefined;
+  const fact =
+    'the data directory has no member/wal, and the manifest lacks --initial-cluster-state=existing';
+  return preflightFailure(
+    'EtcdWouldStartEmpty',
+    `etcd on ${name} has no data, so a recovered kubelet would start a new, empty etcd cluster`,
+    [{ fact, source: kubelet.source }],
+  );
+}
+
 /** The backup is only a few kilobytes, but a disk with less free space than this must be fixed first. */
 const minFreeBytes = 64 * 1024 * 1024;
 

@@ -12,6 +12,7 @@ import {
   checkBackupSpace,
   checkBootstrapSecret,
   checkCsrsReadable,
+  checkEtcdData,
   checkManifests,
   checkOtherMasters,
   checkRemediators,
@@ -55,9 +56,10 @@ export type KubeletDecision = DecisionInput;
  *    CSR that is being issued.
  * 6. A strategy applies. If none does, the most useful reason is reported (`EvidenceIncomplete`, `CannotSignOnNode`,
  *    `TwoMatchingCsrs`, `SignerDown`, `PowersMissing`, `BootstrapSecretMissing`, `ClassNotSupported`).
- * 7. The static pods match their manifests (`ManifestChanged`), the server and CA are unambiguous (`EndpointMismatch`),
- *    there is space for the backup (`NoRoomForBackup`), no unremovable admin credential exists (`ClassNotSupported`),
- *    and the worker reports the hashes of its scripts (`EvidenceIncomplete`).
+ * 7. etcd would not start empty (`EtcdWouldStartEmpty`), the static pods match their manifests (`ManifestChanged`), the
+ *    server and CA are unambiguous (`EndpointMismatch`), there is space for the backup (`NoRoomForBackup`), no
+ *    unremovable admin credential exists (`ClassNotSupported`), and the worker reports the hashes of its scripts
+ *    (`EvidenceIncomplete`).
  *
  * The workflow adds `ApprovalsNotConfigured` before any change. Never throws; `digestOf` is SHA-256 of canonical JSON.
  */
@@ -117,7 +119,7 @@ function judgeStrategy(
       evidence,
     );
   }
-  const late = firstPreflightFailure(input, [checkManifests, checkBackupSpace]);
+  const late = firstPreflightFailure(input, [checkEtcdData, checkManifests, checkBackupSpace]);
   if (late) return refuseFor(late);
   const plan = adminRefusal(input) ?? planFor(input, rung, decision);
   return 'kind' in plan

@@ -4,7 +4,12 @@ import { isAnotherStarting } from '../../cluster/starting.ts';
 import { onPlatform } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
 import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
-import { checkOtherMasters, checkRemediators, type Situation } from '../../run/preflight/masters.ts';
+import {
+  checkEtcdData,
+  checkOtherMasters,
+  checkRemediators,
+  type Situation,
+} from '../../run/preflight/masters.ts';
 import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
@@ -40,7 +45,8 @@ export interface KubeletRestartDecision extends DecisionInput {
  *    (`NodeCutOff`), and its disk has space (`NoRoomForBackup`) and is writable (`DiskReadOnly`).
  * 6. The process can be killed (`StuckInKernel`).
  * 7. For a master: the other masters are healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`; the run waits for one
- *    that is starting), and its static pods match their manifests (`ManifestChanged`).
+ *    that is starting), etcd would not start empty (`EtcdWouldStartEmpty`), and its static pods match their manifests
+ *    (`ManifestChanged`).
  * 8. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
@@ -119,6 +125,7 @@ function checkMaster(
   const classes = observation.masters.map((master) => classify(master, observation));
   const situation: Situation = { observation, target, classes };
   return (
-    firstPreflightFailure(situation, [checkOtherMasters, checkRemediators]) ?? checkStaticPods(found, target)
+    firstPreflightFailure(situation, [checkOtherMasters, checkRemediators, checkEtcdData]) ??
+    checkStaticPods(found, target)
   );
 }

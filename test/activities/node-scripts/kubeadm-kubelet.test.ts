@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import assert from 'node:assert/strict';
 import { createHash, X509Certificate } from 'node:crypto';
-import { readdirSync, readlinkSync, statSync } from 'node:fs';
+import { readdirSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { BasicConstraintsExtension } from '@peculiar/x509';
@@ -42,6 +42,7 @@ async function master(t: TestContext, caDays = 3650): Promise<FakeNode> {
     on.remove(file);
   on.write('var/lib/kubelet/kubeadm-flags.env', `KUBELET_KUBEADM_ARGS="--cert-dir=/${pki}"\n`);
   on.write(`${pki}/kubelet.crt`, '');
+  on.write('srv/etcd/member/wal/0.wal', '');
   on.write('srv/pki/ca.crt', ca.pem);
   on.write('srv/pki/ca.key', ca.key);
   on.write('etc/kubernetes/manifests/etcd.yaml', manifest('data-dir=/srv/etcd'));
@@ -117,6 +118,11 @@ describe('signing a kubelet certificate on a kubeadm master', { concurrency: 2 }
       /has expired/,
       async (on) => on.write('srv/pki/ca.crt', (await authority(0.01)).pem),
       'expired',
+    ],
+    [
+      'etcd would start empty',
+      /new, empty etcd cluster/,
+      (on) => rmSync(join(on.root, 'srv/etcd/member'), { recursive: true }),
     ],
     ['the API server rejects the certificate', /HTTP 401/, (on) => on.write('fake/http-6443', 'ok')],
     ['its own API server hangs', /could not query/, (on) => on.write('fake/hangs-6443', '')],

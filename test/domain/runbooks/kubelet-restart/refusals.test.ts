@@ -184,6 +184,14 @@ test('a hung runtime is not restarted if the mirror pods are unknown, because th
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete', verdict.because);
 });
 
+test('a kubelet that would start an empty etcd cluster stays stopped', async () => {
+  const verdict = await restartVerdict(
+    { 'master-0': { kubeletActive: false } },
+    ({ observation }) => (kubeletOf(observation, 'master-0').etcdWouldStartEmpty = true),
+  );
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdWouldStartEmpty', verdict.because);
+});
+
 test('every refusal of KubeletRestart is covered by a case above', () => {
   assert.deepEqual(
     ownRefusals(kubeletRestartRefusals).filter((reason) => !reached.has(reason)),
