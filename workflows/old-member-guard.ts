@@ -17,7 +17,7 @@ interface Watch {
 
 /**
  * Fences and readmits masters that were unreachable, or whose kubelet had no certificate, during a quorum restore. Runs
- * as long as needed, without the cluster's lock. The plan, approved by two people, lists them. Returns its action log.
+ * as long as needed, without the cluster's lock. The approved plan lists them. Returns its action log.
  */
 export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Watch }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
@@ -74,7 +74,7 @@ async function admit(approved: QuorumActivityInput, watch: Watch): Promise<void>
 function show({ silent, fenced, told }: Watch, ...more: string[]): void {
   const open = [
     ...silent.map((node) => `${node} is unreachable and may still have old data.`),
-    ...fenced.map((node) => `${node} is waiting for the operator to add it.`),
+    ...fenced.map((node) => `${node} is waiting to be added.`),
   ];
   setCurrentDetails(list([...told, ...open, ...more].map((line) => safe(line, 800))));
 }

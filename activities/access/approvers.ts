@@ -76,12 +76,15 @@ async function checkSigners(
   // A CA can issue certificates to any number of people.
   if (names === 'any') return good(name, 'Approvers: anyone with a certificate from your CA');
   const people = `${names.length} ${names.length === 1 ? 'person' : 'people'}`;
-  const first = (['reversible', 'irreversible', 'breakGlass'] as const).find(
-    (kind) => votes[kind] > names.length,
+  const needed = { quorumRestore: 2, ...votes };
+  const first = (['reversible', 'irreversible', 'breakGlass', 'quorumRestore'] as const).find(
+    (kind) => needed[kind] > names.length,
   );
   if (first === undefined) return good(name, `Approvers: ${people}`);
   const remedy = `Add people to ${allowedSigners}, or lower \`policy.votes.${first}\`.`;
-  const what = `Approvers: ${people}, but \`policy.votes.${first}\` requires ${votes[first]}`;
-  // Break-glass is rarely needed, so this is only a warning.
-  return first === 'breakGlass' ? warning(name, what, remedy) : wrong(name, what, remedy);
+  const what = `Approvers: ${people}, but \`policy.votes.${first}\` requires ${needed[first]}`;
+  // These two are rarely needed, so this is only a warning.
+  return first === 'breakGlass' || first === 'quorumRestore'
+    ? warning(name, what, remedy)
+    : wrong(name, what, remedy);
 }

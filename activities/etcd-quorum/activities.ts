@@ -3,9 +3,11 @@ import type {
   QuorumActivities,
   QuorumActivityInput,
 } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
+import { addsMembersItself } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { DetailedObservations } from '../contract.ts';
 import { inspectInstallation } from '../platform/read-installation.ts';
+import { addMembers } from './add-members.ts';
 import { admitNext } from './admit.ts';
 import type { RestoreContext } from './context.ts';
 import { inspectEtcd } from './inspect.ts';
@@ -38,7 +40,10 @@ export function createQuorumActivities(
     unfenceMasters: (input) => onMasters(input, (context) => unfenceMasters(context, input.nodes)),
     startQuorum: (input) => onMasters(input, startQuorum),
     bringApiBack: (input) => onMasters(input, (context) => bringApiBack(context, input.timeoutMs)),
-    admitNext: (input) => onMasters(input, (context) => admitNext(context, input.nodes)),
+    admitNext: (input) =>
+      onMasters(input, (context) =>
+        (addsMembersItself(input.pins) ? addMembers : admitNext)(context, input.nodes),
+      ),
     proveQuorumServes: (input) => onMasters(input, (context) => verifyQuorumServes(context, input)),
     proveEtcdWhole: (input) => onMasters(input, (context) => verifyEtcdRecovered(context, input)),
     provePlatformRestored: (input) => onMasters(input, (context) => verifyPlatformRestored(context, input)),

@@ -1,4 +1,5 @@
 import { known, type Reading } from '../../domain/cluster/reading.ts';
+import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import type { EtcdNodeState, Inspection } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
@@ -7,6 +8,7 @@ import { readNode } from '../connections/objects/reads.ts';
 import { observeMember } from '../etcd/observe/observe-member.ts';
 import { runScript } from '../etcd/run-script.ts';
 import { parseNodeState } from './parse-inspection.ts';
+import { matchPeers } from './peers.ts';
 
 /** An observation must complete within one minute. */
 const INSPECT_TIMEOUT_MS = 50_000;
@@ -22,7 +24,7 @@ interface InspectOptions {
 export async function inspectEtcd(access: ClusterAccess, options: InspectOptions): Promise<Inspection> {
   const { name: cluster, masters: all, snapshots } = access.cluster;
   const at = new Date().toISOString();
-  const [masters, read, [copy]] = await Promise.all([
+  const [inspected, read, [copy]] = await Promise.all([
     Promise.all(
       Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
     ),
@@ -32,7 +34,15 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
   ]);
   access.signal.throwIfAborted();
   const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
-  return { cluster, at, masters, apiReads: read.known, ...(encryptedCopy && { encryptedCopy }) };
+  const masters = platformOf(access.cluster).hasOperators ? inspected : matchPeers(inspected, all);
+  return {
+    ...onPlatform(access.cluster),
+    cluster,
+    at,
+    masters,
+    apiReads: read.known,
+    ...(encryptedCopy && { encryptedCopy }),
+  };
 }
 
 /** A GET without a resourceVersion is never served from the API server's cache. */

@@ -49,6 +49,6 @@ export async function fenceOldMember(context: RestoreContext, node: string): Pro
   const found = data === 'moved' ? `its old data is in ${directory}` : 'it has no old data in place';
   return {
     changed: changed === 'yes',
-    sentence: `${node} is back; ${found}.${data === 'moved' ? vendorRestoreWarning(directory) : ''}`,
+    sentence: `${node} is back; ${found}.${data === 'moved' ? vendorRestoreWarning(directory, context.pins) : ''}`,
   };
 }

@@ -1,5 +1,5 @@
 import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
-import { urlHostVariable } from '../../domain/cluster/etcd/names.ts';
+import { defaultDataDirectory } from '../../domain/cluster/etcd/names.ts';
 import type {
   Contents,
   Directory,
@@ -9,6 +9,7 @@ import type {
 import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { parseStatus } from '../etcd/parse/etcdctl.ts';
 import { verbatim } from '../redact.ts';
+import { parsePeers } from './peers.ts';
 
 /** Parses the output of `survey-etcd.sh`. Throws on a missing or invalid value, so partial output is never used. */
 export function parseNodeState(values: Values, masters: string[], nowMs: number): EtcdNodeState {
@@ -18,7 +19,9 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
       .filter((key) => key.startsWith(`${kind}.`))
       .map((key) => parseFacts(requireValue(values, key)));
   const status = requireValue(values, 'status');
-  const lastWriteAt = isoTimestamp(Date.parse(values['lastWrite'] ?? '') / 1000);
+  // The writes of an empty cluster say nothing about when the real one lost quorum.
+  const isEmpty = values['empty'] === 'yes';
+  const lastWriteAt = !isEmpty && isoTimestamp(Date.parse(values['lastWrite'] ?? '') / 1000);
   return {
     bootedAt: new Date(nowMs - 1000 * count(requireValue(values, 'uptime'), 'uptime')).toISOString(),
     kubeletRuns: is('kubelet'),
@@ -29,12 +32,23 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
     manifest: oneOf(requireValue(values, 'manifest'), ['in-place', 'held', 'missing']),
     run: oneOf(requireValue(values, 'run'), ['open', 'started', 'aborted']),
     restoredAt: count(requireValue(values, 'restoredAt') || '0', 'restoredAt'),
-    ...(status && { answer: parseMemberStatus(status) }),
-    peers: parsePeers(requireValue(values, 'peers'), masters),
+    ...(isEmpty ? { leadsEmptyCluster: true } : status && { answer: parseMemberStatus(status) }),
+    ...parsePeers(requireValue(values, 'peers'), masters),
+    ...parseManifest(values),
     directories: numbered('directory').map(directoryOf),
     snapshots: numbered('snapshot').map(snapshotOf),
     ...(lastWriteAt && { lastWriteAt }),
     ...parsePreflight(values),
+  };
+}
+
+/** Settings that kubeadm lets a site change. */
+function parseManifest({ memberDirectory, peerUrl = '', forcesNewCluster }: Values): Partial<EtcdNodeState> {
+  return {
+    ...(memberDirectory &&
+      memberDirectory !== `${defaultDataDirectory}/member` && { memberDirectory: verbatim(memberDirectory) }),
+    ...(/^https?:\/\/[\w.:[\]-]+$/.test(peerUrl) && URL.canParse(peerUrl) && { peerUrl }),
+    ...(forcesNewCluster === 'yes' && { forcesNewCluster: true }),
   };
 }
 
@@ -89,16 +103,6 @@ function parseMemberStatus(text: string): NonNullable<EtcdNodeState['answer']> {
   };
 }
 
-function parsePeers(text: string, masters: string[]): EtcdNodeState['peers'] {
-  const lines = linesOf(text).map((line) => line.split(' '));
-  return masters.flatMap((node) => {
-    const [, host = '', port = ''] = lines.find(([name]) => name === urlHostVariable(node)) ?? [];
-    return /^[\w.:[\]-]+$/.test(host)
-      ? [{ node, host, port: oneOf(port, ['open', 'refused', 'silent']) }]
-      : [];
-  });
-}
-
 type Facts = ReturnType<typeof parseFacts>;
 
 /** Parses `name value` lines. Truncated output is rejected, because it would make valid data look unreadable. */
@@ -128,8 +132,14 @@ function fileOf({ all, first, number }: Facts) {
   };
 }
 
+/** A damaged file may lack the installation's objects, too. */
+function isOfEmptyCluster({ first, number }: Facts): boolean {
+  return first('empty') === 'yes' && number('revision') > 0;
+}
+
 function directoryOf(facts: Facts): Directory {
   const { all, first, number } = facts;
+  if (isOfEmptyCluster(facts)) return { path: first('path'), bytes: number('bytes'), empty: true };
   const log = {
     clusterId: first('cluster'),
     memberId: first('member'),
@@ -156,6 +166,7 @@ function directoryOf(facts: Facts): Directory {
 function snapshotOf(facts: Facts): SnapshotFile {
   return {
     ...fileOf(facts),
+    ...(isOfEmptyCluster(facts) && { empty: true, until: undefined }),
     revision: facts.number('revision'),
     trailer: facts.first('trailer'),
     whole: oneOf(facts.first('whole'), ['yes', 'no', 'unchecked']),

@@ -2,9 +2,11 @@ import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import { type Inspection, reachedIn } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import {
+  addsMembersItself,
   peerUrlOf,
   type QuorumParameters,
   remainingAlarms,
+  restartsApiServer,
 } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import {
   checkBeforeFence,
@@ -14,6 +16,7 @@ import { listOf } from '../../domain/text.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
+import { restartApiServer } from './add-members.ts';
 import { inspectMember, reachableMasters, type RestoreContext, runOn } from './context.ts';
 import { inspectEtcd, readFromEtcd } from './inspect.ts';
 
@@ -61,7 +64,11 @@ export async function unfenceMasters(context: RestoreContext, nodes: string[]): 
   let changed = false;
   for (const node of new Set([...startsOf(context.pins).map((start) => start.node), ...nodes]))
     if ((await runOn(context, node, ['unfence-etcd.sh']))['changed'] === 'yes') changed = true;
-  return { changed, sentence: `The original etcd data and manifest are in place on ${listOf(nodes)}.` };
+  const exception = addsMembersItself(context.pins) ? ' etcd stays stopped where it had no data.' : '';
+  return {
+    changed,
+    sentence: `The original etcd data and manifest are in place on ${listOf(nodes)}.${exception}`,
+  };
 }
 
 export async function startQuorum(context: RestoreContext): Promise<ActivityResult> {
@@ -69,8 +76,9 @@ export async function startQuorum(context: RestoreContext): Promise<ActivityResu
   const starts = startsOf(context.pins);
   await recheckPreconditions(context, checkBeforeStart);
   for (const { node, path } of starts) await runOn(context, node, ['start-etcd.sh', path], 15);
-  // A member without data is harmless, and this is the state that EtcdRecovery expects.
-  if (!restore) for (const node of fenced) await runOn(context, node, ['release-etcd.sh']);
+  // Under an operator, a member without data is harmless, and this is the state that EtcdRecovery expects.
+  if (!restore && !addsMembersItself(context.pins))
+    for (const node of fenced) await runOn(context, node, ['release-etcd.sh']);
   const nodes = listOf(starts.map(({ node }) => node));
   return {
     changed: true,
@@ -118,6 +126,7 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
     if (!(await inspectMember(context, pins.first)).answer?.hasLeader)
       throw new Error(`etcd on ${pins.first} has no leader`);
   });
+  if (restartsApiServer(pins)) await restartApiServer(context, pins.first);
   await wakeControlPlane(context);
   const alarms = remainingAlarms(pins);
   if (alarms.length > 0)

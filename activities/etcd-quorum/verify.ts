@@ -1,5 +1,6 @@
 import { canonicalHost } from '../../domain/cluster/etcd/addresses.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { ownDirectory } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
@@ -68,7 +69,10 @@ export async function verifyQuorumServes(
 }
 
 function withApiServer(pins: QuorumParameters): string[] {
-  return reachableMasters(pins).filter((node) => !pins.arbiters?.includes(node));
+  const serving = platformOf(pins).members.apiServerUsesLocalMember
+    ? membersAtEnd(pins)
+    : reachableMasters(pins);
+  return serving.filter((node) => !pins.arbiters?.includes(node));
 }
 
 async function garbageCollectorWorks(context: RestoreContext): Promise<boolean> {
@@ -78,7 +82,8 @@ async function garbageCollectorWorks(context: RestoreContext): Promise<boolean> 
 
 async function compare(context: RestoreContext, node: string): Promise<Comparison> {
   const { hosts, first } = context.pins;
-  const values = await runOn(context, node, ['compare-api.sh', hosts[first] ?? ''], 6);
+  const host = platformOf(context.pins).members.apiServerUsesLocalMember ? 'localhost' : (hosts[first] ?? '');
+  const values = await runOn(context, node, ['compare-api.sh', host], 6);
   const number = (key: string) => count(requireValue(values, key), key);
   return {
     compared: number('compared'),
@@ -114,6 +119,7 @@ export async function verifyEtcdRecovered(
   if (clusterId === undefined) throw failure('OutcomeUnknown', `the etcd WAL on ${first} cannot be read`);
   const cluster = context.cluster.name;
   const pins = {
+    ...onPlatform(context.pins),
     clusterId,
     target: { node: first, addresses: [canonicalHost(hosts[first] ?? '')] },
     survivors: [],

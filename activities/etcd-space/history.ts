@@ -1,3 +1,4 @@
+import { dataDirectory } from '../../domain/cluster/etcd/quarantine.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import {
   isFilledBy,
@@ -81,7 +82,7 @@ export async function verifyObjectsFit(
   if (!full && short)
     throw failure(
       'PreconditionFailed',
-      `${short.node} has ${sizeOf(short.freeBytes)} free in /var/lib/etcd, but defragmentation needs ${sizeOf(spaceForDefragmentation(short))}`,
+      `${short.node} has ${sizeOf(short.freeBytes)} free in ${dataDirectory(pins, short.node)}, but defragmentation needs ${sizeOf(spaceForDefragmentation(short))}`,
     );
   if (!full)
     return { changed: false, sentence: `after compaction, ${inUse} of the ${quota} quota is in use` };

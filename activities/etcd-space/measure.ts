@@ -1,3 +1,4 @@
+import { defaultDataDirectory } from '../../domain/cluster/etcd/names.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { KindSize, MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
@@ -6,6 +7,7 @@ import { linesOf, type Values } from '../connections/node/script-values.ts';
 import { parseAlarms, parseRead, type Self } from '../etcd/parse/etcdctl.ts';
 import { type NodeAccess, runScript } from '../etcd/run-script.ts';
 import { failure, messageOf } from '../failure.ts';
+import { verbatim } from '../redact.ts';
 
 /** Longer than the sum of the script's timeouts. */
 const MEASURE_MS = 30_000;
@@ -61,9 +63,14 @@ export async function measureEtcdSpace(
 }
 
 function onlySpace(member: MemberMeasurement): MemberSpace {
-  const { fileBytes, inUseBytes, quotaBytes, freeBytes, snapshotFreeBytes, isDefragmenting } = member;
+  const { fileBytes, inUseBytes, quotaBytes, freeBytes, snapshotFreeBytes, isDefragmenting, directory } =
+    member;
   const space = { fileBytes, inUseBytes, quotaBytes, freeBytes, isDefragmenting };
-  return snapshotFreeBytes === undefined ? space : { ...space, snapshotFreeBytes };
+  return {
+    ...space,
+    ...(snapshotFreeBytes !== undefined && { snapshotFreeBytes }),
+    ...(directory && { directory }),
+  };
 }
 
 export function maxInUseBytes(members: MemberMeasurement[]): number {
@@ -81,11 +88,12 @@ export async function measureMember(access: NodeAccess, node: string): Promise<M
 }
 
 function parseMember(values: Values): Omit<MemberMeasurement, 'node'> {
-  const { read, alarms } = values;
+  const { read, alarms, directory = defaultDataDirectory } = values;
   return {
     fileBytes: numberIn(values, 'file'),
     inUseBytes: numberIn(values, 'used'),
     quotaBytes: numberIn(values, 'quota'),
+    ...(directory !== defaultDataDirectory && { directory: verbatim(directory) }),
     freeBytes: numberIn(values, 'free'),
     ...('snapshotFree' in values && { snapshotFreeBytes: numberIn(values, 'snapshotFree') }),
     isDefragmenting: values['defragmenting'] !== '0',

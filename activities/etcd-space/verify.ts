@@ -1,3 +1,4 @@
+import { platformOf } from '../../domain/platform/index.ts';
 import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import type { EtcdSpaceActivities } from '../../domain/runbooks/etcd-space/activities.ts';
 import { outlookOf } from '../../domain/runbooks/etcd-space/outlook.ts';
@@ -131,6 +132,8 @@ async function outlookNow(
     (weighed) => weighed.kinds,
     () => [],
   );
-  const operator = await orUndefined(readStaticPodOperator(api, 'etcds')).catch(() => undefined);
+  const operator = platformOf(access.cluster).hasOperators
+    ? await orUndefined(readStaticPodOperator(api, 'etcds')).catch(() => undefined)
+    : undefined;
   return outlookOf({ space, kinds, isOpenShift: operator !== undefined });
 }

@@ -1,6 +1,6 @@
 # compare-api.sh NODE ETCD_HOST: compares object names and versions in the local API server's cache with those in etcd.
 # Read-only, and reads no object contents.
-# uses: etcd-gateway own-api
+# uses: etcd-gateway api-server own-api
 node=$1 host=$2
 expect_node "$node"
 open_api
@@ -9,8 +9,8 @@ kinds=(namespaces:api/v1/namespaces minions:api/v1/nodes pods:api/v1/pods config
     serviceaccounts:api/v1/serviceaccounts deployments:apis/apps/v1/deployments leases:apis/coordination.k8s.io/v1/leases)
 
 etcd_failed() { end_with unknown "etcd at $host does not respond: $(last_error)"; }
-prefix=/kubernetes.io
-nodes=$(etcd_keys "$host" $prefix/minions) || etcd_failed
+prefix=$(api_flag etcd-prefix /kubernetes.io) prefix=/${prefix#/} prefix=${prefix%/}
+nodes=$(etcd_keys "$host" "$prefix/minions") || etcd_failed
 [ -n "$nodes" ] || prefix=/registry
 in_etcd() { # FILE: sets revision, at which every page is read
     local kind

@@ -7,7 +7,7 @@ lock
 refuse_late
 [[ $small$needed =~ ^[0-9]+$ ]] || fail "'$small' and '$needed' are not valid sizes"
 find_member "$node"
-# Up to OpenShift 4.19, the liveness probe restarts a member that is unresponsive for 150 s. A retry would be killed
+# The liveness probe may restart a member that is unresponsive for about two minutes. A retry would be killed
 # too, so the step blocks. The marker file lets an attempt detect that this happened to an earlier attempt.
 mark=$run_state/defragment-$CPR_RUN
 running_etcd() { awk '$1 == "etcd" && $2 == "CONTAINER_RUNNING" { print $3 }' "$work/containers"; }

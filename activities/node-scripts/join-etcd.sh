@@ -7,6 +7,8 @@ expect_node "$node"
 lock
 refuse_late
 changed=no
+# etcd was already stopped when this run began.
+[ -e "$kept" ] || kept=$last_manifest
 
 # Keeps every other setting of the manifest. With `existing`, etcd never starts a cluster of its own again.
 write_joining_manifest() {
@@ -53,7 +55,7 @@ start() {
 }
 finish() {
     local id
-    [ ! -e "$aside/joined" ] || return 0
+    [ -d "$aside" ] && [ ! -e "$aside/joined" ] || return 0
     cri_list 8 containers '.[] | select(.labels["io.kubernetes.pod.name"] == $pod and .state == "CONTAINER_RUNNING") | .id' \
         --arg pod "kube-apiserver-$node" >"$work/running" || runtime_failed
     # Its graceful shutdown waits a minute for watches. It has not been ready, so no load balancer uses it.

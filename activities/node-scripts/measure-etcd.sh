@@ -20,6 +20,7 @@ say used "$used"
 say quota "$quota"
 say free "$(free_bytes "$data")"
 if is_other_file_system; then say snapshotFree "$(free_bytes "$root/var/lib")"; fi
+say directory "${data#"$root"}"
 say defragmenting "$defragmenting"
 say failed "$failed"
 say release "$(release)"

@@ -2,7 +2,7 @@
 # snapshot, restores it next to the old data, and verifies that the result accepts writes. Nothing is stopped.
 # IDENTITY: the source's cluster ID, a member that a database lists, or a snapshot's trailer.
 # CORRUPT: the approvers have accepted data with that alarm.
-# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files etcd-snapshot etcd-compatibility etcd-isolated
+# uses: container etcd-gateway etcd-member etcd-stop api-server etcd-quorum etcd-tools etcd-files etcd-snapshot etcd-compatibility etcd-isolated
 node=$1 way=$2 source=$root$3 identity=$4 at_least=$5 raised=$6 peer_url=$7 accepted_alarm=${8:-}
 expect_node "$node"
 lock
@@ -21,8 +21,9 @@ if grep -qsxF "of $*" "$prepared/record"; then report no; fi
 
 rm -rf "$prepared" "$run_dir/.snapshot.new" "$data/.cpr-snapshot-$CPR_RUN".*
 find_tools
+find_restore_tool
 place=$data/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
-inside=${place#"$root"} unfinished=$place
+inside=$(path_for_tools "$place") name=${etcd_flag[name]:-$node} unfinished=$place
 mkdir -p "$place" "$aside"
 snapshot=$place/snapshot.db
 
@@ -31,7 +32,7 @@ from_survivor() {
     # A member that was restarted in the meantime does not respond, and `snapshot save` would wait indefinitely.
     cluster=$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq -r .header.cluster_id) || precondition 'the local member no longer responds'
     [ "$(printf %x "$cluster")" = "$identity" ] || precondition "the local member does not belong to cluster $identity"
-    in_member 600 etcdctl snapshot save "$inside/snapshot.db" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
+    in_tools 600 etcdctl snapshot save "$inside/snapshot.db" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
 }
 # The database lacks the latest writes in the WAL, so etcd replays a copy.
 from_copy() {
@@ -62,7 +63,7 @@ snapshot) from_snapshot ;;
 *) fail "'$way' is not a valid restore source" ;;
 esac
 
-verify_snapshot "$snapshot" "$inside/snapshot.db"
+verify_snapshot "$snapshot" "$inside/snapshot.db" in_tools
 [ "$trailer" = yes ] || fail 'the integrity trailer of the snapshot does not match'
 [ "$pages" = yes ] || fail "the snapshot failed the page integrity check: $(last_error "$work/pages-error")"
 [ "$revision" -ge "$at_least" ] || precondition "the snapshot is at revision $revision, but the plan requires at least $at_least"
@@ -77,20 +78,27 @@ if [ "$source" != "$member" ] && [ -e "$api_manifest" ]; then
 fi
 
 # etcd counts from the newest key, which may be older than the newest compaction.
-in_member 900 etcdutl snapshot restore "$inside/snapshot.db" --data-dir "$inside/restored" --name "$node" \
-    --initial-cluster "$node=$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster-token "cpr-$CPR_RUN-$CPR_NONCE" \
-    --bump-revision $((raised - newest_key)) --mark-compacted >/dev/null || fail "etcdutl snapshot restore failed: $(last_error)"
+in_tools 900 "$restore_tool" snapshot restore "$inside/snapshot.db" --data-dir "$inside/restored" --name "$name" \
+    --initial-cluster "$name=$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster-token "cpr-$CPR_RUN-$CPR_NONCE" \
+    --bump-revision $((raised - newest_key)) --mark-compacted >/dev/null || fail "$restore_tool snapshot restore failed: $(last_error)"
 database=$place/restored/member/snap/db
-[ "$(database_facts "$database" | fact_of revision 0)" -ge "$raised" ] || fail 'etcdutl did not bump the revision'
+[ "$(database_facts "$database" | fact_of revision 0)" -ge "$raised" ] || fail "$restore_tool did not bump the revision"
 if [ "$way" = snapshot ]; then rm "$snapshot"
 else
     mv -fT "$snapshot" "$run_dir/.snapshot.new"
     sync "$run_dir/.snapshot.new"
 fi
 
-# Alarms are stored in the database and survive a restore. Without writes, the operator could never add other members.
+# Alarms are stored in the database and survive a restore. Without writes, the API would stay unusable.
 field_of() { sed -n "s/^\"$1\" : //p" "$work/answer" | awk 'NR == 1'; }
-quota=$(jq -r '.spec.containers[] | select(.name == "etcd") | .env[] | select(.name == "ETCD_QUOTA_BACKEND_BYTES") | .value' "$(any_manifest)" || :)
+if [ "$platform" = kubeadm ]; then
+    quota_setting=--quota-backend-bytes quota=${etcd_flag[quota-backend-bytes]:-0}
+    # 0 is etcd's default, and a negative value disables the quota.
+    case $quota in 0) quota=2147483648 ;; *[!0-9]*) quota='' ;; esac
+else
+    quota_setting=ETCD_QUOTA_BACKEND_BYTES
+    quota=$(jq -r --arg name $quota_setting '.spec.containers[] | select(.name == "etcd") | .env[] | select(.name == $name) | .value' "$(any_manifest)" || :)
+fi
 fills_quota() { [ -n "$quota" ] && [ "$1" -ge $((quota * $2 / 100)) ]; } # BYTES PERCENT
 free_space() {
     local used free
@@ -100,13 +108,13 @@ free_space() {
     sleep 1
     ask_isolated 10 endpoint status -w json
     used=$(jq -ner 'input[0].Status.dbSizeInUse' "$work/answer") free=$(free_bytes "$data")
-    [ "$free" -gt $((used + used / 5)) ] || fail "the restored data must be defragmented, which needs $((used + used / 5)) bytes; /var/lib/etcd has $free free"
+    [ "$free" -gt $((used + used / 5)) ] || fail "the restored data must be defragmented, which needs $((used + used / 5)) bytes; ${data#"$root"} has $free free"
     ask_isolated 840 defrag
     ask_isolated 10 endpoint status -w fields
     ! fills_quota "$(field_of DBSize)" 95 ||
-        fail "live objects alone use $(field_of DBSize) bytes of the $quota byte quota. Raise ETCD_QUOTA_BACKEND_BYTES in ${manifest#"$root"} on every master, then retry"
+        fail "live objects alone use $(field_of DBSize) bytes of the $quota byte quota. Raise $quota_setting in ${manifest#"$root"} on every master, then retry"
 }
-start_isolated 'the restored data' restored --name "$node"
+start_isolated 'the restored data' restored --name "$name"
 [ -z "$alarms" ] || ask_isolated 10 alarm disarm
 ask_isolated 30 put /cpr-restore-probe "$CPR_RUN" -w fields
 if [[ $alarms == *NOSPACE* ]] || fills_quota "$(stat -c %s "$database")" 85; then free_space; fi

@@ -29,7 +29,7 @@ if [ -e "$prepared/member" ]; then
     changed=yes
 fi
 if [ ! -e "$manifest" ]; then
-    [ -e "$kept" ] || kept=$(installed_manifest)
+    [ -e "$kept" ] || kept=$(last_known_manifest)
     [ -n "$kept" ] || fail 'cannot start etcd: no manifest was found'
     if [ "$with" = restored ] && [ -e "$restores/$CPR_RUN.pods" ]; then
         read -r at target < <(awk -v node="$node" '$1 == node { print $2, $3 } END { print 0, 0 }' "$restores/$CPR_RUN.pods")
@@ -38,14 +38,20 @@ if [ ! -e "$manifest" ]; then
     put_manifest_back
     changed=yes
 fi
-# A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
-# without the API never does so.
-pod_appears() {
+[ -e "$manifest" ] || fail "cannot start etcd: ${member#"$root"} has no WAL"
+pod_appears() { # SECONDS
     local tries
-    for ((tries = 0; tries < 30; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 1; done
+    for ((tries = 0; tries < $1; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 1; done
     return 1
 }
-if grep -qE "$lowered_label" "$manifest" && ! pod_appears; then
+is_kubelet_stuck() {
+    # The kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
+    if [ "$platform" = kubeadm ]; then ! pod_appears 3; return; fi
+    # A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
+    # without the API never does so.
+    grep -qE "$lowered_label" "$manifest" && ! pod_appears 30
+}
+if is_kubelet_stuck; then
     systemctl restart --no-block kubelet
     note 'restarted the kubelet, which did not start the etcd pod'
 fi

@@ -4,5 +4,7 @@
 node=$1
 expect_node "$node"
 components='kube-(apiserver|controller-manager|scheduler)|etcd-operator'
-clear_back_off "openshift-($components)/($components)" >/dev/null || runtime_failed
+namespaces="openshift-($components)"
+[ "$platform" != kubeadm ] || namespaces=kube-system
+clear_back_off "$namespaces/($components)" >/dev/null || runtime_failed
 end ok

@@ -50,6 +50,8 @@ export interface ApprovalRequest {
 export type ApprovalRequestState = 'open' | 'approved' | 'rejected' | 'expired';
 
 export function requiredApprovals(plan: Plan, policy: Policy): number {
+  const { quorumRestore } = policy.votes;
+  if (plan.runbook === 'EtcdQuorumRestore' && quorumRestore !== undefined) return quorumRestore;
   const risk = riskOf(plan);
   return Math.max(plan.votesAtLeast ?? 0, policy.votes[risk === 'break-glass' ? 'breakGlass' : risk]);
 }

@@ -8,6 +8,10 @@ export function isSingleNode(masters: { member?: Pick<MemberView, 'members'> }[]
   return masters.length === 1 && valueOf(masters[0]?.member?.members)?.length === 1;
 }
 
+export function isSupportedSize(masters: number): boolean {
+  return [1, 3, 5].includes(masters);
+}
+
 export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }

@@ -10,6 +10,8 @@ export const kubeadm: Platform = {
     etcdSelector: 'component=etcd,tier=control-plane',
     etcdManifest: '/etc/kubernetes/manifests/etcd.yaml',
     etcdImageHasShell: false,
+    apiServerManifestName: 'kube-apiserver.yaml',
+    adminKubeconfigName: 'admin.conf',
     schedulerNamespace: 'kube-system',
     kubeletKubeconfig: '/etc/kubernetes/kubelet.conf',
     bootstrapKubeconfig: '/etc/kubernetes/bootstrap-kubelet.conf',

@@ -13,6 +13,8 @@ export const openshift: Platform = {
     etcdManifest: '/etc/kubernetes/manifests/etcd-pod.yaml',
     etcdImageHasShell: true,
     sshUser: 'core',
+    apiServerManifestName: 'kube-apiserver-pod.yaml',
+    adminKubeconfigName: 'localhost-recovery.kubeconfig',
     schedulerNamespace: 'openshift-kube-scheduler',
     kubeletKubeconfig: kubeconfigPath,
     bootstrapKubeconfig: bootstrapPath,

@@ -28,6 +28,9 @@ export interface Layout {
   etcdImageHasShell: boolean;
   /** The account that every node has, if there is one. */
   sshUser?: string;
+  apiServerManifestName: string;
+  /** The name of a master's own admin kubeconfig. */
+  adminKubeconfigName: string;
   /** The namespace of the scheduler's pods and Lease. */
   schedulerNamespace: string;
   kubeletKubeconfig: string;

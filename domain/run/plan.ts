@@ -15,7 +15,7 @@ export interface Plan<Name extends string = string, Pins extends RunParameters =
   target: string;
   /** One sentence on why this plan was chosen. */
   because: string;
-  /** The minimum number of approvals, even if the inventory requires fewer. */
+  /** The minimum number of approvals, even if the inventory requires fewer for its risk. */
   votesAtLeast?: number;
   steps: PlanStep[];
   /** The success criteria. */

@@ -14,8 +14,8 @@ export interface Policy {
   reobserveEveryMs: number;
   /** How long a node must stay healthy to count as recovered. */
   soakMs: number;
-  /** The number of approvals a plan needs, by the risk of its riskiest step. */
-  votes: Record<'reversible' | 'irreversible' | 'breakGlass', number>;
+  /** The number of approvals a plan needs, by the risk of its riskiest step. `quorumRestore` overrides it for a restore. */
+  votes: Record<'reversible' | 'irreversible' | 'breakGlass', number> & { quorumRestore?: number };
   /** How long a rejected, aborted, refused or expired plan is not proposed again, unless its evidence changes. */
   dampingMs: number;
   /** Names of the inventory's notifiers that are notified about a run, if any. */

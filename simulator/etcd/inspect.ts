@@ -1,8 +1,8 @@
+import { defaultDataDirectory } from '../../domain/cluster/etcd/names.ts';
 import { canQuarantineBeside, quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import {
   type Contents,
-  dataDirectory,
   type Directory,
   type EtcdNodeState,
   type Inspection,
@@ -71,8 +71,8 @@ function nodeStateOf(cluster: EtcdModel, name: string, at: Date): EtcdNodeState 
       host: address,
       port: serving(cluster, node) ? 'open' : 'silent',
     })),
-    directories: [[dataDirectory, master.data] as const, ...quarantined].flatMap(([path, data]) =>
-      directoryOf(cluster, { ...master, data }, path),
+    directories: [[`${defaultDataDirectory}/member`, master.data] as const, ...quarantined].flatMap(
+      ([path, data]) => directoryOf(cluster, { ...master, data }, path),
     ),
     snapshots: [],
     host,

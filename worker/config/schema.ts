@@ -53,6 +53,7 @@ const votes = z.strictObject({
   reversible: approverCount.default(defaultPolicy.votes.reversible),
   irreversible: approverCount.default(defaultPolicy.votes.irreversible),
   breakGlass: approverCount.default(defaultPolicy.votes.breakGlass),
+  quorumRestore: approverCount.exactOptional(),
 });
 
 const etcd = z.strictObject({

@@ -7,7 +7,7 @@ import { quorumContext } from './etcd-quorum-restore/context.ts';
 import { createQuorumObserver } from './etcd-quorum-restore/observe.ts';
 
 /**
- * Restores a lost etcd quorum with the method that loses the least data. Requires two approvals.
+ * Restores a lost etcd quorum with the method that loses the least data. Requires two approvals by default.
  *
  * Signals and updates: `vote`, `resolveStep`, `abort`, `supersede`. Signal: `alertsResolved`.
  * Queries: `state`, `report`. All are defined in ../messages.ts.

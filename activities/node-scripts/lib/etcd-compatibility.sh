@@ -1,13 +1,16 @@
 # Can this node's static pods use an older database? Prints only the names of encryption keys, never a key.
 
-# The API server's keys as "provider:name". OpenShift keeps the configuration in the resource directory of the pod's
-# revision.
-configured_keys() {
-    local file
+# OpenShift keeps the configuration in the resource directory of the pod's revision.
+encryption_configs() {
+    if [ "$platform" = kubeadm ]; then api_file encryption-provider-config; return; fi
     { grep -ohE -- '/etc/kubernetes/static-pod-resources/kube-apiserver-pod[-0-9]*|--encryption-provider-config=[^ "\\]+' "$api_manifest" 2>/dev/null || :; } |
-        sed '/^\//s,$,/secrets/encryption-config/encryption-config,; s/^--[^=]*=//' | sort -u | while read -r file; do
+        sed '/^\//s,$,/secrets/encryption-config/encryption-config,; s/^--[^=]*=//' | sort -u | sed "s,^,$root,"
+}
+configured_keys() { # prints the API server's keys as "provider:name"
+    local file
+    encryption_configs | while read -r file; do
         # Matches JSON and YAML alike.
-        grep -ohE "\\b(aescbc|aesgcm|secretbox|kms)\"?:|\\bname\"?: *[\"']?[^\"',} ]+" "$root$file" 2>/dev/null || :
+        grep -ohE "\\b(aescbc|aesgcm|secretbox|kms)\"?:|\\bname\"?: *[\"']?[^\"',} ]+" "$file" 2>/dev/null || :
     done | tr -d "\"' " | awk -F: '$1 == "name" { print provider ":" $2; next } { provider = $1 }' | sort -u
 }
 
@@ -36,12 +39,24 @@ required_keys() { # DATABASE
         awk "$bytes_awk"$'\n'"$encrypted_awk" | sort -k2rn | read_database "$1" lookup | sed 's/^/key /'
 }
 
-static_pod_images() { { grep -ohE '[A-Za-z0-9./:_-]+@sha256:[0-9a-f]{64}' "$api_manifest" "$(any_manifest)" 2>/dev/null || :; } | sort -u; }
+static_pod_images() {
+    if [ "$platform" = kubeadm ]; then image_in "$api_manifest"; image_in "$(any_manifest)"; return; fi
+    { grep -ohE '[A-Za-z0-9./:_-]+@sha256:[0-9a-f]{64}' "$api_manifest" "$(any_manifest)" 2>/dev/null || :; } | sort -u
+}
+# kubeadm records the version in a ConfigMap. An API server reads data of its own minor version and the one before.
+kubeadm_release_of() { # DATABASE
+    local minors
+    minors=$({ grep -zaoP '\nkind: ClusterConfiguration\nkubernetesVersion: v1\.\K\d+' "$1" || :; } | tr '\0' '\n' | sort -u)
+    if [ -z "$minors" ] || [[ ! $(image_in "$api_manifest") =~ :v1\.([0-9]+)\. ]]; then echo unknown
+    elif grep -qxE "${BASH_REMATCH[1]}|$((BASH_REMATCH[1] - 1))" <<<"$minors"; then echo same
+    else echo other; fi
+}
 # A release is identified by its images, because no version on the node is reliable during an upgrade. Data from the
 # same release references every image of these static pods. Data from another release has different digests for the same
 # repository.
 release_of() { # DATABASE: same, other or unknown
     local image result=''
+    if [ "$platform" = kubeadm ]; then kubeadm_release_of "$1"; return; fi
     for image in $(static_pod_images); do
         if grep -qzaF "${image#*@}" "$1"; then result=${result:-same}
         elif grep -qzaF "${image%@*}@sha256:" "$1"; then echo other; return

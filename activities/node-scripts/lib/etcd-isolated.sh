@@ -1,4 +1,4 @@
-# Runs a temporary etcd on a data directory under $place, which the container sees as $inside. It has no certificates
+# Runs a temporary etcd on a data directory under $place, which the tools see as $inside. It has no certificates
 # and listens on Unix sockets that only root can reach, so it cannot contact an old member. It stops when $place/running
 # is removed, which also happens when this script exits or the next attempt starts.
 read -r -d '' isolated_etcd <<'SH' || :
@@ -13,12 +13,12 @@ wait
 [ ! -e running ] || { cat log >&2; exit 1; }
 SH
 isolated_etcdctl() { # SECONDS ARGUMENT...
-    in_container "$shell" "$(($1 + 5))" sh -c 'cd "$0" && exec env -i PATH="$PATH" etcdctl "$@"' "$inside" \
+    in_tools "$(($1 + 5))" sh -c 'cd "$0" && exec env -i PATH="$PATH" etcdctl "$@"' "$inside" \
         --endpoints unix://client:0 --command-timeout "$1s" "${@:2}"
 }
 start_isolated() { # WHAT DIRECTORY [ETCD FLAG...]
     : >"$place/running"
-    (exec 3>&- 4>&- 9>&-; in_container "$shell" 1500 sh -c "$isolated_etcd" sh "$inside" --data-dir "${@:2}") 2>"$work/isolated" &
+    (exec 3>&- 4>&- 9>&-; in_tools 1500 sh -c "$isolated_etcd" sh "$inside" --data-dir "${@:2}") 2>"$work/isolated" &
     isolated=$!
     # This request goes through the Raft log, so all earlier entries are applied. Unlike a read, it works under the
     # CORRUPT alarm.

@@ -12,8 +12,9 @@ remember() { # revision|started|pods TEXT
 has_started() { [ -e "$restores/$CPR_RUN.started" ]; }
 
 any_manifest() {
-    if [ -e "$manifest" ]; then echo "$manifest"; elif [ -e "$kept" ]; then echo "$kept"; else installed_manifest; fi
+    if [ -e "$manifest" ]; then echo "$manifest"; elif [ -e "$kept" ]; then echo "$kept"; else last_known_manifest; fi
 }
+last_known_manifest() { if [ "$platform" != kubeadm ]; then installed_manifest; elif [ -e "$last_manifest" ]; then echo "$last_manifest"; fi; }
 # A learner keeps reporting its last leader indefinitely.
 has_leader() { [ "$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq '(.leader // "0") != "0" and (.isLearner | not)')" = true ]; }
 
@@ -40,24 +41,4 @@ set_data_aside() {
     sync -f "$data"
 }
 
-# etcd's tools exist only in its image. If the etcd pod is down, a temporary pod runs just the etcdctl container.
-tools_manifest=$manifests/cpr-etcd-tools.yaml
-find_tools() { # sets shell
-    local tries
-    shell=$(etcd_containers "$node" | grep '^etcdctl' | etcd_shell) || :
-    [ -z "$shell" ] || return 0
-    jq '.metadata = {name: "etcd-tools", namespace: .metadata.namespace} | del(.spec.initContainers)
-        | .spec.containers |= map(select(.name == "etcdctl"))' "$(any_manifest)" >"$manifests/.cpr-etcd-tools"
-    put_in_place "$manifests/.cpr-etcd-tools" "$tools_manifest"
-    for ((tries = 0; tries < 120; tries++)); do
-        shell=$(etcd_containers "tools-$node" | etcd_shell) || :
-        [ -z "$shell" ] || return 0
-        sleep 1
-    done
-    fail 'the kubelet did not start a container from the etcd image'
-}
-end_tools() {
-    [ -e "$tools_manifest" ] || return 0
-    rm -f "$tools_manifest"
-    end_pod "tools-$node"
-}
+image_in() { [ ! -f "$1" ] || awk '{ sub(/^ *(- )?/, ""); gsub(/["\047\r]/, "") } $1 == "image:" { print $2; exit }' "$1"; } # YAML MANIFEST

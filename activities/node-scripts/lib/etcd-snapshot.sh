@@ -5,15 +5,15 @@ trailer_of() { tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n'; }
 trailer_matches() { [ "$(head -c -32 "$1" | sha256sum | cut -d' ' -f1)" = "$(trailer_of "$1")" ]; } # SNAPSHOT
 
 # Sets trailer and pages (yes, no), keys, newest_key and revision. If pages is no, the reason is in $work/pages-error.
-verify_snapshot() { # FILE PATH_IN_CONTAINER
-    local hashing status code=0
+verify_snapshot() { # FILE PATH_IN_CONTAINER [RUNNER]
+    local hashing status code=0 run=${3:-in_member}
     trailer=no pages=no keys=0 newest_key=0
     trailer_matches "$1" 3>&- 4>&- & hashing=$!
-    status=$(in_member 300 etcdutl snapshot status "$2" -w json 2>"$work/pages-error") || code=$?
+    status=$($run 300 etcdutl snapshot status "$2" -w json 2>"$work/pages-error") || code=$?
     # Older images have no etcdutl. No other error may fall back: etcdctl 3.6 prints its help for this, and succeeds.
     if [ "$code" = 127 ]; then
         code=0
-        status=$(in_member 300 etcdctl snapshot status "$2" -w json 2>"$work/pages-error") || code=$?
+        status=$($run 300 etcdctl snapshot status "$2" -w json 2>"$work/pages-error") || code=$?
     fi
     if wait "$hashing"; then trailer=yes; fi
     case $code in 124 | 125) end_with unknown "the snapshot could not be verified: $(last_error "$work/pages-error")" ;; esac

@@ -1,10 +1,10 @@
 import { quorumOf } from '../../cluster/topology.ts';
 import type { RestoreChoices } from '../../run/restore-choices.ts';
 import {
-  dataDirectory,
   type Directory,
   type Inspection,
   masterAt,
+  ownPath,
   type Progress,
   type ReachableMaster,
   reachedIn,
@@ -12,7 +12,7 @@ import {
 
 /** A readable data directory and how recent its data is. */
 export interface DataHistory
-  extends Progress, Required<Omit<Directory, 'until' | 'contents'>>, Pick<Directory, 'contents'> {
+  extends Progress, Required<Omit<Directory, 'until' | 'contents' | 'empty'>>, Pick<Directory, 'contents'> {
   master: ReachableMaster;
 }
 
@@ -20,7 +20,7 @@ export function readableDataDirectories(inspection: Inspection): DataHistory[] {
   return reachedIn(inspection).flatMap((master) =>
     master.directories.flatMap((directory) => {
       const { log, database, path } = directory;
-      if (!log || !database || (path === dataDirectory && isCorrupt(master))) return [];
+      if (!log || !database || (path === ownPath(master) && isCorrupt(master))) return [];
       return [{ ...directory, log, database, revision: database.revision, master }];
     }),
   );
@@ -32,8 +32,10 @@ function isCorrupt({ host, answer }: ReachableMaster): boolean {
 }
 
 /** Whether the database can be restored without its WAL. Its pages are checked before anything is stopped. */
-export function hasUsableDatabase({ host, answer }: ReachableMaster, { path, database }: Directory): boolean {
-  return database !== undefined && !(path === dataDirectory && !answer && host?.databaseDamaged);
+export function hasUsableDatabase(master: ReachableMaster, { path, database }: Directory): boolean {
+  return (
+    database !== undefined && !(path === ownPath(master) && !master.answer && master.host?.databaseDamaged)
+  );
 }
 
 /** Data directories of the newest cluster, excluding removed members, best first. */
@@ -53,12 +55,17 @@ function longestFirst(one: DataHistory['log'], other: DataHistory['log']): numbe
 }
 
 function readiness(history: DataHistory): number {
-  return Number(history.path === dataDirectory) + Number(isRunning(history));
+  return Number(isInPlace(history)) + Number(isRunning(history));
+}
+
+/** The directory is the one from which its master's member starts. */
+export function isInPlace({ path, master }: DataHistory): boolean {
+  return path === ownPath(master);
 }
 
 /** The member kept running through the quorum loss, so its data cannot have been reverted. */
-export function isRunning({ path, master }: DataHistory): boolean {
-  return path === dataDirectory && master.answer !== undefined;
+export function isRunning(history: DataHistory): boolean {
+  return isInPlace(history) && history.master.answer !== undefined;
 }
 
 /** For data without comparable logs. Time takes precedence: a manual restore may have lowered the revision. */

@@ -1,9 +1,9 @@
-import { canQuarantineBeside } from '../../cluster/etcd/quarantine.ts';
+import { canQuarantineBeside, dataDirectoriesOf } from '../../cluster/etcd/quarantine.ts';
+import { onPlatform } from '../../platform/index.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { scriptsOf } from '../../run/step.ts';
 import { type Verdict, wait } from '../../run/verdict.ts';
 import { inspectionFacts } from './facts.ts';
 import {
@@ -15,12 +15,13 @@ import {
   unreachableMasters,
 } from './inspection.ts';
 import { chooseMethod, type ChosenMethod } from './plan/choose-method.ts';
-import type { QuorumParameters, QuorumPlan } from './plan/parameters.ts';
+import { addsMembersItself, type QuorumParameters, type QuorumPlan } from './plan/parameters.ts';
 import { planQuorumRestore } from './plan/plan.ts';
 import { checkMasterNames, checkMasters } from './preflight/masters.ts';
 import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
+import { checkTopology } from './preflight/topology.ts';
 import { type QuorumPreflightFailure, refuse } from './refusals.ts';
-import { quorumSteps } from './steps/index.ts';
+import { quorumScripts } from './steps/index.ts';
 
 export interface QuorumDecision extends DecisionInput<Inspection> {
   etcdPolicy: EtcdPolicy;
@@ -34,9 +35,9 @@ export interface QuorumDecision extends DecisionInput<Inspection> {
  * Decides whether to restore quorum, and from which source. All of these checks must pass, in this order:
  *
  * 1. No member has a leader (`EtcdHasQuorum`), and the API cannot read from etcd (`QuorumElsewhere`).
- * 2. At most one master is unreachable, or two people sign that they are off (`MastersSilent`, `SignaturesNeeded`).
- * 3. There are three masters and an operator (`TopologyNotSupported`), only its data keeps etcd from running on any of
- *    them (`MasterUnfit`), and that data belongs to one cluster (`TwoPasts`).
+ * 2. The unreachable masters are fewer than a quorum, or signed to be off (`MastersSilent`, `SignaturesNeeded`).
+ * 3. There are one, three or five masters (`TopologyNotSupported`, `MembersNotInInventory`), only its data keeps etcd
+ *    from running on any of them (`MasterUnfit`), and that data belongs to one cluster (`TwoPasts`).
  * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or there is a restore source
  *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
  *    `SourceMayBeCorrupt`).
@@ -50,7 +51,7 @@ export function decideQuorumRestore(
 ): Verdict<QuorumPlan> {
   const { observation: inspection, request, now, firstSeen = inspection.at } = decision;
   const unusable =
-    checkObservationAge(inspection, now) ?? checkScriptHashes(scriptsOf(quorumSteps), decision);
+    checkObservationAge(inspection, now) ?? checkScriptHashes(quorumScripts(inspection), decision);
   if (unusable) return refuse(unusable.reason, unusable.because, unusable.evidence);
 
   const evidence = inspectionFacts(inspection, request.restore ?? {});
@@ -88,6 +89,7 @@ function firstPreflightFailure({
     checkMasterNames(inspection, [request.node ?? [], intact, setBack, off].flat()) ??
     checkQuorumIsLost(inspection) ??
     checkUnreachableMasters(inspection, off, policy.approvals) ??
+    checkTopology(inspection) ??
     checkMasters(inspection)
   );
 }
@@ -101,8 +103,11 @@ function parametersFor(
   const until = lastWriteIn(inspection);
   return {
     ...chosen,
+    ...onPlatform(inspection),
+    ...dataDirectoriesOf(reachedIn(inspection).map(({ name, host }) => [name, host])),
+    ...(addsMembersItself(inspection) && joinParameters(inspection)),
     runId,
-    scripts: Object.fromEntries(scriptsOf(quorumSteps).map((name) => [name, scripts[name] ?? ''])),
+    scripts: Object.fromEntries(quorumScripts(inspection).map((name) => [name, scripts[name] ?? ''])),
     hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
     quarantineBeside: mastersWhere(inspection, ({ host }) => canQuarantineBeside(host)),
     unauthenticated: mastersWhere(inspection, ({ unauthenticated }) => unauthenticated),
@@ -110,5 +115,16 @@ function parametersFor(
     silent,
     off: silent.filter((node) => request.restore?.off?.includes(node)),
     lastSeen: { revision: highestRevision(inspection), ...(until && { until }) },
+  };
+}
+
+function joinParameters(
+  inspection: Inspection,
+): Pick<QuorumParameters, 'peerUrls' | 'empty' | 'mixedImages'> {
+  const masters = reachedIn(inspection);
+  return {
+    peerUrls: Object.fromEntries(masters.flatMap(({ name, peerUrl }) => (peerUrl ? [[name, peerUrl]] : []))),
+    empty: mastersWhere(inspection, ({ leadsEmptyCluster }) => leadsEmptyCluster),
+    mixedImages: new Set(masters.map(({ images }) => images)).size > 1,
   };
 }

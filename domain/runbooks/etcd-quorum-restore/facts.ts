@@ -42,6 +42,7 @@ export function inspectionFacts(inspection: Inspection, choices: RestoreChoices)
 
 function memberFact(nodeState: EtcdNodeState): string {
   const { answer, listening, manifest } = nodeState;
+  if (nodeState.leadsEmptyCluster) return 'etcd has lost its data and started an empty cluster of its own';
   if (answer) return `etcd is running ${answer.hasLeader ? 'with' : 'without'} a leader`;
   if (listening) return 'etcd is running but unresponsive';
   const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(nodeState) && 'no data'].filter(
@@ -55,6 +56,7 @@ function alarmText({ contents }: Pick<Directory, 'contents'>): string {
 }
 
 function damageFact(master: ReachableMaster, directory: Directory): string {
+  if (directory.empty) return 'an empty cluster, without the objects that the installation created';
   if (!directory.database) return 'unreadable';
   const progress = progressText(directory.database);
   return hasUsableDatabase(master, directory)

@@ -1,9 +1,11 @@
 import { includesHost } from '../../cluster/etcd/addresses.ts';
+import { defaultDataDirectory } from '../../cluster/etcd/names.ts';
 import type { EtcdHost } from '../../cluster/etcd/observation.ts';
 import type { Reading } from '../../cluster/reading.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 
 /** The state of etcd, read directly on the masters. Times are ISO 8601; IDs are as in `EtcdMember`. */
-export interface Inspection {
+export interface Inspection extends OnPlatform {
   cluster: string;
   at: string;
   /** In inventory order. */
@@ -17,12 +19,14 @@ export interface Inspection {
 export interface EtcdNodeState {
   bootedAt: string;
   kubeletRuns: boolean;
-  /** /var/lib/etcd should be a separate disk but is not mounted. */
+  /** Absent for /var/lib/etcd/member. */
+  memberDirectory?: string;
+  /** The data directory should be a separate disk but is not mounted. */
   unmounted: boolean;
   /** etcd is listening on its peer port. */
   listening: boolean;
   hasApiServer: boolean;
-  /** The operator has installed a revision here. */
+  /** The operator has installed a revision here or, without an operator, a manifest is known. */
   installed: boolean;
   /** `held`: in this run's quarantine directory. */
   manifest: 'in-place' | 'held' | 'missing';
@@ -30,10 +34,18 @@ export interface EtcdNodeState {
   run: 'open' | 'started' | 'aborted';
   /** The highest revision at which an earlier restore started its cluster, or was about to; 0 if none. */
   restoredAt: number;
-  /** Absent if the member is not running or was started without quorum. */
+  /** The member lost its data and now leads an empty cluster of its own, which is no evidence of quorum. */
+  leadsEmptyCluster?: true;
+  /** Absent if the member is not running, was started without quorum, or leads an empty cluster. */
   answer?: { clusterId: string; hasLeader: boolean; revision: number; bytes: number; alarms?: Alarm[] };
   /** Each master's host according to the manifest, and the state of its peer port. */
-  peers: { node: string; host: string; port: 'open' | 'refused' | 'silent' }[];
+  peers: (Peer & { node: string })[];
+  /** Members that this master knows of, and that are on none of the inventory's masters. */
+  otherPeers?: Peer[];
+  /** From the manifest, where that does not list every master. */
+  peerUrl?: string;
+  /** The manifest has `--force-new-cluster`. */
+  forcesNewCluster?: true;
   directories: Directory[];
   snapshots: SnapshotFile[];
   /** The last write that this master's API server acknowledged, according to its audit log. */
@@ -49,6 +61,11 @@ export interface EtcdNodeState {
   encryptionKeys?: string[];
   /** Equal on masters whose static pods have the same images. */
   images?: string;
+}
+
+export interface Peer {
+  host: string;
+  port: 'open' | 'refused' | 'silent';
 }
 
 export type Alarm = 'NOSPACE' | 'CORRUPT';
@@ -72,6 +89,8 @@ export interface Progress {
 export interface Directory {
   path: string;
   bytes: number;
+  /** The data of an empty cluster, which is never a source. It has no `log` or `database`. */
+  empty?: true;
   /** `log` and `database` are each absent if unreadable. */
   log?: { clusterId: string; memberId: string; term: number; index: number; commit: number };
   /** etcd 3.5 stores neither member names nor promotions here, so a learner counts as a voter. */
@@ -82,6 +101,8 @@ export interface Directory {
 
 export interface SnapshotFile extends Progress {
   contents?: Contents;
+  /** Taken from an empty cluster. */
+  empty?: true;
   path: string;
   bytes: number;
   /** The last 32 bytes: in an intact file, the SHA-256 of the rest. */
@@ -92,7 +113,10 @@ export interface SnapshotFile extends Progress {
   hosts: string[];
 }
 
-export const dataDirectory = '/var/lib/etcd/member';
+/** The directory from which this master's member starts. */
+export function ownPath({ memberDirectory }: EtcdNodeState): string {
+  return memberDirectory ?? `${defaultDataDirectory}/member`;
+}
 
 export type ReachableMaster = EtcdNodeState & { name: string };
 
@@ -124,8 +148,8 @@ export function masterAt(inspection: Inspection, host: string): string | undefin
     .find((peer) => includesHost([peer.host], host))?.node;
 }
 
-export function ownDirectory({ directories }: EtcdNodeState): Directory | undefined {
-  return directories.find(({ path }) => path === dataDirectory);
+export function ownDirectory(master: EtcdNodeState): Directory | undefined {
+  return master.directories.find(({ path }) => path === ownPath(master));
 }
 
 /** Across all members and data directories; 0 if none is readable. */

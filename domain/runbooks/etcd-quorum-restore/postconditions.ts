@@ -1,5 +1,6 @@
 import type { Observation } from '../../cluster/observation.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
 import { verifyPlatformOperators, workersNotReady } from '../../run/postconditions/platform.ts';
 import {
   evaluatePostconditions,
@@ -73,8 +74,9 @@ export function verifyOperatorsSettled(
   observation: Observation,
 ): VerificationResult & { notReady: string[] } {
   const { masters, workers } = observation;
+  const { hasOperators } = platformOf(observation);
   const each = masters
-    .filter(({ node }) => !valueOf(node)?.isArbiter)
+    .filter(({ node }) => hasOperators && !valueOf(node)?.isArbiter)
     .map(({ name }) => verifyPlatformOperators(observation, name));
   const notReady = workersNotReady(observation);
   const nodes = workers?.known && notReady.length === 0 ? 'every Node is Ready' : 'every master is Ready';
@@ -97,7 +99,9 @@ export function verifyOperatorsSettled(
     },
   ]);
   return {
-    proofs: [...proofs, `the ${notReady.length > 0 ? 'control plane ' : ''}operators have settled`],
+    proofs: hasOperators
+      ? [...proofs, `the ${notReady.length > 0 ? 'control plane ' : ''}operators have settled`]
+      : proofs,
     missing: [...new Set([...missing, ...each.flatMap((one) => one.missing)])],
     notReady,
   };

@@ -6,6 +6,10 @@ export const quorumRefusals = {
   EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
   UnknownNode: commonRefusals.UnknownNode,
   TopologyNotSupported: etcdRefusals.TopologyNotSupported,
+  MembersNotInInventory: {
+    handOver:
+      'Add every master to clusters.yaml, including those that are gone, and restart the worker. Then start again, with `--off <master>` for each one that is powered off.',
+  },
   EtcdHasQuorum: {
     handOver:
       'Do not restore. Run `cpr diagnose` to find other problems. For a single unhealthy member, use EtcdRecovery.',
@@ -17,7 +21,7 @@ export const quorumRefusals = {
   },
   MastersSilent: {
     handOver:
-      'Restore SSH access to one of these masters. If they are gone, power them off at the BMC or provider, and start again with `--off <master>` for each. That requires two signed approvals.',
+      'Restore SSH access to one of these masters. If they are gone, power them off at the BMC or provider, and start again with `--off <master>` for each. That requires signed approvals.',
     lookAgain: 'was-seen',
   },
   SignaturesNeeded: {
@@ -47,11 +51,11 @@ export const quorumRefusals = {
   },
   EncryptionKeyMissing: {
     handOver:
-      'The API servers would be unable to read the Secrets in this data. Choose a newer backup with `--snapshot <path>`, or use OpenShift’s cluster-restore.sh with this backup’s static_kuberesources archive, which contains the keys.',
+      'The API servers would be unable to read the Secrets in this data. Choose a newer backup with `--snapshot <path>`, or bring back the keys: on OpenShift, use cluster-restore.sh with this backup’s static_kuberesources archive; on kubeadm, add them to the EncryptionConfiguration on every master.',
   },
   ReleaseMismatch: {
     handOver:
-      'OpenShift requires a backup from the same z-stream release. Choose one with `--snapshot <path>`. If there is none, contact your vendor’s support.',
+      'OpenShift requires a backup from the same z-stream release, and kubeadm one from the same or the previous minor version. Choose one with `--snapshot <path>`. If there is none, contact your vendor’s support.',
   },
   SourceMayBeCorrupt: {
     handOver:

@@ -9,13 +9,14 @@ import { quorumSteps } from './steps/index.ts';
 
 /**
  * Restores etcd quorum with the least data loss: starts the old members with their existing data, or else creates a new
- * cluster from the newest remaining data. Does not need the API until it has brought it back. Requires two approvals.
+ * cluster from the newest remaining data. Does not need the API until it has brought it back. Requires two approvals
+ * unless `policy.votes.quorumRestore` is set.
  */
 export const etcdQuorumRestore = {
   name: 'EtcdQuorumRestore',
   command: 'recover',
   title: 'Restore etcd quorum',
-  purpose: 'restores quorum with the least data loss, and requires a second approver',
+  purpose: 'restores quorum with the least data loss, and by default requires a second approver',
   refusals: quorumRefusals,
   healthyRefusal: 'EtcdHasQuorum',
   decide: decideQuorumRestore,

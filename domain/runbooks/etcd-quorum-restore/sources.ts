@@ -8,10 +8,10 @@ import {
 } from './data-directories.ts';
 import {
   type Contents,
-  dataDirectory,
   type Inspection,
   masterAt,
   ownDirectory,
+  ownPath,
   type ReachableMaster,
   reachedIn,
   type SnapshotFile,
@@ -67,10 +67,11 @@ function databasesOn(master: ReachableMaster, inspection: Inspection): SizedSour
 }
 
 export function snapshotFault(
-  { whole, revision, until, hosts }: SnapshotFile,
+  { whole, revision, until, hosts, empty }: SnapshotFile,
   inspection: Inspection,
 ): string | undefined {
   if (whole === 'no' || revision === 0) return 'damaged, or not a snapshot';
+  if (empty) return 'taken from an empty cluster';
   return until !== undefined || hosts.some((host) => masterAt(inspection, host))
     ? undefined
     : 'taken from different masters';
@@ -84,7 +85,7 @@ function survivorOn(master: ReachableMaster): SizedSource[] {
     {
       way: 'survivor',
       node: master.name,
-      path: dataDirectory,
+      path: ownPath(master),
       identity: clusterId,
       revision,
       bytes,

@@ -1,6 +1,7 @@
 import { isMemberId } from '../../cluster/etcd/member-id.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { onPlatform } from '../../platform/index.ts';
 import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { preflightFailure } from '../../run/refusals.ts';
@@ -100,7 +101,12 @@ function parametersFor(
   if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))
     return missingMemberIds(observation);
   const named = Object.fromEntries(needed.map((name) => [name, scripts[name] ?? '']));
-  return { runId, scripts: named, clusterId, members, executor };
+  const custom = closer.members.flatMap(({ node, space }) => {
+    const directory = valueOf(space)?.directory;
+    return directory === undefined ? [] : [[node, directory] as const];
+  });
+  const directories = custom.length > 0 && { dataDirectories: Object.fromEntries(custom) };
+  return { ...onPlatform(observation), ...directories, runId, scripts: named, clusterId, members, executor };
 }
 
 function missingMemberIds({ cluster }: Observation): SpacePreflightFailure {

@@ -15,6 +15,8 @@ export interface MemberSpace {
   fileBytes: number;
   inUseBytes: number;
   quotaBytes: number;
+  /** The data directory; absent for /var/lib/etcd. */
+  directory?: string;
   /** On the data disk. */
   freeBytes: number;
   /** Under /var/lib, where snapshots are stored; absent if that is the same file system. */

@@ -28,7 +28,7 @@ export function outlookOf({ space, kinds, isOpenShift }: Afterwards): string {
 /** The operator's field is in whole gibibytes. */
 function quotaAdvice(quotaBytes: number, isOpenShift: boolean): string {
   if (!isOpenShift)
-    return `The quota can be raised (--quota-backend-bytes, the same on every member); etcd advises against more than 8 GiB.`;
+    return `The quota can be raised (--quota-backend-bytes in the etcd manifest, the same on every member, one master at a time); etcd advises against more than 8 GiB.`;
   return quotaBytes >= 32 * gibibyte
     ? 'The quota is already the largest that OpenShift supports.'
     : 'OpenShift can raise the quota up to 32 GiB (backendQuotaGiB in etcds/cluster, behind a feature gate), but cannot lower it again.';

@@ -6,6 +6,16 @@ export interface EtcdSpaceParameters extends RunParameters {
   clusterId: string;
   /** Every member, in inventory order. IDs are as in `EtcdMember`. */
   members: { node: string; memberId: string }[];
+  /** By node, where it is not /var/lib/etcd. */
+  dataDirectories?: Record<string, string>;
   /** The master through which the snapshot is taken. */
   executor: { node: string; memberId: string };
 }
+
+/** No other member serves while this one is defragmented. */
+export function hasOneMember({ members }: EtcdSpaceParameters): boolean {
+  return members.length === 1;
+}
+
+export const singleNodeDowntime =
+  'Downtime: this is the only etcd member, so the API also stops serving reads while it is defragmented: about 3 s per GiB on a fast disk, minutes on a slow one. Running containers continue.';

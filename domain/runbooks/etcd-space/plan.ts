@@ -1,12 +1,16 @@
 import { snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { platformOf } from '../../platform/index.ts';
 import { planSteps } from '../../run/step.ts';
 import type { SpaceActivityInput } from './activities.ts';
-import type { EtcdSpacePlan } from './parameters.ts';
+import { type EtcdSpacePlan, hasOneMember, singleNodeDowntime } from './parameters.ts';
 import { spaceSteps } from './steps/index.ts';
 
 export function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
   const { cluster, pins } = input;
   const { executor, runId, members } = pins;
+  const probe = platformOf(pins).hasOperators
+    ? 'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s'
+    : 'The liveness probe may restart a member whose defragmentation takes more than 80 s';
   return {
     runbook: 'EtcdSpace',
     cluster,
@@ -18,12 +22,15 @@ export function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
       'no member reports an alarm',
       'every member’s database is below its quota',
       'etcd commits writes',
-      `all ${members.length} members have the same data hash`,
+      hasOneMember(pins)
+        ? 'the member can read all of its data'
+        : `all ${members.length} members have the same data hash`,
     ],
     residualRisk: [
       'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
+      ...(hasOneMember(pins) ? [singleNodeDowntime] : []),
       `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
-      'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s, as several GiB on a slow disk can. The step then blocks instead of retrying.',
+      `${probe}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
       'Clients that watch from an old revision must relist, as after any compaction.',
       'This run does not stop whatever filled etcd. Find the cause, or etcd will fill up again.',
     ],

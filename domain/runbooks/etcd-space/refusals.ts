@@ -19,7 +19,7 @@ export const spaceRefusals = {
   LearnerInTheWay: etcdRefusals.LearnerInTheWay,
   NoRoomToDefragment: {
     handOver:
-      'Free space on the /var/lib/etcd disk of each master listed in the evidence, then start again. A defragmentation that runs out of space can crash the member.',
+      'Free space on the etcd data disk of each master listed in the evidence, then start again. A defragmentation that runs out of space can crash the member.',
   },
   NoRoomForSnapshot: {
     handOver: 'Free space for a snapshot under /var/lib on one of the masters, then start again.',

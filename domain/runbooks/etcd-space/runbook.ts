@@ -1,6 +1,6 @@
 import type { Runbook } from '../../run/runbook.ts';
 import { decideEtcdSpace } from './decide.ts';
-import type { EtcdSpacePlan } from './parameters.ts';
+import { type EtcdSpacePlan, hasOneMember, singleNodeDowntime } from './parameters.ts';
 import { spaceRefusals } from './refusals.ts';
 import { spaceSteps } from './steps/index.ts';
 
@@ -21,13 +21,14 @@ export const etcdSpace = {
   yieldsToUpgrade: () => true,
   steps: spaceSteps,
   detailActivity: 'measureEtcdSpace' as const,
-  summary: () => ({
+  summary: ({ pins }) => ({
     title: 'etcd was out of space',
     problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
-    plan: 'Take a snapshot, compact etcd to remove the history of all objects, defragment the members one at a time, and disarm the alarm.',
+    plan: `Take a snapshot, compact etcd to remove the history of all objects, defragment ${hasOneMember(pins) ? 'its only member' : 'the members one at a time'}, and disarm the alarm.`,
     done: 'Snapshot taken, history compacted, every member defragmented, alarm disarmed.',
-    impact:
-      'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
+    impact: hasOneMember(pins)
+      ? singleNodeDowntime
+      : 'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
     success: 'Recovered when the API accepts writes and the alarm stays clear.',
     afterwards: 'Find out what filled etcd, or it will fill up again.',
   }),

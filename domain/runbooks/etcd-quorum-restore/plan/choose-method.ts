@@ -3,6 +3,7 @@ import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf } from '../../../text.ts';
 import {
   type DataHistory,
+  isInPlace,
   isRunning,
   newestFirst,
   quorumAmong,
@@ -10,12 +11,13 @@ import {
   restoredAt,
 } from '../data-directories.ts';
 import { progressText } from '../facts.ts';
-import { dataDirectory, highestRevision, type Inspection, mastersWhere } from '../inspection.ts';
+import { highestRevision, type Inspection, mastersWhere, type ReachableMaster } from '../inspection.ts';
 import { checkDiskSpace } from '../preflight/masters.ts';
 import { checkSource, uncheckedOf } from '../preflight/source.ts';
+import { checkSourceMembers } from '../preflight/topology.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import { type SizedSource, sourcesIn } from '../sources.ts';
-import type { QuorumParameters } from './parameters.ts';
+import { addsMembersItself, type QuorumParameters } from './parameters.ts';
 import { sourceText, whyThisSource } from './text.ts';
 
 export interface ChosenMethod extends Pick<
@@ -44,6 +46,7 @@ export function chooseMethod(
   if (encrypted) return encrypted;
   if (!source) return ['NothingToRestore', noSourceMessage(all[0])];
   return (
+    checkSourceMembers(inspection, source) ??
     checkSource(inspection, source, request) ??
     checkDiskSpace(inspection, source) ??
     restoreFrom(inspection, source, all)
@@ -59,10 +62,10 @@ function asTheyAre(
   const readable = `the data on ${listOf(nodes)} is readable and can form a quorum`;
   if (way !== 'as-they-are')
     return ['NothingNeedsLosing', `${readable}, so a method that loses writes is not allowed`];
-  if (quorum.every(({ path, master }) => path === dataDirectory && master.manifest === 'in-place'))
+  if (quorum.every((history) => isInPlace(history) && history.master.manifest === 'in-place'))
     return [
       'NothingNeedsLosing',
-      `${readable}; these members are just failing to start or to reach each other`,
+      `${readable}; ${nodes.length > 1 ? 'these members are just failing to start or to reach each other' : 'the member is just failing to start'}`,
     ];
   const stopped = quorum.filter((history) => !isRunning(history)).map(({ master }) => master.name);
   const doubtful = stopped.filter((name) => !intact.includes(name));
@@ -76,12 +79,21 @@ function asTheyAre(
     first: nodes[0]!,
     asTheyAre: quorum.map(({ master, path }) => ({ node: master.name, path })),
     // These members may have lost writes that they acknowledged, so they must not vote.
-    fenced: readableDataDirectories(inspection)
-      .filter(({ master, path }) => path === dataDirectory && !nodes.includes(master.name))
-      .map(({ master }) => master.name),
+    fenced: mastersWhere(
+      inspection,
+      (master) => !nodes.includes(master.name) && canStart(inspection, master),
+    ),
     intact: stopped,
     alarms: quorum[0]?.contents?.alarms ?? [],
   };
+}
+
+/** Without an operator, a member without data starts as well: with an empty log, or as a cluster of its own. */
+function canStart(inspection: Inspection, { name }: ReachableMaster): boolean {
+  return (
+    addsMembersItself(inspection) ||
+    readableDataDirectories(inspection).some((history) => history.master.name === name && isInPlace(history))
+  );
 }
 
 function checkEncryptedCopy(
@@ -108,7 +120,7 @@ function restoreFrom(inspection: Inspection, chosen: SizedSource, all: SizedSour
   const others = mastersWhere(inspection, ({ name }) => name !== source.node);
   const known = [highestRevision(inspection), restoredAt(inspection), ...all.map((one) => one.revision)];
   return {
-    because: whyThisSource(chosen, all),
+    because: whyThisSource(chosen, all, inspection.masters.length),
     first: source.node,
     asTheyAre: [],
     restore: {

@@ -1,4 +1,6 @@
 import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
+import { platformOf } from '../../../platform/index.ts';
+import type { OnPlatform } from '../../../platform/platform.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
 import type { RestoreMethod } from '../../../run/restore-choices.ts';
 import type { Alarm, Progress } from '../inspection.ts';
@@ -29,6 +31,12 @@ export interface QuorumParameters extends RunParameters, QuarantineParameters {
   /** Masters whose kubelet has no valid client certificate. */
   unauthenticated?: string[];
   arbiters?: string[];
+  /** Of the reachable masters. This field and the next two are set only if the run adds the members itself. */
+  peerUrls?: Record<string, string>;
+  /** Masters whose member leads an empty cluster. */
+  empty?: string[];
+  /** The masters run different images of etcd or the API server, as during an upgrade. */
+  mixedImages?: boolean;
 }
 
 export interface Source extends Progress {
@@ -48,15 +56,30 @@ export function withoutMember(pins: QuorumParameters): string[] {
   return Object.keys(pins.hosts).filter((node) => !membersAtEnd(pins).includes(node));
 }
 
-/** Masters that the operator adds during the run. */
+export function masterCount({ hosts }: QuorumParameters): number {
+  return Object.keys(hosts).length;
+}
+
+export function addsMembersItself(on: OnPlatform): boolean {
+  return platformOf(on).members.addedBy === 'runbook';
+}
+
+/** Where the run starts members itself, it also restarts the API server that used the old member. */
+export function restartsApiServer(pins: QuorumParameters): boolean {
+  return pins.restore !== undefined && addsMembersItself(pins);
+}
+
+/** Masters that are added during the run. */
 export function joining(pins: QuorumParameters): string[] {
   const { restore, fenced, first } = pins;
   return restore ? fenced.filter((node) => node !== first && !joiningLater(pins).includes(node)) : [];
 }
 
 /** Left to OldMemberGuard. The operator does not add a member while its kubelet cannot report the pod. */
-export function joiningLater({ restore, silent, first, unauthenticated = [] }: QuorumParameters): string[] {
-  return restore ? [...silent, ...unauthenticated.filter((node) => node !== first)] : [];
+export function joiningLater(pins: QuorumParameters): string[] {
+  const { restore, silent, first, unauthenticated = [] } = pins;
+  const unreported = addsMembersItself(pins) ? [] : unauthenticated.filter((node) => node !== first);
+  return restore ? [...silent, ...unreported] : [];
 }
 
 /** A restore disarms alarms. Members started with their existing data keep them and reject writes. */
@@ -69,8 +92,8 @@ export function endsHealthy(pins: QuorumParameters): boolean {
   return [...withoutMember(pins), ...remainingAlarms(pins), ...(pins.unauthenticated ?? [])].length === 0;
 }
 
-export function peerUrlOf({ hosts }: QuorumParameters, node: string): string {
-  return `https://${hosts[node]}:2380`;
+export function peerUrlOf({ hosts, peerUrls }: QuorumParameters, node: string): string {
+  return peerUrls?.[node] ?? `https://${hosts[node]}:2380`;
 }
 
 export function guardWorkflowId(cluster: string, runId: string): string {

@@ -1,21 +1,24 @@
+import { toleranceOf } from '../../../cluster/topology.ts';
 import type { PlanResult, PlanSummary } from '../../../run/runbook.ts';
 import { listOf } from '../../../text.ts';
 import {
+  addsMembersItself,
   endsHealthy,
   guardWorkflowId,
   joining,
+  masterCount,
   membersAtEnd,
   type QuorumPlan,
   remainingAlarms,
   withoutMember,
 } from './parameters.ts';
-import { afterRestoreAdvice, confirmations, lossText, sourceText, warnings } from './text.ts';
+import { afterRestoreAdvice, confirmations, downtime, lossText, sourceText, warnings } from './text.ts';
 
 export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSummary, 'steps'> {
   const common = {
     title: 'etcd lost quorum',
     problem: `etcd has lost quorum, and the API is down. ${because}`,
-    impact: [lossText(pins), ...confirmations(pins), ...warnings(pins)].join(' '),
+    impact: [lossText(pins), ...downtime(pins), ...confirmations(pins), ...warnings(pins)].join(' '),
     success:
       'Recovered when every API server matches etcd, controllers are working, and the members form one cluster.',
   };
@@ -28,12 +31,15 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
       afterwards: 'Find out why they were stopped.',
     };
   const source = sourceText(pins.restore.source);
-  const others = joining(pins).length > 0 ? ` Then the operator adds ${listOf(joining(pins))}.` : '';
+  const others =
+    joining(pins).length > 0
+      ? ` Then ${addsMembersItself(pins) ? 'add' : 'the operator adds'} ${listOf(joining(pins))}.`
+      : '';
   return {
     ...common,
     plan: `Quarantine the old data and start a new cluster from ${source}.${others}`,
     done: `Old data quarantined, new cluster restored from ${source}.`,
-    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${afterRestoreAdvice}`,
+    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${afterRestoreAdvice(pins)}`,
   };
 }
 
@@ -48,7 +54,12 @@ export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
         : `A client certificate for the kubelet on ${listOf(pins.unauthenticated ?? [])}`;
     return { sentence, serving: true, owed: { what, keptBy: 'the health check' } };
   }
-  const what = `A member on ${listOf(missing)}: until it joins, etcd cannot tolerate any failure`;
+  const healthy = membersAtEnd(pins).length;
+  const tolerates =
+    toleranceOf(pins.restore ? healthy : masterCount(pins), healthy) > 0
+      ? 'tolerates fewer failures'
+      : 'cannot tolerate any failure';
+  const what = `A member on ${listOf(missing)}: until it joins, etcd ${tolerates}`;
   const [keptBy, handOver] = pins.restore
     ? [
         `workflow ${guardWorkflowId(cluster, pins.runId)}`,

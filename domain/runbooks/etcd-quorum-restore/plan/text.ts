@@ -1,6 +1,7 @@
+import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { progressText, timeText } from '../facts.ts';
-import { type QuorumParameters, remainingAlarms, type Source } from './parameters.ts';
+import { masterCount, type QuorumParameters, remainingAlarms, type Source } from './parameters.ts';
 
 export function sourceText({ way, node, path }: Source): string {
   if (way === 'survivor') return `the member still running on ${node}`;
@@ -15,7 +16,7 @@ const reasons: Record<Source['way'], string> = {
 };
 
 /** `all` is sorted by data loss, least first. */
-export function whyThisSource(source: Source, all: Source[]): string {
+export function whyThisSource(source: Source, all: Source[], masters: number): string {
   const isBest = source === all[0];
   const other = isBest ? all.find((one) => one.node !== source.node || one.path !== source.path) : all[0];
   const why = isBest
@@ -24,7 +25,8 @@ export function whyThisSource(source: Source, all: Source[]): string {
   const besides = other
     ? ` ${isBest ? 'Alternative' : 'Least data loss'}: --way ${other.way} --node ${other.node}, at ${progressText(other)}.`
     : '';
-  return `Too few members still have their data. ${why} ${sourceText(source)}.${besides}`;
+  const lost = masters > 1 ? 'Too few members still have their data.' : 'The only member has no usable data.';
+  return `${lost} ${why} ${sourceText(source)}.${besides}`;
 }
 
 /** Describes the data loss by revision and time. Promises no more than the source itself shows. */
@@ -47,6 +49,19 @@ export function lossText({ restore, lastSeen }: QuorumParameters): string {
   return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The reachable masters report ${end}.${precision}`;
 }
 
+export function downtime(pins: QuorumParameters): string[] {
+  return masterCount(pins) > 1
+    ? []
+    : [
+        'Downtime: this is the only master, so the API stays down until etcd and the API server have started, typically one to three minutes plus a minute or two per GiB of data. Running containers continue.',
+      ];
+}
+
+/** The number of masters, if there are several. */
+export function inWords(pins: QuorumParameters): string {
+  return masterCount(pins) === 5 ? 'five' : 'three';
+}
+
 /** Facts that cpr cannot verify, which approvers confirm by approving. */
 export function confirmations({ silent, off, intact, restore, alarms }: QuorumParameters): string[] {
   const unconfirmed = silent.filter((node) => !off.includes(node));
@@ -66,7 +81,7 @@ export function confirmations({ silent, off, intact, restore, alarms }: QuorumPa
 
 /** Other faults and unknowns that approvers need to know about. */
 export function warnings(pins: QuorumParameters): string[] {
-  const { restore, alarms = [], unauthenticated = [], arbiters = [] } = pins;
+  const { restore, alarms = [], unauthenticated = [], arbiters = [], empty = [] } = pins;
   const cases: [subjects: string[], sentence: (list: string) => string][] = [
     [
       alarms.filter((alarm) => restore && alarm === 'NOSPACE'),
@@ -88,6 +103,16 @@ export function warnings(pins: QuorumParameters): string[] {
         `The kubelet on ${list} has no valid client certificate and needs another runbook after this one.`,
     ],
     [
+      empty,
+      (list) =>
+        `etcd on ${list} has started an empty cluster. Whatever was written to that cluster is quarantined, not kept.`,
+    ],
+    [
+      pins.mixedImages && restore ? [pins.first] : [],
+      (first) =>
+        `The masters run different images, as during an upgrade. An etcd older than the one on ${first} cannot join; that step then blocks.`,
+    ],
+    [
       arbiters,
       (list) =>
         `${list} is an arbiter. A restore has not been tested with the etcd operator in that topology.`,
@@ -98,5 +123,8 @@ export function warnings(pins: QuorumParameters): string[] {
     .map(([subjects, sentence]) => sentence(listOf(subjects)));
 }
 
-export const afterRestoreAdvice =
-  'If operators or pod networking do not recover: restart the kubelets, force a rollout of etcd, kube-apiserver, kube-controller-manager and kube-scheduler, and rebuild the OVN databases. `cpr explain EtcdQuorumRestore` has the details.';
+export function afterRestoreAdvice(pins: QuorumParameters): string {
+  if (!platformOf(pins).hasOperators)
+    return 'If workloads or pod networking do not recover: restart the kubelets one at a time, then the pods of the network plugin and kube-proxy.';
+  return 'If operators or pod networking do not recover: restart the kubelets, force a rollout of etcd, kube-apiserver, kube-controller-manager and kube-scheduler, and rebuild the OVN databases. `cpr explain EtcdQuorumRestore` has the details.';
+}

@@ -2,13 +2,14 @@ import { listOf } from '../../../text.ts';
 import { highestRevision, type Inspection, mastersWhere, ownDirectory } from '../inspection.ts';
 import type { QuorumParameters } from '../plan/parameters.ts';
 import { checkQuorumIsLost, signOfLife } from './quorum.ts';
+import { checkUnlistedMembers } from './topology.ts';
 
 /** Checks, immediately before the first member is stopped, that the cluster still matches the approved plan. */
 export function checkBeforeFence(
   inspection: Inspection,
   { silent, off, lastSeen }: QuorumParameters,
 ): string | undefined {
-  const [, found] = checkQuorumIsLost(inspection) ?? [];
+  const [, found] = checkQuorumIsLost(inspection) ?? checkUnlistedMembers(inspection) ?? [];
   if (found !== undefined) return found;
   for (const { name, seen } of inspection.masters) {
     if (seen.known && silent.includes(name)) return `${name} is reachable again and may have newer data`;

@@ -1,4 +1,5 @@
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
+import { quorumOf } from '../../../cluster/topology.ts';
 import { duration } from '../../../pages/markdown.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import type { ApprovalMode } from '../../../run/policy.ts';
@@ -10,6 +11,7 @@ import {
   type Inspection,
   lastWriteIn,
   mastersWhere,
+  ownDirectory,
   reachedIn,
   unreachableMasters,
 } from '../inspection.ts';
@@ -32,7 +34,7 @@ export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailur
   ];
 }
 
-/** Two unreachable masters look like the other side of a partition. One alone accepts no writes unless restored. */
+/** An unreachable quorum looks like the other side of a partition. Fewer accept no writes unless restored. */
 export function checkUnreachableMasters(
   inspection: Inspection,
   off: string[],
@@ -45,19 +47,27 @@ export function checkUnreachableMasters(
   const alive = signOfLife(inspection, off);
   if (alive !== undefined) return ['MastersSilent', alive];
   const mayBeRestored = unreachable.length > 0 && restoredAt(inspection) > highestRevision(inspection);
-  if (unreachable.length < 2 && !mayBeRestored) return undefined;
+  const mayHaveQuorum = unreachable.length >= quorumOf(fewestVoters(inspection));
+  if (!mayHaveQuorum && !mayBeRestored) return undefined;
   if (!unreachable.every((name) => off.includes(name))) {
-    const may =
-      unreachable.length < 2
-        ? 'a cluster from an earlier restore may be running there'
-        : 'they may have quorum behind a network partition';
+    const may = mayHaveQuorum
+      ? 'they may have quorum behind a network partition'
+      : 'a cluster from an earlier restore may be running there';
     return ['MastersSilent', `no response from ${names}: ${may}`];
   }
   if (approvals === 'signed') return undefined;
   return [
     'SignaturesNeeded',
-    `two people must sign that ${names} will stay off, but approvals for ${inspection.cluster} are not signed`,
+    `the approvers must sign that ${names} will stay off, but approvals for ${inspection.cluster} are not signed`,
   ];
+}
+
+/** Five masters may have fewer members. Unless the readable data shows that they do not, three are assumed. */
+function fewestVoters(inspection: Inspection): number {
+  const listed = reachedIn(inspection).flatMap(
+    (master) => ownDirectory(master)?.database?.members.length ?? [],
+  );
+  return listed.length === 0 ? 3 : Math.max(3, Math.min(inspection.masters.length, ...listed));
 }
 
 /** Evidence that etcd is running on an unreachable master, or that a machine declared off is on. */

@@ -1,6 +1,6 @@
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf } from '../../../text.ts';
-import { dataDirectory, type Inspection, mastersWhere, reachedIn } from '../inspection.ts';
+import { type Inspection, mastersWhere, ownPath, reachedIn } from '../inspection.ts';
 import { sourceText } from '../plan/text.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import type { SizedSource } from '../sources.ts';
@@ -46,8 +46,8 @@ function checkCorruptAlarm(
 }
 
 /** What could not be compared with the masters. A member's own data needs no check: their API servers last used it. */
-export function uncheckedOf(inspection: Inspection, { path, contents = {} }: SizedSource): string[] {
-  if (path === dataDirectory) return [];
+export function uncheckedOf(inspection: Inspection, { node, path, contents = {} }: SizedSource): string[] {
+  if (reachedIn(inspection).some((master) => master.name === node && ownPath(master) === path)) return [];
   const releases = new Set(
     reachedIn(inspection)
       .filter(({ hasApiServer }) => hasApiServer)

@@ -1,4 +1,5 @@
 import {
+  dataDirectory,
   quarantineDirectory,
   quarantinesOn,
   vendorRestoreWarning,
@@ -6,8 +7,7 @@ import {
 import { listOf } from '../../../text.ts';
 import { deletionHint } from '../../etcd-recovery/context.ts';
 import { approvedInput, type QuorumStep, upTo } from '../context.ts';
-import { dataDirectory } from '../inspection.ts';
-import { guardWorkflowId, joiningLater } from '../plan/parameters.ts';
+import { addsMembersItself, guardWorkflowId, joiningLater } from '../plan/parameters.ts';
 
 export const fence: QuorumStep = {
   id: 'fence',
@@ -16,11 +16,11 @@ export const fence: QuorumStep = {
   text: ({ pins, pins: { fenced } }) => ({
     sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
     changes: fenced.map((node) => ({
-      what: `${dataDirectory} and the etcd manifest on ${node}`,
+      what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
       from: 'in place, if they exist',
       to: `in ${quarantineDirectory(pins, node)}`,
     })),
-    undo: 'move the data and manifests back',
+    undo: `move the data and manifests back${addsMembersItself(pins) ? '; etcd stays stopped on a master without data' : ''}`,
     proof: 'none of these masters has a data directory or a listening etcd',
   }),
   script: 'fence-etcd.sh',
@@ -30,7 +30,7 @@ export const fence: QuorumStep = {
     for (const [directory, nodes] of quarantinesOn(pins, pins.fenced))
       context.keep(
         directory,
-        `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory)} ${deletionHint('each', directory)}`,
+        `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory, pins)} ${deletionHint('each', directory)}`,
       );
     return context.activities.fenceMasters(approvedInput(context), upTo(15));
   },

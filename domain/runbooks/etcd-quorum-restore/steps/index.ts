@@ -1,6 +1,9 @@
+import type { OnPlatform } from '../../../platform/platform.ts';
+import { scriptsOf } from '../../../run/step.ts';
 import type { QuorumStep } from '../context.ts';
+import { addsMembersItself } from '../plan/parameters.ts';
 import { fence, fenceOnReturn } from './fence.ts';
-import { join } from './join.ts';
+import { addMembers, join } from './join.ts';
 import { noteLoss, prepare } from './prepare.ts';
 import { api, restore, startMembers } from './start.ts';
 import { verifyMembers, verifyPlatform, verifyServing } from './verify.ts';
@@ -15,7 +18,14 @@ export const quorumSteps: readonly QuorumStep[] = [
   startMembers,
   api,
   join,
+  addMembers,
   verifyServing,
   verifyMembers,
   verifyPlatform,
 ];
+
+/** Includes the scripts of steps that a plan omits, because OldMemberGuard may add a member later. */
+export function quorumScripts(on: OnPlatform): string[] {
+  const unused = addsMembersItself(on) ? join : addMembers;
+  return scriptsOf(quorumSteps.filter((step) => step !== unused));
+}

@@ -1,9 +1,9 @@
-import { overrideKey } from '../../../cluster/etcd/names.ts';
+import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import { listOf } from '../../../text.ts';
 import type { Admission } from '../activities.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, withRetries } from '../context.ts';
-import { joining } from '../plan/parameters.ts';
+import { addsMembersItself, joining, peerUrlOf } from '../plan/parameters.ts';
 import { abortMeans } from './start.ts';
 
 /** Each round takes a minute. A learner with an 8 GB database needs several. */
@@ -14,7 +14,7 @@ const roundsBeforeRevision = 8;
 export const join: QuorumStep = {
   id: 'join',
   title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
-  when: ({ pins }) => joining(pins).length > 0,
+  when: ({ pins }) => joining(pins).length > 0 && !addsMembersItself(pins),
   text: ({ pins }) => ({
     sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${joining(pins).length > 1 ? ', one at a time' : ''}`,
     changes: [
@@ -37,6 +37,41 @@ export const join: QuorumStep = {
   run: joinAll,
   advice: ({ pins: { first } }) =>
     `etcd is serving on ${first}. The operator adds a master only if its kubelet can reach the API and its Machine has the right address. Run \`cpr diagnose\` to see what is missing, then retry. To continue manually, copy etcd-pod.yaml from the quarantine directory to /etc/kubernetes/manifests, one master at a time.`,
+};
+
+export const addMembers: QuorumStep = {
+  id: 'add-members',
+  title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
+  when: ({ pins }) => joining(pins).length > 0 && addsMembersItself(pins),
+  text: ({ pins }) => ({
+    sentence: `Add ${listOf(joining(pins))} to the new cluster, each as a learner that is promoted once it has caught up`,
+    changes: joining(pins).map((node) => ({
+      what: `etcd on ${node}`,
+      from: 'no manifest, no data',
+      to: `a voter at ${peerUrlOf(pins, node)}. Its manifest joins the existing cluster, and its API server is restarted`,
+    })),
+    undo: 'not needed: the members stay',
+    proof: `${pins.first} lists each of them as a voter`,
+  }),
+  script: etcdScripts.join,
+  alsoRuns: [etcdScripts.addLearner, 'promote-learner.sh'],
+  run: async (context) => {
+    const nodes = joining(context.plan.pins);
+    for (const node of nodes) {
+      await context.pastPointOfNoReturn(
+        () =>
+          context.activities.admitNext(
+            { ...approvedInput(context), nodes: [node] },
+            { ...withRetries(20), note: node },
+          ),
+        abortMeans,
+      );
+      context.log(`${node} is a voter`);
+    }
+    return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
+  },
+  advice: ({ pins }) =>
+    `etcd is serving on ${pins.first}. Check etcd on the joining master with \`crictl logs\`, and its connection to ${peerUrlOf(pins, pins.first)}. Its etcd must not be of an older minor version. Then retry. Do not put a quarantined manifest back: without data, it can start a second cluster.`,
 };
 
 export const stuckMessages = {

@@ -1,6 +1,7 @@
+import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
-import { membersAtEnd, remainingAlarms } from '../plan/parameters.ts';
+import { membersAtEnd, remainingAlarms, restartsApiServer } from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
 
 export const abortMeans =
@@ -72,12 +73,17 @@ export const api: QuorumStep = {
   title: 'Wait for the API',
   text: ({ pins }) => ({
     sentence: 'Wait for the API to respond and for etcd to have a leader',
-    changes: {
-      what: 'failed containers of kube-apiserver, kube-controller-manager, kube-scheduler and the etcd operator',
-      from: 'in restart backoff, which can take minutes',
-      to: 'removed, so that the kubelet skips the backoff',
-    },
-    undo: 'not needed: running containers are not affected',
+    changes: [
+      {
+        what: `failed containers of kube-apiserver, kube-controller-manager${platformOf(pins).hasOperators ? ', kube-scheduler and the etcd operator' : ' and kube-scheduler'}`,
+        from: 'in restart backoff, which can take minutes',
+        to: 'removed, so that the kubelet skips the backoff',
+      },
+      ...(restartsApiServer(pins)
+        ? [{ what: `kube-apiserver on ${pins.first}`, from: 'caching the old data', to: 'restarted' }]
+        : []),
+    ],
+    undo: `not needed: ${restartsApiServer(pins) ? 'other ' : ''}running containers are not affected`,
     proof:
       remainingAlarms(pins).length > 0
         ? 'etcd has a leader'

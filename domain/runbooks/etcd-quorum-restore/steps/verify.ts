@@ -1,25 +1,25 @@
+import { platformOf } from '../../../platform/index.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import { shortListOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
-import { endsHealthy, remainingAlarms } from '../plan/parameters.ts';
-import { afterRestoreAdvice } from '../plan/text.ts';
+import { endsHealthy, masterCount, type QuorumParameters, remainingAlarms } from '../plan/parameters.ts';
+import { afterRestoreAdvice, inWords } from '../plan/text.ts';
 
 export const verifyServing: QuorumStep = {
   id: 'verify-serving',
   title: 'Verify that API servers and controllers match etcd',
   when: ({ pins }) => remainingAlarms(pins).length === 0,
-  text: () => ({
+  text: ({ pins }) => ({
     sentence: 'Verify that API servers and controllers match etcd, and that all members agree',
     undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
-    proof:
-      'names and versions match for eight kinds of objects, queried on each master with its own localhost-recovery.kubeconfig',
+    proof: `names and versions match for eight kinds of objects, queried on each master with its own ${platformOf(pins).layout.adminKubeconfigName}`,
   }),
   script: 'compare-api.sh',
   alsoRuns: ['probe-controller.sh', 'hash-etcd.sh'],
   verifies: true,
   run: async (context) => {
     // If the next step runs, the soak time belongs there, because the operator is still restarting members now.
-    const soakMs = endsHealthy(context.plan.pins) ? 0 : context.soakMs;
+    const soakMs = verifiesMembers(context.plan.pins) ? 0 : context.soakMs;
     context.memory.proofs = await verifyForSoakTime(context, 'proveQuorumServes', 15, soakMs);
     return verifiedResult(context.memory.proofs);
   },
@@ -27,12 +27,17 @@ export const verifyServing: QuorumStep = {
     'If an API server differs from etcd, find and stop any old member that is still running. Then restart that API server and the controllers (`crictl stop`), and retry. If a lease is not renewed or controllers do not react, run `cpr diagnose` to find out why.',
 };
 
+/** The previous step says all there is to say about a single member. */
+function verifiesMembers(pins: QuorumParameters): boolean {
+  return endsHealthy(pins) && masterCount(pins) > 1;
+}
+
 export const verifyMembers: QuorumStep = {
   id: 'verify',
-  title: 'Verify that all three members are healthy',
-  when: ({ pins }) => endsHealthy(pins),
-  text: () => ({
-    sentence: 'Verify that all three members are healthy voters and that the operator has settled',
+  title: ({ pins }) => `Verify that all ${inWords(pins)} members are healthy`,
+  when: ({ pins }) => verifiesMembers(pins),
+  text: ({ pins }) => ({
+    sentence: `Verify that all ${inWords(pins)} members are healthy voters${platformOf(pins).hasOperators ? ' and that the operator has settled' : ''}`,
     proof: 'the success criteria of EtcdRecovery hold for the soak time',
   }),
   alsoRuns: ['observe-etcd.sh'],
@@ -41,19 +46,30 @@ export const verifyMembers: QuorumStep = {
     const proofs = await verifyForSoakTime(context, 'proveEtcdWhole', 30, context.soakMs);
     return withEarlier(context, proofs);
   },
-  advice: () =>
-    'The cluster is serving. After a restore, the operator rolls out one or two revisions. Check what the rollout is waiting for, then retry.',
+  advice: ({ pins }) =>
+    !platformOf(pins).hasOperators
+      ? 'The cluster is serving. Run `cpr diagnose` to see what is wrong with the member, then retry.'
+      : 'The cluster is serving. After a restore, the operator rolls out one or two revisions. Check what the rollout is waiting for, then retry.',
 };
 
 export const verifyPlatform: QuorumStep = {
   id: 'verify-platform',
-  title: 'Verify the operators and Nodes',
+  title: ({ pins }) => `Verify the ${platformOf(pins).hasOperators ? 'operators and ' : ''}Nodes`,
   when: ({ pins }) => pins.restore !== undefined && endsHealthy(pins),
-  text: () => ({
-    sentence: 'Verify the operators and Nodes after the restore',
-    proof: 'static pods at their latest revision, ClusterOperators available and not degraded, Nodes Ready',
-    skipMeans: 'etcd and the API work, but operators, worker nodes and pod networking are not verified.',
-  }),
+  text: ({ pins }) =>
+    !platformOf(pins).hasOperators
+      ? {
+          sentence: 'Verify the Nodes after the restore',
+          proof: 'every master is Ready and its member is healthy',
+          skipMeans: 'etcd and the API work, but Nodes and pod networking are not verified.',
+        }
+      : {
+          sentence: 'Verify the operators and Nodes after the restore',
+          proof:
+            'static pods at their latest revision, ClusterOperators available and not degraded, Nodes Ready',
+          skipMeans:
+            'etcd and the API work, but operators, worker nodes and pod networking are not verified.',
+        },
   alsoRuns: ['observe-kubelet.sh'],
   verifies: true,
   run: async (context) => {
@@ -61,11 +77,11 @@ export const verifyPlatform: QuorumStep = {
       { ...approvedInput(context), soakMs: 0, timeoutMs: 30 * 60_000 },
       upTo(35),
     );
-    const next = `Not Ready: ${shortListOf(notReady)}. Operators that run pods there were not verified.`;
+    const next = `Not Ready: ${shortListOf(notReady)}.${platformOf(context.plan.pins).hasOperators ? ' Operators that run pods there were not verified.' : ''}`;
     return { ...withEarlier(context, proofs), ...(notReady.length > 0 && { next }) };
   },
-  advice: () =>
-    `etcd and the API work. ${afterRestoreAdvice} Then retry, or skip this step if an operator was already degraded.`,
+  advice: ({ pins }) =>
+    `etcd and the API work. ${afterRestoreAdvice(pins)} Then retry, or skip this step if ${platformOf(pins).hasOperators ? 'an operator was already degraded' : 'a master was already not Ready'}.`,
 };
 
 function withEarlier({ memory }: QuorumContext, proofs: string[]): ActivityResult {

@@ -7,9 +7,6 @@ import { listOf } from '../../../text.ts';
 import { alarmFacts } from '../../etcd-recovery/preflight/cluster.ts';
 import type { SpacePreflightFailure } from '../refusals.ts';
 
-/** With fewer, the inventory may be incomplete, and etcd would be unavailable while a member is defragmented. */
-const minMasters = 3;
-
 /** Any member reports the alarms of all members, but only while there is quorum. */
 export function checkAlarms({ masters, cluster }: Observation): SpacePreflightFailure | undefined {
   const reported = masters.flatMap(({ member }) => (member?.alarms.known ? [member.alarms] : []));
@@ -85,8 +82,9 @@ function checkMemberLists(queried: QueriedMaster[], cluster: string): SpacePrefl
   if (members.some(({ learner, clientUrls }) => learner || clientUrls.length === 0))
     return preflightFailure('LearnerInTheWay', 'a member is a learner or has never started', evidence);
   const isEach = members.length === queried.length && members.every(({ id }) => responders.has(id));
-  if (isEach && queried.length >= minMasters) return undefined;
-  const because = `etcd in ${cluster} has ${members.length} members and the inventory has ${queried.length} masters; they must match, and there must be at least ${minMasters}`;
+  // One of two members cannot be defragmented without an outage, which the plan states only for a single node.
+  if (isEach && queried.length !== 2) return undefined;
+  const because = `etcd in ${cluster} has ${members.length} members and the inventory has ${queried.length} masters; they must match, and there must be one, or at least three`;
   return preflightFailure('UnexpectedMemberCount', because, evidence);
 }
 

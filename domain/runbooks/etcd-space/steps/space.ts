@@ -1,6 +1,8 @@
+import { dataDirectory } from '../../../cluster/etcd/quarantine.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { SpaceContext, SpaceStep } from '../context.ts';
+import { hasOneMember } from '../parameters.ts';
 import { spaceScripts } from '../scripts.ts';
 import { abortMeans } from './history.ts';
 
@@ -12,22 +14,25 @@ const compareMinutes = 15;
 
 export const defragment: SpaceStep = {
   id: 'defragment',
-  title: 'Defragment the members',
-  text: ({ pins: { members } }) => ({
-    sentence: 'Defragment the members one at a time, the leader last',
-    changes: members.map(({ node }) => ({
-      what: `/var/lib/etcd/member/snap/db on ${node}`,
+  title: ({ pins }) => `Defragment the ${hasOneMember(pins) ? 'only member' : 'members'}`,
+  text: ({ pins }) => ({
+    sentence: hasOneMember(pins)
+      ? 'Defragment the only member, which interrupts the API'
+      : 'Defragment the members one at a time, the leader last',
+    changes: pins.members.map(({ node }) => ({
+      what: `${dataDirectory(pins, node)}/member/snap/db on ${node}`,
       from: 'includes the space freed by compaction',
       to: 'rewritten without that space; the member is unresponsive for a few seconds',
     })),
     undo: 'not needed: the data stays the same',
-    proof:
-      'no file is larger than its contents, and the other members still respond after each defragmentation',
+    proof: hasOneMember(pins)
+      ? 'the file is no larger than its contents, and the member responds again'
+      : 'no file is larger than its contents, and the other members still respond after each defragmentation',
   }),
   script: spaceScripts.defragment,
   run: defragmentAll,
   advice: ({ pins: { members } }) =>
-    `Do not restart or defragment any other member yet. Check that etcd responds and that /var/lib/etcd has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all members respond, retry. Members that are already defragmented are skipped.`,
+    `Do not restart or defragment any other member yet. Check that etcd responds and that its data disk has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all members respond, retry. Members that are already defragmented are skipped.`,
 };
 
 async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {

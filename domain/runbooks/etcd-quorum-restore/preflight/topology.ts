@@ -1,0 +1,73 @@
+import { isSupportedSize, quorumOf } from '../../../cluster/topology.ts';
+import { platformOf } from '../../../platform/index.ts';
+import { listOf } from '../../../text.ts';
+import { type Inspection, ownDirectory, reachedIn } from '../inspection.ts';
+import { sourceText } from '../plan/text.ts';
+import type { QuorumPreflightFailure } from '../refusals.ts';
+import type { SizedSource } from '../sources.ts';
+
+/** Checks that the inventory lists every member. One that it omits is not fenced, and may be part of a second cluster. */
+
+export function checkTopology(inspection: Inspection): QuorumPreflightFailure | undefined {
+  const { length } = inspection.masters;
+  if (!isSupportedSize(length))
+    return [
+      'TopologyNotSupported',
+      `a quorum restore requires one, three or five masters, but the inventory has ${length}`,
+    ];
+  if (platformOf(inspection).hasOperators && !reachedIn(inspection).some(({ installed }) => installed))
+    return [
+      'TopologyNotSupported',
+      'these masters were not installed by an etcd operator, so the other members would not be added back',
+    ];
+  return checkUnlistedMembers(inspection);
+}
+
+export function checkUnlistedMembers(inspection: Inspection): QuorumPreflightFailure | undefined {
+  if (mayHaveExtraMember(inspection)) return undefined;
+  const masters = reachedIn(inspection);
+  const running = masters.flatMap(({ otherPeers = [] }) => otherPeers).filter(({ port }) => port === 'open');
+  if (running.length > 0)
+    return [
+      'MembersNotInInventory',
+      `etcd is running at ${listOf([...new Set(running.map(({ host }) => host))])}, where it cannot be fenced`,
+    ];
+  return masters
+    .map((master) =>
+      checkMemberCount(inspection, `the data on ${master.name}`, ownDirectory(master)?.database?.members),
+    )
+    .find(Boolean);
+}
+
+/** If no master can read its own data, only the source shows how large the cluster is. */
+export function checkSourceMembers(
+  inspection: Inspection,
+  source: SizedSource,
+): QuorumPreflightFailure | undefined {
+  const masters = reachedIn(inspection);
+  if (mayHaveExtraMember(inspection) || masters.some((master) => ownDirectory(master)?.database))
+    return undefined;
+  const { snapshots = [], directories = [] } = masters.find(({ name }) => name === source.node) ?? {};
+  const members =
+    snapshots.find(({ path }) => path === source.path)?.hosts ??
+    directories.find(({ path }) => path === source.path)?.database?.members;
+  return checkMemberCount(inspection, sourceText(source), members);
+}
+
+/** An operator adds the member of a fourth master before it removes the one being replaced. */
+function mayHaveExtraMember(inspection: Inspection): boolean {
+  return platformOf(inspection).hasOperators && inspection.masters.length === 3;
+}
+
+function checkMemberCount(
+  { masters }: Inspection,
+  what: string,
+  members: unknown[] = [],
+): QuorumPreflightFailure | undefined {
+  // Members of masters that are long gone are harmless if they cannot form a quorum.
+  if (members.length - masters.length < quorumOf(members.length)) return undefined;
+  return [
+    'MembersNotInInventory',
+    `${what} lists ${members.length} members, but the inventory has only ${listOf(masters.map(({ name }) => name))}`,
+  ];
+}
