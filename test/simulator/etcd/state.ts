@@ -32,6 +32,9 @@ interface TestEtcdOptions extends EtcdModelOptions {
 export function healthyEtcd(name: string, options: TestEtcdOptions = {}): TestEtcd {
   const { policy, etcd, ...model } = options;
   const cluster = healthyCluster(name, { reobserveEveryMs: 200, ...policy });
+  const [node] = Object.values(cluster.nodes);
+  if (model.masters)
+    cluster.nodes = Object.fromEntries(model.masters.map((master) => [master, structuredClone(node!)]));
   const scripts = { ...cluster.scripts, ...spaceScriptHashes, ...etcdScripts };
   return withEtcd({ ...cluster, scripts, etcd: { ...quickEtcdPolicy, ...etcd } }, model);
 }

@@ -24,9 +24,9 @@ export const masterStates = {
 
 export type MasterState = keyof typeof masterStates;
 
-/** A cluster without an API, with the given states of master-0, master-1 and master-2. */
+/** A cluster without an API, with one master for each state: master-0, master-1, and so on. */
 export function afterOutage(name: string, ...each: MasterState[]) {
-  const cluster = healthyEtcd(name);
+  const cluster = healthyEtcd(name, { masters: each.map((_, at) => `master-${at}`) });
   for (const [at, state] of each.entries()) {
     Object.assign(etcdMasterIn(cluster, `master-${at}`), masterStates[state]);
   }
@@ -38,6 +38,14 @@ export const now = '2026-11-22T09:00:00.000Z';
 
 export function inspected(...each: MasterState[]): Inspection {
   return inspectionOf(afterOutage('prod', ...each), new Date(now));
+}
+
+/** The same on kubeadm, where each master states its own peer URL. */
+export function inspectedOnKubeadm(...each: MasterState[]): Inspection {
+  const inspection = inspected(...each);
+  for (const [at, { seen }] of inspection.masters.entries())
+    if (seen.known) seen.value.peerUrl = `https://${seen.value.peers[at]!.host}:2380`;
+  return { ...inspection, platformName: 'kubeadm' };
 }
 
 export function on(inspection: Inspection, master: number) {

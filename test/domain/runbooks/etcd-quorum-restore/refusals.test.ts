@@ -63,6 +63,14 @@ const cases: Record<string, Record<string, Case>> = {
   },
   MastersSilent: {
     'all masters are rebooting': { fates: 'off off off' },
+    'three of five masters are unreachable': { fates: 'runs runs off off off' },
+    'two of five masters are unreachable, and etcd has only three members': {
+      fates: 'runs lost lost off off',
+      change: (seen) => on(seen, 0).directories[0]!.database!.members.splice(1, 2),
+    },
+    'two of five masters are unreachable, and no data shows how many members there are': {
+      fates: 'lost lost lost off off',
+    },
     'two masters are unreachable': { fates: 'runs off off' },
     'only one of two is declared off': { fates: 'runs off off', choices: { off: ['master-1'] } },
     'a master that is declared off refuses connections': {
@@ -97,7 +105,21 @@ const cases: Record<string, Record<string, Case>> = {
   UnknownNode: { 'a name is misspelled': { choices: { setBack: ['master1'] } } },
   TopologyNotSupported: {
     'the inventory has two masters': { change: (seen) => seen.masters.pop() },
+    'the inventory has four masters': { fates: 'runs lost lost lost' },
     'there is no operator': { change: (seen) => [0, 1, 2].map((at) => (on(seen, at).installed = false)) },
+  },
+  MembersNotInInventory: {
+    'the inventory has one master, but its data lists three members': {
+      change: (seen) => seen.masters.splice(1),
+    },
+    'the inventory has one master with unreadable data, and the snapshot lists three members': {
+      fates: 'corrupt',
+      change: (seen) => (on(seen, 0).snapshots = [snapshotFile({ hosts: ['a', 'b', 'c'] })]),
+    },
+    'etcd is running at an address that is not one of the five masters': {
+      fates: 'runs lost lost lost lost',
+      change: (seen) => (on(seen, 3).otherPeers = [{ host: '10.78.0.99', port: 'open' }]),
+    },
   },
   MasterUnfit: {
     'a joining master has no disk space for the database': {
@@ -111,6 +133,10 @@ const cases: Record<string, Record<string, Case>> = {
     'there is no disk space for the restore': { change: (seen) => (on(seen, 0).host!.data.freeBytes = 2e8) },
   },
   NothingNeedsLosing: {
+    'the only member is failing to start with readable data': {
+      fates: 'stopped',
+      change: (seen) => (on(seen, 0).manifest = 'in-place'),
+    },
     'two members just cannot reach each other': {
       fates: 'runs stopped lost',
       change: (seen) => (on(seen, 1).manifest = 'in-place'),

@@ -185,7 +185,8 @@ const refused: [
     'UnexpectedMemberCount',
     (full) => everyList(full, (members) => members.push(memberOf('ghost', 'abcdef', '10.78.0.99'))),
   ],
-  ['the cluster has one master', 'UnexpectedMemberCount', onlyOne],
+  ['the inventory lists one of three masters', 'UnexpectedMemberCount', (full) => keepMasters(full, 1, 3)],
+  ['the cluster has two masters', 'UnexpectedMemberCount', (full) => keepMasters(full, 2)],
   [
     'a disk could not be measured',
     'EvidenceIncomplete',
@@ -207,11 +208,28 @@ const refused: [
   ['the worker reports no script hashes', 'EvidenceIncomplete', () => {}, { scripts: {} }],
 ];
 
-function onlyOne({ observation, closer }: FullCluster): void {
-  observation.masters.length = 1;
-  closer.members.length = 1;
-  knownValue(observation.masters[0]!.member!.members).length = 1;
+function keepMasters({ observation, closer }: FullCluster, masters: number, members = masters): void {
+  observation.masters.length = closer.members.length = masters;
+  for (const { member } of observation.masters) knownValue(member!.members).length = members;
 }
+
+test('on a single node, the plan states the downtime', () => {
+  const full = fullCluster();
+  assert.doesNotMatch(planOf(full).plan.residualRisk.join(), /Downtime/);
+  keepMasters(full, 1);
+  const { plan } = planOf(full);
+  assert.match(plan.residualRisk.join(), /Downtime: this is the only etcd member/);
+  assert.doesNotMatch(JSON.stringify(plan), /other members|leader/);
+});
+
+test('on kubeadm, the plan names the configured data directory and nothing of OpenShift', () => {
+  const full = fullCluster();
+  full.observation.platformName = 'kubeadm';
+  spaceOf(full, 'master-1').directory = '/data/etcd';
+  const shown = JSON.stringify(planOf(full).plan);
+  assert.match(shown, /"\/data\/etcd\/member\/snap\/db on master-1/);
+  assert.doesNotMatch(shown, /OpenShift/);
+});
 
 for (const [name, reason, change, decision] of refused) {
   test(`the run is refused as ${reason} when ${name}`, () => {

@@ -26,6 +26,8 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     'manifest',
     'stuck',
     'unproved',
+    'five',
+    'alone',
   ]);
   const guardOf = (plan?: Plan) =>
     recoveries.temporal.client.workflow.getHandle(guardWorkflowId(plan!.cluster, plan!.pins.runId));
@@ -56,6 +58,37 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     const { outcome, report } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['healed', restored]);
     assert.match(report, /## Data loss\s+- Kept: everything up to revision 80044/);
+  });
+
+  it('restores five members, which join one at a time', async () => {
+    const cluster = afterOutage('five', 'lost', 'runs', 'lost', 'corrupt', 'runs');
+    const { outcome } = await untilFinished(await approvedRun(cluster));
+    assert.deepEqual(
+      [outcome.status, ours(cluster).slice(6)],
+      [
+        'healed',
+        ['start master-1', 'release master-0', 'release master-2', 'release master-3', 'release master-4'],
+      ],
+    );
+    assert.equal(cluster.model.members.filter(({ learner }) => !learner).length, 5);
+  });
+
+  it('needs one approval on a single node whose inventory says so', async () => {
+    const cluster = afterOutage('alone', 'corrupt');
+    etcdMasterIn(cluster, 'master-0').quarantine['earlier'] = 'sound';
+    cluster.policy.votes = { ...cluster.policy.votes, quorumRestore: 1 };
+    recoveries.host(cluster);
+    const recovery = await recoveries.start(
+      cluster,
+      { restore: { setBack: ['master-0'] } },
+      'EtcdQuorumRestore',
+    );
+    await approve(recovery, 'plan-1', 'ada');
+    const { outcome } = await untilFinished(recovery);
+    assert.deepEqual(
+      [outcome.status, ours(cluster)],
+      ['healed', ['prepare master-0', 'fence master-0', 'start master-0']],
+    );
   });
 
   it('starts stopped members only once a person has declared them intact, and requires follow-up for the third', async () => {

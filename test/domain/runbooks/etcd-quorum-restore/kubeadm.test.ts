@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { EtcdNodeState } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { joining } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { summaryOfQuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/summary.ts';
+import { checkBeforeFence } from '../../../../domain/runbooks/etcd-quorum-restore/preflight/before-change.ts';
+import { quorumSteps } from '../../../../domain/runbooks/etcd-quorum-restore/steps/index.ts';
+import {
+  decideQuorum,
+  inspected,
+  inspectedOnKubeadm,
+  on,
+  quorumPlan,
+  snapshotFile,
+} from '../../../support/etcd/quorum.ts';
+
+const outage = () => inspectedOnKubeadm('lost', 'runs', 'corrupt');
+
+test('the run adds the members itself, and no text mentions what only OpenShift has', () => {
+  const plan = quorumPlan(outage());
+  assert.deepEqual(
+    plan.steps.map(({ id }) => id),
+    [
+      'prepare',
+      'note-loss',
+      'fence',
+      'restore',
+      'api',
+      'add-members',
+      'verify-serving',
+      'verify',
+      'verify-platform',
+    ],
+  );
+  const advice = quorumSteps.filter(({ id }) => id !== 'join').map((step) => step.advice?.(plan, ''));
+  assert.doesNotMatch(
+    JSON.stringify([plan, summaryOfQuorumPlan(plan), advice]),
+    /operator|openshift|MachineHealth|etcd-pod|OVN/i,
+  );
+});
+
+test('an approval covers the scripts that add members on its own platform only, even if only the guard adds them', () => {
+  const adding = ({ pins }: ReturnType<typeof quorumPlan>) =>
+    ['join-etcd.sh', 'add-learner.sh', 'release-etcd.sh'].filter((name) => name in pins.scripts);
+  const off = { off: ['master-1', 'master-2'] };
+  assert.deepEqual(adding(quorumPlan(inspectedOnKubeadm('runs', 'off', 'off'), off)), [
+    'join-etcd.sh',
+    'add-learner.sh',
+  ]);
+  assert.deepEqual(adding(quorumPlan(inspected('runs', 'off', 'off'), off)), ['release-etcd.sh']);
+});
+
+test('a custom data directory and peer port are used and shown', () => {
+  const inspection = outage();
+  const survivor = on(inspection, 1);
+  survivor.directories[0]!.path = survivor.memberDirectory = '/data/etcd/member';
+  survivor.host!.data.path = '/data/etcd';
+  on(inspection, 2).peerUrl = 'https://10.78.0.13:12380';
+  const { pins, steps } = quorumPlan(inspection);
+  assert.deepEqual([pins.restore?.source.way, pins.restore?.source.path], ['survivor', '/data/etcd/member']);
+  const shown = JSON.stringify(steps);
+  assert.match(
+    shown,
+    /\/data\/etcd\/member and the etcd manifest on master-1[^}]*in \/data\/etcd.quarantine-/,
+  );
+  assert.match(shown, /a voter at https:\/\/10.78.0.13:12380/);
+});
+
+test('a member that leads an empty cluster is fenced, and its writes are declared lost', () => {
+  const inspection = outage();
+  Object.assign(on(inspection, 0), { leadsEmptyCluster: true, listening: true });
+  const { pins, residualRisk } = quorumPlan(inspection);
+  assert.deepEqual([pins.first, pins.fenced], ['master-1', ['master-0', 'master-2', 'master-1']]);
+  assert.match(residualRisk.join(), /etcd on master-0 has started an empty cluster/);
+});
+
+test('a snapshot of an empty cluster is never a source', () => {
+  const inspection = inspectedOnKubeadm('corrupt');
+  on(inspection, 0).snapshots = [
+    snapshotFile({ path: '/new.db', revision: 90_000, empty: true }),
+    snapshotFile({ path: '/old.db' }),
+  ];
+  assert.equal(quorumPlan(inspection).pins.restore?.source.path, '/old.db');
+});
+
+test('when old members are started, a master without data is fenced too, because it would start by itself', () => {
+  const { pins } = quorumPlan(inspectedOnKubeadm('lost', 'runs', 'stopped'), { intact: ['master-2'] });
+  assert.deepEqual([pins.restore, pins.fenced], [undefined, ['master-0']]);
+});
+
+test('a master whose kubelet has no certificate joins during the run, because no operator waits for its pod', () => {
+  const inspection = outage();
+  on(inspection, 2).unauthenticated = true;
+  assert.deepEqual(joining(quorumPlan(inspection).pins), ['master-0', 'master-2']);
+});
+
+test('the plan warns of an unfinished upgrade', () => {
+  const inspection = outage();
+  assert.doesNotMatch(quorumPlan(inspection).residualRisk.join(), /upgrade/);
+  on(inspection, 2).images = 'older';
+  assert.match(quorumPlan(inspection).residualRisk.join(), /as during an upgrade/);
+});
+
+test('a member outside the inventory stops the run only while it is running', () => {
+  const inspection = outage();
+  const peer = { host: '10.78.0.99', port: 'refused' as const };
+  on(inspection, 2).otherPeers = [peer];
+  const { pins } = quorumPlan(inspection);
+  Object.assign(peer, { port: 'open' });
+  assert.match(checkBeforeFence(inspection, pins) ?? '', /etcd is running at 10.78.0.99/);
+});
+
+const edits: [because: RegExp, edit: (master: EtcdNodeState) => unknown][] = [
+  [/--force-new-cluster/, (master) => (master.forcesNewCluster = true)],
+  [/there is no etcd manifest/, (master) => (master.installed = false)],
+  [/is not a valid pod/, (master) => (master.host!.manifest.state = 'unparsable')],
+  [/--initial-advertise-peer-urls/, (master) => delete master.peerUrl],
+  [/an address that the machine does not have/, (master) => (master.host!.missingAddress = '10.78.0.99')],
+  [/kube-apiserver.yaml is not in/, (master) => (master.hasApiServer = false)],
+];
+
+for (const [because, edit] of edits)
+  test(`an edited manifest is refused as MasterUnfit: ${because.source}`, () => {
+    const inspection = outage();
+    edit(on(inspection, 2));
+    const verdict = decideQuorum(inspection);
+    assert.equal(verdict.kind === 'refuse' && verdict.reason, 'MasterUnfit');
+    assert.match(verdict.because, because);
+  });
