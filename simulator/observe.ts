@@ -28,7 +28,10 @@ import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
-  const healthy = shifted(healthyObservation(), now.getTime() - Date.parse(observedAt));
+  const healthy = shifted(
+    healthyObservation(Object.keys(cluster.nodes)),
+    now.getTime() - Date.parse(observedAt),
+  );
   const observation: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
   for (const name of Object.keys(cluster.nodes)) describeNode(observation, nodeIn(cluster, name), name, now);
   knownValue(observation.csrs).push(...structuredClone(cluster.csrs));

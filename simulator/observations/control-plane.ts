@@ -20,12 +20,12 @@ export { bootstrapper, clientFile, observedAt, secondsAfter, server } from './ku
 export const masters = ['master-0', 'master-1', 'master-2'];
 const cprUsername = 'system:serviceaccount:control-plane-recovery:cpr';
 
-export function healthyObservation(): Observation {
+export function healthyObservation(names: readonly string[] = masters): Observation {
   return {
     cluster: 'lab',
     at: observedAt,
     api: known({ server: 'https://10.78.0.14:6443', version: 'v1.34.4' }, 'GET /version'),
-    masters: masters.map((name, index) => healthyMaster(name, index)),
+    masters: names.map((name, index) => healthyMaster(name, index)),
     signer: known(
       {
         leaseHolder: 'master-0_5c0b',

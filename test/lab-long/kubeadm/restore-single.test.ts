@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
+import { startWriter } from '../../lab/support/writer.ts';
+import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
+import { openEtcdLab } from './support/etcd-fixture.ts';
+
+const etcd = await openEtcdLab(1, { quorumRestore: 1 });
+const { lab } = etcd;
+const bash = (script: string) => on(lab, 'master-0', 'bash', '-ec', script);
+
+test('the database is corrupt, and the worker is killed twice: one person restores the snapshot on the node', async (t) => {
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await sleep(2000);
+  await bash('mkdir -p /var/backups/etcd');
+  await lab.etcdctl('master-0', ['snapshot', 'save', '/var/backups/etcd/monday.db']);
+  await lab.kubectl(['create', 'configmap', 'after-the-backup']);
+  await etcd.break('etcd-all-corrupt');
+  const { pins, residualRisk } = (await etcd.propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
+  assert.equal(pins.restore?.source.path, '/var/backups/etcd/monday.db');
+  assert.match(residualRisk.join(), /Downtime/);
+  const { report } = await etcd.complete(
+    t,
+    ['ada'],
+    { script: 'prepare-restore', when: 'begun' },
+    { script: 'start-etcd', when: 'ended' },
+  );
+  assert.match(report, /## Data loss[^#]*configmaps\/default\/after-the-backup: create/);
+  assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
+  await assertDataLossMatchesPlan(t, writer, pins);
+  assert.doesNotMatch(await bash('ls -a /etc/kubernetes/manifests /var/lib/etcd-recovery/*/'), /cpr|tools/);
+});
+
+test('etcd is full: the plan states the downtime, and no write is lost', async (t) => {
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await etcd.break('etcd-full');
+  const { plan } = await etcd.propose(t, 'EtcdSpace');
+  assert.match(plan?.residualRisk.join() ?? '', /Downtime/);
+  await etcd.complete(t, ['grace']);
+  const { acknowledged, lost } = await writer.finish();
+  assert.deepEqual([acknowledged > 0, lost], [true, []]);
+});
+
+test('etcd starts empty in a custom directory with a custom peer port: a named snapshot is restored there', async (t) => {
+  await lab.kubectl(['create', 'configmap', 'in-the-backup']);
+  await lab.etcdctl('master-0', ['snapshot', 'save', '/srv/named.snapshot']);
+  await bash(`sed 's,path: /var/lib/etcd$,path: /srv/etcd,; s,:2380,:12380,' /etc/kubernetes/manifests/etcd.yaml >/srv/etcd.yaml
+    mv /srv/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
+    crictl stop -t 1 $(crictl ps -q --name '^(etcd|kube-apiserver)$')`);
+  const isEmpty = async () =>
+    (await lab.etcdctl('master-0', ['member', 'list'])).includes(':12380') || 'the old member is running';
+  await waitUntil('an empty cluster', isEmpty, { withinMs: 180_000 });
+  const { pins } = (await etcd.propose(t, 'EtcdQuorumRestore', '--snapshot=/srv/named.snapshot'))
+    .plan as QuorumPlan;
+  await etcd.complete(t, ['ada']);
+  await lab.kubectl(['get', 'configmap', 'in-the-backup']);
+  await bash(`test -d /srv/etcd-quarantine-${pins.runId}/member`);
+  assert.match(await lab.etcdctl('master-0', ['member', 'list']), /master-0, https:\/\/[\d.]+:12380,/);
+});

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
+import { etcdManifest, whileStopped } from '../../../lab/faults/shared/manifest.ts';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
+import { startWriter } from '../../lab/support/writer.ts';
+import { watchClusters } from '../etcd-quorum/support/clusters.ts';
+import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
+import { openEtcdLab } from './support/etcd-fixture.ts';
+
+const etcd = await openEtcdLab(3);
+const { lab } = etcd;
+
+test('quorum is lost, and the worker is killed three times: one cluster accepts writes, and the init node joins it', async (t) => {
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await etcd.break('etcd-quorum-lost', 'master-1');
+  using clusters = watchClusters(lab);
+  const { plan, gate } = await etcd.propose(t, 'EtcdQuorumRestore');
+  const { pins } = plan as QuorumPlan;
+  assert.deepEqual([pins.first, gate?.votesNeeded], ['master-1', 2]);
+  await etcd.complete(
+    t,
+    ['ada', 'grace'],
+    { script: 'fence-etcd', when: 'ended' },
+    { script: 'start-etcd', when: 'begun' },
+    { script: 'join-etcd', when: 'ended', address: lab.address('master-0') },
+  );
+  assert.equal((await clusters.finish()).length, 1);
+  await assertDataLossMatchesPlan(t, writer, pins);
+  assert.match(
+    await on(lab, 'master-0', 'cat', '/etc/kubernetes/manifests/etcd.yaml'),
+    /--initial-cluster-state=existing/,
+  );
+});
+
+test('a member lost its data and leads an empty cluster, and another is corrupt: the third is restored', async (t) => {
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await lab.kubectl(['create', 'configmap', 'before-the-outage']);
+  writer.stop();
+  // Back to the manifest that `kubeadm init` wrote.
+  const asInitNode = `sed -i '/--initial-cluster-state/d; s,--initial-cluster=.*,--initial-cluster=master-0=https://${lab.address('master-0')}:2380,' /etc/kubernetes/manifests/etcd.yaml`;
+  await whileStopped(lab, ['master-0', 'master-1'], etcdManifest(lab, 'test'), async (master) => {
+    await on(
+      lab,
+      master,
+      'sh',
+      '-c',
+      master === 'master-0' ? 'rm -rf /var/lib/etcd/member' : OVERWRITE_DATABASE,
+    );
+  });
+  await on(lab, 'master-0', 'sh', '-c', `${asInitNode}; systemctl restart kubelet`);
+  await waitUntil(
+    'an empty cluster',
+    () => lab.etcdctl('master-0', ['put', 'split', 'yes']).then(() => true),
+    { withinMs: 180_000 },
+  );
+  const { pins } = (await etcd.propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
+  assert.deepEqual([pins.first, pins.empty], ['master-2', ['master-0']]);
+  await etcd.complete(t, ['ada', 'grace']);
+  await lab.kubectl(['get', 'configmap', 'before-the-outage']);
+  await assertDataLossMatchesPlan(t, writer, pins);
+});
+
+test('etcd is full, and the worker is killed during defragmentation: no write is lost', async (t) => {
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await etcd.break('etcd-full');
+  await etcd.propose(t, 'EtcdSpace');
+  await etcd.complete(t, ['grace'], { script: 'defragment-etcd', when: 'begun' });
+  const { acknowledged, lost } = await writer.finish();
+  assert.deepEqual([acknowledged > 0, lost], [true, []]);
+});
