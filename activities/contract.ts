@@ -13,6 +13,8 @@ import type { EtcdPolicy } from '../domain/run/etcd-policy.ts';
 import type { Policy } from '../domain/run/policy.ts';
 import type { PriorFaults } from '../domain/run/postconditions/kubelet.ts';
 import type { Verdict } from '../domain/run/verdict.ts';
+import type { RenewalActivities } from '../domain/runbooks/control-plane-certificates/activities.ts';
+import type { CertificatesInspection } from '../domain/runbooks/control-plane-certificates/observation.ts';
 import type { QuorumActivities } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
 import type { Inspection } from '../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
@@ -81,6 +83,7 @@ export interface ObserveActivities {
 export interface DetailedObservations {
   examineKubelets(input: DetailedObservationInput): Promise<KubeletsInspection>;
   readAwaitedCertificates(input: DetailedObservationInput): Promise<PendingCertificates>;
+  inspectCertificates(input: DetailedObservationInput): Promise<CertificatesInspection>;
   measureEtcdSpace(input: DetailedObservationInput): Promise<SpaceMeasured>;
   /** `snapshot`: look only for the snapshot at this path. */
   surveyEtcd(input: DetailedObservationInput & { snapshot?: string }): Promise<Inspection>;
@@ -221,4 +224,5 @@ export type Activities = ObserveActivities &
   NodeCertificateActivities &
   EtcdSpaceActivities &
   QuorumActivities &
+  RenewalActivities &
   RunHistoryActivities;

@@ -6,6 +6,7 @@ import { findAddressesInCluster } from './connections/node/find-addresses.ts';
 import { createSshTransport } from './connections/node/ssh-transport.ts';
 import type { NodeTransport } from './connections/node/transport.ts';
 import { createPodTransport } from './connections/pod/pod-transport.ts';
+import { createRenewalActivities } from './control-plane-certificates/activities.ts';
 import { createQuorumActivities } from './etcd-quorum/activities.ts';
 import { createEtcdSpaceActivities } from './etcd-space/activities.ts';
 import { createEtcdActivities } from './etcd/activities.ts';
@@ -39,5 +40,6 @@ export function createClusterActivities(
     ...createNodeCertificateActivities(registry),
     ...createEtcdSpaceActivities(registry),
     ...createQuorumActivities(registry),
+    ...createRenewalActivities(registry),
   };
 }

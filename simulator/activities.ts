@@ -8,6 +8,7 @@ import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
 import { failure } from '../activities/failure.ts';
 import type { OverrideActivities } from '../activities/overrides/contract.ts';
 import { verifyPlatformOperators } from '../domain/run/postconditions/platform.ts';
+import type { RenewalActivities } from '../domain/runbooks/control-plane-certificates/activities.ts';
 import type { QuorumActivities } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
 import type { EtcdRecoveryActivities } from '../domain/runbooks/etcd-recovery/activities.ts';
 import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
@@ -20,6 +21,7 @@ import {
 import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
 import type { NodeCertificateActivities } from '../domain/runbooks/node-certificates/activities.ts';
 import { simulatedKubeletActions } from './actions.ts';
+import { simulatedRenewal, withCertificates } from './control-plane-certificates.ts';
 import { simulatedEtcdSpace } from './etcd-space.ts';
 import { simulatedEtcdActions, simulatedEtcdObserve } from './etcd/activities.ts';
 import { inspectionOf } from './etcd/inspect.ts';
@@ -44,6 +46,7 @@ export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
   KubeletRestartActivities &
   NodeCertificateActivities &
   EtcdSpaceActivities &
+  RenewalActivities &
   QuorumActivities;
 
 /** Activities for one simulated cluster, with the same contract as the real ones. */
@@ -55,7 +58,7 @@ export function activitiesOn(
   return {
     observeControlPlane: async ({ briefIfWell }) => {
       const observation = observationOf(cluster, clock());
-      return briefIfWell ? withFunctionalChecks(observation) : observation;
+      return briefIfWell ? withCertificates(withFunctionalChecks(observation), cluster) : observation;
     },
     observeKubelet: async ({ node }) => kubeletOf(observationOf(cluster, clock()), node),
     verifyKubeletRecovery: async (input) => verify(cluster, input, clock()),
@@ -72,6 +75,7 @@ export function activitiesOn(
     ...simulatedKubeletRestart(cluster, clock),
     ...simulatedNodeCertificate(cluster, clock),
     ...simulatedEtcdSpace(cluster),
+    ...simulatedRenewal(cluster, clock),
     ...simulatedQuorumActions(etcd, clock),
     surveyEtcd: async () => inspectionOf(etcd(), clock()),
   };

@@ -17,7 +17,9 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
   const activity = (name: Name) => (input: { cluster: string }) =>
     heartbeating(async (signal) => {
       await sleep(
-        /^(observe|read|record|examine|measure|survey)/.test(name) ? observationDelayMs : actionDelayMs,
+        /^(observe|read|record|examine|inspect|measure|survey)/.test(name)
+          ? observationDelayMs
+          : actionDelayMs,
         signal,
       );
       const file = { path: fileOf(input.cluster), name: input.cluster, scripts: scriptHashes() };

@@ -8,6 +8,7 @@ import type {
 } from '../domain/cluster/observation.ts';
 import { known } from '../domain/cluster/reading.ts';
 import { readOverrideIn } from '../domain/overrides/rules.ts';
+import { onPlatform } from '../domain/platform/index.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
 import { serving } from './etcd/operator.ts';
 import { type EtcdModel, hasEtcd } from './etcd/state.ts';
@@ -32,7 +33,12 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
     healthyObservation(Object.keys(cluster.nodes)),
     now.getTime() - Date.parse(observedAt),
   );
-  const observation: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
+  const observation: Observation = {
+    ...healthy,
+    ...onPlatform(cluster),
+    cluster: cluster.name,
+    at: now.toISOString(),
+  };
   for (const name of Object.keys(cluster.nodes)) describeNode(observation, nodeIn(cluster, name), name, now);
   knownValue(observation.csrs).push(...structuredClone(cluster.csrs));
   if (observation.waitingRequests?.known) observation.waitingRequests.value = pendingCsrsIn(cluster);

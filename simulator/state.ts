@@ -1,11 +1,12 @@
 import type { ClientCsr } from '../domain/cluster/observation.ts';
+import type { OnPlatform } from '../domain/platform/platform.ts';
 import { masters } from './observations/control-plane.ts';
 
 /**
  * One control plane as plain data: the state of its nodes and API, and the effect of every action. Tests can modify it
  * at any time, and it can be saved to a file for the next worker.
  */
-export interface SimulatedCluster {
+export interface SimulatedCluster extends OnPlatform {
   name: string;
   /** The worker's SHA-256 of each node script. An action approved with scripts that the worker lacks does nothing. */
   scripts: Record<string, string>;
@@ -59,6 +60,19 @@ export interface SimulatedNode {
   lockHeld: boolean;
   /** The node's serving CSRs, oldest first. Absent if it already has a serving certificate. */
   servingRequests?: ClientCsr[];
+  /** Only on a kubeadm master. */
+  pki?: SimulatedPki;
+}
+
+/** When the certificates expire, in milliseconds since the epoch. */
+export interface SimulatedPki {
+  endsMs: number;
+  kubeletEndsMs: number;
+  caEndsMs: number;
+  /** The components have started since the last renewal. */
+  isLoaded: boolean;
+  /** What runs have done, as `<run>/<action>`. */
+  done: string[];
 }
 
 export interface BootstrapOnNode {

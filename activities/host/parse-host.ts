@@ -1,13 +1,8 @@
-import { X509Certificate } from 'node:crypto';
-import {
-  type ControlPlaneCertificate,
-  controlPlanePorts,
-  type FileSystem,
-  type HostState,
-} from '../../domain/cluster/host.ts';
+import { controlPlanePorts, type FileSystem, type HostState } from '../../domain/cluster/host.ts';
 import { sizeOf } from '../../domain/text.ts';
 import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import { redact } from '../redact.ts';
+import { parseCertificateFiles } from './parse-certificate-files.ts';
 import { parseProbes } from './parse-probes.ts';
 import { parseHostUnit } from './parse-units.ts';
 
@@ -28,7 +23,7 @@ export function parseHost(values: Values, call: { sentMs: number; receivedMs: nu
       .map(Number)
       .filter((port) => values['listening']?.includes(`:${port} `)),
     ...parseProbes(values),
-    certificates: parseCertificates(values['certificates'] ?? ''),
+    certificates: parseCertificateFiles(values['certificates'] ?? ''),
   };
 }
 
@@ -64,20 +59,4 @@ function parseMemory(meminfo: string): Pick<HostState, 'memory'> {
   const bytesOf = (name: string) => 1024 * Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(meminfo)?.[1]);
   const [totalBytes, availableBytes] = [bytesOf('MemTotal'), bytesOf('MemAvailable')];
   return Number.isNaN(totalBytes + availableBytes) ? {} : { memory: { totalBytes, availableBytes } };
-}
-
-function parseCertificates(text: string): ControlPlaneCertificate[] {
-  const files = text.split(/^file /m).slice(1);
-  return files.map((file) => {
-    const name = redact(file.slice(0, file.indexOf('\n')), 300);
-    try {
-      const { validFromDate, validToDate } = new X509Certificate(file.slice(file.indexOf('\n') + 1));
-      return {
-        name,
-        validity: { notBefore: validFromDate.toISOString(), notAfter: validToDate.toISOString() },
-      };
-    } catch {
-      return { name };
-    }
-  });
 }

@@ -1,6 +1,6 @@
 # observe-host.sh NODE: reports this master's resources, units, static pod containers and recent errors, and probes its
 # connections. Read-only, takes no lock. Returns certificates and log lines, which the worker redacts, but never a key.
-# uses: container etcd-gateway credentials ask-api ask-together host-probes host-logs
+# uses: container etcd-gateway credentials ask-api ask-together host-probes host-logs kubeadm-pki
 node=$1
 now() { say "$1" "${EPOCHREALTIME:-$(date +%s.%6N)}"; }
 now startedAt
@@ -71,7 +71,7 @@ certificates() {
         }
     }' "${present[@]}"
 }
-say_output certificates certificates
+if [ "$platform" = kubeadm ]; then say_output certificates print_certificates; else say_output certificates certificates; fi
 
 wait "$probing" || fail 'could not probe the control plane'
 cat "$work/probes/values" >>"$work/values"

@@ -50,6 +50,13 @@ export const nodeScripts = [
   'promote-learner.sh',
   'compare-api.sh',
   'probe-controller.sh',
+  'inspect-certificates.sh',
+  'back-up-certificates.sh',
+  'renew-certificates.sh',
+  'renew-kubelet.sh',
+  'restart-control-plane.sh',
+  'check-renewal.sh',
+  'read-leases.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];

@@ -77,4 +77,10 @@ export interface ControlPlaneCertificate {
   name: string;
   /** Absent if the file contains no certificate. */
   validity?: { notBefore: string; notAfter: string };
+  /** Its name in `kubeadm certs renew`, a CA's name, or `kubelet`. This and the next two are set only on kubeadm. */
+  role?: string;
+  /** ISO 8601, by the node's clock. */
+  modifiedAt?: string;
+  /** `local CA`: the CA for its role, whose key is on the node. */
+  signedBy?: 'local CA' | 'CA without key' | 'another CA';
 }

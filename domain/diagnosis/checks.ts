@@ -96,7 +96,14 @@ const definitions = {
       ])(observation),
   },
   certificates: {
-    failsWith: ['ControlPlaneCertificateInvalid', 'KubeletCertificateEnding', 'ClusterWasOff'],
+    failsWith: [
+      'ControlPlaneCertificateInvalid',
+      'ControlPlaneCertificatesExpired',
+      'ControlPlaneCertificatesExpiring',
+      'RenewedCertificatesNotLoaded',
+      'KubeletCertificateEnding',
+      'ClusterWasOff',
+    ],
     needs: (observation) =>
       observation.origin
         ? [observation.functions?.certificates]

@@ -3,6 +3,7 @@ import { admissionFindings } from './findings/admission.ts';
 import { apiFindings } from './findings/api.ts';
 import { archiveFindings } from './findings/archive.ts';
 import { authenticationFindings } from './findings/authentication.ts';
+import { certificateRenewalFindings } from './findings/certificate-renewal.ts';
 import { certificateFindings } from './findings/certificates.ts';
 import { changeFindings } from './findings/changes.ts';
 import { clockFindings } from './findings/clocks.ts';
@@ -31,6 +32,7 @@ const entries = {
   ...changeFindings,
   ...hostFindings,
   ...clockFindings,
+  ...certificateRenewalFindings,
   ...unitFindings,
   ...etcdSpaceFindings,
   ...etcdClusterFindings,

@@ -1,7 +1,13 @@
 /** Lists of finding names that several findings share as possible causes. */
 
-/** An etcd outage also takes down the API. */
-export const etcdOutages = ['MastersMoved', 'EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdNoLeader'];
+/** An etcd outage also takes down the API. Expired certificates take down both. */
+export const etcdOutages = [
+  'ControlPlaneCertificatesExpired',
+  'MastersMoved',
+  'EtcdDataUnreadable',
+  'EtcdQuorumLost',
+  'EtcdNoLeader',
+];
 
 /** Faults that prevent all kubelets from reporting node status to the API. */
 export const apiOutages = [

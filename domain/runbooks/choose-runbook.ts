@@ -25,7 +25,9 @@ export function chooseRunbook(findings: Finding[], named?: string): Choice | und
     const node = nodes.length === 1 || runbook.oneAfterAnother ? nodes[0] : undefined;
     return [{ runbook, finding, ...(node === undefined ? {} : { node }) }];
   });
-  return choices.find(({ finding }) => finding.repairFirst) ?? choices[0];
+  // Findings are in dependency order, so a restore does not precede the renewal that it needs.
+  const first = relevant.find((one) => one.repairFirst && choices.some(({ finding }) => finding === one));
+  return choices.find(({ finding }) => finding === first) ?? choices[0];
 }
 
 /** The findings for one node, plus the cluster-wide findings. */

@@ -1,5 +1,6 @@
 import type { Runbook } from '../run/runbook.ts';
 import { cleanup } from './cleanup/runbook.ts';
+import { controlPlaneCertificates } from './control-plane-certificates/runbook.ts';
 import { etcdQuorumRestore } from './etcd-quorum-restore/runbook.ts';
 import { etcdRecovery } from './etcd-recovery/runbook.ts';
 import { etcdSpace } from './etcd-space/runbook.ts';
@@ -10,6 +11,7 @@ import { nodeCertificates } from './node-certificates/runbook.ts';
 /**
  * All runbooks, in the order they are proposed. Kubelets come before etcd, because a kubelet that cannot authenticate
  * cannot stop or replace pods. Recoveries come before cleanup, because they need or replace an earlier run's leftovers.
+ * A renewal before expiry needs healthy masters, so it is the last recovery; after expiry, its finding is `repairFirst`.
  */
 export const runbooks: readonly Runbook[] = [
   kubeletAuthRecovery,
@@ -18,6 +20,7 @@ export const runbooks: readonly Runbook[] = [
   etcdSpace,
   etcdRecovery,
   etcdQuorumRestore,
+  controlPlaneCertificates,
   cleanup,
 ];
 

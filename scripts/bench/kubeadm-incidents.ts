@@ -42,7 +42,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     isRecovered: (lab) => isMasterHealthy(lab, NODE),
   },
   'kubeadm-certificates': {
-    runbook: 'ControlPlaneCertificates' as Incident['runbook'],
+    runbook: 'ControlPlaneCertificates',
     fault: 'certificates-expiring',
     node: NODE,
     bare: (lab) => ({

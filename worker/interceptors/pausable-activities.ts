@@ -13,6 +13,7 @@ const allowedWhilePaused: readonly (keyof Activities)[] = [
   'readAwaitedCertificates',
   'measureEtcdSpace',
   'surveyEtcd',
+  'inspectCertificates',
   'readEtcdGate',
   'readLease',
   'recordCsrs',

@@ -15,7 +15,7 @@ import { impactSummary } from '../impact.ts';
 export const authenticationFindings = {
   KubeletClientCredentialLost: {
     headline: "NODE's kubelet cannot authenticate",
-    causedBy: ['ClusterWasOff'],
+    causedBy: ['ControlPlaneCertificatesExpired', 'ClusterWasOff'],
     find: onEachMaster((observed, context) => {
       if (!isCredentialLost(observed)) return undefined;
       const found = authenticationFault(observed, context);
@@ -26,7 +26,7 @@ export const authenticationFindings = {
 
   KubeletAuthenticationFault: {
     headline: ["NODE's kubelet cannot authenticate", "NODE's kubelet may not survive its next restart"],
-    causedBy: ['ClusterWasOff'],
+    causedBy: ['ControlPlaneCertificatesExpired', 'ClusterWasOff'],
     find: onEachMaster((observed, context) => {
       const { master, kubelet } = observed;
       if (isCredentialLost(observed) || isClusterAdmin(observed)) return undefined;

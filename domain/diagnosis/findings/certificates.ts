@@ -16,6 +16,7 @@ export const certificateFindings = {
   /** A running kubelet rotates its certificate early, so several long-expired certificates imply a shutdown. */
   ClusterWasOff: {
     headline: 'certificates expired while the cluster was shut down',
+    causedBy: ['ControlPlaneCertificatesExpired'],
     find: (context) => {
       const {
         masters,
@@ -84,7 +85,12 @@ export const certificateFindings = {
 
   KubeletCertificateEnding: {
     headline: "a certificate of NODE's kubelet is not being renewed",
-    causedBy: ['ClusterWasOff', 'CertificateRequestsWaiting', 'SignerDown'],
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'ClusterWasOff',
+      'CertificateRequestsWaiting',
+      'SignerDown',
+    ],
     find: onEachMaster((observed) => {
       const kubelet = valueOf(observed.master.kubelet);
       const expiring = kubelet ? overdue(kubelet) : [];

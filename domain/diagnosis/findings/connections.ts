@@ -24,7 +24,13 @@ import { gatherErrors } from './archive.ts';
 export const connectionFindings = {
   ConnectionFailing: {
     headline: 'connections between NODE and other masters fail',
-    causedBy: ['MastersMoved', ...restarts, ...etcdMemberFaults, 'KubeletHung'],
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'MastersMoved',
+      ...restarts,
+      ...etcdMemberFaults,
+      'KubeletHung',
+    ],
     commands: ['sudo iptables -S', 'ip route'],
     find: (context) => [...betweenMasters(context), ...toApiEndpoint(context)],
   },

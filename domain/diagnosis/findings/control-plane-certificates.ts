@@ -1,4 +1,5 @@
 import type { ControlPlaneCertificate } from '../../cluster/host.ts';
+import { isCa } from '../../cluster/kubeadm-certificates.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { formatDuration } from '../../text.ts';
@@ -61,11 +62,15 @@ const DAY_MS = 86_400_000;
 
 /** OpenShift rotates a certificate at 80% of its lifetime at the latest. */
 function problemOf(
-  { validity }: ControlPlaneCertificate,
+  certificate: ControlPlaneCertificate,
   nowMs: number,
 ): { isInvalid: boolean; text: string } | undefined {
+  const { validity, role } = certificate;
+  if (role === 'kubelet') return undefined;
   if (!validity) return { isInvalid: true, text: 'cannot be parsed' };
   const [fromMs, untilMs] = [Date.parse(validity.notBefore), Date.parse(validity.notAfter)];
+  // `certificate-renewal.ts` reports the expiry of those that a runbook renews.
+  if (role !== undefined && !isCa(certificate) && fromMs - nowMs <= 5 * 60_000) return undefined;
   if (untilMs < nowMs) return { isInvalid: true, text: `expired ${describeSpan(nowMs - untilMs)} ago` };
   if (fromMs - nowMs > 5 * 60_000)
     return { isInvalid: true, text: `is not valid until ${validity.notBefore}` };

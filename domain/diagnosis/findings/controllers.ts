@@ -17,6 +17,7 @@ const leaseCauses = [
   'WritesRefused',
   'AdmissionFailing',
   'ControlPlaneCertificateInvalid',
+  'RenewedCertificatesNotLoaded',
 ];
 
 /** Findings about the controller manager and the scheduler. */

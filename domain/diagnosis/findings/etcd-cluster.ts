@@ -118,7 +118,7 @@ export const etcdClusterFindings = {
 
   EtcdQuorumLost: {
     headline: 'etcd has lost quorum',
-    causedBy: ['MastersMoved', 'EtcdDataUnreadable'],
+    causedBy: ['ControlPlaneCertificatesExpired', 'MastersMoved', 'EtcdDataUnreadable'],
     find: (context) => {
       const down = quorumLoss(context);
       if (!down) return undefined;
@@ -147,7 +147,13 @@ export const etcdClusterFindings = {
   /** Members run but cannot elect a leader, due to the network or a disk. A normal election takes about a second. */
   EtcdNoLeader: {
     headline: 'etcd has no leader',
-    causedBy: ['EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdDiskSlow', 'ConnectionFailing'],
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'EtcdDataUnreadable',
+      'EtcdQuorumLost',
+      'EtcdDiskSlow',
+      'ConnectionFailing',
+    ],
     find: ({ members, observation }) => {
       const leaderless = members.filter(lacksLeader);
       if (leaderless.length < quorumOf(members.length) || members.some(canRead)) return undefined;

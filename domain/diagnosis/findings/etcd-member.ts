@@ -24,6 +24,7 @@ export const etcdMemberFindings = {
   EtcdMemberUnhealthy: {
     headline: ['etcd on NODE is unhealthy', 'etcd on NODE could not be checked'],
     causedBy: [
+      'ControlPlaneCertificatesExpired',
       'EtcdOutOfSpace',
       'EtcdDataInconsistent',
       'EtcdNoLeader',
@@ -95,8 +96,9 @@ function repairableFault(cause: FaultKind, headline: string): FindingDefinition 
     const isRepairable = platformOf(context.observation).hasOperators || isRepairedByReplacement(cause);
     return memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined);
   };
+  const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
-  return { headline, causedBy: ['EtcdSplit'], program: 'etcd', find };
+  return { headline, causedBy: ['EtcdSplit', ...expiry], program: 'etcd', find };
 }
 
 /** Without the operator, members cannot be mapped to masters, but each master's files still show data faults. */

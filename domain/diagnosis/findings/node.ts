@@ -24,7 +24,12 @@ import { isKubeletCrashLooping } from './units.ts';
 export const nodeFindings = {
   KubeletStopped: {
     headline: "NODE's kubelet is stopped",
-    causedBy: ['MasterUpdating', 'ContainerRuntimeFailing', 'KubeletCrashLooping'],
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'MasterUpdating',
+      'ContainerRuntimeFailing',
+      'KubeletCrashLooping',
+    ],
     find: needsRestart(({ standing }) => standing === 'stopped'),
   },
 

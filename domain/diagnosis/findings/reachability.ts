@@ -52,6 +52,7 @@ export const reachabilityFindings = {
 
   ApiEndpointDown: {
     headline: 'the API endpoint is down, but the masters respond',
+    causedBy: ['ControlPlaneCertificatesExpired'],
     find: ({ observation: { api, cluster, masters } }) => {
       if (!api.known || api.value.through === undefined) return undefined;
       const { server, through } = api.value;

@@ -32,7 +32,12 @@ export const unitFindings = {
 
   KubeletCrashLooping: {
     headline: "NODE's kubelet is crash-looping",
-    causedBy: [...hostFaults, 'ContainerRuntimeFailing', 'ContainerRuntimeHung'],
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      ...hostFaults,
+      'ContainerRuntimeFailing',
+      'ContainerRuntimeHung',
+    ],
     program: 'kubelet',
     find: onEachMaster((observed, { observation }) => {
       const { master } = observed;

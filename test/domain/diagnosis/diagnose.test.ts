@@ -4,6 +4,7 @@ import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose as diagnoseWith } from '../../../domain/diagnosis/diagnose.ts';
 import { type Finding, findingCodes, headlineOf } from '../../../domain/diagnosis/finding.ts';
+import { certificateFaults } from '../../support/faults/certificates.ts';
 import { componentFaults } from '../../support/faults/components.ts';
 import { etcdFaults } from '../../support/faults/etcd.ts';
 import { hostFaults } from '../../support/faults/hosts.ts';
@@ -80,6 +81,7 @@ test('a master that is unreachable over SSH is critical once its Lease is stale,
 
 const faults = [
   ...hostFaults,
+  ...certificateFaults,
   ...componentFaults,
   ...etcdFaults,
   ...nodeFaults,

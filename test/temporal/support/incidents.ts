@@ -1,7 +1,9 @@
 import type { Client } from '@temporalio/client';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { withKubeadmPki } from '../../../simulator/control-plane-certificates.ts';
 import {
   breakMemberCertificate,
   changeMemberAddress,
@@ -36,6 +38,9 @@ const changed =
   };
 const master = (cluster: TestCluster) => nodeIn(cluster, 'master-1');
 const corruptMember = (name: string) => damageMemberData(healthyEtcd(name), 'corrupt');
+const inDays = (days: number) => Date.now() + days * 86_400_000;
+const kubeadmCluster = (name: string, days: number, kubeletDays: number) =>
+  withKubeadmPki({ ...healthyCluster(name), scripts: scriptHashes() }, inDays(days), inDays(kubeletDays));
 const lostQuorum = (name: string) => afterOutage(name, 'runs', 'lost', 'lost');
 
 /** Faults on simulated clusters, by runbook. The crash test requires that together they call every mutating activity. */
@@ -89,6 +94,15 @@ export const incidents: Record<string, Record<string, Incident>> = {
       },
     },
     rollback: { cluster: lostQuorum, abortAt: 'fenceMasters' },
+  },
+  ControlPlaneCertificates: {
+    'before expiry': { cluster: (name) => kubeadmCluster(name, 20, 200) },
+    'after a long shutdown': {
+      cluster: changed(
+        (name) => kubeadmCluster(name, -30, -30),
+        (cluster) => (cluster.apiReachable = false),
+      ),
+    },
   },
   Cleanup: {
     'temporary credential': {

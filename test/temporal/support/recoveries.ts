@@ -21,6 +21,7 @@ export type Runbook =
   | 'EtcdSpace'
   | 'EtcdRecovery'
   | 'EtcdQuorumRestore'
+  | 'ControlPlaneCertificates'
   | 'Cleanup';
 
 export function startRecovery(

@@ -20,7 +20,10 @@ import {
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
-const faults: Record<Exclude<Runbook, 'Cleanup'>, (cluster: TestEtcd) => unknown> = {
+const faults: Record<
+  Exclude<Runbook, 'Cleanup' | 'ControlPlaneCertificates'>,
+  (cluster: TestEtcd) => unknown
+> = {
   KubeletAuthRecovery: (cluster) => breakKubelet(cluster),
   NodeCertificates: expireCertificates,
   KubeletRestart: (cluster) => (nodeIn(cluster, 'master-1').hangs = 'kubelet'),

@@ -1,0 +1,54 @@
+import type { RenewalActivities } from '../../domain/runbooks/control-plane-certificates/activities.ts';
+import {
+  type MasterRenewal,
+  renewalDirectory,
+} from '../../domain/runbooks/control-plane-certificates/parameters.ts';
+import { listOf } from '../../domain/text.ts';
+import { reportWaiting } from '../heartbeat.ts';
+import { runScript, type WithAccess } from '../kubelet/run-script.ts';
+
+export type RenewalActivity<Name extends keyof RenewalActivities> = WithAccess<RenewalActivities[Name]>;
+
+const RENEWAL_MS = 200_000;
+
+export const backUpCertificates: RenewalActivity<'backUpCertificates'> = async (access, { pins }) => {
+  const { runId, masters } = pins;
+  const { changed, names } = await onEach(masters, ({ node, certificates }) =>
+    runScript(access, { node, runId }, 'back-up-certificates.sh', certificates),
+  );
+  const sentence = `the certificates on ${names} are backed up in ${renewalDirectory(runId)}/backup`;
+  return { changed, sentence };
+};
+
+export const renewWithKubeadm: RenewalActivity<'renewWithKubeadm'> = async (access, { pins }) => {
+  const { runId, masters } = pins;
+  reportWaiting(['kubeadm is generating keys and certificates']);
+  const { changed } = await onEach(masters, ({ node, certificates }) =>
+    runScript(access, { node, runId }, 'renew-certificates.sh', certificates, { timeoutMs: RENEWAL_MS }),
+  );
+  const renewed = masters.filter(({ certificates }) => certificates.length > 0).map(({ node }) => node);
+  if (renewed.length === 0) return { changed, sentence: 'only kubelet certificates need renewal' };
+  return { changed, sentence: `the certificates on ${listOf(renewed)} are renewed` };
+};
+
+export const renewKubeletCertificates: RenewalActivity<'renewKubeletCertificates'> = async (
+  access,
+  { pins: { runId, masters } },
+) => {
+  const { changed, names } = await onEach(
+    masters.filter(({ kubelet }) => kubelet),
+    ({ node }) => runScript(access, { node, runId }, 'renew-kubelet.sh'),
+  );
+  return { changed, sentence: `the kubelet on ${names} was restarted with a new certificate` };
+};
+
+/** Runs on all masters at once. A failure is thrown only after all have finished, so that no script is left running. */
+async function onEach(
+  masters: MasterRenewal[],
+  work: (master: MasterRenewal) => Promise<{ changed: boolean }>,
+) {
+  const calls = masters.map(work);
+  await Promise.allSettled(calls);
+  const results = await Promise.all(calls);
+  return { changed: results.some(({ changed }) => changed), names: listOf(masters.map(({ node }) => node)) };
+}

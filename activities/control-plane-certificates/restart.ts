@@ -1,0 +1,56 @@
+import { listOf } from '../../domain/text.ts';
+import { poll } from '../../lib/wait.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import { requireValue } from '../connections/node/script-values.ts';
+import { failure, messageOf } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
+import { runScript } from '../kubelet/run-script.ts';
+import { redact } from '../redact.ts';
+import { readFaults } from './inspect.ts';
+import type { RenewalActivity } from './renew.ts';
+
+const POLL_MS = 1000;
+const SCRIPT_MS = 100_000;
+
+export const restartControlPlane: RenewalActivity<'restartControlPlane'> = async (
+  access,
+  { pins: { runId, mode }, node, timeoutMs },
+) => {
+  const stopped: string[] = [];
+  const advance = async () => {
+    // The script decides, because only the node knows whether an earlier attempt has already stopped anything.
+    const others = mode === 'urgent' ? 'well' : await checkOtherMasters(access, node);
+    const { values } = await runScript(access, { node, runId }, 'restart-control-plane.sh', [others], {
+      timeoutMs: SCRIPT_MS,
+    });
+    stopped.push(...(requireValue(values, 'stopped').match(/[a-z-]+/g) ?? []));
+    return redact(requireValue(values, 'waiting'), 500);
+  };
+  reportWaiting([`the components on ${node} are restarting`]);
+  const waiting = await poll(advance, {
+    until: (reason) => reason === '',
+    onWait: (reason) => reportWaiting([`${node}: ${reason}`]),
+    everyMs: POLL_MS,
+    timeoutMs,
+    signal: access.signal,
+  });
+  if (waiting !== '') throw failure('NotYetHealthy', `${node}, after ${timeoutMs / 1000} s: ${waiting}`);
+  const what = stopped.length === 0 ? 'no container needed a restart' : `restarted ${listOf(stopped)}`;
+  return { changed: stopped.length > 0, sentence: `${node}: ${what}, and all components are healthy` };
+};
+
+/** Returns `well`, or why this master must keep running. */
+async function checkOtherMasters(access: ClusterAccess, node: string): Promise<string> {
+  const others = Object.keys(access.cluster.masters).filter((name) => name !== node);
+  const faults = await Promise.all(
+    others.map(async (name) => {
+      try {
+        return (await readFaults(access, name)).map((fault) => `waiting for ${name}, where ${fault}`);
+      } catch (error) {
+        access.signal.throwIfAborted();
+        return [`waiting for ${name}, which could not be checked: ${messageOf(error)}`];
+      }
+    }),
+  );
+  return faults.flat()[0] ?? 'well';
+}

@@ -1,0 +1,42 @@
+import { X509Certificate } from 'node:crypto';
+import type { ControlPlaneCertificate } from '../../domain/cluster/host.ts';
+import { signerOf } from '../../domain/cluster/kubeadm-certificates.ts';
+import { redact } from '../redact.ts';
+
+/** Each entry is a line `file PATH`, on kubeadm a line `role ROLE MODIFIED key|nokey`, and a certificate. */
+export function parseCertificateFiles(text: string): ControlPlaneCertificate[] {
+  const files = text
+    .split(/^file /m)
+    .slice(1)
+    .map((entry) => {
+      const [name = '', ...lines] = entry.split('\n');
+      const [, role, seconds, key] =
+        /^role ([a-z.-]{1,40}) (\d{1,11}) (key|nokey)$/.exec(lines[0] ?? '') ?? [];
+      return { name, role, seconds, key, parsed: parsePem(lines.join('\n')) };
+    });
+  return files.map(({ name, role, seconds, parsed }) => {
+    const certificate: ControlPlaneCertificate = { name: redact(name, 300) };
+    if (parsed) certificate.validity = validityOf(parsed);
+    if (role === undefined) return certificate;
+    const signer = files.find((one) => one.role === (signerOf[role] ?? (role === 'kubelet' ? 'ca' : role)));
+    // A CA may be an intermediate, so it counts as its own signer.
+    const isSigned = signer?.parsed && (signer.role === role || parsed?.verify(signer.parsed.publicKey));
+    const signedBy = signer?.key === 'key' ? 'local CA' : 'CA without key';
+    certificate.role = role;
+    certificate.modifiedAt = new Date(Number(seconds) * 1000).toISOString();
+    certificate.signedBy = isSigned ? signedBy : 'another CA';
+    return certificate;
+  });
+}
+
+export function parsePem(text: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function validityOf({ validFromDate, validToDate }: X509Certificate) {
+  return { notBefore: validFromDate.toISOString(), notAfter: validToDate.toISOString() };
+}

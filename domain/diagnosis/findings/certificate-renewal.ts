@@ -1,0 +1,142 @@
+import type { ControlPlaneCertificate } from '../../cluster/host.ts';
+import { endsBefore, isDue, isInUse, isKubelets, notLoaded } from '../../cluster/kubeadm-certificates.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { type Evidence, valueOf } from '../../cluster/reading.ts';
+import { listOf } from '../../text.ts';
+import type { DiagnosisContext, FindingDefinition, Occurrence } from '../definition.ts';
+import { describeSpan } from './control-plane-certificates.ts';
+import { breaksQuorum } from './members.ts';
+
+/** Certificates that no operator renews. Only those have a role. ControlPlaneCertificates repairs these findings. */
+export const certificateRenewalFindings = {
+  ControlPlaneCertificatesExpired: {
+    headline: 'the control plane certificates have expired',
+    causedBy: ['ClockSkew'],
+    find: (context) => {
+      const expired = expiredIn(context.observation);
+      if (expired.length === 0) return undefined;
+      if (isClusterWide(context, nodesOf(expired))) return outage(expired, context.observation);
+      return nodesOf(expired).map((node): Occurrence => {
+        const own = expired.filter(({ master }) => master.name === node);
+        const headline = `the control plane certificates on ${node} have expired`;
+        return Object.assign(outage(own, context.observation), { node, headline });
+      });
+    },
+  },
+
+  ControlPlaneCertificatesExpiring: {
+    headline: 'the control plane certificates expire soon',
+    find: ({ observation }) => {
+      // The renewal of expired certificates comes first.
+      if (expiredIn(observation).length > 0) return undefined;
+      const nowMs = Date.parse(observation.at);
+      const due = certificatesWhere(
+        observation,
+        (one) => isDue(one, nowMs) && !(isKubelets(one) && endsBefore(one, nowMs)),
+      );
+      if (due.length === 0) return undefined;
+      return { severity: 'warning', ...describe(due, observation), remedy: remedyFor(observation) };
+    },
+  },
+
+  RenewedCertificatesNotLoaded: {
+    headline: ['the controllers still use expired certificates', 'renewed certificates are not in use yet'],
+    find: ({ observation }) => {
+      const found = observation.masters.flatMap((master) => {
+        const containers = valueOf(master.programs)?.containers ?? [];
+        const outdated = notLoaded(
+          valueOf(master.host)?.certificates ?? [],
+          (component) => containers.find(({ name, running }) => running && name === component)?.startedAt,
+        );
+        return outdated.map(({ certificate, component }) => ({ master, certificate, component }));
+      });
+      if (found.length === 0) return undefined;
+      const haveStopped = valueOf(observation.signer)?.alive === false;
+      return {
+        severity: haveStopped ? 'critical' : 'warning',
+        sentence: `the certificates on ${listOf(nodesOf(found))} changed, but ${listOf([...new Set(found.map(({ component }) => component))])} did not restart, and ${haveStopped ? 'still use the previous ones' : 'will stop working when the previous ones expire'}`,
+        evidence: found.map(({ master, certificate, component }) => ({
+          fact: `${certificate.name} was modified at ${certificate.modifiedAt}, after ${component} started`,
+          source: master.host?.source ?? '',
+        })),
+        remedy: remedyFor(observation),
+      };
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+interface Found {
+  master: MasterObservation;
+  certificate: ControlPlaneCertificate;
+}
+
+/** Sorted by expiry. */
+function certificatesWhere(
+  { masters }: Observation,
+  matches: (certificate: ControlPlaneCertificate) => boolean,
+): Found[] {
+  return masters
+    .flatMap((master) =>
+      (valueOf(master.host)?.certificates ?? []).map((certificate) => ({ master, certificate })),
+    )
+    .filter(({ certificate }) => matches(certificate))
+    .toSorted((left, right) => endOf(left) - endOf(right));
+}
+
+/** While the API works, an expired kubelet certificate alone is left to KubeletAuthRecovery. */
+function expiredIn(observation: Observation): Found[] {
+  const nowMs = Date.parse(observation.at);
+  const expired = certificatesWhere(observation, (one) => isInUse(one) && endsBefore(one, nowMs));
+  return observation.api.known && expired.every(({ certificate }) => isKubelets(certificate)) ? [] : expired;
+}
+
+/** Whether the expiry makes the difference between a working control plane and none. */
+function isClusterWide({ members }: DiagnosisContext, nodes: string[]): boolean {
+  const affected = members.filter(({ name }) => nodes.includes(name));
+  const failed = members.filter((one) => !affected.includes(one) && !valueOf(one.health)?.healthy);
+  return breaksQuorum(members, [...affected, ...failed]) && !breaksQuorum(members, failed);
+}
+
+function outage(expired: Found[], observation: Observation): Occurrence {
+  const stopsEtcd = expired.some(({ certificate: { role = '' } }) => /^(etcd-|kubelet$)/.test(role));
+  return {
+    severity: 'critical',
+    ...describe(expired, observation),
+    ...(!stopsEtcd && { doesNotExplain: ['EtcdQuorumLost', 'EtcdNoLeader', 'EtcdMemberUnhealthy'] }),
+    remedy: remedyFor(observation),
+    repairFirst: true,
+  };
+}
+
+function describe(found: Found[], { at }: Observation): { sentence: string; evidence: Evidence[] } {
+  const expiry = (one: Found) => {
+    const leftMs = endOf(one) - Date.parse(at);
+    return leftMs < 0 ? `expired ${describeSpan(-leftMs)} ago` : `expires in ${describeSpan(leftMs)}`;
+  };
+  const first = found[0]!;
+  const more =
+    found.length === 1 ? '' : `; ${found.length} certificates on ${listOf(nodesOf(found))} need renewal`;
+  return {
+    sentence: `the certificate ${first.certificate.name} on ${first.master.name} ${expiry(first)}${more}`,
+    evidence: nodesOf(found).map((node) => {
+      const own = found.filter(({ master }) => master.name === node);
+      const roles = own.map(({ certificate }) => certificate.role ?? '').toSorted();
+      return {
+        fact: `${node}: ${roles.join(', ')}; the first ${expiry(own[0]!)}`,
+        source: own[0]!.master.host?.source ?? '',
+      };
+    }),
+  };
+}
+
+function endOf({ certificate }: Found): number {
+  return Date.parse(certificate.validity?.notAfter ?? '');
+}
+
+function nodesOf(found: Pick<Found, 'master'>[]): string[] {
+  return [...new Set(found.map(({ master }) => master.name))].toSorted();
+}
+
+function remedyFor({ cluster }: Observation) {
+  return { runbook: 'ControlPlaneCertificates', target: cluster };
+}

@@ -1,0 +1,132 @@
+import { warningDays } from '../../cluster/kubeadm-certificates.ts';
+import { isTokenExpired } from '../../cluster/own-token.ts';
+import { factOf } from '../../cluster/reading.ts';
+import { toleranceOf } from '../../cluster/topology.ts';
+import { onPlatform, platformOf } from '../../platform/index.ts';
+import type { Plan } from '../../run/plan.ts';
+import { checkManifests } from '../../run/preflight/masters.ts';
+import { checkObservationAge } from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { scriptsOf } from '../../run/step.ts';
+import type { Refuse, Verdict } from '../../run/verdict.ts';
+import { evidenceOf, isExpired, isUrgent, needsRenewal, renewalOf } from './needs.ts';
+import type { CertificatesInspection, Master } from './observation.ts';
+import type { MasterRenewal, RenewalParameters } from './parameters.ts';
+import { planRenewal } from './plan.ts';
+import { checkAllHealthy, checkClock, checkRenewable, checkTools } from './preflight.ts';
+import { refuse, refuseFor, type RenewalPreflightFailure } from './refusals.ts';
+import { renewalSteps } from './steps/index.ts';
+
+export interface RenewalDecision extends DecisionInput {
+  closer?: CertificatesInspection;
+}
+
+/**
+ * Decides which certificates to renew, without the API. The first failed check determines the refusal:
+ *
+ * 1. No operator renews them (`RenewedByOperators`), and the observation is recent (`EvidenceIncomplete`).
+ * 2. The clocks agree (`ClockWrong`).
+ * 3. The CAs can renew what is due (`CertificateUnreadable`, `CaExpired`, `ExternalCa`).
+ * 4. Something is due (`CertificatesValid`, or `NodeUnreachable` if a master could not be inspected).
+ * 5. All masters are healthy (`OtherMasterUnknown`, `OtherMasterUnhealthy`), unless the renewal is urgent.
+ * 6. Each planned master has disk space (`NoRoomForBackup`) and the right kubeadm (`KubeadmMissing`, `KubeadmMismatch`),
+ *    and a kubelet that restarts would not replace a static pod (`ManifestChanged`).
+ * 7. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
+ *
+ * Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ */
+export function decideRenewal(question: RenewalDecision, digestOf: (plan: Plan) => string): Verdict {
+  const { observation, closer, now } = question;
+  const { title, credentials } = platformOf(observation);
+  if (credentials.controlPlaneRenewedBy === 'operator')
+    return refuse('RenewedByOperators', `on ${title}, operators renew the control plane certificates`, []);
+  const stale = checkObservationAge(observation, now);
+  if (stale) return refuseFor(stale);
+  if (!closer) return refuse('EvidenceIncomplete', 'the certificates were not inspected', []);
+  const nowMs = Date.parse(now);
+  const reached = mastersIn(closer);
+  const early = firstOf(reached, checkClock) ?? firstOf(reached, (one) => checkRenewable(one, nowMs));
+  if (early) return refuseFor(early);
+  if (!reached.some((master) => needsRenewal(master, nowMs))) return nothingDue(closer, reached);
+
+  const urgent = reached.filter((master) => isUrgent(master, nowMs));
+  const unhealthy = checkAllHealthy(closer, reached, observation);
+  if (unhealthy && urgent.length === 0) return refuseFor(unhealthy);
+  // Masters that can wait are left for a later run, which restarts them while all others are healthy.
+  if (unhealthy || urgent.some((master) => isExpired(master, nowMs)))
+    return propose(question, { reached, chosen: urgent, mode: 'urgent' }, digestOf);
+  const mode = toleranceOf(reached.length, reached.length) > 0 ? 'rolling' : 'downtime';
+  return propose(question, { reached, chosen: reached, mode }, digestOf);
+}
+
+/** An upgrade renews the certificates too, but cannot continue once they have expired. */
+export function canWaitForUpgrade({ closer, now }: RenewalDecision): boolean {
+  return !mastersIn(closer).some((master) => isUrgent(master, Date.parse(now)));
+}
+
+function mastersIn(inspection: CertificatesInspection | undefined): Master[] {
+  return (inspection?.masters ?? []).flatMap(({ name, seen }) =>
+    seen.known ? [{ ...seen.value, name, source: seen.source }] : [],
+  );
+}
+
+interface Selection {
+  reached: Master[];
+  chosen: Master[];
+  mode: RenewalParameters['mode'];
+}
+
+function propose(
+  question: RenewalDecision,
+  { reached, chosen, mode }: Selection,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation, runId, scripts, now } = question;
+  const nowMs = Date.parse(now);
+  const planned = chosen.flatMap((master) => {
+    const renewal = renewalOf(master, nowMs);
+    return renewal ? [{ master, renewal }] : [];
+  });
+  const failure =
+    firstOf(planned, ({ master, renewal }) => checkTools(master, renewal) ?? checkPods(question, renewal)) ??
+    checkScriptHashes(scriptsOf(renewalSteps), { scripts, runId });
+  if (failure) return refuseFor(failure);
+  const { cluster, ownToken, masters } = observation;
+  const pins: RenewalParameters = {
+    runId,
+    scripts,
+    ...onPlatform(observation),
+    masters: planned.map(({ renewal }) => renewal),
+    mode,
+    ownTokenExpired: ownToken !== undefined && isTokenExpired(ownToken, now),
+  };
+  const plan = planRenewal({ cluster, pins }, { all: masters.map(({ name }) => name), reached, nowMs });
+  const evidence = reached.flatMap(evidenceOf);
+  return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+}
+
+function checkPods({ observation }: RenewalDecision, { node, kubelet }: MasterRenewal) {
+  const target = observation.masters.find(({ name }) => name === node);
+  return kubelet && target ? checkManifests({ target }) : undefined;
+}
+
+/** The cluster must not be reported healthy while a master was not inspected. */
+function nothingDue({ masters }: CertificatesInspection, reached: Master[]): Refuse {
+  for (const { name, seen } of masters) {
+    if (seen.known) continue;
+    const reason = seen.cause === 'NodeUnreachable' ? seen.cause : 'EvidenceIncomplete';
+    return refuse(reason, `${name} could not be inspected: ${seen.why}`, [factOf(seen, name, () => '')]);
+  }
+  const evidence = reached.flatMap(evidenceOf);
+  const empty = reached.find(({ certificates }) => certificates.length === 0);
+  if (empty) return refuse('EvidenceIncomplete', `no certificates were found on ${empty.name}`, evidence);
+  return refuse('CertificatesValid', `no certificate expires within ${warningDays} days`, evidence);
+}
+
+function firstOf<T>(
+  subjects: T[],
+  check: (subject: T) => RenewalPreflightFailure | undefined,
+): RenewalPreflightFailure | undefined {
+  return subjects.map(check).find((failure) => failure !== undefined);
+}

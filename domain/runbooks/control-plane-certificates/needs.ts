@@ -1,0 +1,65 @@
+import type { ControlPlaneCertificate } from '../../cluster/host.ts';
+import {
+  dayMs,
+  endsBefore,
+  isDue,
+  isInUse,
+  isKubelets,
+  isRenewable,
+  notLoaded,
+} from '../../cluster/kubeadm-certificates.ts';
+import type { Evidence } from '../../cluster/reading.ts';
+import type { Master } from './observation.ts';
+import type { MasterRenewal } from './parameters.ts';
+
+/** Masters join at different times. Renewing those that would be due within two months saves a second run. */
+const includedDays = 90;
+
+export function needsRenewal(master: Master, nowMs: number): boolean {
+  return master.certificates.some((one) => isDue(one, nowMs)) || wasNotRestarted(master);
+}
+
+export function isExpired({ certificates }: Master, nowMs: number): boolean {
+  return certificates.some((one) => isInUse(one) && endsBefore(one, nowMs));
+}
+
+/** From here on, waiting for a repair elsewhere costs more than a short outage does. */
+export function isUrgent(master: Master, nowMs: number): boolean {
+  return master.certificates.some(
+    (one) => isInUse(one) && isDue(one, nowMs) && endsBefore(one, nowMs + dayMs),
+  );
+}
+
+/** Undefined if the master is left alone. A certificate from another CA is never replaced. */
+export function renewalOf(master: Master, nowMs: number): MasterRenewal | undefined {
+  const own = master.certificates.filter((one) => isRenewable(one) && one.signedBy === 'local CA');
+  const isIncluded = own.some((one) => isDue(one, nowMs, includedDays)) || wasNotRestarted(master);
+  const current = master.certificates.find(isKubelets);
+  // A kubelet without a certificate cannot start the components again.
+  const kubelet = current?.validity ? isDue(current, nowMs) : isIncluded;
+  if (!isIncluded && !kubelet) return undefined;
+  const certificates = isIncluded ? own.map(({ role = '' }) => role).toSorted() : [];
+  return { node: master.name, certificates, kubelet };
+}
+
+function wasNotRestarted({ certificates, startedAt }: Master): boolean {
+  return notLoaded(certificates, (component) => startedAt[component]).length > 0;
+}
+
+/** These vary between observations, so they are evidence and not part of the plan. */
+export function evidenceOf(master: Master): Evidence[] {
+  const { name, certificates, faults, source } = master;
+  const [first] = certificates
+    .filter((one) => one.validity && (isRenewable(one) || isKubelets(one)))
+    .toSorted((left, right) => endOf(left).localeCompare(endOf(right)));
+  const facts = [
+    first ? `the first certificate to expire is ${first.name}, at ${endOf(first)}` : 'no certificates',
+    ...(wasNotRestarted(master) ? ['its components started before their certificates changed'] : []),
+    ...faults,
+  ];
+  return [{ fact: `${name}: ${facts.join('; ')}`, source }];
+}
+
+export function endOf({ validity }: ControlPlaneCertificate): string {
+  return validity?.notAfter ?? '';
+}

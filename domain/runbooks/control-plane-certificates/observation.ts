@@ -1,0 +1,29 @@
+import type { ControlPlaneCertificate } from '../../cluster/host.ts';
+import type { Component } from '../../cluster/programs.ts';
+import type { Reading } from '../../cluster/reading.ts';
+
+/** Read over SSH alone. Source: `activities/node-scripts/inspect-certificates.sh`. */
+export interface CertificatesInspection {
+  /** In inventory order. Empty on a platform whose operators renew the certificates. */
+  masters: { name: string; seen: Reading<InspectedMaster> }[];
+}
+
+export interface InspectedMaster {
+  certificates: ControlPlaneCertificate[];
+  /** Why the kubelet or a component is unhealthy, one phrase each. Empty if all are healthy. */
+  faults: string[];
+  /** When each running component started, ISO 8601. */
+  startedAt: Partial<Record<Component, string>>;
+  /** Its version. Absent if kubeadm is not installed or does not run. */
+  kubeadm?: string;
+  /** The distinct Kubernetes versions in the static pod manifests. */
+  versions: string[];
+  /** How far the node's clock is from the cpr worker's, at least. */
+  clockErrorMs: number;
+  freeBytes: number;
+}
+
+export interface Master extends InspectedMaster {
+  name: string;
+  source: string;
+}

@@ -1,0 +1,111 @@
+import { dayMs, endsBefore, isCa } from '../../cluster/kubeadm-certificates.ts';
+import type { PlanResult } from '../../run/runbook.ts';
+import { planSteps } from '../../run/step.ts';
+import { listOf } from '../../text.ts';
+import { endOf } from './needs.ts';
+import type { Master } from './observation.ts';
+import {
+  renewalDirectory,
+  type RenewalParameters,
+  type RenewalPlan,
+  type RenewalPlanInput,
+} from './parameters.ts';
+import { renewalSteps } from './steps/index.ts';
+
+interface Surroundings {
+  /** The names of all masters in the inventory. */
+  all: string[];
+  reached: Master[];
+  nowMs: number;
+}
+
+export function planRenewal(input: RenewalPlanInput, surroundings: Surroundings): RenewalPlan {
+  const { cluster, pins } = input;
+  return {
+    runbook: 'ControlPlaneCertificates',
+    cluster,
+    target: cluster,
+    because:
+      pins.mode === 'urgent'
+        ? `Certificates on ${namesOf(pins)} have expired or expire within a day, and nothing renews them automatically.`
+        : `Certificates on ${namesOf(pins)} are due for renewal. The control plane stops working when they expire.`,
+    steps: planSteps(renewalSteps, input, cluster),
+    proof: [
+      'etcd and the API server present the certificates on disk, and these are valid',
+      'every component has started since the renewal, and is healthy',
+      'the controller manager and the scheduler renew their Leases',
+      'a controller acts: the garbage collector deletes a test object',
+    ],
+    residualRisk: [
+      `Until the last restart: ${impacts[pins.mode]}`,
+      ...endingCas(surroundings),
+      ...leftOut(pins, surroundings),
+      ...(pins.masters.some(({ kubelet }) => kubelet)
+        ? [
+            'The kubelets on worker nodes are not changed. Run `cpr diagnose` to see whether theirs have expired too.',
+          ]
+        : []),
+      ...(pins.ownTokenExpired ? [tokenAdvice(cluster)] : []),
+      'Copies of admin.conf and super-admin.conf, such as ~/.kube/config, keep the old certificate. They stop working when it expires, and cannot be revoked before then.',
+      "The new certificates are valid for one year, kubeadm's default, even if the cluster configures another period.",
+      `${renewalDirectory(pins.runId)} on ${namesOf(pins)} contains the old private keys, and stays until you delete it.`,
+    ],
+    pins,
+  };
+}
+
+const impacts: Record<RenewalParameters['mode'], string> = {
+  rolling:
+    'The API stays available through the other masters. Requests to the restarting master fail until the load balancer notices, and controllers may pause for about 20 seconds. Workloads keep running.',
+  downtime:
+    'Expect downtime: the API is unavailable for up to a minute per restart, because no other master can take over. Workloads keep running.',
+  urgent:
+    'Expect downtime: the API may be unavailable until the restarts finish, because they do not wait for the other masters to be healthy. Workloads keep running.',
+};
+
+function endingCas({ reached, nowMs }: Surroundings): string[] {
+  const ending = reached
+    .flatMap(({ certificates }) => certificates)
+    .filter((one) => isCa(one) && endsBefore(one, nowMs + 365 * dayMs))
+    .map(
+      (one) =>
+        `The CA ${one.name} expires on ${endOf(one).slice(0, 10)}, before the new certificates do. They stop working then, so replace the CA first.`,
+    );
+  return [...new Set(ending)].toSorted();
+}
+
+function leftOut({ masters, mode }: RenewalParameters, { all }: Surroundings): string[] {
+  const others = all.filter((name) => !masters.some(({ node }) => node === name));
+  if (mode !== 'urgent' || others.length === 0) return [];
+  return [
+    `This run does not renew the certificates on ${listOf(others)}, which can wait or could not be inspected. Run \`cpr diagnose\` once all masters are back.`,
+  ];
+}
+
+function tokenAdvice(cluster: string): string {
+  return `cpr's own API token has expired, and a renewal does not replace it. Run \`cpr setup ${cluster}\` with a new copy of admin.conf.`;
+}
+
+function namesOf({ masters }: Pick<RenewalParameters, 'masters'>): string {
+  return listOf(masters.map(({ node }) => node));
+}
+
+export function summaryOfRenewal({ because, pins }: RenewalPlan) {
+  return {
+    title:
+      pins.mode === 'urgent' ? 'control plane certificates expired' : 'control plane certificates were due',
+    problem: because,
+    plan: 'Back up the certificates, renew them, and restart the control plane one master at a time.',
+    done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,
+    impact: impacts[pins.mode],
+    success: 'Recovered when the new certificates are served, the Leases are renewed and a controller acts.',
+    afterwards: 'Replace your copies of /etc/kubernetes/admin.conf, such as ~/.kube/config.',
+  };
+}
+
+export function resultOfRenewal({ cluster, pins }: RenewalPlan): PlanResult {
+  return {
+    sentence: `The control plane on ${namesOf(pins)} runs with new certificates.`,
+    ...(pins.ownTokenExpired && { handOver: tokenAdvice(cluster) }),
+  };
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { isCause } from '../../../domain/diagnosis/causes.ts';
+import type { Finding } from '../../../domain/diagnosis/finding.ts';
+import { planOf } from '../../../domain/run/plan.ts';
+import type { RenewalPlan } from '../../../domain/runbooks/control-plane-certificates/parameters.ts';
+import { recoveryWorkflowId, stateQuery } from '../../../workflows/messages.ts';
+import { cpr, runCpr } from '../../lab/support/cpr.ts';
+import { type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
+import type { Recovery } from '../../temporal/support/recoveries.ts';
+
+/** `cpr diagnose` names this finding as the only cause that needs attention. */
+export async function expectCause(fixture: LabFixture, code: Finding['code']): Promise<void> {
+  const causes = (await diagnose(fixture)).filter((one) => isCause(one) && one.severity !== 'info');
+  const text = causes.map(({ sentence }) => sentence).join('\n');
+  assert.deepEqual(
+    causes.map((one) => one.code),
+    [code],
+    text,
+  );
+}
+
+/** Runs `cpr recover`, which chooses the runbook by itself. */
+export async function proposeRenewal(fixture: LabFixture, mode: RenewalPlan['pins']['mode']): Promise<void> {
+  await fixture.endRecovery();
+  await cpr(fixture, ['recover', fixture.lab.name, '--by', 'ada'], 6);
+  const { plan } = await recoveryOf(fixture).query(stateQuery);
+  const { pins, residualRisk } = planOf<RenewalPlan>('ControlPlaneCertificates', plan!);
+  assert.equal(pins.mode, mode);
+  assert.equal(/downtime/.test(residualRisk[0] ?? ''), mode !== 'rolling');
+}
+
+export async function approveRenewal(fixture: LabFixture): Promise<void> {
+  const { digest = '' } = await recoveryOf(fixture).query(stateQuery);
+  await cpr(fixture, ['approve', fixture.lab.name, '--by', 'grace', '--digest', digest]);
+}
+
+/** The run succeeds, kubeadm agrees, no key is in the run's history, and the cluster is healthy. */
+export async function expectRenewed(t: TestContext, fixture: LabFixture): Promise<void> {
+  const recovery = recoveryOf(fixture);
+  const { outcome, state } = await waitForResult(recovery);
+  assert.equal(outcome.status, 'healed', outcome.sentence);
+  for (const { id, startedAt = '', endedAt = '' } of state.steps)
+    t.diagnostic(`${id}: ${((Date.parse(endedAt) - Date.parse(startedAt)) / 1000).toFixed(1)} s`);
+  for (const master of fixture.lab.masters) {
+    const { stdout } = await fixture.lab.sh(master, ['kubeadm', 'certs', 'check-expiration']);
+    assert.ok((stdout.match(/ 364d /g) ?? []).length >= 10, stdout);
+  }
+  const history = JSON.stringify(await recovery.fetchHistory(), (_key, value: unknown) => {
+    const { data } = (value ?? {}) as { data?: unknown };
+    return data instanceof Uint8Array ? Buffer.from(data).toString() : value;
+  });
+  assert.match(history, /apiserver-kubelet-client/);
+  assert.doesNotMatch(history, /PRIVATE KEY|LS0tLS1CRUdJTi/);
+  const remaining = (await diagnose(fixture)).filter(({ severity }) => severity !== 'info');
+  assert.deepEqual(remaining, []);
+}
+
+export function recoveryOf({ temporal, lab }: LabFixture): Recovery {
+  return temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
+}
+
+async function diagnose(fixture: LabFixture): Promise<Finding[]> {
+  const { stdout } = await runCpr(fixture, ['diagnose', fixture.lab.name, '-o', 'json']);
+  return (JSON.parse(stdout) as { findings: Finding[] }).findings;
+}
