@@ -77,7 +77,7 @@ read_manifest() { # FILE: sets flag by name, and mounted to the host path of eac
     flag=() mounted=()
     [ -r "$1" ] || return 0
     while read -r line || [ -n "$line" ]; do
-        line=${line//[\"\'$'\r']/} line=${line%% #*}
+        line=${line//[\"\'$'\r']/} line=${line%% #*} line=${line%"${line##*[! ]}"}
         case $line in '- '*) line=${line#- } item='' path='' at='' ;; esac
         case $line in
         --?*=*) at=${line%%=*}; flag[${at#--}]=${line#*=} at='' ;;

@@ -17,6 +17,8 @@ export const etcdScripts = {
   'change-member.sh': 'd'.repeat(64),
   'quarantine-etcd.sh': 'e'.repeat(64),
   'restore-etcd.sh': 'f'.repeat(64),
+  'add-learner.sh': '1'.repeat(64),
+  'join-etcd.sh': '2'.repeat(64),
 };
 
 export function etcdDecisionOn(observation: EtcdObservation): EtcdDecision {

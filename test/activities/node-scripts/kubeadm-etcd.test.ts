@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { describe, it, type TestContext } from 'node:test';
+import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import { fails } from '../support/failures.ts';
+import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
+
+/** As kubeadm 1.34.3 writes it on the init node. */
+const written = readFileSync(new URL('../support/kubeadm/etcd.yaml', import.meta.url), 'utf8');
+const manifest = 'etc/kubernetes/manifests/etcd.yaml';
+const peerUrl = 'https://10.78.0.13:2380';
+const others = 'master-0=https://10.78.0.11:2380,master-1=https://10.78.0.12:2380';
+
+function master(t: TestContext, text = written, data = 'var/lib/etcd'): FakeNode {
+  const node = fakeNode(t, 'master-2', 'kubeadm');
+  node.write(manifest, text);
+  node.write(`${data}/member/wal/0.wal`, 'log');
+  return node;
+}
+
+function run(on: FakeNode, script: NodeScriptName, args: string[] = [], runId = 'r1') {
+  return on.transport.run({ node: 'master-2', script, runId, args: ['master-2', ...args] });
+}
+
+const join = (on: FakeNode, role = 'learner', runId = 'r1') =>
+  run(on, 'join-etcd.sh', ['start', peerUrl, role, others], runId);
+
+describe('stopping etcd on kubeadm', { concurrency: 4 }, () => {
+  it('leaves the manifest out, even when the rollback asks for it, so that no second cluster starts', async (t) => {
+    const node = master(t);
+    await run(node, 'quarantine-etcd.sh');
+    await run(node, 'quarantine-etcd.sh');
+    assert.equal(node.has(manifest), false);
+    assert.match((await run(node, 'restore-etcd.sh', ['manifest']))['why']!, /stays stopped/);
+    assert.equal(node.has(manifest), false);
+  });
+
+  it('restores the manifest together with the data', async (t) => {
+    const node = master(t);
+    await run(node, 'quarantine-etcd.sh');
+    await run(node, 'restore-etcd.sh', ['all']);
+    assert.deepEqual([node.read(manifest), node.read('var/lib/etcd/member/wal/0.wal')], [written, 'log']);
+    assert.equal(node.has('var/lib/etcd-recovery/etcd.yaml'), false);
+  });
+
+  for (const [title, text] of Object.entries({
+    'a custom data directory': written.replaceAll('/var/lib/etcd\n', '/srv/etcd\n'),
+    'a host path that differs from --data-dir': written.replace(
+      ' path: /var/lib/etcd\n',
+      ' path: "/srv/etcd/"  # restored\n',
+    ),
+    'a data directory below its mount': written
+      .replace('-dir=/var/lib/etcd', '-dir=/var/lib/etcd/etcd')
+      .replace(' path: /var/lib/etcd\n', ' path: /srv\n'),
+  })) {
+    it(`finds ${title}, also while the manifest is out`, async (t) => {
+      const node = master(t, text, 'srv/etcd');
+      assert.equal((await run(node, 'quarantine-etcd.sh'))['directory'], '/srv/etcd-quarantine-r1');
+      await run(node, 'restore-etcd.sh', ['all']);
+      assert.equal(node.read('srv/etcd/member/wal/0.wal'), 'log');
+    });
+  }
+});
+
+describe('joining on kubeadm', { concurrency: 4 }, () => {
+  const joining = written.replace(
+    `--initial-cluster=master-2=${peerUrl}\n`,
+    `--initial-cluster=${others},master-2=${peerUrl}\n    - --initial-cluster-state=existing\n`,
+  );
+
+  it('changes only the members and the cluster state in the manifest, once', async (t) => {
+    const node = master(t, written.replace('    - --name=', '    - --initial-cluster-state=new\n$&'));
+    await run(node, 'quarantine-etcd.sh');
+    assert.equal((await join(node))['changed'], 'yes');
+    assert.equal((await join(node, 'voter'))['changed'], 'no');
+    assert.equal(node.read(manifest), joining);
+  });
+
+  it('continues from the manifest that an earlier run left out', async (t) => {
+    const node = master(t);
+    await run(node, 'quarantine-etcd.sh');
+    await run(node, 'quarantine-etcd.sh', [], 'r2');
+    await join(node, 'learner', 'r2');
+    assert.equal(node.read(manifest), joining);
+  });
+
+  for (const [title, change, role, error] of [
+    ['the old member is still listed', () => {}, 'voter', /a voter is listed/],
+    [
+      'data has appeared',
+      (node: FakeNode) => node.write('var/lib/etcd/member/wal/0.wal', ''),
+      'learner',
+      /data has appeared/,
+    ],
+  ] as const) {
+    it(`does not start etcd if ${title}`, async (t) => {
+      const node = master(t);
+      await run(node, 'quarantine-etcd.sh');
+      change(node);
+      await assert.rejects(join(node, role), fails('PreconditionFailed', error));
+      assert.equal(node.has(manifest), false);
+    });
+  }
+});
+
+describe('the platform of a node', { concurrency: 4 }, () => {
+  it('is compared with the inventory before anything is changed', async (t) => {
+    const node = fakeNode(t, 'master-2');
+    node.write('var/lib/kubelet/kubeadm-flags.env', '');
+    await assert.rejects(
+      run(node, 'quarantine-etcd.sh'),
+      fails('WrongPlatform', /runs kubeadm, but the inventory says openshift/),
+    );
+    assert.ok(node.has('etc/kubernetes/manifests/etcd-pod.yaml'));
+  });
+
+  it('gives the node name from the kubelet flags, even while the kubelet is stopped', async (t) => {
+    const node = master(t);
+    node.write(
+      'var/lib/kubelet/kubeadm-flags.env',
+      'KUBELET_KUBEADM_ARGS="--v=2 --hostname-override cp-7"\n',
+    );
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), fails('PreconditionFailed', /is named 'cp-7'/));
+  });
+});
