@@ -8,7 +8,8 @@ refuse_external_etcd
 find_gateway
 
 # The queries run in parallel, because without quorum all but the first time out. Four seconds allow for a busy member.
-# Each response is printed in one short write, so responses do not interleave in the pipe. Partial ones are ignored.
+# Each response is printed in one short write, so responses do not interleave in the pipe. The builtin printf would write
+# line by line. Partial responses are ignored.
 read -r -d '' questions <<'SH' || :
 ask() {
     name=$1
@@ -18,7 +19,7 @@ ask() {
         printf '\n@@end %s %s %s\n' "$name" "$?" "${error##*
 }" >&3
     } 3>&1)
-    printf '@@ask %s\n%s\n' "$name" "$said"
+    env printf '@@ask %s\n%s\n' "$name" "$said"
 }
 ask status endpoint status &
 ask read get health --keys-only &
@@ -208,7 +209,7 @@ signs() {
         corrupt && /crc mismatch|WAL|raft log|state.commit/ { n["walCorrupt"]++ }
         { corrupt = outside = 0 }
         /dataDir has been destroyed/ { n["dataDestroyed"]++ }
-        /has already been bootstrapped|tocommit\([0-9]+\) is out of range \[lastIndex\([0-9][0-9]?\)/ { n["startedEmpty"]++ }
+        /has already been bootstrapped|member count is unequal|tocommit\([0-9]+\) is out of range \[lastIndex\([0-9][0-9]?\)/ { n["startedEmpty"]++ }
         /[Ee]xpected .* to be [^ ]+ got / { n["addressRefused"]++ }
         /private key does not match public key|failed to find any PEM data|failed to find certificate PEM|\.(crt|key): no such file or directory|x509: malformed/ { n["certificateUnusable"]++ }
         /bad certificate|certificate has expired|certificate is valid for .*, not |certificate signed by unknown authority/ { n["certificateRejected"]++ }

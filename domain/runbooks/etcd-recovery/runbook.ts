@@ -23,7 +23,7 @@ export const etcdRecovery = {
   command: 'recover',
   title: 'Recover an etcd member',
   purpose:
-    'repairs or replaces this member. On OpenShift, the operator may also restart the other members, one at a time',
+    'repairs or replaces this member. An etcd operator may also restart the other members, one at a time',
   refusals: etcdRefusals,
   healthyRefusal: 'EtcdHealthy',
   decide: decideEtcdRecovery,

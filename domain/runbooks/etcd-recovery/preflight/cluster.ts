@@ -50,6 +50,14 @@ function isDead(member: EtcdMember, { survivors }: ClusterView, masters: EtcdMas
 export function checkRequiredReadings(observation: EtcdObservation): EtcdPreflightFailure | undefined {
   const { api, cluster, masters } = observation;
   if (!api.known) {
+    // The API server of a member that has formed its own cluster rejects cpr, which is only a symptom.
+    const { disagreement } = clusterViewOf(observation);
+    if (disagreement !== undefined)
+      return preflightFailure(
+        'SurvivorsDisagree',
+        `the surviving members disagree: ${disagreement}`,
+        readFacts(observation),
+      );
     return preflightFailure(
       'ApiUnreachable',
       `the API of ${cluster} is unreachable, both directly and through the masters`,

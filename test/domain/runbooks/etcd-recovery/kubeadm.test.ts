@@ -37,9 +37,10 @@ for (const [title, fault] of Object.entries({
   'lost data': () => dataLost(),
   'corrupt data': () => dataCorrupt(),
   'lost data, after etcd created new files': () => {
- const observation = dataCorrupt();
- knownValue(etcdMaster(observation, 'master-2').host).log.startedEmpty = 2;
- return observation; },
+    const observation = dataCorrupt();
+    knownValue(etcdMaster(observation, 'master-2').host).log.startedEmpty = 2;
+    return observation;
+  },
   'a member that a terminated run stopped': () => stopped(dataLost()),
   'one of five members': () =>
     dataLost('master-2', healthyCluster([0, 1, 2, 3, 4].map((n) => `master-${n}`))),

@@ -161,7 +161,12 @@ for (const { name, reason, observation, decision } of cases) {
 
 test('every refusal of EtcdRecovery is covered by a case above', () => {
   // A snapshot exists only after approval, so SnapshotNotVerified is covered in snapshot.test.ts.
-  const reached = new Set<string>([...cases.map(({ reason }) => reason), 'SnapshotNotVerified']);
+  // ManualRepairNeeded is covered in kubeadm.test.ts.
+  const reached = new Set<string>([
+    ...cases.map(({ reason }) => reason),
+    'SnapshotNotVerified',
+    'ManualRepairNeeded',
+  ]);
   assert.deepEqual(
     ownRefusals(etcdRefusals).filter((reason) => !reached.has(reason)),
     [],
