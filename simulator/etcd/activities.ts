@@ -8,6 +8,7 @@ import type {
   EtcdRecoveryActivities,
 } from '../../domain/runbooks/etcd-recovery/activities.ts';
 import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { addsMember } from '../../domain/runbooks/etcd-recovery/plan/strategy.ts';
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../actions.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
@@ -112,6 +113,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
         return { ...unchanged(`${directory} already exists.`), directory };
       master.quarantine[input.pins.runId] = master.data === 'aside' ? 'lost' : master.data;
       master.data = 'aside';
+      if (addsMember(input.pins)) master.manifest = 'quarantined';
       return { ...change(cluster, `quarantine ${node}`, `Moved the data to ${directory}.`), directory };
     },
     restoreEtcd: async (input) => {
@@ -123,6 +125,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
       const data = master.quarantine[pins.runId];
       if (!data) return unchanged(`Run ${pins.runId} has nothing in quarantine.`);
       master.data = data;
+      if (addsMember(pins)) master.manifest = 'present';
       delete master.quarantine[pins.runId];
       return change(cluster, `restore ${node}`, `Restored the etcd data on ${node}.`);
     },
@@ -146,8 +149,15 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
       model.members = model.members.filter((member) => member.id !== id);
       return change(cluster, `remove ${id}`, `Removed ${id}.`);
     },
-    addMember: async () => {
-      throw failure('PreconditionFailed', 'the simulated etcd operator adds members itself');
+    addMember: async (input) => {
+      const cluster = load();
+      const { master, node } = targetOf(cluster, input);
+      if (serving(cluster, node)) return unchanged(`${node} already has a voter.`);
+      const { model } = cluster;
+      const id = `a${String(model.nextId++).padStart(15, '0')}`;
+      model.members.push({ id, name: node, address: master.address, learner: false, started: true });
+      Object.assign(master, { memberId: id, data: 'sound', manifest: 'present' });
+      return change(cluster, `add ${id}`, `Added ${id}.`);
     },
     updateMember: async ({ pins, to }) => {
       const cluster = load();

@@ -61,7 +61,7 @@ export interface SimulatedMaster {
   inAllCerts: string;
   /** The certificate files on the node. */
   files: 'usable' | 'key-mismatch';
-  manifest: 'present' | 'differs';
+  manifest: 'present' | 'differs' | 'quarantined';
   kubelet: 'well' | 'unauthenticated';
   ready: boolean;
   ssh: boolean;

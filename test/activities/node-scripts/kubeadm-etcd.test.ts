@@ -12,7 +12,7 @@ const peerUrl = 'https://10.78.0.13:2380';
 const others = 'master-0=https://10.78.0.11:2380,master-1=https://10.78.0.12:2380';
 
 function master(t: TestContext, text = written, data = 'var/lib/etcd'): FakeNode {
-  const node = fakeNode(t, 'master-2', 'kubeadm');
+  const node = fakeNode(t, 'master-2', { platformName: 'kubeadm' });
   node.write(manifest, text);
   node.write(`${data}/member/wal/0.wal`, 'log');
   return node;

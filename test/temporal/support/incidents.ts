@@ -81,6 +81,9 @@ export const incidents: Record<string, Record<string, Incident>> = {
     },
     rollback: { cluster: corruptMember, abortAt: 'quarantineEtcd' },
     'corrupt data': { cluster: corruptMember },
+    'corrupt data on kubeadm': {
+      cluster: changed(corruptMember, (cluster) => (cluster.platformName = 'kubeadm')),
+    },
     'broken certificate': { cluster: (name) => breakMemberCertificate(healthyEtcd(name)) },
   },
   EtcdQuorumRestore: {
