@@ -60,7 +60,7 @@ describe('ControlPlaneCertificates', { concurrency: 4, timeout: 540_000 }, () =>
     await abort(run);
     const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'aborted');
-    assert.match(outcome.sentence, /Renew the certificates/i);
+    assert.match(outcome.sentence, /Completed and not rolled back: backup, renew/);
   });
 
   it('verifies the other masters if one dies after expiry and its restart is skipped', async () => {
