@@ -6,7 +6,7 @@ import {
   peerUrlOf,
   type QuorumParameters,
   remainingAlarms,
-  restartsApiServer,
+  restartedApiServers,
 } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import {
   checkBeforeFence,
@@ -126,7 +126,7 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
     if (!(await inspectMember(context, pins.first)).answer?.hasLeader)
       throw new Error(`etcd on ${pins.first} has no leader`);
   });
-  if (restartsApiServer(pins)) await restartApiServer(context, pins.first);
+  for (const node of restartedApiServers(pins)) await restartApiServer(context, node);
   await wakeControlPlane(context);
   const alarms = remainingAlarms(pins);
   if (alarms.length > 0)

@@ -5,7 +5,7 @@
 #
 # Starting processes is the main cost of an observation. So the shell reads what it can, openssl, sha256sum and curl
 # each run once in a batch, and only anomalies are checked individually.
-# uses: installation container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-issue kubelet-leftovers kubelet-log
+# uses: installation container etcd-gateway credentials ask-api ask-together api-server etcd-empty ask-member kubelet-certificates kubelet-credentials kubelet-issue kubelet-leftovers kubelet-log
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
 say_installation

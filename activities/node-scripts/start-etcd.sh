@@ -44,14 +44,13 @@ pod_appears() { # SECONDS
     for ((tries = 0; tries < $1; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 1; done
     return 1
 }
-is_kubelet_stuck() {
-    # The kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
-    if [ "$platform" = kubeadm ]; then ! pod_appears 3; return; fi
-    # A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
-    # without the API never does so.
-    grep -qE "$lowered_label" "$manifest" && ! pod_appears 30
-}
-if is_kubelet_stuck; then
+patience=''
+# On kubeadm, the kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
+[ "$platform" != kubeadm ] || patience=3
+# A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
+# without the API never does so.
+if grep -qE "$lowered_label" "$manifest"; then patience=30; fi
+if [ -n "$patience" ] && ! pod_appears "$patience"; then
     systemctl restart --no-block kubelet
     note 'restarted the kubelet, which did not start the etcd pod'
 fi

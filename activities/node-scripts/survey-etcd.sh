@@ -47,7 +47,7 @@ directories() {
     [ ! -e "$member" ] || echo "$member"
     [ "$scope" != member ] || return 0
     # Where cpr, the etcd pod, the platform's scripts and administrators move data directories.
-    newest_first "$data"{/*,/*/member*,?*/member*,?*/etcd/member}/wal "$root"/var/lib/{etcd?*/member*,quarantine/*}/wal \
+    newest_first "$data"{/*,/*/member*,?*/member*,?*/etcd/member}/wal "$root"/var/lib/{etcd/member,etcd?*/member*,quarantine/*}/wal \
         "$root"/{,var/}tmp/{etcd*/,}member/wal |
         sed 's,/wal$,,' | awk -v own="$member" '$0 != own && !seen[$0]++ && ++n <= 8'
 }

@@ -118,6 +118,7 @@ const definitions = {
       'EtcdMemberUnhealthy',
       'EtcdOutOfSpace',
       'EtcdDataInconsistent',
+      'EtcdStartedEmpty',
       'EtcdDataUnreadable',
       'EtcdQuorumLost',
       'EtcdNoLeader',

@@ -4,6 +4,7 @@
 export const etcdOutages = [
   'ControlPlaneCertificatesExpired',
   'MastersMoved',
+  'EtcdStartedEmpty',
   'EtcdDataUnreadable',
   'EtcdQuorumLost',
   'EtcdNoLeader',

@@ -27,6 +27,7 @@ export function parseMember(values: Values): MemberView | undefined {
     read: readHealth(values, readResponse('read', parseRead)),
     alarms: readResponse('alarms', parseAlarms),
     reach: unknown('other members are queried only in an etcd observation', source),
+    ...(values['member.empty'] === 'yes' && { isEmpty: true }),
   };
 }
 

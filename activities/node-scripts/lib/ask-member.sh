@@ -19,5 +19,6 @@ say_member() {
         answer_of "$name"
         say "member.$name.code" "$status exit $rc"
         say "member.$name.body" "${reply:0:65536}"
+        if [[ $name == members && $reply == *peerURLs* && $reply != *peerURLs*peerURLs* ]] && leads_empty_cluster; then say member.empty yes; fi
     done
 }

@@ -67,7 +67,7 @@ find_restore_tool() { # sets restore_tool
     restore_tool=etcdutl
     [ "$platform" = kubeadm ] || return 0
     for restore_tool in etcdutl etcdctl; do
-        if [[ $(in_tools 30 $restore_tool snapshot restore --help || :) == *--bump-revision* ]]; then return 0; fi
+        if [[ $(in_tools 30 "$restore_tool" snapshot restore --help || :) == *--bump-revision* ]]; then return 0; fi
     done
     precondition "the image $(image_in "$(any_manifest)") has no etcdutl or etcdctl that can restore with --bump-revision. Set an etcd image of the same minor version that has one in ${manifest#"$root"}"
 }

@@ -13,6 +13,8 @@ export interface MemberView {
   /** Whether each member responds at its client URL, checked from this master. */
   reach: Reading<({ memberId: string } & Health)[]>;
   alarms: Reading<EtcdAlarm[]>;
+  /** The member is alone in a cluster without the objects that the installation created. Only in the brief observation. */
+  isEmpty?: true;
 }
 
 /** IDs are hexadecimal without leading zeros, as in `etcdctl member list`. See `memberId`. */

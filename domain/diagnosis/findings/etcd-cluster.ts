@@ -98,6 +98,28 @@ export const etcdClusterFindings = {
     },
   },
 
+  /** If the other members still serve, this is `EtcdSplit`. */
+  EtcdStartedEmpty: {
+    headline: 'etcd has lost its data and started an empty cluster',
+    find: ({ members, observation }) => {
+      const empty = observation.masters.filter(({ member }) => member?.isEmpty);
+      const names = empty.map(({ name }) => name);
+      if (empty.length === 0 || members.some((one) => canRead(one) && !names.includes(one.name)))
+        return undefined;
+      return {
+        severity: 'critical',
+        sentence: `etcd on ${listOf(names)} has lost its data and started an empty cluster, and no member serves the real one`,
+        evidence: empty.map(({ name, member }) => ({
+          fact: `etcd on ${name} lists only itself, and has neither kubeadm-config nor kubeadm's ClusterRoleBindings`,
+          source: member?.members.source ?? '',
+        })),
+        consequences: ['the API rejects most credentials and has no workloads'],
+        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+        repairFirst: true,
+      };
+    },
+  },
+
   EtcdDataUnreadable: {
     headline: 'most etcd members cannot read their data',
     find: ({ members, observation }) => {

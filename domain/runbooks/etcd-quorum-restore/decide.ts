@@ -59,7 +59,8 @@ export function decideQuorumRestore(
   if (Array.isArray(chosen)) return refuse(...chosen, evidence);
   const early = reasonToWait(inspection, firstSeen, decision.etcdPolicy);
   if (early !== undefined) return wait('QuorumMayReturn', early, evidence);
-  if (decision.recoveryRefuses === false)
+  // EtcdRecovery takes an empty cluster for a quorum.
+  if (decision.recoveryRefuses === false && !reachedIn(inspection).some((one) => one.leadsEmptyCluster))
     return refuse(
       'EvidenceIncomplete',
       'the member observation does not confirm that quorum is lost',

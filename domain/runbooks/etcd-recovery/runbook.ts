@@ -9,6 +9,7 @@ import { etcdSteps } from './steps/index.ts';
 const refused: readonly string[] = [
   'EtcdDataInconsistent',
   'EtcdSplit',
+  'EtcdStartedEmpty',
   'EtcdDataUnreadable',
   'EtcdQuorumLost',
   'EtcdNoLeader',

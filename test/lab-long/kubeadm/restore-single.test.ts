@@ -51,7 +51,8 @@ test('etcd starts empty in a custom directory with a custom peer port: a named s
   await lab.etcdctl('master-0', ['snapshot', 'save', '/srv/named.snapshot']);
   await bash(`sed 's,path: /var/lib/etcd$,path: /srv/etcd,; s,:2380,:12380,' /etc/kubernetes/manifests/etcd.yaml >/srv/etcd.yaml
     mv /srv/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
-    crictl stop -t 1 $(crictl ps -q --name '^(etcd|kube-apiserver)$')`);
+    crictl stop -t 1 $(crictl ps -q --name '^(etcd|kube-apiserver)$')
+    rm -r /var/lib/etcd/member`);
   const isEmpty = async () =>
     (await lab.etcdctl('master-0', ['member', 'list'])).includes(':12380') || 'the old member is running';
   await waitUntil('an empty cluster', isEmpty, { withinMs: 180_000 });

@@ -53,6 +53,23 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
+    'a member started an empty cluster while the other two are down',
+    ['EtcdStartedEmpty', 'EtcdMemberUnhealthy on master-0', 'EtcdMemberUnhealthy on master-2'],
+    (observation) => {
+      formsOwnCluster(observation);
+      viewOf(observation, 'master-1').isEmpty = true;
+      for (const name of ['master-0', 'master-2']) stopped(observation, name);
+    },
+  ],
+  [
+    'a member started an empty cluster while the other two serve',
+    ['EtcdSplit on master-1'],
+    (observation) => {
+      formsOwnCluster(observation);
+      viewOf(observation, 'master-1').isEmpty = true;
+    },
+  ],
+  [
     'two of three members are down',
     [
       'EtcdQuorumLost',

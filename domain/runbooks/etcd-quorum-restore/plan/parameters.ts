@@ -64,9 +64,12 @@ export function addsMembersItself(on: OnPlatform): boolean {
   return platformOf(on).members.addedBy === 'runbook';
 }
 
-/** Where the run starts members itself, it also restarts the API server that used the old member. */
-export function restartsApiServer(pins: QuorumParameters): boolean {
-  return pins.restore !== undefined && addsMembersItself(pins);
+/** Where the run starts members itself, it also restarts each API server whose cache comes from other data. */
+export function restartedApiServers(pins: QuorumParameters): string[] {
+  const { restore, first, empty = [] } = pins;
+  return restore && addsMembersItself(pins)
+    ? [first]
+    : membersAtEnd(pins).filter((node) => empty.includes(node));
 }
 
 /** Masters that are added during the run. */

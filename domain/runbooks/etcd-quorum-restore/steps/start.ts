@@ -1,7 +1,7 @@
 import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
-import { membersAtEnd, remainingAlarms, restartsApiServer } from '../plan/parameters.ts';
+import { membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
 
 export const abortMeans =
@@ -79,11 +79,13 @@ export const api: QuorumStep = {
         from: 'in restart backoff, which can take minutes',
         to: 'removed, so that the kubelet skips the backoff',
       },
-      ...(restartsApiServer(pins)
-        ? [{ what: `kube-apiserver on ${pins.first}`, from: 'caching the old data', to: 'restarted' }]
-        : []),
+      ...restartedApiServers(pins).map((node) => ({
+        what: `kube-apiserver on ${node}`,
+        from: 'caching the old data',
+        to: 'restarted',
+      })),
     ],
-    undo: `not needed: ${restartsApiServer(pins) ? 'other ' : ''}running containers are not affected`,
+    undo: `not needed: ${restartedApiServers(pins).length > 0 ? 'other ' : ''}running containers are not affected`,
     proof:
       remainingAlarms(pins).length > 0
         ? 'etcd has a leader'

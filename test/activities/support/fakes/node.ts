@@ -51,7 +51,7 @@ export function fakeNode(t: TestContext, name = 'master-1', on: OnPlatform = {})
     },
     read: (file) => readFileSync(path(file), 'utf8'),
     has: (file) => existsSync(path(file)),
-    remove: (file) => rmSync(path(file)),
+    remove: (file) => rmSync(path(file), { recursive: true }),
     calls: () => (existsSync(path('fake/calls')) ? node.read('fake/calls').trim().split('\n') : []),
     unit(change) {
       const known = node.has('fake/unit') ? node.read('fake/unit').trim().split('\n') : [];

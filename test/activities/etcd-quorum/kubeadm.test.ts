@@ -1,0 +1,205 @@
+import assert from 'node:assert/strict';
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
+import { matchPeers } from '../../../activities/etcd-quorum/peers.ts';
+import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
+import { databaseWithKey, entry, logOf } from '../support/etcd-files.ts';
+import { clusterWith, fakeNode } from '../support/fakes/node.ts';
+
+const node = 'master-1';
+const manifest = 'etc/kubernetes/manifests/etcd.yaml';
+const member = 'srv/etcd/member';
+const quarantine = 'srv/etcd-quarantine-run';
+const installed = '/registry/configmaps/kube-system/kubeadm-config';
+
+const pod = (image: string, mount: string, hostPath: string, flags: string[]) => `spec:
+  containers:
+  - command:
+${flags.map((flag) => `    - ${flag}\n`).join('')}    image: ${image}
+    volumeMounts:
+    - mountPath: ${mount}
+      name: volume
+  volumes:
+  - hostPath:
+      path: ${hostPath}
+    name: volume
+`;
+
+const etcdPod = (...flags: string[]) =>
+  pod('registry.k8s.io/etcd:3.5.9-0', '/var/lib/etcd', '/srv/etcd', [
+    '--data-dir=/var/lib/etcd',
+    '--initial-advertise-peer-urls=https://127.0.0.12:1',
+    '--initial-cluster=a=https://127.0.0.11:1,b=https://127.0.0.12:1,gone=https://127.0.0.99:1',
+    ...flags,
+  ]);
+
+/** A database at revision 9 that contains this text, padded to the size of a snapshot without its trailer. */
+function database(text: string): Buffer {
+  const revision = Buffer.from([0, 0, 0, 0, 0, 0, 0, 9, 95, 0, 0, 0, 0, 0, 0, 0, 0]);
+  return Buffer.concat([databaseWithKey(revision), Buffer.from(text.padEnd(512))]);
+}
+
+function master(t: TestContext) {
+  const on = fakeNode(t, node, { platformName: 'kubeadm' });
+  on.write('var/lib/kubelet/kubeadm-flags.env', '');
+  on.write(manifest, etcdPod());
+  on.write(
+    'etc/kubernetes/manifests/kube-apiserver.yaml',
+    pod('registry.k8s.io/kube-apiserver:v1.34.3', '/settings', '/srv/api', [
+      '--encryption-provider-config=/settings/encryption.yaml',
+      '--audit-log-path=/settings/requests.json',
+    ]),
+  );
+  on.write(`${member}/snap/db`, database(installed));
+  on.write(`${member}/wal/0.wal`, logOf('a1', entry(2, 5)));
+  /** The member leads a cluster of this size, with this many of kubeadm's objects. Without arguments, it is down. */
+  const leads = (members = 0, objects = 0) => {
+    const header = '"header":{"cluster_id":"7","member_id":"8","revision":"9","raft_term":"2"}';
+    const body = `{${header},"leader":"8","version":"3.5.9","dbSize":"1","members":[${Array(members).fill('{}').join()}]${objects ? `,"count":"${objects}"` : ''}}`;
+    on.write(
+      'fake/die',
+      `[ "$0" = bash ] || return 0\nss() { :; }\ncurl() { ${members ? `[[ $* != */v3/* ]] || echo '${body}'` : 'return 7'}; }\n`,
+    );
+  };
+  leads();
+  const access = { cluster: clusterWith(node), transport: on.transport, signal: t.signal };
+  return {
+    ...on,
+    leads,
+    run: (script: NodeScriptName, ...args: string[]) =>
+      on.transport.run({ node, script, runId: 'run', args: [node, ...args] }),
+    survey: () => inspectMaster(access, node, { scope: 'all', runId: 'observe' }),
+  };
+}
+
+describe('a quorum restore on a kubeadm master', { concurrency: 4 }, () => {
+  it('reads the data directory, peer URL, encryption keys and audit log through the manifests', async (t) => {
+    const on = master(t);
+    on.write(
+      'srv/api/encryption.yaml',
+      'providers:\n- aescbc:\n    keys:\n    - name: key1\n      secret: c2VjcmV0\n',
+    );
+    on.write(
+      'srv/api/requests.json',
+      '{"verb":"patch","responseStatus":{"code":200},"stageTimestamp":"2026-11-22T08:00:00Z"}\n',
+    );
+    const { memberDirectory, directories, peerUrl, encryptionKeys, lastWriteAt, forcesNewCluster } =
+      await on.survey();
+    assert.deepEqual(
+      [
+        memberDirectory,
+        directories[0]?.database?.revision,
+        peerUrl,
+        encryptionKeys,
+        lastWriteAt,
+        forcesNewCluster,
+      ],
+      [`/${member}`, 9, 'https://127.0.0.12:1', ['aescbc:key1'], '2026-11-22T08:00:00.000Z', undefined],
+    );
+  });
+
+  it('attributes members to masters by their own URL or their address, and keeps the rest apart', async (t) => {
+    const masters = [
+      { name: 'master-0', seen: unknown('off', 'ssh') },
+      { name: node, seen: known(await master(t).survey(), 'ssh') },
+    ];
+    const inventory = { 'master-0': { address: '127.0.0.11' }, [node]: { address: 'management.example' } };
+    const { peers, otherPeers } = valueOf(matchPeers(masters, inventory)[1]?.seen) ?? assert.fail();
+    assert.deepEqual(peers, [
+      { node: 'master-0', host: '127.0.0.11', port: 'refused' },
+      { node, host: '127.0.0.12', port: 'refused' },
+    ]);
+    assert.deepEqual(otherPeers, [{ host: '127.0.0.99', port: 'refused' }]);
+  });
+
+  it('reports --force-new-cluster unless it is false', async (t) => {
+    const on = master(t);
+    for (const [flag, expected] of [
+      ['--force-new-cluster', true],
+      ['"--force-new-cluster=true"', true],
+      ['--force-new-cluster=false', undefined],
+    ] as const) {
+      on.write(manifest, etcdPod(flag));
+      assert.equal((await on.survey()).forcesNewCluster, expected, flag);
+    }
+  });
+
+  it('accepts a snapshot of the same or the previous minor version', async (t) => {
+    const on = master(t);
+    const releases = [];
+    for (const minor of [32, 33, 34, 35]) {
+      const config = `${installed}\nkind: ClusterConfiguration\nkubernetesVersion: v1.${minor}.1\n`;
+      on.write('var/backups/etcd/daily.db', Buffer.concat([database(config), Buffer.alloc(32)]));
+      releases.push((await on.survey()).snapshots[0]?.contents?.release);
+    }
+    assert.deepEqual(releases, ['other', 'same', 'same', 'other']);
+  });
+
+  it('fences a leader only if it is alone and has none of kubeadm’s objects', async (t) => {
+    const on = master(t);
+    for (const [members, objects] of [
+      [1, 1],
+      [2, 0],
+    ]) {
+      on.leads(members, objects);
+      assert.equal((await on.survey()).answer?.hasLeader, true);
+      await assert.rejects(on.run('fence-etcd.sh', '1000'), /quorum has recovered/);
+    }
+    on.leads(1, 0);
+    on.write(`${member}/snap/db`, database('/registry/namespaces/default'));
+    const { leadsEmptyCluster, answer, directories } = await on.survey();
+    assert.deepEqual(
+      [leadsEmptyCluster, answer, directories[0]?.empty, directories[0]?.database],
+      [true, undefined, true, undefined],
+    );
+    await on.run('fence-etcd.sh', '1000');
+    assert.deepEqual(
+      [member, manifest, `${quarantine}/member`].map((path) => on.has(path)),
+      [false, false, true],
+    );
+  });
+
+  it('finds its custom directory again while fenced, and rolls back the manifest only with data', async (t) => {
+    for (const hasData of [true, false]) {
+      const on = master(t);
+      await on.run('fence-etcd.sh', '1000');
+      if (!hasData) on.remove(`${quarantine}/member`);
+      assert.equal((await on.survey()).peerUrl, 'https://127.0.0.12:1');
+      await on.run('unfence-etcd.sh');
+      assert.deepEqual([on.has(member), on.has(manifest)], [hasData, hasData]);
+    }
+  });
+
+  it('refuses an image that cannot restore, by name and before anything is stopped', async (t) => {
+    const on = master(t);
+    const labels = { 'io.kubernetes.pod.namespace': 'kube-system', 'io.kubernetes.pod.name': `etcd-${node}` };
+    on.write(
+      'fake/containers.json',
+      JSON.stringify({
+        containers: [
+          { id: 'c', metadata: { name: 'etcd' }, state: 'CONTAINER_RUNNING', createdAt: '1', labels },
+        ],
+      }),
+    );
+    on.write('fake/inspect/c', '{"info":{"pid":42}}');
+    on.write('proc/42/environ', 'PATH=/sbin:/usr/local/bin\0');
+    for (const program of ['etcd', 'etcdctl']) {
+      on.write(
+        `proc/42/root/usr/local/bin/${program}`,
+        '#!/bin/sh\necho "Usage: snapshot restore --data-dir"\n',
+      );
+      chmodSync(join(on.root, `proc/42/root/usr/local/bin/${program}`), 0o755);
+    }
+    await assert.rejects(
+      on.run('prepare-restore.sh', 'snapshot', '/a.db', 'ab', '9', '1000', 'https://127.0.0.12:1'),
+      /registry.k8s.io\/etcd:3.5.9-0 has no etcdutl or etcdctl that can restore with --bump-revision/,
+    );
+    assert.deepEqual(
+      [member, manifest, 'var/lib/etcd-recovery/run/.tools'].map((path) => on.has(path)),
+      [true, true, false],
+    );
+  });
+});
