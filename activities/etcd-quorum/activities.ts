@@ -1,9 +1,8 @@
-import { onPlatform } from '../../domain/platform/index.ts';
+import { addsMember, onPlatform } from '../../domain/platform/index.ts';
 import type {
   QuorumActivities,
   QuorumActivityInput,
 } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
-import { addsMembersItself } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { DetailedObservations } from '../contract.ts';
 import { inspectInstallation } from '../platform/read-installation.ts';
@@ -41,9 +40,7 @@ export function createQuorumActivities(
     startQuorum: (input) => onMasters(input, startQuorum),
     bringApiBack: (input) => onMasters(input, (context) => bringApiBack(context, input.timeoutMs)),
     admitNext: (input) =>
-      onMasters(input, (context) =>
-        (addsMembersItself(input.pins) ? addMembers : admitNext)(context, input.nodes),
-      ),
+      onMasters(input, (context) => (addsMember(input.pins) ? addMembers : admitNext)(context, input.nodes)),
     proveQuorumServes: (input) => onMasters(input, (context) => verifyQuorumServes(context, input)),
     proveEtcdWhole: (input) => onMasters(input, (context) => verifyEtcdRecovered(context, input)),
     provePlatformRestored: (input) => onMasters(input, (context) => verifyPlatformRestored(context, input)),

@@ -43,11 +43,17 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
 }
 
 /** Settings that kubeadm lets a site change. */
-function parseManifest({ memberDirectory, peerUrl = '', forcesNewCluster }: Values): Partial<EtcdNodeState> {
+function parseManifest({
+  memberDirectory,
+  peerUrl = '',
+  forcesNewCluster,
+  walDirectory,
+}: Values): Partial<EtcdNodeState> {
   return {
     ...(memberDirectory &&
       memberDirectory !== `${defaultDataDirectory}/member` && { memberDirectory: verbatim(memberDirectory) }),
     ...(/^https?:\/\/[\w.:[\]-]+$/.test(peerUrl) && URL.canParse(peerUrl) && { peerUrl }),
+    ...(walDirectory && { hasSeparateWal: true }),
     ...(forcesNewCluster === 'yes' && { forcesNewCluster: true }),
   };
 }

@@ -31,9 +31,7 @@ write_joining_manifest() {
         precondition 'the etcd manifest has no --initial-cluster flag in the form that kubeadm writes'
     kept=$work/etcd.yaml
 }
-has_container() { [ -n "$(etcd_containers "$node" || :)" ]; }
 start() {
-    local tries
     if [ ! -e "$aside/joining" ]; then
         [ "$role" = learner ] || precondition "a $role is listed at $peer_url, but this run has not started etcd here"
         [ -e "$kept" ] && [ ! -e "$manifest" ] || precondition "${manifest#"$root"} was put back in the meantime: move it to ${last_manifest#"$root"}"
@@ -46,12 +44,8 @@ start() {
         link_manifest || fail "${manifest#"$root"} could not be written"
         changed=yes
     fi
-    for ((tries = 0; tries < 6; tries++)); do if has_container; then return 0; fi; sleep 0.5; done
-    # The kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd. After a restart, it
-    # starts static pods without the API.
-    systemctl reset-failed kubelet || :
-    systemctl restart --no-block kubelet
-    note 'restarted the kubelet, which had not started etcd'
+    # The kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
+    restart_kubelet_unless_started 3
 }
 finish() {
     local id

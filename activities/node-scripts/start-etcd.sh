@@ -39,20 +39,10 @@ if [ ! -e "$manifest" ]; then
     changed=yes
 fi
 [ -e "$manifest" ] || fail "cannot start etcd: ${member#"$root"} has no WAL"
-pod_appears() { # SECONDS
-    local tries
-    for ((tries = 0; tries < $1; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 1; done
-    return 1
-}
-patience=''
 # On kubeadm, the kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
-[ "$platform" != kubeadm ] || patience=3
+if [ "$platform" = kubeadm ]; then restart_kubelet_unless_started 3
 # A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
 # without the API never does so.
-if grep -qE "$lowered_label" "$manifest"; then patience=30; fi
-if [ -n "$patience" ] && ! pod_appears "$patience"; then
-    systemctl restart --no-block kubelet
-    note 'restarted the kubelet, which did not start the etcd pod'
-fi
+elif grep -qE "$lowered_label" "$manifest"; then restart_kubelet_unless_started 30; fi
 say changed $changed
 end ok

@@ -28,6 +28,7 @@ known_peers() {
 while read -r name host port; do knock "$name" "$host" "$port" & done < <(known_peers 2>/dev/null || :)
 if [ "$platform" = kubeadm ]; then
     say peerUrl "${etcd_flag[initial-advertise-peer-urls]:-}"
+    say walDirectory "${etcd_flag[wal-dir]:-}"
     say forcesNewCluster "$(is grep -qsE -- "^[^#]*--force-new-cluster([\"' ]|=[^fF0]|$)" "$(any_manifest)")"
 fi
 say memberDirectory "${member#"$root"}"

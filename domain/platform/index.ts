@@ -12,3 +12,8 @@ export function platformOf({ platformName = 'openshift' }: OnPlatform): Platform
 export function onPlatform({ platformName = 'openshift' }: OnPlatform): OnPlatform {
   return platformName === 'openshift' ? {} : { platformName };
 }
+
+/** Whether a run adds new etcd members itself, because no operator does. */
+export function addsMember(on: OnPlatform): boolean {
+  return platformOf(on).members.addedBy === 'runbook';
+}

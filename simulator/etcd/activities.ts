@@ -3,12 +3,12 @@ import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
+import { addsMember } from '../../domain/platform/index.ts';
 import type {
   EtcdActivityInput,
   EtcdRecoveryActivities,
 } from '../../domain/runbooks/etcd-recovery/activities.ts';
 import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { addsMember } from '../../domain/runbooks/etcd-recovery/plan/strategy.ts';
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../actions.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';

@@ -53,8 +53,9 @@ in_bare_container() { # ID SECONDS COMMAND...
     local errors code=0
     { errors=$(cri "$2" exec "$1" "${@:3}" 2>&1 >&5 5>&-) || code=$?; } 5>&1
     if [ "$code" != 0 ] && [ "$code" != 124 ]; then
-        if [[ $errors =~ (.*)time=[^$'\n']*"command terminated with exit code "([0-9]+) ]]; then errors=${BASH_REMATCH[1]} code=${BASH_REMATCH[2]}
-        elif [[ $errors == *'executable file'*'not found'* ]]; then code=127
+        # Checked first, because a runtime may also report an exit code for a missing program.
+        if [[ $errors == *'executable file'*'not found'* ]]; then code=127
+        elif [[ $errors =~ (.*)time=[^$'\n']*"command terminated with exit code "([0-9]+) ]]; then errors=${BASH_REMATCH[1]} code=${BASH_REMATCH[2]}
         else code=125; fi
     fi
     [ -z "$errors" ] || printf '%s\n' "${errors%$'\n'}" >&2

@@ -86,6 +86,14 @@ stop_etcd() {
     [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was recreated in the meantime: no data was moved"
     ! is_listening || precondition "an etcd process outside the pod is listening on port $peer_port: stop it"
 }
+# A kubelet that waits for the API before it starts a static pod no longer does so after a restart.
+restart_kubelet_unless_started() { # SECONDS
+    local tries
+    for ((tries = 0; tries < 2 * $1; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 0.5; done
+    systemctl reset-failed kubelet || :
+    systemctl restart --no-block kubelet
+    note 'restarted the kubelet, which did not start the etcd pod'
+}
 must_move_whole() {
     ! mountpoint -q "$member" || precondition "${member#"$root"} is a separate file system and cannot be moved"
     [ ! -L "$member" ] || precondition "${member#"$root"} is a symlink: its target will not be moved"

@@ -1,5 +1,5 @@
 import { canQuarantineBeside, dataDirectoriesOf } from '../../cluster/etcd/quarantine.ts';
-import { onPlatform } from '../../platform/index.ts';
+import { addsMember, onPlatform } from '../../platform/index.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
@@ -15,7 +15,7 @@ import {
   unreachableMasters,
 } from './inspection.ts';
 import { chooseMethod, type ChosenMethod } from './plan/choose-method.ts';
-import { addsMembersItself, type QuorumParameters, type QuorumPlan } from './plan/parameters.ts';
+import { type QuorumParameters, type QuorumPlan } from './plan/parameters.ts';
 import { planQuorumRestore } from './plan/plan.ts';
 import { checkMasterNames, checkMasters } from './preflight/masters.ts';
 import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
@@ -106,7 +106,7 @@ function parametersFor(
     ...chosen,
     ...onPlatform(inspection),
     ...dataDirectoriesOf(reachedIn(inspection).map(({ name, host }) => [name, host])),
-    ...(addsMembersItself(inspection) && joinParameters(inspection)),
+    ...(addsMember(inspection) && joinParameters(inspection)),
     runId,
     scripts: Object.fromEntries(quorumScripts(inspection).map((name) => [name, scripts[name] ?? ''])),
     hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),

@@ -46,6 +46,8 @@ export interface EtcdNodeState {
   peerUrl?: string;
   /** The manifest has `--force-new-cluster`. */
   forcesNewCluster?: true;
+  /** The manifest has `--wal-dir`. */
+  hasSeparateWal?: true;
   directories: Directory[];
   snapshots: SnapshotFile[];
   /** The last write that this master's API server acknowledged, according to its audit log. */

@@ -1,8 +1,8 @@
 import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
 import type { EtcdMember, EtcdObservation, MemberView } from '../../cluster/etcd/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { addsMember } from '../../platform/index.ts';
 import type { EtcdParameters, EtcdPlan, MemberRef } from './plan/parameters.ts';
-import { addsMember } from './plan/strategy.ts';
 import { checkQuorum, checkRemediation, checkRequiredReadings } from './preflight/cluster.ts';
 import { checkEtcdCluster, type PreflightOptions } from './preflight/index.ts';
 

@@ -1,3 +1,4 @@
+import { addsMember } from '../../../platform/index.ts';
 import type { RestoreChoices } from '../../../run/restore-choices.ts';
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf } from '../../../text.ts';
@@ -17,7 +18,7 @@ import { checkSource, uncheckedOf } from '../preflight/source.ts';
 import { checkSourceMembers } from '../preflight/topology.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import { type SizedSource, sourcesIn } from '../sources.ts';
-import { addsMembersItself, type QuorumParameters } from './parameters.ts';
+import { type QuorumParameters } from './parameters.ts';
 import { sourceText, whyThisSource } from './text.ts';
 
 export interface ChosenMethod extends Pick<
@@ -91,7 +92,7 @@ function asTheyAre(
 /** Without an operator, a member without data starts as well: with an empty log, or as a cluster of its own. */
 function canStart(inspection: Inspection, { name }: ReachableMaster): boolean {
   return (
-    addsMembersItself(inspection) ||
+    addsMember(inspection) ||
     readableDataDirectories(inspection).some((history) => history.master.name === name && isInPlace(history))
   );
 }

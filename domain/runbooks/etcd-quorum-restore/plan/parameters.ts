@@ -1,6 +1,5 @@
 import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
-import { platformOf } from '../../../platform/index.ts';
-import type { OnPlatform } from '../../../platform/platform.ts';
+import { addsMember } from '../../../platform/index.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
 import type { RestoreMethod } from '../../../run/restore-choices.ts';
 import type { Alarm, Progress } from '../inspection.ts';
@@ -60,16 +59,10 @@ export function masterCount({ hosts }: QuorumParameters): number {
   return Object.keys(hosts).length;
 }
 
-export function addsMembersItself(on: OnPlatform): boolean {
-  return platformOf(on).members.addedBy === 'runbook';
-}
-
 /** Where the run starts members itself, it also restarts each API server whose cache comes from other data. */
 export function restartedApiServers(pins: QuorumParameters): string[] {
   const { restore, first, empty = [] } = pins;
-  return restore && addsMembersItself(pins)
-    ? [first]
-    : membersAtEnd(pins).filter((node) => empty.includes(node));
+  return restore && addsMember(pins) ? [first] : membersAtEnd(pins).filter((node) => empty.includes(node));
 }
 
 /** Masters that are added during the run. */
@@ -81,7 +74,7 @@ export function joining(pins: QuorumParameters): string[] {
 /** Left to OldMemberGuard. The operator does not add a member while its kubelet cannot report the pod. */
 export function joiningLater(pins: QuorumParameters): string[] {
   const { restore, silent, first, unauthenticated = [] } = pins;
-  const unreported = addsMembersItself(pins) ? [] : unauthenticated.filter((node) => node !== first);
+  const unreported = addsMember(pins) ? [] : unauthenticated.filter((node) => node !== first);
   return restore ? [...silent, ...unreported] : [];
 }
 

@@ -1,8 +1,8 @@
 import { toleranceOf } from '../../../cluster/topology.ts';
+import { addsMember } from '../../../platform/index.ts';
 import type { PlanResult, PlanSummary } from '../../../run/runbook.ts';
 import { listOf } from '../../../text.ts';
 import {
-  addsMembersItself,
   endsHealthy,
   guardWorkflowId,
   joining,
@@ -33,7 +33,7 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
   const source = sourceText(pins.restore.source);
   const others =
     joining(pins).length > 0
-      ? ` Then ${addsMembersItself(pins) ? 'add' : 'the operator adds'} ${listOf(joining(pins))}.`
+      ? ` Then ${addsMember(pins) ? 'add' : 'the operator adds'} ${listOf(joining(pins))}.`
       : '';
   return {
     ...common,

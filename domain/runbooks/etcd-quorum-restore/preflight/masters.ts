@@ -45,13 +45,23 @@ function configurationFaults({ host }: ReachableMaster): Obstacle[] {
 }
 
 /** Without an operator, nothing writes a new manifest. */
-function manifestFaults({ installed, host, peerUrl, forcesNewCluster }: ReachableMaster): Obstacle[] {
+function manifestFaults({
+  installed,
+  host,
+  peerUrl,
+  forcesNewCluster,
+  hasSeparateWal,
+}: ReachableMaster): Obstacle[] {
   return [
     [!installed, `there is no etcd manifest (copy it to ${stoppedManifest}, where it starts nothing)`],
     [host?.manifest.state === 'unparsable', 'the etcd manifest is not a valid pod'],
     [
       !peerUrl,
       'the etcd manifest has no single --initial-advertise-peer-urls in the form that kubeadm writes',
+    ],
+    [
+      hasSeparateWal,
+      'etcd keeps its WAL in --wal-dir, which cpr neither quarantines nor restores (move it to member/wal, and remove the flag)',
     ],
     [
       forcesNewCluster,

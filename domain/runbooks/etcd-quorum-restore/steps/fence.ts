@@ -4,10 +4,11 @@ import {
   quarantinesOn,
   vendorRestoreWarning,
 } from '../../../cluster/etcd/quarantine.ts';
+import { addsMember } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { deletionHint } from '../../etcd-recovery/context.ts';
 import { approvedInput, type QuorumStep, upTo } from '../context.ts';
-import { addsMembersItself, guardWorkflowId, joiningLater } from '../plan/parameters.ts';
+import { guardWorkflowId, joiningLater } from '../plan/parameters.ts';
 
 export const fence: QuorumStep = {
   id: 'fence',
@@ -20,7 +21,7 @@ export const fence: QuorumStep = {
       from: 'in place, if they exist',
       to: `in ${quarantineDirectory(pins, node)}`,
     })),
-    undo: `move the data and manifests back${addsMembersItself(pins) ? '; etcd stays stopped on a master without data' : ''}`,
+    undo: `move the data and manifests back${addsMember(pins) ? '; etcd stays stopped on a master without data' : ''}`,
     proof: 'none of these masters has a data directory or a listening etcd',
   }),
   script: 'fence-etcd.sh',

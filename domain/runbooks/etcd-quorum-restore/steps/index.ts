@@ -1,7 +1,7 @@
+import { addsMember } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import { scriptsOf } from '../../../run/step.ts';
 import type { QuorumStep } from '../context.ts';
-import { addsMembersItself } from '../plan/parameters.ts';
 import { fence, fenceOnReturn } from './fence.ts';
 import { addMembers, join } from './join.ts';
 import { noteLoss, prepare } from './prepare.ts';
@@ -26,6 +26,6 @@ export const quorumSteps: readonly QuorumStep[] = [
 
 /** Includes the scripts of steps that a plan omits, because OldMemberGuard may add a member later. */
 export function quorumScripts(on: OnPlatform): string[] {
-  const unused = addsMembersItself(on) ? join : addMembers;
+  const unused = addsMember(on) ? join : addMembers;
   return scriptsOf(quorumSteps.filter((step) => step !== unused));
 }

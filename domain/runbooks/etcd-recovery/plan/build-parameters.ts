@@ -11,14 +11,14 @@ import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import type { Json } from '../../../cluster/etcd/operator.ts';
 import { canQuarantineBeside, dataDirectoriesOf } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
-import { onPlatform } from '../../../platform/index.ts';
+import { addsMember, onPlatform } from '../../../platform/index.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
 import { withSnapshotSpace } from '../preflight/target.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import type { EtcdParameters, MemberRef } from './parameters.ts';
-import { addsMember, certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
+import { certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
 
 export interface PlanInput {
   state: MemberState;

@@ -4,12 +4,13 @@ import { isUnreviewedRelease } from '../../../cluster/etcd/operator-kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
+import { addsMember } from '../../../platform/index.ts';
 import { planSteps } from '../../../run/step.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import { etcdSteps } from '../steps/index.ts';
 import { parametersFor, type PlanInput } from './build-parameters.ts';
 import type { EtcdParameters, EtcdPlan } from './parameters.ts';
-import { addsMember, type Strategy } from './strategy.ts';
+import { type Strategy } from './strategy.ts';
 
 export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFailure {
   const pins = parametersFor(input);

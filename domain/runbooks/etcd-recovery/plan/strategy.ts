@@ -5,7 +5,7 @@ import { certificateFaults } from '../../../cluster/etcd/certificates.ts';
 import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import type { Rollout } from '../../../cluster/etcd/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
-import { platformOf } from '../../../platform/index.ts';
+import { addsMember } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 
@@ -20,11 +20,6 @@ export function strategyFor(fault: Fault, policy: EtcdPolicy): Strategy {
   if (fault.cause === 'certificate' || fault.cause === 'manifest') return 'rewrite';
   const isUpdatable = fault.cause === 'address-changed' && fault.member !== undefined;
   return isUpdatable && policy.inPlace ? 'in-place' : 'replace';
-}
-
-/** Whether the run adds the new member, because no operator does. */
-export function addsMember(on: OnPlatform): boolean {
-  return platformOf(on).members.addedBy === 'runbook';
 }
 
 /** How to renew certificates that are not valid for the node. */

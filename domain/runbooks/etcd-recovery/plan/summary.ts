@@ -1,6 +1,7 @@
 import type { FaultKind } from '../../../cluster/etcd/assessment/fault.ts';
+import { addsMember } from '../../../platform/index.ts';
 import type { EtcdPlan } from './parameters.ts';
-import { addsMember, type Strategy } from './strategy.ts';
+import { type Strategy } from './strategy.ts';
 
 export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }: EtcdPlan) {
   const { cause, strategy } = pins;

@@ -9,12 +9,12 @@ import type { MemberState } from '../../../cluster/etcd/assessment/member-state.
 import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import { operatorUsesMachines } from '../../../cluster/etcd/machines.ts';
 import { factOf, valueOf } from '../../../cluster/reading.ts';
-import { platformOf } from '../../../platform/index.ts';
+import { addsMember, platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { sizeOf } from '../../../text.ts';
 import { spaceForMember } from '../../etcd-space/disk-space.ts';
-import { addsMember, type Strategy } from '../plan/strategy.ts';
+import { type Strategy } from '../plan/strategy.ts';
 import type { EtcdPreflightFailure, EtcdRefusal } from '../refusals.ts';
 import { nodeFact } from './members.ts';
 

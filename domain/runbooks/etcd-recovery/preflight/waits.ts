@@ -6,9 +6,10 @@ import { isMachineStale } from '../../../cluster/etcd/machines.ts';
 import { isBlockedBy } from '../../../cluster/etcd/rollout.ts';
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
+import { addsMember } from '../../../platform/index.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import { type Refuse, wait, type Wait } from '../../../run/verdict.ts';
-import { addsMember, type Strategy } from '../plan/strategy.ts';
+import { type Strategy } from '../plan/strategy.ts';
 import { refuse } from '../refusals.ts';
 import { checkRemediation } from './cluster.ts';
 

@@ -1,10 +1,10 @@
 import { memberStateText } from '../../../cluster/etcd/assessment/member-state.ts';
 import { etcdScripts } from '../../../cluster/etcd/names.ts';
-import { platformOf } from '../../../platform/index.ts';
+import { addsMember, platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { EtcdStep } from '../context.ts';
 import { survivorsIn } from '../plan/parameters.ts';
-import { addsMember, needsUpdate } from '../plan/strategy.ts';
+import { needsUpdate } from '../plan/strategy.ts';
 
 /** Covers the change and confirming it with every survivor. */
 const changeTimeouts: StepTimeouts = { startToCloseTimeout: '4m' };

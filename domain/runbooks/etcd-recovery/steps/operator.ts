@@ -6,8 +6,9 @@ import {
   overrideKey,
   signerTrigger,
 } from '../../../cluster/etcd/names.ts';
+import { addsMember } from '../../../platform/index.ts';
 import { deletionHint, type EtcdPlanInput, type EtcdStep } from '../context.ts';
-import { addsMember, needsOverride } from '../plan/strategy.ts';
+import { needsOverride } from '../plan/strategy.ts';
 
 /**
  * Masters get a revision one at a time. Each waits 30 s for its installer, up to a minute for connections on the etcd

@@ -4,11 +4,11 @@ import {
   quarantineDirectory,
   vendorRestoreWarning,
 } from '../../../cluster/etcd/quarantine.ts';
-import { platformOf } from '../../../platform/index.ts';
+import { addsMember, platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { RollbackResult } from '../../../run/step.ts';
 import { deletionHint, type EtcdContext, type EtcdStep } from '../context.ts';
-import { addsMember, needsQuarantine } from '../plan/strategy.ts';
+import { needsQuarantine } from '../plan/strategy.ts';
 import { memberUnchangedAdvice } from './membership.ts';
 
 /** Allows time for the containers to stop. */

@@ -14,6 +14,8 @@ import {
   snapshotFile,
 } from '../../../support/etcd/quorum.ts';
 
+const adding = ({ pins }: ReturnType<typeof quorumPlan>) =>
+  ['join-etcd.sh', 'add-learner.sh', 'release-etcd.sh'].filter((name) => name in pins.scripts);
 const outage = () => inspectedOnKubeadm('lost', 'runs', 'corrupt');
 
 test('the run adds the members itself, and no text mentions what only OpenShift has', () => {
@@ -40,8 +42,6 @@ test('the run adds the members itself, and no text mentions what only OpenShift 
 });
 
 test('an approval covers the scripts that add members on its own platform only, even if only the guard adds them', () => {
-  const adding = ({ pins }: ReturnType<typeof quorumPlan>) =>
-    ['join-etcd.sh', 'add-learner.sh', 'release-etcd.sh'].filter((name) => name in pins.scripts);
   const off = { off: ['master-1', 'master-2'] };
   assert.deepEqual(adding(quorumPlan(inspectedOnKubeadm('runs', 'off', 'off'), off)), [
     'join-etcd.sh',
@@ -112,6 +112,7 @@ test('a member outside the inventory stops the run only while it is running', ()
 
 const edits: [because: RegExp, edit: (master: EtcdNodeState) => unknown][] = [
   [/--force-new-cluster/, (master) => (master.forcesNewCluster = true)],
+  [/--wal-dir/, (master) => (master.hasSeparateWal = true)],
   [/there is no etcd manifest/, (master) => (master.installed = false)],
   [/is not a valid pod/, (master) => (master.host!.manifest.state = 'unparsable')],
   [/--initial-advertise-peer-urls/, (master) => delete master.peerUrl],
