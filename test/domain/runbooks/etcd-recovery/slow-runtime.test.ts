@@ -7,7 +7,10 @@ import { addressChanged, certificateBroken, dataCorrupt, dataLost } from '../../
 import { etcdMaster, healthyCluster } from '../../../support/etcd/observations.ts';
 
 const queries = ['self', 'members', 'status', 'read', 'reach', 'alarms'] as const;
-const timedOut: (readonly (keyof MemberView)[])[] = [...queries.map((one) => [one]), queries];
+const timedOut: (readonly Exclude<keyof MemberView, 'isEmpty'>[])[] = [
+  ...queries.map((one) => [one]),
+  queries,
+];
 const slowMasters = [['master-0'], ['master-0', 'master-1'], ['master-0', 'master-1', 'master-2']];
 
 for (const observe of [addressChanged, certificateBroken, dataCorrupt, dataLost, healthyCluster]) {
