@@ -72,7 +72,7 @@ export const incidents: Readonly<Record<string, Incident>> = {
 };
 
 const SNAPSHOT = '/var/lib/bench-snapshot.db';
-const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
+export const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
 export async function asRoot(lab: Lab, node: string, command: string): Promise<void> {
   const { code, stderr } = await lab.ssh(node, ['sudo', 'sh', '-e'], {

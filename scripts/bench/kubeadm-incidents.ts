@@ -1,4 +1,6 @@
+import { randomUUID } from 'node:crypto';
 import { connect } from 'node:tls';
+import { ApiError, create } from '../../lab/cluster/api/client.ts';
 import { missingMirrorPods } from '../../lab/cluster/api/health.ts';
 import { SERVER_CA } from '../../lab/cluster/certificates/cluster-pki.ts';
 import { MANIFESTS } from '../../lab/cluster/node-files/paths.ts';
@@ -8,7 +10,7 @@ import { silentProgress } from '../../lab/host/progress.ts';
 import { succeeds } from '../../lab/host/wait.ts';
 import { etcdCredentialOf } from '../../lab/kubeadm/paths.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { areServing, asRoot, type Incident, until } from './incidents.ts';
+import { areServing, asRoot, CONFIG_MAPS, type Incident, until } from './incidents.ts';
 
 const NODE = 'master-1';
 const SURVIVOR = 'master-0';
@@ -46,7 +48,11 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     fault: 'certificates-expiring',
     node: NODE,
     bare: (lab) => ({
-      ...Object.fromEntries(lab.masters.map((master) => [`renew-${master}`, () => renew(lab, master)])),
+      renew: () => Promise.all(lab.masters.map((master) => asRoot(lab, master, 'kubeadm certs renew all'))),
+      restart: async () => {
+        // One master at a time, so that the API stays available.
+        for (const master of lab.masters) await restart(lab, master);
+      },
       verify: () => untilControllersWork(lab),
     }),
     isRecovered: async (lab) =>
@@ -67,19 +73,14 @@ async function isMasterHealthy(lab: Lab, master: string): Promise<boolean> {
   return (await missingMirrorPods(lab.api, PODS_PER_MASTER, master).catch(String)) === true;
 }
 
-/** One master at a time, so that the API stays available. */
-async function renew(lab: Lab, master: string): Promise<void> {
+async function restart(lab: Lab, master: string): Promise<void> {
   const probes = [
     'http://127.0.0.1:2381/readyz',
     'https://127.0.0.1:6443/readyz',
     'https://127.0.0.1:10257/healthz',
     'https://127.0.0.1:10259/readyz',
   ];
-  await asRoot(
-    lab,
-    master,
-    'kubeadm certs renew all; crictl --timeout=60s stop $(crictl ps -q --namespace kube-system)',
-  );
+  await asRoot(lab, master, 'crictl --timeout=60s stop $(crictl ps -q --namespace kube-system)');
   await until(() => succeeds(asRoot(lab, master, `curl -fsk --fail-early -m 5 ${probes.join(' ')}`)));
   await until(() => servesRenewed(lab, master));
 }
@@ -99,7 +100,7 @@ function servesRenewed(lab: Lab, master: string): Promise<boolean> {
   });
 }
 
-/** The controller manager and the scheduler hold their leases again. */
+/** The controller manager and the scheduler hold their leases again, and the garbage collector deletes an orphan. */
 async function untilControllersWork(lab: Lab): Promise<void> {
   const since = new Date();
   for (const name of ['kube-controller-manager', 'kube-scheduler'])
@@ -109,4 +110,11 @@ async function untilControllersWork(lab: Lab): Promise<void> {
         () => false,
       ),
     );
+  const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'absent', uid: randomUUID() };
+  const metadata = { name: `bench-${owner.uid}`, ownerReferences: [owner] };
+  await until(() =>
+    succeeds(create(lab.api, CONFIG_MAPS, { apiVersion: 'v1', kind: 'ConfigMap', metadata })),
+  );
+  const isNotFound = (error: unknown) => error instanceof ApiError && error.status === 404;
+  await until(() => lab.api.get(`${CONFIG_MAPS}/${metadata.name}`).then(() => false, isNotFound));
 }

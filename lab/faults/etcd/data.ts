@@ -4,7 +4,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions, FaultTexts } from '../fault.ts';
-import { hasExited, isEtcdHealthy } from '../shared/etcd-members.ts';
+import { hasExited, isEtcdHealthy, makeFollower } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { on, repairing } from '../shared/node-health.ts';
@@ -45,6 +45,8 @@ function dataFault({ spoil, ...texts }: DataFault): Fault {
 
     async break(lab, node, { progress, signal }) {
       if (!(await isEtcdHealthy(lab, node))) await requireNoOtherFault(lab, node);
+      // A new leader does not know how far the member's log reached, and would repair an empty one with a snapshot.
+      else if (lab.platform === 'kubeadm') await makeFollower(lab, node, signal);
       const since = Date.now();
       await during(progress, `${node}: etcd stopped, data damaged, etcd restarted`, () =>
         whileStopped(lab, [node], etcdManifest(lab, texts.name, signal), () =>

@@ -3,9 +3,9 @@ import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { ETCD_MANIFEST } from '../../kubeadm/paths.ts';
 import { kubeadm } from '../../kubeadm/run.ts';
-import { removeMember } from '../shared/etcd-members.ts';
+import { peerUrlOf, removeMember } from '../shared/etcd-members.ts';
 import { overwrite } from '../shared/node-files.ts';
-import { on } from '../shared/node-health.ts';
+import { on, untilHealthy } from '../shared/node-health.ts';
 import { restartContainers, STATIC_PODS } from './control-plane.ts';
 
 const QUOTA_FLAG = '--quota-backend-bytes=';
@@ -41,6 +41,22 @@ export async function setQuota(
     return (isCurrent && isReady(pod)) || 'the mirror pod is outdated or not Ready';
   };
   await waitUntil(`${node}: etcd restarted`, probe, { withinMs: 4 * 60_000, everyMs: 1000, signal });
+}
+
+/** Restores the bootstrap flags that `kubeadm init` wrote, if the node's member has joined again since. */
+export async function restoreInitFlags(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
+  const before = await on(lab, node, 'cat', ETCD_MANIFEST);
+  const after = withInitFlags(before, `${node}=${peerUrlOf(lab.address(node))}`);
+  if (after === before) return;
+  const since = new Date();
+  await restartContainers(lab, node, ['etcd'], () => overwrite(lab, node, ETCD_MANIFEST, after));
+  await untilHealthy(lab, node, since, { signal });
+}
+
+export function withInitFlags(manifest: string, member: string): string {
+  return manifest
+    .replace(/(--initial-cluster=).*/, `$1${member}`)
+    .replace(/^ *- --initial-cluster-state=.*\n/m, '');
 }
 
 /** Leaves all other lines of the manifest unchanged. */

@@ -5,7 +5,7 @@ import type { Fault } from '../fault.ts';
 import { isAlone, isEtcdHealthy, removeMember } from '../shared/etcd-members.ts';
 import { isApiServerReady, on, repairing } from '../shared/node-health.ts';
 import { crashContainers } from './control-plane.ts';
-import { rejoinWithKubeadm } from './etcd.ts';
+import { rejoinWithKubeadm, restoreInitFlags } from './etcd.ts';
 
 /** The manifest that `kubeadm init` writes lists only its own member, so without data it starts a new cluster. */
 export const etcdSplit: Fault = {
@@ -19,6 +19,7 @@ export const etcdSplit: Fault = {
 
   async break(lab, node, { progress, signal }) {
     if (!(await isAlone(lab, node))) {
+      await restoreInitFlags(lab, node, signal);
       // The liveness probe would restart the API server about a minute later.
       await during(progress, `${node}: member removed, data deleted`, () =>
         crashContainers(lab, [node], ['etcd', 'kube-apiserver'], async () => {

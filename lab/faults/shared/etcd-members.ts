@@ -42,6 +42,21 @@ export async function removeMember(lab: Lab, node: string, signal?: AbortSignal)
   await waitUntil(`${node}: member removed`, remove, { withinMs: 60_000, signal });
 }
 
+/** Moves the leadership away from the node's member, if it has it. */
+export async function makeFollower(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
+  const probe = async () => {
+    // A linearizable read: the member has caught up with the current leader.
+    await lab.etcdctl(node, ['endpoint', 'health']);
+    const status = await lab.etcdctl(node, ['endpoint', 'status', '-w', 'fields']);
+    const [own, leader] = [/"MemberID" : (\d+)/, /"Leader" : (\d+)/].map((field) => field.exec(status)?.[1]);
+    if (own !== leader) return true;
+    const successor = (await membersWithout(lab, node)).find(({ name }) => name === survivorOf(lab, node));
+    await lab.etcdctl(node, ['move-leader', successor?.id ?? '']);
+    return 'the member was the leader';
+  };
+  await waitUntil(`${node}: etcd is a follower`, probe, { withinMs: 60_000, signal });
+}
+
 export function survivorOf(lab: Lab, node: string): string {
   const survivor = lab.masters.find((master) => master !== node);
   if (survivor === undefined) throw new Error(`There is no master except ${node}.`);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { faultNamed, faultsOf, type LabShape, whyNotApplicable } from '../../../lab/faults/index.ts';
-import { withQuota } from '../../../lab/faults/kubeadm/etcd.ts';
+import { withInitFlags, withQuota } from '../../../lab/faults/kubeadm/etcd.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { MASTERS } from '../../../lab/settings.ts';
@@ -44,4 +44,10 @@ test("the quota is set once, and removing it restores etcd's manifest byte for b
   const lowered = withQuota(withQuota(manifest, 1), 64);
   assert.equal(lowered, manifest.replace('    - --name', '    - --quota-backend-bytes=64\n    - --name'));
   assert.equal(withQuota(lowered, undefined), manifest);
+});
+
+test("a joined member's manifest gets the bootstrap flags of kubeadm init, and the init node's is unchanged", () => {
+  const init = '    - etcd\n    - --initial-cluster=a=https://a:2380\n    - --name=a\n';
+  const joined = init.replace('2380\n', '2380,b=https://b:2380\n    - --initial-cluster-state=existing\n');
+  for (const manifest of [init, joined]) assert.equal(withInitFlags(manifest, 'a=https://a:2380'), init);
 });
