@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestOf } from '../../../../activities/decide/index.ts';
-import { unknown } from '../../../../domain/cluster/reading.ts';
+import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
 import {
   type CertificateQuestion,
@@ -11,7 +12,8 @@ import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificate
 import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
-import { kubeletCsr } from '../../../support/observations.ts';
+import { withKubeadmKubelets } from '../../../support/kubeadm-kubelets.ts';
+import { healthyObservation, kubeletCsr, secondsAfter } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
 /** Decides for a cluster that was off for weeks, in which every kubelet is waiting, after one change. */
@@ -178,4 +180,23 @@ test('the run waits while the Nodes of kubelets without a certificate are still 
 test('the plan counts the worker nodes without a host key', async () => {
   const verdict = await plan(({ closer }) => (closer.withoutHostKey = ['worker-1']));
   assert.match(verdict.plan.residualRisk[0]!, /1 of 2 worker nodes \(worker-1\)/);
+});
+
+test('on kubeadm, the plan names no bootstrap account, and warns that serving CSRs will wait again', async () => {
+  const { plan: made } = await plan(({ observation }) => withKubeadmKubelets(observation));
+  assert.doesNotMatch(JSON.stringify(made), /bootstrapper|`oc |30 days/);
+  assert.match(made.residualRisk.join(), /one year.*Nothing in kubeadm approves serving CSRs/);
+});
+
+test('on kubeadm, the runbook is not proposed for a CSR made with a bootstrap token', () => {
+  const remedyFor = (kind: 'client' | 'serving', requester: string) => {
+    const observation = withKubeadmKubelets(healthyObservation());
+    const createdAt = secondsAfter(observation.at, -300);
+    observation.waitingRequests = known([{ name: 'csr-1', kind, requester, createdAt }], 'GET csr');
+    const [finding] = diagnose(observation, known({ runs: [], leaseWatched: false }, ''));
+    assert.equal(finding?.code, 'CertificateRequestsWaiting');
+    return 'runbook' in finding.remedy ? finding.remedy.runbook : 'manual';
+  };
+  assert.equal(remedyFor('serving', 'system:node:master-1'), 'NodeCertificates');
+  assert.equal(remedyFor('client', 'system:bootstrap:abcdef'), 'manual');
 });
