@@ -7,6 +7,7 @@ import type {
 import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
 import { failure } from '../activities/failure.ts';
 import type { OverrideActivities } from '../activities/overrides/contract.ts';
+import { onPlatform } from '../domain/platform/index.ts';
 import { verifyPlatformOperators } from '../domain/run/postconditions/platform.ts';
 import type { RenewalActivities } from '../domain/runbooks/control-plane-certificates/activities.ts';
 import type { QuorumActivities } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
@@ -96,7 +97,14 @@ function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): Verif
     etcd: etcd.value,
     apiServer: apiServer.value,
   };
-  const { proofs, missing } = check(seen, { node: name, server, since, bootstrapOwed, etcdWasUnhealthy });
+  const { proofs, missing } = check(seen, {
+    ...onPlatform(cluster),
+    node: name,
+    server,
+    since,
+    bootstrapOwed,
+    etcdWasUnhealthy,
+  });
   if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
   return { proofs, evidence: kubelet.value };
 }

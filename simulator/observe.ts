@@ -24,6 +24,7 @@ import {
   unreachableBySsh,
 } from './observations/control-plane.ts';
 import { knownValue, yearsAfter } from './observations/etcd.ts';
+import { describeKubeadmFiles } from './observations/kubelet.ts';
 import { pendingCsrsIn } from './pending-csrs.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
@@ -92,6 +93,7 @@ function describeNode(observation: Observation, node: SimulatedNode, name: strin
   if (master.kubelet.known) {
     describeKubelet(master.kubelet.value, node, now);
     describeAdmin(master.kubelet.value, node, now);
+    if (observation.platformName === 'kubeadm') describeKubeadmFiles(master.kubelet.value, master.address);
     if (node.kept && node.certificate === 'missing')
       master.kubelet.value.clientFiles = [olderCertificateOn(name, now)];
   }

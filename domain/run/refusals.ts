@@ -99,7 +99,7 @@ export const commonRefusals = {
   },
   EtcdWouldStartEmpty: {
     handOver:
-      'If the etcd disk is only unmounted, mount it. If the data is lost, move etcd.yaml out of /etc/kubernetes/manifests, repair the kubelet manually, then run `cpr recover` for the member.',
+      'If the etcd disk is only unmounted, mount it. If the data is lost, move /etc/kubernetes/manifests/etcd.yaml to /var/lib/etcd-recovery/etcd.yaml, repair the kubelet manually, then run `cpr recover` for the member.',
   },
   NoRoomForBackup: { handOver: 'Free up space under /var on the node, then try again.' },
   ClassNotSupported: {

@@ -61,6 +61,31 @@ export function healthyKubelet(name: string, manifests: StaticPodManifest[]): Ku
   };
 }
 
+/** A kubeadm master has no bootstrap kubeconfig, holds the CA, and uses its own API server. */
+export function describeKubeadmFiles(kubelet: KubeletEvidence, address: string): void {
+  Object.assign(kubelet.kubeconfig, { server: `https://${address}:6443` });
+  kubelet.bootstrap = {
+    file: { state: 'missing' },
+    accepted: 'unknown',
+    detail: 'the file does not exist',
+  };
+  kubelet.paths = {
+    kubeconfig: '/etc/kubernetes/kubelet.conf',
+    bootstrap: '/etc/kubernetes/bootstrap-kubelet.conf',
+    clientCertificate: '/var/lib/kubelet/pki/kubelet-client-current.pem',
+  };
+  kubelet.runtimeUnit = 'containerd';
+  kubelet.signsCsrs = true;
+  kubelet.issuer = {
+    state: 'usable',
+    path: '/etc/kubernetes/pki/ca.crt',
+    sha256: 'ca'.repeat(32),
+    endpoint: { server: `https://${address}:6443`, caSha256: 'ca'.repeat(32) },
+    kubeconfigSha256: 'c0'.repeat(32),
+  };
+  delete kubelet.servingCertificate;
+}
+
 /** The target of `kubelet-client-current.pem` on a healthy node. */
 export function clientFile(node: string, change: Partial<ClientFile> = {}): ClientFile {
   return {

@@ -1,34 +1,13 @@
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { known, notOnPlatform, valueOf } from '../../domain/cluster/reading.ts';
+import { describeKubeadmFiles } from '../../simulator/observations/kubelet.ts';
 import { kubeletOf, masterOf, observedAt, secondsAfter, unresponsiveNode } from './observations.ts';
 
 /** Gives the kubelets in an observation the files of a kubeadm master. Each uses its own API server. */
 export function withKubeadmKubelets(observation: Observation): Observation {
   Object.assign(observation, { platformName: 'kubeadm', bootstrapSecret: notOnPlatform });
-  for (const { name, address } of observation.masters) {
-    const kubelet = kubeletOf(observation, name);
-    Object.assign(kubelet.kubeconfig, { server: `https://${address}:6443` });
-    kubelet.bootstrap = {
-      file: { state: 'missing' },
-      accepted: 'unknown',
-      detail: 'the file does not exist',
-    };
-    kubelet.paths = {
-      kubeconfig: '/etc/kubernetes/kubelet.conf',
-      bootstrap: '/etc/kubernetes/bootstrap-kubelet.conf',
-      clientCertificate: '/var/lib/kubelet/pki/kubelet-client-current.pem',
-    };
-    kubelet.runtimeUnit = 'containerd';
-    kubelet.signsCsrs = true;
-    kubelet.issuer = {
-      state: 'usable',
-      path: '/etc/kubernetes/pki/ca.crt',
-      sha256: 'ca'.repeat(32),
-      endpoint: { server: `https://${address}:6443`, caSha256: 'ca'.repeat(32) },
-      kubeconfigSha256: 'c0'.repeat(32),
-    };
-    delete kubelet.servingCertificate;
-  }
+  for (const { name, address } of observation.masters)
+    describeKubeadmFiles(kubeletOf(observation, name), address);
   return observation;
 }
 

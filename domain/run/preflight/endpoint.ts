@@ -17,25 +17,33 @@ export interface Endpoint {
 
 type EndpointInput = Pick<Situation, 'observation' | 'target'>;
 
+/** The server and CA that the kubelet will use after its recovery. */
+export function endpointFor(input: EndpointInput): Endpoint | PreflightFailure<CommonRefusal> {
+  const { keepsBootstrapKubeconfig } = platformOf(input.observation).credentials;
+  return keepsBootstrapKubeconfig ? sharedEndpoint(input) : ownEndpoint(input);
+}
+
+/** Each master's kubelet may use its own API server, so there is nothing to compare. */
+function ownEndpoint(input: EndpointInput): Endpoint | PreflightFailure<CommonRefusal> {
+  const kubelet = valueOf(input.target.kubelet);
+  const entry =
+    kubelet?.issuer?.state === 'usable' ? kubelet.issuer.endpoint : clusterEntryOf(kubelet?.kubeconfig);
+  if (!entry || !isValid({ ...entry, tlsServerName: '' }))
+    return mismatchOf(input, `no file on ${input.target.name} specifies a usable server and CA`);
+  return { server: entry.server, caSha256: entry.caSha256, source: pathsOf(kubelet).kubeconfig };
+}
+
 /**
  * The new bootstrap kubeconfig takes its server and CA from the node's own kubeconfig. They must match the other
  * masters, or a node with a dead address would keep it. If the kubeconfig is missing or must be removed because it has
  * cluster-admin, the kubelet regenerates it from the bootstrap kubeconfig, so that file is tried first.
  */
-export function endpointFor(input: EndpointInput): Endpoint | PreflightFailure<CommonRefusal> {
+function sharedEndpoint(input: EndpointInput): Endpoint | PreflightFailure<CommonRefusal> {
   const { target } = input;
   const kubelet = valueOf(target.kubelet);
   const others = serversOfOthers(input);
   const mismatch = (because: string) => mismatchOf(input, because);
   const paths = pathsOf(kubelet);
-  if (!platformOf(input.observation).credentials.keepsBootstrapKubeconfig) {
-    // Each master's kubelet may use its own API server, so there is nothing to compare.
-    const entry =
-      kubelet?.issuer?.state === 'usable' ? kubelet.issuer.endpoint : clusterEntryOf(kubelet?.kubeconfig);
-    if (!entry || !isValid({ ...entry, tlsServerName: '' }))
-      return mismatch(`no file on ${target.name} specifies a usable server and CA`);
-    return { server: entry.server, caSha256: entry.caSha256, source: paths.kubeconfig };
-  }
   const candidates: [string, ClusterEntry | undefined][] = willBeRegenerated(input)
     ? [
         [paths.bootstrap, clusterEntryOf(kubelet?.bootstrap.file)],

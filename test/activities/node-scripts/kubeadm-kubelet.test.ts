@@ -158,13 +158,14 @@ describe('signing a kubelet certificate on a kubeadm master', { concurrency: 2 }
   });
 });
 
+const adminConf = async (group: string) =>
+  kubeconfigText(ownServer, {
+    'client-certificate-data': btoa((await certificate(`O=${group}, CN=admin`)).pem),
+  });
+
 describe('observing a kubeadm master', { concurrency: 2 }, () => {
   it("reports an admin certificate only among the kubelet's own files", async (t) => {
     const on = await master(t);
-    const adminConf = async (group: string) =>
-      kubeconfigText(ownServer, {
-        'client-certificate-data': btoa((await certificate(`O=${group}, CN=admin`)).pem),
-      });
     on.write('etc/kubernetes/admin.conf', await adminConf('kubeadm:cluster-admins'));
     for (const file of ['super-admin.conf', 'super-admin.conf.bak'])
       on.write(`etc/kubernetes/${file}`, await adminConf('system:masters'));

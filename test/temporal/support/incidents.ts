@@ -49,6 +49,9 @@ export const incidents: Record<string, Record<string, Incident>> = {
     'new bootstrap token': { cluster: brokenCluster },
     'relinked certificate': { cluster: changed(brokenCluster, (cluster) => (master(cluster).kept = true)) },
     'manual CSR': { cluster: changed(brokenCluster, (cluster) => (cluster.bootstrapSecret = false)) },
+    'local CA': {
+      cluster: (name) => ({ ...brokenCluster(name), scripts: scriptHashes(), platformName: 'kubeadm' }),
+    },
     'leftover cluster-admin': {
       cluster: changed(healthyCluster, (cluster) => (master(cluster).lent = 'kubeconfig')),
     },

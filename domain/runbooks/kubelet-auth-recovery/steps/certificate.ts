@@ -1,4 +1,4 @@
-import { backupDirectory, pathsOf, clientSigner, manualCsrName } from '../../../cluster/kubelet/names.ts';
+import { backupDirectory, clientSigner, manualCsrName, pathsOf } from '../../../cluster/kubelet/names.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
 import { restoreBackup, runRefOf } from './backup.ts';
 

@@ -132,15 +132,17 @@ for (const [what, expected, sentence, ...changes] of faults) {
   });
 }
 
+const changed = (...changes: Change[]) =>
+  planOn(observe(down, ...changes)).steps[1]?.changes.map(({ what }) => what.split('/').at(-1));
+
 test('the plan changes kubelet.conf only if it does not reference the rotated file', () => {
-  const changed = (...changes: Change[]) =>
-    planOn(observe(down, ...changes)).steps[1]?.changes.map(({ what }) => what.split('/').at(-1));
   assert.deepEqual(changed(missing), ['kubelet-client-current.pem']);
   assert.deepEqual(changed(embedded(-1)), ['kubelet-client-current.pem', 'kubelet.conf']);
 });
 
+const kept: Change = (kubelet) => (kubelet.clientFiles = [older]);
+
 test('a valid certificate on the node is relinked, unless kubelet.conf would not use it', () => {
-  const kept: Change = (kubelet) => (kubelet.clientFiles = [older]);
   assert.equal(planOn(observe(down, missing, kept)).pins.rung, 'R1');
   assert.equal(planOn(observe(down, missing, kept, embedded(-1))).pins.rung, 'CA');
 });
@@ -181,25 +183,25 @@ test('a hung runtime is named by its unit', () => {
   assert.match(verdict.because, /systemctl restart containerd/);
 });
 
-test('verification needs no bootstrap kubeconfig, but rejects an embedded certificate', () => {
-  const missed = (observation: Observation) => {
-    const { mirrorPods, address } = masterOf(observation, node);
-    const healthy = { healthy: true, detail: 'ok' };
-    const seen = {
-      kubelet: kubeletOf(observation, node),
-      node: nodeOf(observation, node),
-      etcd: healthy,
-      apiServer: healthy,
-    };
-    const expected = {
-      platformName: 'kubeadm',
-      node,
-      server: `https://${address}:6443`,
-      since: secondsAfter(observedAt, -7200),
-    } as const;
-    return verifyFinalized({ ...seen, mirrorPods: mirrorPods.known ? mirrorPods.value : [] }, expected)
-      .missing;
+const missed = (observation: Observation) => {
+  const { mirrorPods, address } = masterOf(observation, node);
+  const healthy = { healthy: true, detail: 'ok' };
+  const seen = {
+    kubelet: kubeletOf(observation, node),
+    node: nodeOf(observation, node),
+    etcd: healthy,
+    apiServer: healthy,
   };
+  const expected = {
+    platformName: 'kubeadm',
+    node,
+    server: `https://${address}:6443`,
+    since: secondsAfter(observedAt, -7200),
+  } as const;
+  return verifyFinalized({ ...seen, mirrorPods: mirrorPods.known ? mirrorPods.value : [] }, expected).missing;
+};
+
+test('verification needs no bootstrap kubeconfig, but rejects an embedded certificate', () => {
   assert.deepEqual(missed(observe()), []);
   assert.match(missed(observe(embedded(200))).join(), /client-certificate-data/);
 });

@@ -28,11 +28,7 @@ const refused: [string, string, Change][] = [
       kubelet.issuer = { state: 'expired', fault: 'the CA certificate has expired' };
     },
   ],
-  [
-    'etcd has no data and would create a cluster',
-    'EtcdWouldStartEmpty',
-    (_, kubelet) => (kubelet.etcdWouldStartEmpty = true),
-  ],
+  ['etcd would start empty', 'EtcdWouldStartEmpty', (_, kubelet) => (kubelet.etcdWouldStartEmpty = true)],
   ['the API is unreachable', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
   [
     'the API server is too old to report a kubelet’s identity',

@@ -188,15 +188,16 @@ test('on kubeadm, the plan names no bootstrap account, and warns that serving CS
   assert.match(made.residualRisk.join(), /one year.*Nothing in kubeadm approves serving CSRs/);
 });
 
+const remedyFor = (kind: 'client' | 'serving', requester: string) => {
+  const observation = withKubeadmKubelets(healthyObservation());
+  const createdAt = secondsAfter(observation.at, -300);
+  observation.waitingRequests = known([{ name: 'csr-1', kind, requester, createdAt }], 'GET csr');
+  const [finding] = diagnose(observation, known({ runs: [], leaseWatched: false }, ''));
+  assert.equal(finding?.code, 'CertificateRequestsWaiting');
+  return 'runbook' in finding.remedy ? finding.remedy.runbook : 'manual';
+};
+
 test('on kubeadm, the runbook is not proposed for a CSR made with a bootstrap token', () => {
-  const remedyFor = (kind: 'client' | 'serving', requester: string) => {
-    const observation = withKubeadmKubelets(healthyObservation());
-    const createdAt = secondsAfter(observation.at, -300);
-    observation.waitingRequests = known([{ name: 'csr-1', kind, requester, createdAt }], 'GET csr');
-    const [finding] = diagnose(observation, known({ runs: [], leaseWatched: false }, ''));
-    assert.equal(finding?.code, 'CertificateRequestsWaiting');
-    return 'runbook' in finding.remedy ? finding.remedy.runbook : 'manual';
-  };
   assert.equal(remedyFor('serving', 'system:node:master-1'), 'NodeCertificates');
   assert.equal(remedyFor('client', 'system:bootstrap:abcdef'), 'manual');
 });
