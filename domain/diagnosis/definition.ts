@@ -37,6 +37,8 @@ export interface Occurrence {
   evidence: Evidence[];
   /** The failing component's own errors, most relevant first. A finding's evidence includes them. */
   errors?: Evidence[];
+  /** What to do, if that is not a repair of the cluster. */
+  fix?: string;
   /** What to run next if no runbook applies. */
   commands?: string[];
   /** The node on which to run them. Defaults to `node`, except for `kubectl` and `oc`. */

@@ -9,6 +9,8 @@ import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
+import { etcdClusterFindings } from './findings/etcd-cluster.ts';
+import { etcdMemberFindings } from './findings/etcd-member.ts';
 import { mismatchFindings } from './findings/installation.ts';
 import { observedMembers } from './findings/members.ts';
 import { commandsFor, ownErrorsOf } from './own-errors.ts';
@@ -50,7 +52,7 @@ export function diagnose(
 
 function applies(code: FindingCode, { installation }: Observation): boolean {
   if (installation?.mismatch) return code in mismatchFindings;
-  return !installation?.externalEtcd || !/^(Etcd|MastersMoved|NoRecentSnapshot)/.test(code);
+  return !installation?.externalEtcd || !(code in etcdClusterFindings || code in etcdMemberFindings);
 }
 
 /** What the user's timeout left unread says nothing about the cluster. */

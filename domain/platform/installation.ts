@@ -74,7 +74,7 @@ function externalEtcdOn(masters: InspectedMaster[]): Evidence[] | undefined {
 
 /**
  * kubeadm upgrades one master at a time, and on it one component at a time. Kubelets are upgraded later and may lag for
- * months. etcd's image is not compared, because a wrong one is a fault that EtcdRecovery repairs.
+ * months. etcd's image is not compared, because its version is independent and may be pinned per master.
  */
 function upgradeOn(masters: InspectedMaster[]): Evidence[] | undefined {
   const inspected = masters.flatMap(({ name, node }) => {

@@ -16,7 +16,7 @@ export function renderGroup({ title, checks }: Group, style: Style): string {
 
 function renderCheck({ state, sentence, remedy }: Check, style: Style): string {
   const paint = { good: style.green, warning: style.yellow, wrong: style.red }[state];
-  const text = wrapKeepingCode(sentence, '    ', PAGE_WIDTH, '  ');
+  const text = wrapKeepingCode(sentence, '    ');
   const line = `  ${paint(marks[state])} ${text.trimStart()}`;
   if (remedy === undefined) return line;
   // Never wrap a command, so that it can be copied.

@@ -45,7 +45,8 @@ function mismatchIn({ observation }: DiagnosisContext, isSupported: boolean): Oc
     headline: mismatch.platformName
       ? `the inventory says ${platformOf(observation).title}, but this is ${platformOf(mismatch).title}`
       : `${mismatch.runs} is not supported`,
-    sentence: `${describeMismatch(cluster, observation, mismatch)}, so its health is unknown. ${fixForMismatch(cluster, mismatch)}`,
+    sentence: `${describeMismatch(cluster, observation, mismatch)}, so its health is unknown`,
+    fix: fixForMismatch(cluster, mismatch),
     evidence: mismatch.evidence,
   };
 }

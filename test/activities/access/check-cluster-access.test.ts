@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { checkClusterAccess } from '../../../activities/access/check-cluster-access.ts';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
+import { requiredPrograms } from '../../../activities/node-scripts/programs.ts';
 import type { Check } from '../../../domain/check.ts';
+import { platformOf } from '../../../domain/platform/index.ts';
 import { fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
 import { clusterWith, type FakeNode, fakeNode } from '../support/fakes/node.ts';
 
@@ -72,6 +74,25 @@ describe('checkClusterAccess', { concurrency: 4, timeout: 300_000 }, () => {
       checks.map(({ name }) => name),
       ['node/master-1', 'api', 'rights', 'snapshots'],
     );
+  });
+
+  it('reports only the platform if the inventory names the wrong one', async (t) => {
+    const checks = await check(t, (site) => {
+      site.node.write('var/lib/kubelet/kubeadm-flags.env', '');
+      site.allows = () => false;
+    });
+    assert.equal(checks.length, 1);
+    assert.match(onlyProblem(checks).remedy ?? '', /`cpr setup fake`.*`platform: kubeadm`/);
+  });
+
+  it('needs kubeadm and its own permissions only on kubeadm', async (t) => {
+    const checks = await check(t, (site) => {
+      site.cluster.platformName = 'kubeadm';
+      site.allows = (attributes) => !JSON.stringify(attributes).includes('openshift');
+      site.ssh = `grep -o '^set -- .*' | grep -ow kubeadm | sed 's/^/cpr-missing /'; printf 'cpr-user 0\\ncpr-etcd 0\\n'`;
+    });
+    assert.equal(onlyProblem(checks).sentence, 'master-1: missing commands: kubeadm');
+    assert.ok(!requiredPrograms(platformOf({})).includes('kubeadm'));
   });
 
   const hosts: [what: string, ssh: string, expected: RegExp, remedy: RegExp][] = [

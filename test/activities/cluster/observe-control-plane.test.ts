@@ -65,6 +65,41 @@ describe('observeControlPlane', { concurrency: 4 }, () => {
     assert.equal(seen.otherCsrs, 60);
   });
 
+  for (const [external, expected] of [
+    [
+      ['master-0', 'master-1'],
+      [true, true],
+    ],
+    [['master-1'], [true, false]],
+  ] as const)
+    it(`takes etcd for external only if all masters do: ${external.join()}`, async (t) => {
+      const api = await fakeApi(t, healthy());
+      const masters = { 'master-0': { address: '10.0.0.11' }, 'master-1': { address: '10.0.0.12' } };
+      const cluster = {
+        ...clusterWith('master-1', api.kubeconfig),
+        platformName: 'kubeadm' as const,
+        masters,
+      };
+      const withoutMember = {
+        externalEtcd: 'https://10.0.0.5:2379',
+        'health.etcd.code': '000 exit 7',
+        'health.metrics.code': '000 exit 7',
+      };
+      const nodes = stubTransport(async ({ node }) =>
+        healthyOutput({ nodeName: node, ...(external.some((name) => name === node) && withoutMember) }),
+      );
+      const seen = await observeControlPlane(cluster, nodes, signal);
+      assert.deepEqual(
+        seen.masters.map(({ etcd }) => etcd.known && etcd.value.healthy),
+        expected,
+      );
+      assert.equal(seen.installation?.externalEtcd !== undefined, expected[1]);
+      assert.deepEqual(
+        api.calls.filter(({ path }) => path.includes('openshift')),
+        [],
+      );
+    });
+
   it('reads everything within its budget and returns no secrets', async (t) => {
     const api = await fakeApi(t, healthy());
     const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);

@@ -3,10 +3,14 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it, type TestContext } from 'node:test';
+import { readManifests } from '../../../activities/access/manifests.ts';
+import { exampleNames } from '../../../activities/access/own-names.ts';
+import type { ScheduleView } from '../../../client/gateway.ts';
 import type { Check } from '../../../domain/check.ts';
 import { recoveries } from '../../../domain/runbooks/index.ts';
 import { makeIdentity } from '../../../lab/cluster/cpr-identity.ts';
 import { adminKubeconfig } from '../../../lab/handle.ts';
+import { addressOf } from '../../../lab/settings.ts';
 import { poll } from '../../../lib/wait.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { installed, packed, root } from '../../installed/support/install.ts';
@@ -39,9 +43,30 @@ async function diagnose(what = 'prod'): Promise<HealthCheckResult & { codes: str
   return { ...result, codes: result.findings.map(({ code }) => code) };
 }
 
+async function until(isReached: (result: Awaited<ReturnType<typeof diagnose>>) => boolean): Promise<void> {
+  const result = await poll(() => diagnose(), { until: isReached, maxTries: 30, everyMs: 3000 });
+  assert.ok(isReached(result), JSON.stringify(result.findings));
+}
+
 async function doctorsComplaints(): Promise<Check[]> {
   const { checks } = JSON.parse((await cpr('doctor', 'prod', '-o', 'json')).stdout) as { checks: Check[] };
   return checks.filter(({ state, name }) => state !== 'good' && !['retention', 'notifiers'].includes(name));
+}
+
+function permissions(): Promise<string> {
+  const as = '--as=system:serviceaccount:control-plane-recovery:cpr';
+  return lab.kubectl(['auth', 'can-i', '--list', as, '-n', 'kube-system']);
+}
+
+/** What setup installed on kubeadm before it knew the platform. */
+async function grantOpenShiftRoles(): Promise<void> {
+  const items = [...readManifests(exampleNames, { pods: false }).values()]
+    .flat()
+    .filter(({ kind }) => kind.startsWith('Cluster'));
+  for (const { metadata } of items)
+    metadata.labels = { 'app.kubernetes.io/managed-by': 'cpr-setup', 'app.kubernetes.io/instance': 'prod' };
+  const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+  await lab.kubectl(['apply', '--server-side', '--field-manager=cpr-setup', '-f', '-'], { input });
 }
 
 async function editInventory(change: (text: string) => string): Promise<void> {
@@ -69,11 +94,7 @@ describe('the installed cpr on a kubeadm cluster', () => {
     assert.doesNotMatch(stderr, /skip /);
     assert.match(stdout, /--user NAME/);
     assert.match(await readFile(inventory, 'utf8'), /^ {4}platform: kubeadm$/m);
-    const as = '--as=system:serviceaccount:control-plane-recovery:cpr';
-    assert.doesNotMatch(
-      await lab.kubectl(['auth', 'can-i', '--list', as, '-n', 'kube-system']),
-      /openshift|secrets/,
-    );
+    assert.doesNotMatch(await permissions(), /openshift|secrets/);
     assert.match((await setup()).stdout, /no changes needed/);
   });
 
@@ -112,7 +133,7 @@ describe('the installed cpr on a kubeadm cluster', () => {
       maxTries: 30,
       everyMs: 2000,
     });
-    assert.match(shown.stdout, /"healthy": ?true/);
+    assert.deepEqual((JSON.parse(shown.stdout) as ScheduleView).said, { findings: ['NoRecentSnapshot'] });
     assert.equal((await setup('--every', '1h')).code, 0);
   });
 
@@ -151,7 +172,10 @@ describe('the installed cpr on a kubeadm cluster', () => {
     );
     for (const { name } of recoveries)
       assert.match((await cpr('recover', 'prod', '--runbook', name)).stdout, /WrongPlatform/, name);
+    await grantOpenShiftRoles();
+    assert.match(await permissions(), /openshift/);
     assert.match((await setup()).stderr, /platform: kubeadm/);
+    assert.doesNotMatch(await permissions(), /openshift|secrets/);
   });
 
   it('names a wrong platform from the API alone, if SSH fails', async () => {
@@ -161,6 +185,56 @@ describe('the installed cpr on a kubeadm cluster', () => {
     );
     assert.deepEqual((await diagnose()).codes, ['WrongPlatform']);
     await writeFile(inventory, correct);
+  });
+
+  it('notes an upgrade that has reached one component', async (t) => {
+    const manifest = '/etc/kubernetes/manifests/kube-scheduler.yaml';
+    const image = `lab.local/kube-scheduler:${lab.kubernetesVersion}`.replace(/:v?/, ':v');
+    const next = 'lab.local/kube-scheduler:v1.99.0';
+    const replace = (from: string, to: string) =>
+      `sed 's|${from}|${to}|' ${manifest} >/tmp/pod; cat /tmp/pod >${manifest}`;
+    await changeUntilEnd(
+      t,
+      last,
+      `ctr -n k8s.io images tag --force ${image} ${next}; ${replace(image, next)}`,
+      replace(next, image),
+    );
+    await restartWorker();
+    assert.ok((await diagnose()).codes.includes('UpgradeUnfinished'));
+    assert.ok((await doctorsComplaints()).some(({ name }) => name === 'upgrade'));
+  });
+
+  it('leaves external etcd alone', async (t) => {
+    // etcd keeps running, but is no longer where kubeadm puts it, and the API server reaches it over the network.
+    for (const node of lab.masters) {
+      const move = (from: string, to: string, servers: string, address: string) =>
+        `cd /etc/kubernetes/manifests; mv ${from} ${to}; sed '/--etcd-servers/s|${servers}|${address}|' kube-apiserver.yaml >/tmp/pod; cat /tmp/pod >kube-apiserver.yaml`;
+      const own = addressOf(lab.settings, node);
+      await changeUntilEnd(
+        t,
+        node,
+        move('etcd.yaml', 'other.yaml', '127.0.0.1', own),
+        move('other.yaml', 'etcd.yaml', own, '127.0.0.1'),
+      );
+    }
+    t.after(() => until(({ healthy }) => healthy));
+    await until(({ codes }) => codes.join() === 'ExternalEtcd');
+    assert.ok(
+      (await doctorsComplaints()).some(({ name, state }) => name === 'external-etcd' && state === 'warning'),
+    );
+    for (const { name } of recoveries.filter(({ needsLocalEtcd }) => needsLocalEtcd))
+      assert.match((await cpr('recover', 'prod', '--runbook', name)).stdout, /ExternalEtcd/, name);
+    await changeUntilEnd(t, last, 'systemctl stop kubelet', 'systemctl start kubelet');
+    const { stdout } = await cpr(
+      'recover',
+      'prod',
+      '--runbook',
+      'KubeletRestart',
+      '--node',
+      last,
+      '--dry-run',
+    );
+    assert.match(stdout, /Restart the kubelet|Start the kubelet/i);
   });
 
   it('explains why pods need an image', async () => {

@@ -20,7 +20,7 @@ export const installationFaults: Fault[] = [
     ['WrongPlatform'],
     (observation) =>
       (apiUnreachable(observation).installation = { mismatch: { platformName: 'kubeadm', evidence } }),
-    /runs kubeadm, but the inventory says .* Run `cpr setup lab`/,
+    /runs kubeadm, but the inventory says /,
   ],
   [
     'etcd is external and no master has a member',
