@@ -161,9 +161,7 @@ async function observe(context: ObservationContext): Promise<Observation> {
     ...found,
     at,
     api: await finalEndpoint(session),
-    masters: found.installation?.externalEtcd
-      ? masters
-      : masters.map((master, index) => withOwnMember(master, inspected[index]!)),
+    masters: found.installation?.externalEtcd ? masters : masters.map(withOwnMember),
     signer,
     ...requests,
     bootstrapSecret,

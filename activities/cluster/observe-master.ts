@@ -1,6 +1,5 @@
 import type { MasterObservation } from '../../domain/cluster/observation.ts';
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
-import type { InspectedMaster } from '../../domain/platform/installation.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { type HostObservation, observeHost } from '../host/observe-host.ts';
@@ -80,8 +79,8 @@ export async function observeMaster(
 }
 
 /** Where the masters run etcd, one that appears to use external etcd has lost its member. */
-export function withOwnMember(master: MasterObservation, { node }: InspectedMaster): MasterObservation {
-  if (valueOf(node)?.externalEtcd === undefined) return master;
+export function withOwnMember(master: MasterObservation): MasterObservation {
+  if (!valueOf(master.etcd)?.isExternal) return master;
   return {
     ...master,
     etcd: known({ healthy: false, detail: 'its manifest is missing' }, master.etcd.source),

@@ -3,13 +3,11 @@ import type { Platform } from '../../domain/platform/platform.ts';
 import { codeOf, nodeScripts } from './scripts.ts';
 
 const builtins = new Set(
-  `. : [ break cd command compgen continue declare echo exec exit export false kill local mapfile printf read return set shift
+  `. : [ break cd command compgen continue declare echo eval exec exit export false kill local mapfile printf read return set shift
    shopt test trap true umask unset wait`.split(/\s+/),
 );
 /** The scripts work without these. */
 const optional = new Set(['chcon', 'ionice', 'logger', 'renice', 'restorecon']);
-/** Only the scripts' branches for a platform without operators call these. */
-const kubeadmOnly = new Set(['ctr', 'kubeadm']);
 /** Commands that run another command, and how many operands come before it. */
 const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 
@@ -18,9 +16,9 @@ let inAllScripts: string[] | undefined;
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
 export function requiredPrograms({ hasOperators }: Platform): string[] {
   inAllScripts ??= nodeScripts.flatMap((name) => programsIn(codeOf(name)));
-  // Some scripts run kubeadm through a variable or a function.
-  const all = new Set([...inAllScripts, 'kubeadm']);
-  return [...all].filter((name) => !hasOperators || !kubeadmOnly.has(name)).toSorted();
+  // Scripts run kubeadm only where no operator does its work.
+  const common = [...new Set(inAllScripts)].filter((name) => name !== 'kubeadm');
+  return (hasOperators ? common : [...common, 'kubeadm']).toSorted();
 }
 
 /** The external commands that a script calls by name. */

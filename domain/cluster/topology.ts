@@ -1,11 +1,24 @@
 import type { MemberView } from './etcd/member.ts';
-import { valueOf } from './reading.ts';
+import type { Health } from './health.ts';
+import { type Reading, valueOf } from './reading.ts';
 
 /** Quorum arithmetic for control planes of one, three and five masters. */
 
+interface Master {
+  member?: Pick<MemberView, 'members'>;
+  etcd?: Reading<Health>;
+}
+
 /** An inventory with one master may be incomplete, so that master's etcd member must confirm that it is the only one. */
-export function isSingleNode(masters: { member?: Pick<MemberView, 'members'> }[]): boolean {
-  return masters.length === 1 && valueOf(masters[0]?.member?.members)?.length === 1;
+export function isSingleNode(masters: Master[]): boolean {
+  return (
+    masters.length === 1 && (valueOf(masters[0]?.member?.members)?.length === 1 || hasExternalEtcd(masters))
+  );
+}
+
+/** No change to a master can then cost quorum, and any number of masters is usual. */
+export function hasExternalEtcd(masters: Master[]): boolean {
+  return masters.length > 0 && masters.every(({ etcd }) => valueOf(etcd)?.isExternal);
 }
 
 export function isSupportedSize(masters: number): boolean {

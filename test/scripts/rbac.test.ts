@@ -137,9 +137,9 @@ describe('the roles generated for a cluster', () => {
     const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
       file.endsWith('.yaml'),
     );
-    const used = platformNames.flatMap((platformName) => [
-      ...readManifests(exampleNames, { pods: true, platformName }).keys(),
-    ]);
+    const used = platformNames.flatMap((platformName) =>
+      readManifests(exampleNames, { pods: true, platformName }).keys().toArray(),
+    );
     assert.deepEqual(new Set(used), new Set(files));
   });
 

@@ -83,7 +83,7 @@ export function parseNodeHealth(values: Values): NodeHealth {
   if (values['externalEtcd'] === undefined) return { etcd: parseEtcd(values), apiServer };
   // An API server is ready only while it can read from etcd.
   const detail = `external, and the API server is ${apiServer.healthy ? 'ready' : 'not ready'}`;
-  return { etcd: { healthy: apiServer.healthy, detail }, apiServer };
+  return { etcd: { healthy: apiServer.healthy, detail, isExternal: true }, apiServer };
 }
 
 function parseSnapshot({

@@ -3,7 +3,7 @@ import type { Classification } from '../../cluster/kubelet/classification/classe
 import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
-import { isSingleNode } from '../../cluster/topology.ts';
+import { hasExternalEtcd, isSingleNode } from '../../cluster/topology.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import { remediatorName } from '../remediators/pausing.ts';
 
@@ -23,7 +23,7 @@ const minMasters = 3;
 /** Only one master is changed at a time, and only while all others are known to be healthy. */
 export function checkOtherMasters({ observation, target, classes }: Situation): CheckResult {
   const { masters } = observation;
-  if (masters.length < minMasters && !isSingleNode(masters)) {
+  if (masters.length < minMasters && !isSingleNode(masters) && !hasExternalEtcd(masters)) {
     const names = masters.map(({ name }) => name).join(', ');
     return preflightFailure(
       'OtherMasterUnknown',

@@ -9,10 +9,11 @@ import {
   type NodeInstallation,
 } from '../../../domain/platform/installation.ts';
 import { decideOnPlatform } from '../../../domain/run/platform-refusals.ts';
+import { checkOtherMasters } from '../../../domain/run/preflight/masters.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { decisionOn } from '../../support/decisions.ts';
-import { healthyObservation } from '../../support/observations.ts';
+import { healthyObservation, incidentOn } from '../../support/observations.ts';
 
 const evidence = [{ fact: 'seen', source: 'the test' }];
 const down = unknown('no route to host', 'ssh', 'NodeUnreachable');
@@ -66,11 +67,30 @@ describe('the installation', () => {
       assert.equal(onKubeadm(nodes)?.upgrade !== undefined, expected));
 });
 
+describe('a kubelet repair with external etcd', () => {
+  for (const count of [1, 2, 3])
+    it(`is planned on ${count} masters without any member`, () => {
+      const observation = incidentOn('master-0');
+      observation.masters.length = count;
+      for (const master of observation.masters) {
+        master.etcd = known({ healthy: true, detail: 'external', isExternal: true }, 'ssh');
+        delete master.member;
+      }
+      const [target] = observation.masters;
+      assert.equal(checkOtherMasters({ observation, target: target!, classes: [] }), undefined);
+      target!.etcd = known({ healthy: true, detail: 'ok' }, 'ssh');
+      assert.equal(
+        checkOtherMasters({ observation, target: target!, classes: [] }) === undefined,
+        count === 3,
+      );
+    });
+});
+
 describe('the shared refusals', () => {
   const waiting: Verdict = { kind: 'wait', reason: 'own', because: '', evidence };
 
   /** The runbooks by their reason, if each would itself have decided `own`. */
-  function reasons(installation: Installation, own = waiting as Verdict): Record<string, string> {
+  function reasons(installation: Installation, own: Verdict = waiting): Record<string, string> {
     const input = decisionOn({ ...healthyObservation(), installation });
     return Object.fromEntries(
       runbooks.map((runbook) => {

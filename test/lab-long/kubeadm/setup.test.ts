@@ -74,6 +74,11 @@ async function editInventory(change: (text: string) => string): Promise<void> {
   await restartWorker();
 }
 
+function moveEtcd(manifest: string, newManifest: string, address: string, newAddress: string): string {
+  const edit = `sed '/--etcd-servers/s|${address}|${newAddress}|' kube-apiserver.yaml >/tmp/pod`;
+  return `cd /etc/kubernetes/manifests; mv ${manifest} ${newManifest}; ${edit}; cat /tmp/pod >kube-apiserver.yaml`;
+}
+
 async function changeUntilEnd(t: TestContext, node: string, change: string, undo: string): Promise<void> {
   await lab.sh(node, ['sh', '-ec', change]);
   t.after(() => lab.sh(node, ['sh', '-ec', undo]));
@@ -189,7 +194,7 @@ describe('the installed cpr on a kubeadm cluster', () => {
 
   it('notes an upgrade that has reached one component', async (t) => {
     const manifest = '/etc/kubernetes/manifests/kube-scheduler.yaml';
-    const image = `lab.local/kube-scheduler:${lab.kubernetesVersion}`.replace(/:v?/, ':v');
+    const image = /image: (\S+)/.exec((await lab.sh(last, ['cat', manifest])).stdout)![1]!;
     const next = 'lab.local/kube-scheduler:v1.99.0';
     const replace = (from: string, to: string) =>
       `sed 's|${from}|${to}|' ${manifest} >/tmp/pod; cat /tmp/pod >${manifest}`;
@@ -207,14 +212,12 @@ describe('the installed cpr on a kubeadm cluster', () => {
   it('leaves external etcd alone', async (t) => {
     // etcd keeps running, but is no longer where kubeadm puts it, and the API server reaches it over the network.
     for (const node of lab.masters) {
-      const move = (from: string, to: string, servers: string, address: string) =>
-        `cd /etc/kubernetes/manifests; mv ${from} ${to}; sed '/--etcd-servers/s|${servers}|${address}|' kube-apiserver.yaml >/tmp/pod; cat /tmp/pod >kube-apiserver.yaml`;
       const own = addressOf(lab.settings, node);
       await changeUntilEnd(
         t,
         node,
-        move('etcd.yaml', 'other.yaml', '127.0.0.1', own),
-        move('other.yaml', 'etcd.yaml', own, '127.0.0.1'),
+        moveEtcd('etcd.yaml', 'other.yaml', '127.0.0.1', own),
+        moveEtcd('other.yaml', 'etcd.yaml', own, '127.0.0.1'),
       );
     }
     t.after(() => until(({ healthy }) => healthy));
