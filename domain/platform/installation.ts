@@ -82,12 +82,12 @@ function upgradeOn(masters: InspectedMaster[]): Evidence[] | undefined {
     return node.known ? { name, source: node.source, isUpgrading, versions: versionsIn(images) } : [];
   });
   const differ = new Set(inspected.flatMap(({ versions }) => versions)).size > 1;
-  const evidence = inspected.flatMap(({ name, source, versions, isUpgrading }) => [
-    ...(isUpgrading ? [{ fact: `kubeadm upgrade is running on ${name}`, source }] : []),
-    ...(differ
-      ? [{ fact: `the manifests on ${name} name ${versions.join(' and ') || 'no version'}`, source }]
-      : []),
-  ]);
+  const evidence = inspected.flatMap(({ name, source, versions, isUpgrading }) => {
+    if (isUpgrading) return { fact: `kubeadm upgrade is running on ${name}`, source };
+    return differ
+      ? { fact: `the manifests on ${name} name ${versions.join(' and ') || 'no version'}`, source }
+      : [];
+  });
   return evidence.length > 0 ? evidence : undefined;
 }
 

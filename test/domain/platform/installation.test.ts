@@ -86,6 +86,11 @@ describe('a kubelet repair with external etcd', () => {
     });
 });
 
+const refused = (all: Record<string, string>, reason: string) =>
+  Object.keys(all)
+    .filter((name) => all[name] === reason)
+    .toSorted();
+
 describe('the shared refusals', () => {
   const waiting: Verdict = { kind: 'wait', reason: 'own', because: '', evidence };
 
@@ -99,10 +104,6 @@ describe('the shared refusals', () => {
       }),
     );
   }
-  const refused = (all: Record<string, string>, reason: string) =>
-    Object.keys(all)
-      .filter((name) => all[name] === reason)
-      .toSorted();
 
   it('stop every runbook on another platform', () => {
     const all = runbooks.map(({ name }) => name).toSorted();
