@@ -63,6 +63,18 @@ describe('the output of cpr gather', () => {
     assert.doesNotMatch(written, /eyJ|c2VjcmV0/);
   });
 
+  it("keeps a kubeadm cluster's platform, and lists its etcd pods in kube-system", async (t) => {
+    const seen = { ...healthyGathering(), etcd: memberDown(healthyCluster(), 'master-2') };
+    seen.observation.platformName = 'kubeadm';
+    const path = join(temporaryDirectory(t), 'look');
+    await writeMustGather(seen, path);
+    assert.equal((await readGathered(path)).observation.platformName, 'kubeadm');
+    assert.match(
+      readFileSync(join(path, 'namespaces/kube-system/core/pods.yaml'), 'utf8'),
+      /name: etcd-master-2/,
+    );
+  });
+
   it('overwrites nothing', async (t) => {
     const directory = temporaryDirectory(t);
     for (const path of [directory, join(directory, 'look.tar.gz')]) {
