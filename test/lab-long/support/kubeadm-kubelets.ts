@@ -70,7 +70,8 @@ export async function kubeletLab(masters: MasterCount) {
       shim.killAt({ script: killIn!, when, address: lab.address(node) });
     if (killIn) killAt('begun');
     const approvedAt = nodeNow();
-    await cpr(fixture, ['approve', lab.name, '--by=grace', `--digest=${digest.slice(0, 12)}`]);
+    // The command follows the run until it ends.
+    const approving = runCpr(fixture, ['approve', lab.name, '--by=grace', `--digest=${digest.slice(0, 12)}`]);
     if (killIn) {
       await reached(shim, recovery);
       killAt('ended');
@@ -78,7 +79,7 @@ export async function kubeletLab(masters: MasterCount) {
       await reached(shim, recovery);
       await startWorker();
     }
-    const { outcome } = await waitForResult(recovery);
+    const [{ outcome }] = await Promise.all([waitForResult(recovery), approving]);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     t.diagnostic(`${plan.runbook}: recovered ${(nodeNow() - approvedAt).toFixed(0)} s after approval`);
     const acts = (await journalEntries(lab, node, approvedAt)).map(({ message }) => message);
@@ -108,10 +109,10 @@ export function testKubeletIncidents({ lab, writer, expectCauses, recover, repai
         node,
         `sed -i 's/--leader-elect=true/--leader-elect=false/' ${scheduler}; touch /etc/kubernetes/manifests/*`,
       );
-      const refusal = await recover(exitCodes.refused);
+      const refusal = await recover(exitCodes.refused, '-o', 'json');
       await sh(node, `sed -i 's/--leader-elect=false/--leader-elect=true/' ${scheduler}`);
       assert.match(refusal, /ManifestChanged/);
-      assert.deepEqual(refusal.match(/\S+(?= was modified)/g), ['kube-scheduler.yaml']);
+      assert.deepEqual(new Set(refusal.match(/[\w.-]+(?= was modified)/g)), new Set(['kube-scheduler.yaml']), refusal);
 
       const { plan, shown, acts } = await repair(t, node, 'issue-kubelet-certificate');
       assert.doesNotMatch(
