@@ -1,6 +1,7 @@
 import { kubeletClasses } from '../../cluster/kubelet/classification/classes.ts';
 import { adminGroupsOf } from '../../cluster/kubelet/identity.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -17,7 +18,7 @@ export const authenticationFindings = {
     headline: "NODE's kubelet cannot authenticate",
     causedBy: ['ControlPlaneCertificatesExpired', 'ClusterWasOff'],
     find: onEachMaster((observed, context) => {
-      if (!isCredentialLost(observed)) return undefined;
+      if (!isCredentialLost(observed, context)) return undefined;
       const found = authenticationFault(observed, context);
       const sentence = `${found.sentence}: the kubelet can neither authenticate as its node nor request a new certificate`;
       return { ...found, sentence };
@@ -29,7 +30,7 @@ export const authenticationFindings = {
     causedBy: ['ControlPlaneCertificatesExpired', 'ClusterWasOff'],
     find: onEachMaster((observed, context) => {
       const { master, kubelet } = observed;
-      if (isCredentialLost(observed) || isClusterAdmin(observed)) return undefined;
+      if (isCredentialLost(observed, context) || isClusterAdmin(observed)) return undefined;
       if (kubelet.standing === 'lost' || kubelet.standing === 'latent')
         return authenticationFault(observed, context);
       // If the Node cannot be read, the kubelet cannot be assessed; that is a separate finding.
@@ -58,8 +59,12 @@ export const authenticationFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-function isCredentialLost({ kubelet }: ObservedMaster): boolean {
-  return kubelet.standing === 'lost' && kubelet.class === 'C5';
+/** Without a bootstrap credential, that is true of every kubelet that cannot authenticate, whatever broke its file. */
+function isCredentialLost(observed: ObservedMaster, { observation }: DiagnosisContext): boolean {
+  const { master, kubelet } = observed;
+  if (kubelet.standing !== 'lost') return false;
+  if (platformOf(observation).credentials.keepsBootstrapKubeconfig) return kubelet.class === 'C5';
+  return valueOf(master.kubelet)?.bootstrap.accepted !== 'yes' && !isClusterAdmin(observed);
 }
 
 /** One recovery both removes the admin credential and restores the kubelet's identity, so they form one finding. */

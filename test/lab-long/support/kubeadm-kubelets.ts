@@ -112,7 +112,11 @@ export function testKubeletIncidents({ lab, writer, expectCauses, recover, repai
       const refusal = await recover(exitCodes.refused, '-o', 'json');
       await sh(node, `sed -i 's/--leader-elect=false/--leader-elect=true/' ${scheduler}`);
       assert.match(refusal, /ManifestChanged/);
-      assert.deepEqual(new Set(refusal.match(/[\w.-]+(?= was modified)/g)), new Set(['kube-scheduler.yaml']), refusal);
+      assert.deepEqual(
+        new Set(refusal.match(/[\w.-]+(?= was modified)/g)),
+        new Set(['kube-scheduler.yaml']),
+        refusal,
+      );
 
       const { plan, shown, acts } = await repair(t, node, 'issue-kubelet-certificate');
       assert.doesNotMatch(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
 import type { KubeletEvidence, Observation } from '../../../../domain/cluster/observation.ts';
-import { known } from '../../../../domain/cluster/reading.ts';
+import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
@@ -46,6 +46,7 @@ function planOn(observation: Observation): KubeletPlan {
 const down: Change = (_, observation) => crashLoop(observation, node);
 const missing: Change = (kubelet) =>
   Object.assign(kubelet, { clientCertificate: { state: 'missing' }, clientFiles: [] });
+const corrupt: Change = (kubelet) => (kubelet.clientCertificate = { state: 'corrupt', detail: '' });
 const external: Change = (kubelet) => (kubelet.issuer = { state: 'external', fault: 'the CA is external' });
 const embedded =
   (days: number, embeddedCommonName = `system:node:${node}`, group = 'system:nodes'): Change =>
@@ -204,4 +205,33 @@ const missed = (observation: Observation) => {
 test('verification needs no bootstrap kubeconfig, but rejects an embedded certificate', () => {
   assert.deepEqual(missed(observe()), []);
   assert.match(missed(observe(embedded(200))).join(), /client-certificate-data/);
+});
+
+const rebooted: Change = (kubelet, observation) => {
+  const master = masterOf(observation, node);
+  master.etcd = master.apiServer = known({ healthy: false, detail: 'connection refused' }, 'ssh');
+  const refused = unknown('connection refused', 'etcd');
+  master.member = {
+    self: refused,
+    status: refused,
+    members: refused,
+    read: refused,
+    alarms: refused,
+    reach: refused,
+  };
+  for (const manifest of kubelet.manifests) delete manifest.runningHash;
+};
+
+test('after a reboot, the kubelet is the cause of the stopped etcd member and API server, and the plan verifies both', () => {
+  for (const fault of [missing, corrupt]) {
+    const observation = observe(down, fault, rebooted);
+    const causes = diagnose(observation, known({ runs: [], leaseWatched: false }, '')).filter(
+      ({ cause }) => !cause,
+    );
+    assert.deepEqual(
+      causes.map(({ remedy }) => 'runbook' in remedy && remedy.runbook),
+      ['KubeletAuthRecovery'],
+    );
+    assert.equal(planOn(observation).pins.etcdWasUnhealthy, undefined);
+  }
 });
