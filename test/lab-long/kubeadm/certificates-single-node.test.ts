@@ -1,8 +1,18 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { ownToken } from '../../activities/support/own-tokens.ts';
 import { whileBroken } from '../../lab/support/broken.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { approveRenewal, expectCause, expectRenewed, proposeRenewal } from '../support/certificates.ts';
+import {
+  approveRenewal,
+  expectCause,
+  expectRenewed,
+  proposeRenewal,
+  recoveryOf,
+} from '../support/certificates.ts';
 import { kubeadmFixture } from '../support/kubelet-lab.ts';
 
 const fixture = await kubeadmFixture(1);
@@ -25,3 +35,17 @@ for (const [fault, cause, mode] of [
     assert.deepEqual((await writer.finish()).lost, []);
   });
 }
+
+test("a renewal works with cpr's own token expired, and says how to replace it", async () => {
+  const valid = readFileSync(join(lab.settings.dir, 'cpr.kubeconfig'), 'utf8');
+  const inventory = fixture.inventoryWith(valid.replace(/eyJ[\w.-]+/, ownToken({ old: 400 })));
+  await fixture.worker.kill();
+  await fixture.startWorker({ inventory });
+  await whileBroken(lab, 'certificates-expired-after-shutdown', 'master-0', async () => {
+    await proposeRenewal(fixture, 'urgent');
+    await approveRenewal(fixture);
+    const { outcome } = await waitForResult(recoveryOf(fixture));
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.match(outcome.handOver ?? '', new RegExp(`token has expired.*cpr setup ${lab.name}`));
+  });
+});
