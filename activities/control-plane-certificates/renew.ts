@@ -6,6 +6,7 @@ import {
 import { listOf } from '../../domain/text.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { runScript, type WithAccess } from '../kubelet/run-script.ts';
+import { awaitOtherMasters } from './other-masters.ts';
 
 export type RenewalActivity<Name extends keyof RenewalActivities> = WithAccess<RenewalActivities[Name]>;
 
@@ -33,12 +34,19 @@ export const renewWithKubeadm: RenewalActivity<'renewWithKubeadm'> = async (acce
 
 export const renewKubeletCertificates: RenewalActivity<'renewKubeletCertificates'> = async (
   access,
-  { pins: { runId, masters } },
+  { pins: { runId, masters, mode } },
 ) => {
-  const { changed, names } = await onEach(
-    masters.filter(({ kubelet }) => kubelet),
-    ({ node }) => runScript(access, { node, runId }, 'renew-kubelet.sh'),
-  );
+  const planned = masters.filter(({ kubelet }) => kubelet);
+  const renew = ({ node }: MasterRenewal) => runScript(access, { node, runId }, 'renew-kubelet.sh');
+  let changed = false;
+  // In an outage, one master that fails must not keep the others down.
+  if (mode === 'urgent') ({ changed } = await onEach(planned, renew));
+  else
+    for (const master of planned) {
+      await awaitOtherMasters(access, master.node);
+      if ((await renew(master)).changed) changed = true;
+    }
+  const names = listOf(planned.map(({ node }) => node));
   return { changed, sentence: `the kubelet on ${names} was restarted with a new certificate` };
 };
 

@@ -1,12 +1,11 @@
 import { listOf } from '../../domain/text.ts';
 import { poll } from '../../lib/wait.ts';
-import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
-import { failure, messageOf } from '../failure.ts';
+import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { runScript } from '../kubelet/run-script.ts';
 import { redact } from '../redact.ts';
-import { readFaults } from './inspect.ts';
+import { checkOtherMasters } from './other-masters.ts';
 import type { RenewalActivity } from './renew.ts';
 
 const POLL_MS = 1000;
@@ -38,19 +37,3 @@ export const restartControlPlane: RenewalActivity<'restartControlPlane'> = async
   const what = stopped.length === 0 ? 'no container needed a restart' : `restarted ${listOf(stopped)}`;
   return { changed: stopped.length > 0, sentence: `${node}: ${what}, and all components are healthy` };
 };
-
-/** Returns `well`, or why this master must keep running. */
-async function checkOtherMasters(access: ClusterAccess, node: string): Promise<string> {
-  const others = Object.keys(access.cluster.masters).filter((name) => name !== node);
-  const faults = await Promise.all(
-    others.map(async (name) => {
-      try {
-        return (await readFaults(access, name)).map((fault) => `waiting for ${name}, where ${fault}`);
-      } catch (error) {
-        access.signal.throwIfAborted();
-        return [`waiting for ${name}, which could not be checked: ${messageOf(error)}`];
-      }
-    }),
-  );
-  return faults.flat()[0] ?? 'well';
-}

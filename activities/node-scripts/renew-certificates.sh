@@ -119,6 +119,7 @@ install_role() { # ROLE
 
 changed=no
 if [ ! -e "$run_dir/installed" ]; then
+    refuse_empty_etcd
     directories=("$run_dir")
     [ -d "$renewed" ] || [ ${#roles[@]} = 0 ] || prepare
     for role in "${roles[@]}"; do install_role "$role"; changed=yes; done

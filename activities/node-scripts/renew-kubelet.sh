@@ -6,6 +6,7 @@ expect_node "$node"
 lock
 [ -d "$run_dir/backup" ] || precondition "this run has no backup in ${run_dir#"$root"}"
 if [ -e "$run_dir/kubelet-restarted" ]; then say changed no; end ok; fi
+refuse_empty_etcd
 issue_kubelet_certificate :
 systemctl reset-failed kubelet 2>/dev/null || :
 timeout 40 systemctl restart kubelet || fail "could not restart the kubelet: $(last_error)"

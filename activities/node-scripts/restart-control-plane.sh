@@ -6,6 +6,7 @@ node=$1 others=$2
 expect_node "$node"
 lock
 [ -e "$run_dir/installed" ] || precondition 'this run has not renewed the certificates on this node'
+refuse_empty_etcd
 find_certificates
 until=$((SECONDS + 20)) stopped=()
 finish() { say stopped "${stopped[*]}"; say waiting "$1"; end ok; }

@@ -7,7 +7,7 @@ export interface RenewalActivities {
   backUpCertificates(input: RenewalPlanInput): Promise<ActivityResult>;
   /** Renews the planned certificates on all masters, once per run. Restarts nothing. */
   renewWithKubeadm(input: RenewalPlanInput): Promise<ActivityResult>;
-  /** Issues the planned kubelet certificates and restarts those kubelets, once per run. */
+  /** Issues the planned kubelet certificates and restarts those kubelets, once per run; unless urgent, one at a time. */
   renewKubeletCertificates(input: RenewalPlanInput): Promise<ActivityResult>;
   /**
    * Restarts the components on `node` that were running before the renewal, and waits until all are healthy. Unless the

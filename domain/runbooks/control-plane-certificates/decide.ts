@@ -4,7 +4,7 @@ import { factOf } from '../../cluster/reading.ts';
 import { toleranceOf } from '../../cluster/topology.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
-import { checkManifests } from '../../run/preflight/masters.ts';
+import { checkEtcdData, checkManifests } from '../../run/preflight/masters.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
@@ -31,7 +31,8 @@ export interface RenewalDecision extends DecisionInput {
  * 4. Something is due (`CertificatesValid`, or `NodeUnreachable` if a master could not be inspected).
  * 5. All masters are healthy (`OtherMasterUnknown`, `OtherMasterUnhealthy`), unless the renewal is urgent.
  * 6. Each planned master has disk space (`NoRoomForBackup`) and the right kubeadm (`KubeadmMissing`, `KubeadmMismatch`),
- *    and a kubelet that restarts would not replace a static pod (`ManifestChanged`).
+ *    its etcd would not start empty (`EtcdWouldStartEmpty`), and a kubelet that restarts would not replace a static
+ *    pod (`ManifestChanged`).
  * 7. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
@@ -108,7 +109,7 @@ function propose(
 
 function checkPods({ observation }: RenewalDecision, { node, kubelet }: MasterRenewal) {
   const target = observation.masters.find(({ name }) => name === node);
-  return kubelet && target ? checkManifests({ target }) : undefined;
+  return target && (checkEtcdData({ target }) ?? (kubelet ? checkManifests({ target }) : undefined));
 }
 
 /** The cluster must not be reported healthy while a master was not inspected. */

@@ -31,6 +31,10 @@ export const renewalRefusals = {
   ClockWrong: {
     handOver: 'Correct the clock (`timedatectl`, `chronyc tracking`), then run `cpr diagnose` again.',
   },
+  EtcdWouldStartEmpty: {
+    handOver:
+      'If the etcd disk is only unmounted, mount it. If the data is lost, move /etc/kubernetes/manifests/etcd.yaml to /var/lib/etcd-recovery/etcd.yaml, try again, and skip the restart of that master. Then run `cpr recover` for its etcd.',
+  },
   OtherMasterUnhealthy: {
     handOver:
       'Repair that master first (`cpr diagnose`): a restart now would risk the control plane. In the last 24 hours before expiry, the renewal proceeds regardless.',

@@ -21,6 +21,7 @@ export interface KubeadmMaster extends FakeNode {
 export function kubeadmMaster(t: TestContext): KubeadmMaster {
   const on = fakeNode(t, node, { platformName: 'kubeadm' });
   on.write('var/lib/kubelet/kubeadm-flags.env', '');
+  on.write('var/lib/etcd/member/wal/0.wal', '');
   on.write('bin/crictl', stop + on.read('bin/crictl'));
   chmodSync(join(on.root, 'bin/crictl'), 0o755);
   for (const name of components)

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { restartControlPlane } from '../../../activities/control-plane-certificates/restart.ts';
 import { components } from '../../../domain/cluster/programs.ts';
@@ -52,11 +54,12 @@ describe('restartControlPlane', { concurrency: 4 }, () => {
   for (const [what, file, message] of [
     ['the kubelet is down', 'fake/http-10248', /the kubelet is not healthy/],
     ["etcd's manifest is gone", 'etc/kubernetes/manifests/etcd.yaml', /etcd.yaml does not exist/],
+    ['etcd would start empty', 'var/lib/etcd/member', /new, empty etcd cluster/],
     ['nothing was renewed', `${runDirectory}/installed`, /has not renewed/],
   ] as const)
     it(`stops nothing if ${what}`, async (t) => {
       const on = renewed(t);
-      on.remove(file);
+      rmSync(join(on.root, file), { recursive: true });
       await assert.rejects(restart(on, 'urgent'), { message });
       assert.deepEqual(stopped(on), []);
     });

@@ -30,9 +30,11 @@ export async function proposeRenewal(fixture: LabFixture, mode: RenewalPlan['pin
   assert.equal(/downtime/.test(residualRisk[0] ?? ''), mode !== 'rolling');
 }
 
+/** Does not wait for the run. */
 export async function approveRenewal(fixture: LabFixture): Promise<void> {
   const { digest = '' } = await recoveryOf(fixture).query(stateQuery);
-  await cpr(fixture, ['approve', fixture.lab.name, '--by', 'grace', '--digest', digest]);
+  // The command follows the run until it ends.
+  runCpr(fixture, ['approve', fixture.lab.name, '--by', 'grace', '--digest', digest]).catch(() => {});
 }
 
 /** The run succeeds, kubeadm agrees, no key is in the run's history, and the cluster is healthy. */

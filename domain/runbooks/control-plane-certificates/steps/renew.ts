@@ -52,7 +52,7 @@ export const renewKubelets: RenewalStep = {
   text: ({ pins }) => {
     const nodes = pins.masters.filter(({ kubelet }) => kubelet).map(({ node }) => node);
     return {
-      sentence: `Issue kubelet certificates on ${listOf(nodes)} from the local CA, and restart each kubelet; running containers are not affected`,
+      sentence: `Issue kubelet certificates on ${listOf(nodes)} from the local CA, and restart each kubelet${pins.mode === 'urgent' ? '' : ', one at a time'}; running containers are not affected`,
       changes: nodes.map((node) => ({
         what: `on ${node}: kubelet-client-current.pem, and kubelet.conf unless it references that file`,
         from: 'expired, expiring or missing',
@@ -64,5 +64,7 @@ export const renewKubelets: RenewalStep = {
     };
   },
   script: 'renew-kubelet.sh',
-  run: (context) => context.activities.renewKubeletCertificates(inputOf(context)),
+  alsoRuns: ['inspect-certificates.sh'],
+  run: (context) =>
+    context.activities.renewKubeletCertificates(inputOf(context), { startToCloseTimeout: '10m' }),
 };

@@ -222,6 +222,14 @@ const refusals: [reason: string, when: string, days: number, change?: (fixture: 
       if (members?.known) members.value.push(members.value[0]!);
     },
   ],
+  [
+    'EtcdWouldStartEmpty',
+    'on the first master',
+    -1,
+    ({ observation: { masters } }) => {
+      if (masters[0]?.kubelet.known) masters[0].kubelet.value.etcdWouldStartEmpty = true;
+    },
+  ],
   ['NoRoomForBackup', 'on a full disk', -1, ({ on }) => (on(0).freeBytes = 0)],
   [
     'ManifestChanged',
