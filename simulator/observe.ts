@@ -41,6 +41,9 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
     at: now.toISOString(),
   };
   for (const name of Object.keys(cluster.nodes)) describeNode(observation, nodeIn(cluster, name), name, now);
+  if (cluster.platformName === 'kubeadm')
+    for (const { kubelet, address } of observation.masters)
+      if (kubelet.known) describeKubeadmFiles(kubelet.value, address);
   knownValue(observation.csrs).push(...structuredClone(cluster.csrs));
   if (observation.waitingRequests?.known) observation.waitingRequests.value = pendingCsrsIn(cluster);
   knownValue(observation.signer).alive = cluster.signerAlive;
@@ -93,7 +96,6 @@ function describeNode(observation: Observation, node: SimulatedNode, name: strin
   if (master.kubelet.known) {
     describeKubelet(master.kubelet.value, node, now);
     describeAdmin(master.kubelet.value, node, now);
-    if (observation.platformName === 'kubeadm') describeKubeadmFiles(master.kubelet.value, master.address);
     if (node.kept && node.certificate === 'missing')
       master.kubelet.value.clientFiles = [olderCertificateOn(name, now)];
   }

@@ -55,7 +55,8 @@ export function parseWorkers(nodes: NodeObject[], masters: string[]): WorkerNode
   return nodes.flatMap((node) => {
     const name = verbatim(node.metadata?.name ?? '', 253);
     if (masters.includes(name)) return [];
-    return { name, ready: parseNode(node).ready, cordoned: node.spec?.unschedulable === true };
+    const { ready, isMaster } = parseNode(node);
+    return { name, ready, cordoned: node.spec?.unschedulable === true, ...(isMaster && { isMaster }) };
   });
 }
 

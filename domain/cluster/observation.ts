@@ -59,6 +59,8 @@ export interface WorkerNode {
   ready: 'True' | 'False' | 'Unknown';
   /** `spec.unschedulable`. */
   cordoned: boolean;
+  /** The Node has a control plane role, so the inventory is incomplete. */
+  isMaster?: true;
 }
 
 export interface PendingKubeletCsr {

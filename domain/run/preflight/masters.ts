@@ -23,12 +23,16 @@ const minMasters = 3;
 /** Only one master is changed at a time, and only while all others are known to be healthy. */
 export function checkOtherMasters({ observation, target, classes }: Situation): CheckResult {
   const { masters } = observation;
-  if (masters.length < minMasters && !isSingleNode(masters) && !hasExternalEtcd(masters)) {
+  if (masters.length < minMasters && !isCompleteInventory(observation)) {
     const names = masters.map(({ name }) => name).join(', ');
     return preflightFailure(
       'OtherMasterUnknown',
-      `the inventory lists ${masters.length} of the nodes that run an etcd member, but must list at least three: all masters, and the arbiter if there is one${masters.length === 1 ? '. A single master is accepted only if its etcd member reports no other members' : ''}`,
-      [{ fact: `masters: ${names}`, source: 'clusters.yaml' }, ...masters.flatMap(membersFact)],
+      `the inventory lists ${masters.length} of the nodes that run an etcd member, but must list at least three: all masters, and the arbiter if there is one${masters.length === 1 ? '. A single master is accepted only if etcd and the Nodes show no other' : ''}`,
+      [
+        { fact: `masters: ${names}`, source: 'clusters.yaml' },
+        ...masters.flatMap(membersFact),
+        ...unlistedMasters(observation),
+      ],
     );
   }
   for (const other of masters.filter(({ name }) => name !== target.name)) {
@@ -39,6 +43,17 @@ export function checkOtherMasters({ observation, target, classes }: Situation): 
     if (failure) return failure;
   }
   return undefined;
+}
+
+/** External etcd says nothing about the number of masters, so the Nodes must agree too. */
+function isCompleteInventory(observation: Observation): boolean {
+  const { masters } = observation;
+  return unlistedMasters(observation).length === 0 && (isSingleNode(masters) || hasExternalEtcd(masters));
+}
+
+function unlistedMasters({ workers }: Observation): Evidence[] {
+  const unlisted = (valueOf(workers) ?? []).filter(({ isMaster }) => isMaster);
+  return unlisted.map(({ name }) => ({ fact: `Node ${name} is also a master`, source: 'GET nodes' }));
 }
 
 function membersFact({ name, member }: MasterObservation): Evidence[] {

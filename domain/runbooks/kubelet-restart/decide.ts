@@ -1,5 +1,6 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
-import { evidenceFrom, type Unknown } from '../../cluster/reading.ts';
+import type { Observation } from '../../cluster/observation.ts';
+import { evidenceFrom, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import { onPlatform } from '../../platform/index.ts';
 import type { Plan } from '../../run/plan.ts';
@@ -17,7 +18,7 @@ import type { DecisionInput } from '../../run/runbook.ts';
 import { onSingleNode } from '../../run/single-node.ts';
 import { scriptsOf } from '../../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
-import { sentenceCase } from '../../text.ts';
+import { listOf, sentenceCase } from '../../text.ts';
 import { chooseNodes } from './choose-node.ts';
 import { evidenceOf } from './facts.ts';
 import type { InspectedNode, KubeletsInspection } from './observation.ts';
@@ -56,13 +57,25 @@ export function decideKubeletRestart(
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { observation, closer, request, now } = question;
-  const early = checkObservationAge(observation, now) ?? checkApiReachable(observation);
+  const early = checkObservationAge(observation, now) ?? checkApi(observation);
   if (early) return refuseFor(early);
   if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
   if ('kind' in chosen) return chosen;
   const verdicts = chosen.map((node) => judgeNode(node, question, digestOf));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
+}
+
+/** The API server is one of the kubelet's pods, so after a reboot a stopped kubelet may be why it is down. */
+function checkApi(observation: Observation): KubeletRestartPreflightFailure | undefined {
+  const failure = checkApiReachable(observation);
+  const stopped = observation.masters.filter(
+    (master) =>
+      classify(master, observation).standing === 'stopped' && !valueOf(master.kubelet)?.etcdWouldStartEmpty,
+  );
+  if (!failure || stopped.length === 0) return failure;
+  const advice = `The kubelet on ${listOf(stopped.map(({ name }) => name))} is not running: unless it was stopped on purpose, \`sudo systemctl start kubelet\` there also starts the API server`;
+  return { ...failure, because: `${failure.because}. ${advice}` };
 }
 
 function judgeNode(

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
-import { unknown } from '../../../domain/cluster/reading.ts';
+import { known, unknown } from '../../../domain/cluster/reading.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import { checkBeforeRestart } from '../../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
 import { decideChanged } from '../../support/decisions.ts';
 import { listOnly, makeSingleNode, withKubeadmKubelets } from '../../support/kubeadm-kubelets.ts';
-import { incidentOn, masterOf } from '../../support/observations.ts';
+import { apiUnreachable, incidentOn, masterOf } from '../../support/observations.ts';
 import { restartVerdict } from '../../support/stalls.ts';
 
 const node = 'master-1';
@@ -32,6 +32,14 @@ const memberIsSilent: Shape = (observation) => {
   masterOf(observation, node).member!.members = unknown('connection refused', 'etcd');
 };
 
+const hasUnlistedMaster: Shape = (observation) => {
+  makeSingleNode(observation, node);
+  observation.workers = known(
+    [{ name: 'master-0', ready: 'True', cordoned: false, isMaster: true }],
+    'GET nodes',
+  );
+};
+
 for (const [name, verdictOn] of Object.entries(incidents)) {
   test(`${name} states the downtime on a single node, and only there`, async () => {
     for (const [shape, isStated] of [
@@ -47,8 +55,8 @@ for (const [name, verdictOn] of Object.entries(incidents)) {
     }
   });
 
-  test(`${name} refuses one listed master unless etcd confirms that it is the only one`, async () => {
-    for (const shape of [listOnly, memberIsSilent]) {
+  test(`${name} refuses one listed master unless etcd and the Nodes confirm that it is the only one`, async () => {
+    for (const shape of [listOnly, memberIsSilent, hasUnlistedMaster]) {
       const verdict = await verdictOn(shape);
       assert.equal(verdict.kind === 'refuse' && verdict.reason, 'OtherMasterUnknown');
     }
@@ -61,4 +69,12 @@ test('the check before a restart makes the same distinction', () => {
   listOnly(incomplete, node);
   assert.equal(checkBeforeRestart(single, node), undefined);
   assert.match(checkBeforeRestart(incomplete, node) ?? '', /master-0, master-1, master-2/);
+});
+
+test('if the only kubelet is stopped and the API is down, the refusal says how to start it', async () => {
+  const verdict = await restartVerdict({ [node]: { kubeletActive: false } }, ({ observation }) =>
+    listOnly(apiUnreachable(observation), node),
+  );
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'ApiUnreachable');
+  assert.match(verdict.because, /master-1 is not running.*systemctl start kubelet/);
 });
