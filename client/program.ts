@@ -73,7 +73,7 @@ const groups: [string, Declare[]][] = [
 
 export function buildProgram(run: RunHandler): Command {
   const program = new CprCommand('cpr', run)
-    .description('Recover broken OpenShift control planes with durable, human-approved runbooks.')
+    .description('Recover broken OpenShift and kubeadm control planes with durable, human-approved runbooks.')
     .option(
       '--config <file>',
       'Inventory file (default: CPR_CONFIG, ./clusters.yaml, ~/.config/…, a running lab)',

@@ -1,4 +1,5 @@
-import type { EtcdLogSignature } from '../../domain/cluster/etcd/observation.ts';
+import type { EtcdHost, EtcdLogSignature } from '../../domain/cluster/etcd/observation.ts';
+import { quorumOf } from '../../domain/cluster/topology.ts';
 
 /** The same number of lines that a node inspection reads per container. Fatal errors are at the end of the log. */
 const lastLines = 100;
@@ -36,12 +37,15 @@ const signatures: [Exclude<EtcdLogSignature, 'dataCorrupt'>, RegExp][] = [
   ['diskFull', /no space left on device/],
 ];
 
+const startedEmpty =
+  /has already been bootstrapped|member count is unequal|tocommit\(\d+\) is out of range \[lastIndex\(\d\d?\)/;
+
 /**
  * Counts the same log signatures as `observe-etcd.sh` does on the node. `masters` is needed because a member whose data
  * differs from its peers' is corrupt only if a majority differs from it.
  */
-export function countSignatures(logs: string[][], masters: number): Record<EtcdLogSignature, number> {
-  const counts: Record<EtcdLogSignature, number> = {
+export function countSignatures(logs: string[][], masters: number): EtcdHost['log'] {
+  const counts: EtcdHost['log'] = {
     dataDestroyed: 0,
     dataCorrupt: 0,
     addressRefused: 0,
@@ -50,7 +54,7 @@ export function countSignatures(logs: string[][], masters: number): Record<EtcdL
     removed: 0,
     diskFull: 0,
   };
-  const majority = masters < 3 ? Infinity : Math.floor(masters / 2) + 1;
+  const majority = masters < 3 ? Infinity : quorumOf(masters);
   let differing = 0;
   for (const line of logs.flatMap((lines) => lines.slice(-lastLines))) {
     if (line.includes('found different hash values from remote peer')) differing += 1;
@@ -58,6 +62,7 @@ export function countSignatures(logs: string[][], masters: number): Record<EtcdL
     if (isCorrupt(line) || (isInconsistent && differing >= majority)) counts.dataCorrupt += 1;
     if (isInconsistent) differing = 0;
     for (const [signature, pattern] of signatures) if (pattern.test(line)) counts[signature] += 1;
+    if (startedEmpty.test(line)) counts.startedEmpty = (counts.startedEmpty ?? 0) + 1;
   }
   return counts;
 }

@@ -91,12 +91,12 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'e2e',
-    description: 'every other runbook on a real control plane',
+    description: 'every other runbook on a real control plane, and two recoveries on kubeadm',
     onRequest: true,
     run: onLab(async (context) =>
       merge([
         await onSharedLab([LAB_ESSENTIALS, 'test/e2e/runbooks.test.ts'], context),
-        await eachFile('test/e2e/quorum-restore.test.ts', context),
+        await eachFile('test/e2e/{kubeadm,quorum-restore}.test.ts', context),
       ]),
     ),
   },

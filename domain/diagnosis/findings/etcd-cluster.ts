@@ -2,7 +2,7 @@ import { stoppedManifest } from '../../cluster/etcd/names.ts';
 import { healthFact } from '../../cluster/health-fact.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { quorumOf } from '../../cluster/topology.ts';
-import { platformOf } from '../../platform/index.ts';
+import { addsMember, platformOf } from '../../platform/index.ts';
 import { listOf } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';
@@ -39,10 +39,9 @@ export const etcdClusterFindings = {
   EtcdSplit: {
     headline: 'etcd on NODE has formed a separate cluster',
     find: ({ members, observation }) => {
-      const { members: lifecycle, layout } = platformOf(observation);
       const [largest = [], ...others] = clustersAmong(members);
       const evidence = members.flatMap(clusterFacts);
-      return others.flat().map(({ name }): Occurrence => ({
+      const splits = others.flat().map(({ name }): Occurrence => ({
         severity: 'critical',
         node: name,
         // With two equal halves, there is no way to determine which is correct.
@@ -52,9 +51,10 @@ export const etcdClusterFindings = {
             : `the etcd members on ${name} and ${largest[0]?.name} are two separate clusters, and both accept writes`,
         evidence,
         consequences: ['an API server that uses this member reads and writes different data'],
-        ...(lifecycle.addedBy === 'runbook' &&
-          largest.length > 1 && { commands: stopCommands(layout.etcdManifest) }),
       }));
+      if (!addsMember(observation) || largest.length < 2) return splits;
+      const commands = stopCommands(platformOf(observation).layout.etcdManifest);
+      return splits.map((one) => Object.assign(one, { commands }));
     },
   },
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isCause } from '../../../domain/diagnosis/causes.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
@@ -20,8 +19,6 @@ const startWorker = () => fixture.startWorker({ ...repeating, path: shim.directo
 let worker = await startWorker();
 const apply = (fault: string, node: string) =>
   faultNamed(fault).break(lab, node, { progress: silentProgress() });
-const manifest = '/etc/kubernetes/manifests/etcd.yaml';
-const writtenByInit = (await lab.sh('master-0', ['cat', manifest])).stdout;
 
 test('lost data on the init node is repaired, although the worker is killed after the removal', async (t) => {
   await apply('etcd-data-lost', 'master-0');
@@ -65,16 +62,6 @@ test('a new run completes one that was terminated after it added the learner', a
 });
 
 test('a member that formed its own cluster is diagnosed, and replaced once it is stopped as advised', async (t) => {
-  // Only this manifest can start a cluster, and the first test has replaced it.
-  await lab.sh('master-0', [
-    'sh',
-    '-c',
-    'printf %s "$1" >"$0" && systemctl restart kubelet',
-    manifest,
-    writtenByInit,
-  ]);
-  await sleep(15_000);
-  await untilHealthy(fixture);
   await apply('etcd-split', 'master-0');
   const [split] = await untilDiagnosed(fixture, 'EtcdSplit', 'master-0');
   t.diagnostic(await cpr(fixture, ['diagnose', lab.name], 3));

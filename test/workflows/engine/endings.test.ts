@@ -59,7 +59,7 @@ test('a run that was reset never claims that it made no changes', () => {
 test('an abort of KubeletAuthRecovery reports a complete rollback', () => {
   const { sentence, handOver } = stopped(withSteps(waitingRun(), 'undone', 'undone'), abort);
   assert.match(sentence, /The run's changes were rolled back\.$/);
-  assert.match(handOver ?? '', /original bootstrap kubeconfig is restored/);
+  assert.match(handOver ?? '', /original bootstrap kubeconfig, if any, is restored/);
 });
 
 test('an abort of Cleanup lists the completed and the possibly incomplete steps', () => {
