@@ -30,7 +30,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     bare: (lab) => ({
       snapshot: () =>
         onSurvivor(lab, 'etcdctl snapshot save /var/lib/etcd/bench.db; rm /var/lib/etcd/bench.db'),
-      'stop-member': () =>
+      quarantine: () =>
         asRoot(
           lab,
           NODE,
