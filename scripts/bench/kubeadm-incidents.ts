@@ -115,6 +115,9 @@ async function untilControllersWork(lab: Lab): Promise<void> {
   await until(() =>
     succeeds(create(lab.api, CONFIG_MAPS, { apiVersion: 'v1', kind: 'ConfigMap', metadata })),
   );
-  const isNotFound = (error: unknown) => error instanceof ApiError && error.status === 404;
   await until(() => lab.api.get(`${CONFIG_MAPS}/${metadata.name}`).then(() => false, isNotFound));
+}
+
+function isNotFound(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 404;
 }

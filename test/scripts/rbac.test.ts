@@ -138,7 +138,7 @@ describe('the roles generated for a cluster', () => {
       file.endsWith('.yaml'),
     );
     const used = platformNames.flatMap((platformName) =>
-      readManifests(exampleNames, { pods: true, platformName }).keys().toArray(),
+      Array.from(readManifests(exampleNames, { pods: true, platformName }).keys()),
     );
     assert.deepEqual(new Set(used), new Set(files));
   });

@@ -7,12 +7,12 @@ import { incidents } from '../../support/incidents.ts';
 import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
+const restartsIn = (effects: string[]) => effects.flatMap((one) => /^restart .* (\S+)$/.exec(one)?.[1] ?? []);
+
 describe('ControlPlaneCertificates', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['expiring', 'expired', 'fails', 'aborted', 'dies']);
   const host = (name: string, incident = 'before expiry') =>
     recoveries.host(incidents['ControlPlaneCertificates']![incident]!.cluster(name));
-  const restartsIn = (effects: string[]) =>
-    effects.flatMap((one) => /^restart .* (\S+)$/.exec(one)?.[1] ?? []);
 
   async function approved(name: string) {
     const { recovery, notProposed } = await checkHealth(recoveries, name);
