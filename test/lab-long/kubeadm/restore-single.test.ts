@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
@@ -49,10 +50,11 @@ test('etcd is full: the plan states the downtime, and no write is lost', async (
 test('etcd starts empty in a custom directory with a custom peer port: a named snapshot is restored there', async (t) => {
   await lab.kubectl(['create', 'configmap', 'in-the-backup']);
   await lab.etcdctl('master-0', ['snapshot', 'save', '/srv/named.snapshot']);
-  await bash(`sed 's,path: /var/lib/etcd$,path: /srv/etcd,; s,:2380,:12380,' /etc/kubernetes/manifests/etcd.yaml >/srv/etcd.yaml
-    mv /srv/etcd.yaml /etc/kubernetes/manifests/etcd.yaml
-    crictl stop -t 1 $(crictl ps -q --name '^(etcd|kube-apiserver)$')
-    rm -r /var/lib/etcd/member`);
+  const edit =
+    "sed -i 's,path: /var/lib/etcd$,path: /srv/etcd,; s,:2380,:12380,' /etc/kubernetes/manifests/etcd.yaml";
+  await restartContainers(lab, 'master-0', ['etcd', 'kube-apiserver'], () =>
+    bash(`${edit}; rm -r /var/lib/etcd/member`),
+  );
   const isEmpty = async () =>
     (await lab.etcdctl('master-0', ['member', 'list'])).includes(':12380') || 'the old member is running';
   await waitUntil('an empty cluster', isEmpty, { withinMs: 180_000 });

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
-import { etcdManifest, whileStopped } from '../../../lab/faults/shared/manifest.ts';
+import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
@@ -40,19 +41,17 @@ test('a member lost its data and leads an empty cluster, and another is corrupt:
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
   await lab.kubectl(['create', 'configmap', 'before-the-outage']);
+  await sleep(2000);
+  // Otherwise the empty cluster would acknowledge its writes.
   writer.stop();
   // Back to the manifest that `kubeadm init` wrote.
   const asInitNode = `sed -i '/--initial-cluster-state/d; s,--initial-cluster=.*,--initial-cluster=master-0=https://${lab.address('master-0')}:2380,' /etc/kubernetes/manifests/etcd.yaml`;
-  await whileStopped(lab, ['master-0', 'master-1'], etcdManifest(lab, 'test'), async (master) => {
-    await on(
-      lab,
-      master,
-      'sh',
-      '-c',
-      master === 'master-0' ? 'rm -rf /var/lib/etcd/member' : OVERWRITE_DATABASE,
-    );
-  });
-  await on(lab, 'master-0', 'sh', '-c', `${asInitNode}; systemctl restart kubelet`);
+  await restartContainers(lab, 'master-1', ['etcd'], () =>
+    on(lab, 'master-1', 'sh', '-c', OVERWRITE_DATABASE),
+  );
+  await restartContainers(lab, 'master-0', ['etcd'], () =>
+    on(lab, 'master-0', 'sh', '-c', `rm -r /var/lib/etcd/member; ${asInitNode}`),
+  );
   await waitUntil(
     'an empty cluster',
     () => lab.etcdctl('master-0', ['put', 'split', 'yes']).then(() => true),
