@@ -125,7 +125,7 @@ for prefix in /kubernetes.io /registry; do
 done
 stop_isolated
 
-remember pods "$(<"$work/pods")"
+[ "$platform" = kubeadm ] || remember pods "$(<"$work/pods")"
 printf '%s\n' "of $*" "revision $revision" "disarmed $alarms" "cluster $(log_facts "$place/restored/member" | fact_of cluster)" >"$place/restored/record"
 [ "$way" = snapshot ] || mv -T --backup=numbered "$run_dir/.snapshot.new" "$run_dir/snapshot.db"
 sync -f "$data"
