@@ -24,7 +24,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     runbook: 'EtcdRecovery',
     fault: 'etcd-data-lost',
     node: NODE,
-    policy: { etcd: { seenFor: '20s' } },
+    policy: { reobserveEvery: '5s', etcd: { seenFor: '5s' } },
     // A person arrives after this, and the script must not gain from starting earlier than the runbook.
     settle: (lab) => showNodeNotReady(lab, NODE, { progress: silentProgress(), untilNodeNotReady: true }),
     bare: (lab) => ({

@@ -4,15 +4,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ownToken } from '../../activities/support/own-tokens.ts';
 import { whileBroken } from '../../lab/support/broken.ts';
+import { recoveryOf } from '../../lab/support/cpr.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import {
-  approveRenewal,
-  expectCause,
-  expectRenewed,
-  proposeRenewal,
-  recoveryOf,
-} from '../support/certificates.ts';
+import { approveRenewal, expectCause, expectRenewed, proposeRenewal } from '../support/certificates.ts';
 import { kubeadmFixture } from '../support/kubelet-lab.ts';
 
 const fixture = await kubeadmFixture(1);

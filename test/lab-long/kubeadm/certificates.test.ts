@@ -5,16 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { whileBroken } from '../../lab/support/broken.ts';
 import { journalEntries, nodeNow } from '../../lab/support/checks/times.ts';
+import { recoveryOf } from '../../lab/support/cpr.ts';
 import { reached } from '../../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import {
-  approveRenewal,
-  expectCause,
-  expectRenewed,
-  proposeRenewal,
-  recoveryOf,
-} from '../support/certificates.ts';
+import { approveRenewal, expectCause, expectRenewed, proposeRenewal } from '../support/certificates.ts';
 import { ownFixture } from '../support/kubelet-lab.ts';
 
 const fixture = await ownFixture('kubeadm', undefined, 3);

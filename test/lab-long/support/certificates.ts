@@ -4,10 +4,9 @@ import { isCause } from '../../../domain/diagnosis/causes.ts';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { planOf } from '../../../domain/run/plan.ts';
 import type { RenewalPlan } from '../../../domain/runbooks/control-plane-certificates/parameters.ts';
-import { recoveryWorkflowId, stateQuery } from '../../../workflows/messages.ts';
-import { cpr, runCpr } from '../../lab/support/cpr.ts';
+import { stateQuery } from '../../../workflows/messages.ts';
+import { cpr, diagnose, recoveryOf, runCpr } from '../../lab/support/cpr.ts';
 import { type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
-import type { Recovery } from '../../temporal/support/recoveries.ts';
 
 /** `cpr diagnose` names this finding as the only cause that needs attention. */
 export async function expectCause(fixture: LabFixture, code: Finding['code']): Promise<void> {
@@ -56,13 +55,4 @@ export async function expectRenewed(t: TestContext, fixture: LabFixture): Promis
   assert.doesNotMatch(history, /PRIVATE KEY|LS0tLS1CRUdJTi/);
   const remaining = (await diagnose(fixture)).filter(({ severity }) => severity !== 'info');
   assert.deepEqual(remaining, []);
-}
-
-export function recoveryOf({ temporal, lab }: LabFixture): Recovery {
-  return temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
-}
-
-async function diagnose(fixture: LabFixture): Promise<Finding[]> {
-  const { stdout } = await runCpr(fixture, ['diagnose', fixture.lab.name, '-o', 'json']);
-  return (JSON.parse(stdout) as { findings: Finding[] }).findings;
 }

@@ -4,18 +4,18 @@ import { exitCodes } from '../../../client/exit-codes.ts';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
-import { waitUntil } from '../../../lab/host/wait.ts';
 import type { MasterCount } from '../../../lab/platforms.ts';
-import { recoveryWorkflowId } from '../../../workflows/messages.ts';
 import { whileBroken } from '../../lab/support/broken.ts';
 import { journalEntries, nodeNow } from '../../lab/support/checks/times.ts';
-import { cpr, runCpr } from '../../lab/support/cpr.ts';
+import { cpr, recoveryOf, runCpr, untilFindings } from '../../lab/support/cpr.ts';
 import { reached } from '../../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { type Recovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
+import { untilApprovalRequest } from '../../temporal/support/recoveries.ts';
 import { ownFixture } from './kubelet-lab.ts';
+
+const needsAttention = ({ severity }: Finding) => severity !== 'info';
 
 /** A kubeadm lab with a worker and a writer, and what a user does about a kubelet there. */
 export async function kubeletLab(masters: MasterCount) {
@@ -30,27 +30,13 @@ export async function kubeletLab(masters: MasterCount) {
     shim.remove();
   });
 
-  async function diagnose(): Promise<Finding[]> {
-    const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
-    return (JSON.parse(stdout) as { findings: Finding[] }).findings.filter(
-      ({ severity }) => severity !== 'info',
-    );
-  }
-
   /** Waits until these are the only causes: `KubeletHung master-0`. */
   async function expectCauses(...expected: string[]): Promise<Finding[]> {
-    let found: Finding[] = [];
-    const isFound = async () => {
-      found = await diagnose();
-      const causes = found.filter(({ cause }) => !cause);
-      const names = causes.map(({ code, node = '' }) => `${code} ${node}`.trim());
-      return (
-        names.join() === expected.join() ||
-        causes.map(({ code, sentence }) => `${code}: ${sentence}`).join('; ')
-      );
-    };
-    await waitUntil(`the diagnosis is [${expected.join()}]`, isFound, { withinMs: 90_000 });
-    return found;
+    const found = await untilFindings(fixture, `[${expected.join()}]`, (findings) => {
+      const causes = findings.filter((one) => needsAttention(one) && !one.cause);
+      return causes.map(({ code, node = '' }) => `${code} ${node}`.trim()).join() === expected.join();
+    });
+    return found.filter(needsAttention);
   }
 
   const recover = (exitCode: number, ...flags: string[]) =>
@@ -63,7 +49,7 @@ export async function kubeletLab(masters: MasterCount) {
     killIn?: string,
   ): Promise<{ plan: Plan; shown: string; acts: string[] }> {
     const shown = await recover(exitCodes.waiting);
-    const recovery = fixture.temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
+    const recovery = recoveryOf(fixture);
     const { digest, plan } = await untilApprovalRequest(recovery);
     assert.ok(digest && plan);
     const killAt = (when: 'begun' | 'ended') =>

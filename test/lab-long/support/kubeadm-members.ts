@@ -3,23 +3,15 @@ import type { TestContext } from 'node:test';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import type { RecoveryResult } from '../../../workflows/messages.ts';
-import { cpr, runCpr } from '../../lab/support/cpr.ts';
+import { cpr, untilFindings } from '../../lab/support/cpr.ts';
 import { approve, type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import { assertRecovered, recoverEtcd, stepTimes, untilEtcdApprovalRequest } from './etcd-recoveries.ts';
 
 /** Waits until `cpr diagnose` names this cause first, and returns all findings. */
-export async function untilDiagnosed(fixture: LabFixture, code: string, node?: string): Promise<Finding[]> {
-  let findings: Finding[] = [];
-  const isFirst = async () => {
-    const { stdout } = await runCpr(fixture, ['diagnose', fixture.lab.name, '-o', 'json']);
-    ({ findings } = JSON.parse(stdout) as { findings: Finding[] });
-    const [first] = findings;
-    return (first?.code === code && first.node === node) || findings.map((one) => one.sentence).join('\n');
-  };
-  await waitUntil(`the diagnosis is ${code}`, isFirst, { withinMs: 150_000 });
-  return findings;
+export function untilDiagnosed(fixture: LabFixture, code: string, node?: string): Promise<Finding[]> {
+  return untilFindings(fixture, code, ([first]) => first?.code === code && first.node === node);
 }
 
 /** Replaces the broken member with one approval, while a writer checks that no acknowledged write is lost. */

@@ -1,17 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, type TestContext } from 'node:test';
 import { isFixedBy } from '../../../../domain/diagnosis/causes.ts';
-import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { silentProgress } from '../../../../lab/host/progress.ts';
-import { waitUntil } from '../../../../lab/host/wait.ts';
 import type { MasterCount } from '../../../../lab/platforms.ts';
-import type { HealthCheckResult } from '../../../../workflows/messages.ts';
-import { cpr, runCpr } from '../../../lab/support/cpr.ts';
+import { cpr, recoveryOf, runCpr, untilFindings } from '../../../lab/support/cpr.ts';
 import { reached } from '../../../lab/support/interrupt/reached.ts';
 import { makeSshShim, type SshShim } from '../../../lab/support/interrupt/ssh-shim.ts';
 import { waitForResult } from '../../../lab/support/lab-fixture.ts';
-import type { Recovery } from '../../../temporal/support/recoveries.ts';
 import { stepTimes, untilEtcdApprovalRequest } from '../../support/etcd-recoveries.ts';
 import { ownFixture } from '../../support/kubelet-lab.ts';
 
@@ -31,7 +27,7 @@ export async function openEtcdLab(masters: MasterCount, votes: object = {}) {
   afterEach(() => fixture.endRecovery());
   const startWorker = () => fixture.startWorker({ path: shim.directory });
   let worker = await startWorker();
-  const current = () => fixture.temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
+  const current = () => recoveryOf(fixture);
   return {
     lab,
     break: (fault: string, node = 'master-0') =>
@@ -39,15 +35,11 @@ export async function openEtcdLab(masters: MasterCount, votes: object = {}) {
 
     /** Waits until the diagnosis names the runbook, starts the recovery, and returns its approval request. */
     async propose(t: TestContext, runbook: string, ...flags: string[]) {
-      const named = async () => {
-        const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
-        const { findings } = JSON.parse(stdout) as HealthCheckResult;
-        return (
-          (findings[0] && isFixedBy(runbook, findings[0])) ||
-          JSON.stringify(findings.map(({ sentence }) => sentence))
-        );
-      };
-      await waitUntil(`cpr diagnose names ${runbook}`, named, { withinMs: 60_000 });
+      await untilFindings(
+        fixture,
+        `fixed by ${runbook}`,
+        ([first]) => first !== undefined && isFixedBy(runbook, first),
+      );
       await runCpr(fixture, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
       const state = await untilEtcdApprovalRequest(current());
       t.diagnostic(await cpr(fixture, ['recover', lab.name], 6));
