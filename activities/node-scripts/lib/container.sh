@@ -47,7 +47,7 @@ in_container() { # ID SECONDS COMMAND...
     framed=$(cri "$(($2 + 3))" exec -s --timeout "$(($2 + 3))" "$1" sh -c "$frame_output" sh "$mark" "${@:2}") || return 125
     awk -v mark="$mark" -v seconds="$2" "$unframe_output" <<<"$framed"
 }
-# The same for an image without a shell. A streamed exec keeps stdout and stderr apart, and crictl logs the exit code.
+# The same for an image without a shell. A streamed exec keeps stdout and stderr apart, and crictl's last line has the exit code.
 # A command that times out keeps running, so it needs a timeout of its own.
 in_bare_container() { # ID SECONDS COMMAND...
     local errors code=0
@@ -55,7 +55,7 @@ in_bare_container() { # ID SECONDS COMMAND...
     if [ "$code" != 0 ] && [ "$code" != 124 ]; then
         # Checked first, because a runtime may also report an exit code for a missing program.
         if [[ $errors == *'executable file'*'not found'* ]]; then code=127
-        elif [[ $errors =~ (.*)time=[^$'\n']*"command terminated with exit code "([0-9]+) ]]; then errors=${BASH_REMATCH[1]} code=${BASH_REMATCH[2]}
+        elif [[ ${errors##*$'\n'} =~ "command terminated with exit code "([0-9]+) ]]; then code=${BASH_REMATCH[1]} errors=${errors%"${errors##*$'\n'}"}
         else code=125; fi
     fi
     [ -z "$errors" ] || printf '%s\n' "${errors%$'\n'}" >&2

@@ -87,9 +87,9 @@ stop_etcd() {
     ! is_listening || precondition "an etcd process outside the pod is listening on port $peer_port: stop it"
 }
 # A kubelet that waits for the API before it starts a static pod no longer does so after a restart.
-restart_kubelet_unless_started() { # SECONDS
+restart_kubelet_unless_started() { # SECONDS [NAME, without `etcd-`]
     local tries
-    for ((tries = 0; tries < 2 * $1; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 0.5; done
+    for ((tries = 0; tries < 2 * $1; tries++)); do [ -z "$(etcd_containers "${2:-$node}" || :)" ] || return 0; sleep 0.5; done
     systemctl reset-failed kubelet || :
     systemctl restart --no-block kubelet
     note 'restarted the kubelet, which did not start the etcd pod'

@@ -7,7 +7,8 @@ start_tools_pod() { # the manifest on standard input; sets shell
     local tries
     cat >"$manifests/.cpr-etcd-tools"
     put_in_place "$manifests/.cpr-etcd-tools" "$tools_manifest"
-    # The kubelet first tries to create a mirror pod, which can take a minute to time out.
+    # The kubelet first tries to create a mirror pod, at an API server that has no etcd.
+    [ "$platform" != kubeadm ] || restart_kubelet_unless_started 15 "tools-$node"
     for ((tries = 0; tries < 120; tries++)); do
         shell=$(etcd_containers "tools-$node" | etcd_shell) || :
         [ -z "$shell" ] || return 0

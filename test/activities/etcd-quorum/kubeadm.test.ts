@@ -173,6 +173,15 @@ describe('a quorum restore on a kubeadm master', { concurrency: 4 }, () => {
     }
   });
 
+  it('starts the restored data with the unchanged manifest, and restarts a kubelet that ignores it', async (t) => {
+    const on = master(t);
+    on.write(`${quarantine}/restored/member/wal/0.wal`, 'restored');
+    await on.run('fence-etcd.sh', '1000');
+    await on.run('start-etcd.sh', 'restored');
+    assert.deepEqual([on.read(`${member}/wal/0.wal`), on.read(manifest)], ['restored', etcdPod()]);
+    assert.ok(on.calls().includes('systemctl restart --no-block kubelet'));
+  });
+
   it('refuses an image that cannot restore, by name and before anything is stopped', async (t) => {
     const on = master(t);
     const labels = { 'io.kubernetes.pod.namespace': 'kube-system', 'io.kubernetes.pod.name': `etcd-${node}` };
