@@ -1,6 +1,6 @@
 import type { Lab } from '../../lab/lab.ts';
 import { removeRetained } from '../../test/lab-long/support/leftovers.ts';
-import { requireHealthy, withFault } from '../../test/lab/support/broken.ts';
+import { requireHealthy, whileBroken, withFault } from '../../test/lab/support/broken.ts';
 import {
   approve,
   type LabFixture,
@@ -23,7 +23,7 @@ export async function measureRunbook(
   say: (text: string) => void,
 ): Promise<Share[]> {
   say(`${incident.fault}, recovered by a bare script`);
-  const bare = await whileBroken(incident, lab, () => timesOf(incident.bare(lab)));
+  const bare = await withIncident(incident, lab, () => timesOf(incident.bare(lab)));
   const seconds = [...bare].map(([step, ms]) => `${step} ${(ms / 1000).toFixed(1)} s`);
   say(`the script took ${seconds.join(', ')}`);
   await using stage = await openLabFixture((cluster) => {
@@ -31,18 +31,20 @@ export async function measureRunbook(
   });
   await stage.startWorker();
   say(`${incident.fault}, recovered by ${incident.runbook}`);
-  const shares = await whileBroken(incident, lab, () => byRunbook(stage, incident, bare));
+  const shares = await withIncident(incident, lab, () => byRunbook(stage, incident, bare));
   await removeRetained(lab);
   return shares;
 }
 
-async function whileBroken<T>(
+async function withIncident<T>(
   { fault, node, settle }: Incident,
   lab: Lab,
   work: () => Promise<T>,
 ): Promise<T> {
   await requireHealthy(lab);
-  return withFault(lab, fault, node, async () => {
+  // The faults of the kubeadm benchmarks leave nothing to revert after a recovery.
+  const applying = lab.platform === 'kubeadm' ? whileBroken : withFault;
+  return applying(lab, fault, node, async () => {
     await settle?.(lab);
     return work();
   });
