@@ -16,6 +16,8 @@ stop_outdated() { # COMPONENT SECONDS
     # Nothing else would start the container again.
     is_healthy kubelet || finish "the kubelet is not healthy: $reason"
     cri $(($2 + 10)) stop --timeout "$2" "${running[$1]}" >/dev/null || runtime_failed
+    # The kubelet delays the replacement of a container that ran for less than ten minutes.
+    [ "${is_young[$1]}" = false ] || clear_back_off "kube-system/$1" >/dev/null || runtime_failed
     stopped+=("$1")
     note "stopped $1, so that it restarts with the new certificates"
 }

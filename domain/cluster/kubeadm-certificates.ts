@@ -38,6 +38,11 @@ export function isInUse({ role }: ControlPlaneCertificate): boolean {
   return role !== undefined && !forPeople.has(role);
 }
 
+/** The kubelet's file is missing or cannot be parsed. False if no certificates of kubeadm were read. */
+export function lacksKubeletCertificate(certificates: readonly ControlPlaneCertificate[]): boolean {
+  return certificates.some(isRenewable) && !certificates.some((one) => isKubelets(one) && one.validity);
+}
+
 /** False if the certificate cannot be parsed. */
 export function endsBefore({ validity }: ControlPlaneCertificate, ms: number): boolean {
   return validity !== undefined && Date.parse(validity.notAfter) < ms;

@@ -12,13 +12,13 @@ files_of_role() { # ROLE: sets files to the files that its renewal replaces
     [[ $file != *.crt ]] || files+=("${file%.crt}.key")
 }
 
-declare -A running=()
-list_running() { # sets running to the container ID of each component that runs
-    local list component id
+declare -A running=() is_young=()
+list_running() { # sets running to the container ID of each component that runs, and is_young
+    local list component id young
     list=$(cri_list 8 containers '.[] | select(.state == "CONTAINER_RUNNING" and .labels["io.kubernetes.pod.namespace"] == "kube-system"
-        and .labels["io.kubernetes.pod.name"] == "\(.metadata.name)-\($node)") | "\(.metadata.name) \(.id)"' --arg node "$node") || return
+        and .labels["io.kubernetes.pod.name"] == "\(.metadata.name)-\($node)") | "\(.metadata.name) \(.id) \(now - (.createdAt | tonumber) / 1e9 < 600)"' --arg node "$node") || return
     running=()
-    while read -r component id; do [ -z "$component" ] || running[$component]=$id; done <<<"$list"
+    while read -r component id young; do [ -z "$component" ] || running[$component]=$id is_young[$component]=$young; done <<<"$list"
 }
 # The renewal records which containers were running, so this depends on no clock.
 predates_renewal() { # COMPONENT

@@ -1,5 +1,12 @@
 import type { ControlPlaneCertificate } from '../../cluster/host.ts';
-import { endsBefore, isDue, isInUse, isKubelets, notLoaded } from '../../cluster/kubeadm-certificates.ts';
+import {
+  endsBefore,
+  isDue,
+  isInUse,
+  isKubelets,
+  lacksKubeletCertificate,
+  notLoaded,
+} from '../../cluster/kubeadm-certificates.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { type Evidence, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
@@ -14,7 +21,7 @@ export const certificateRenewalFindings = {
     causedBy: ['ClockSkew'],
     find: (context) => {
       const expired = expiredIn(context.observation);
-      if (expired.length === 0) return undefined;
+      if (expired.length === 0) return strandedKubelets(context);
       if (isClusterWide(context, nodesOf(expired))) return outage(expired, context.observation);
       return nodesOf(expired).map((node): Occurrence => {
         const own = expired.filter(({ master }) => master.name === node);
@@ -88,6 +95,41 @@ function expiredIn(observation: Observation): Found[] {
   const nowMs = Date.parse(observation.at);
   const expired = certificatesWhere(observation, (one) => isInUse(one) && endsBefore(one, nowMs));
   return observation.api.known && expired.every(({ certificate }) => isKubelets(certificate)) ? [] : expired;
+}
+
+/** A lost certificate has the same effect as an expired one, and KubeletAuthRecovery needs the API. */
+function strandedKubelets(context: DiagnosisContext): Occurrence[] {
+  const { observation } = context;
+  const stranded = observation.masters.filter(
+    ({ host, kubelet, apiServer }) =>
+      !observation.api.known &&
+      lacksKubeletCertificate(valueOf(host)?.certificates ?? []) &&
+      valueOf(kubelet)?.healthz === 'refused' &&
+      valueOf(apiServer)?.healthy === false,
+  );
+  const occurrence = (masters: MasterObservation[], node?: string): Occurrence => {
+    const names = listOf(masters.map(({ name }) => name));
+    return {
+      severity: 'critical',
+      ...(node !== undefined && { node }),
+      headline: `the kubelet on ${names} has no certificate, and the API is down`,
+      sentence: `the client certificate of the kubelet on ${names} is missing or cannot be parsed, so it cannot start the control plane`,
+      evidence: masters.map(({ name, host }) => ({
+        fact: `${name}: no kubelet client certificate`,
+        source: host?.source ?? '',
+      })),
+      remedy: remedyFor(observation),
+      repairFirst: true,
+    };
+  };
+  if (
+    isClusterWide(
+      context,
+      stranded.map(({ name }) => name),
+    )
+  )
+    return [occurrence(stranded)];
+  return stranded.map((master) => occurrence([master], master.name));
 }
 
 /** Whether the expiry makes the difference between a working control plane and none. */

@@ -6,6 +6,7 @@ import {
   isInUse,
   isKubelets,
   isRenewable,
+  lacksKubeletCertificate,
   notLoaded,
 } from '../../cluster/kubeadm-certificates.ts';
 import type { Evidence } from '../../cluster/reading.ts';
@@ -16,17 +17,26 @@ import type { MasterRenewal } from './parameters.ts';
 const includedDays = 90;
 
 export function needsRenewal(master: Master, nowMs: number): boolean {
-  return master.certificates.some((one) => isDue(one, nowMs)) || wasNotRestarted(master);
+  return (
+    master.certificates.some((one) => isDue(one, nowMs)) || wasNotRestarted(master) || isStranded(master)
+  );
 }
 
-export function isExpired({ certificates }: Master, nowMs: number): boolean {
-  return certificates.some((one) => isInUse(one) && endsBefore(one, nowMs));
+/** After a reboot, a kubelet without a certificate starts no API server from which it could get one. */
+function isStranded({ certificates, faults }: Master): boolean {
+  const isDown = (program: string) => faults.some((fault) => fault.startsWith(`${program} `));
+  return lacksKubeletCertificate(certificates) && isDown('kubelet') && isDown('kube-apiserver');
+}
+
+export function isExpired(master: Master, nowMs: number): boolean {
+  return isStranded(master) || master.certificates.some((one) => isInUse(one) && endsBefore(one, nowMs));
 }
 
 /** From here on, waiting for a repair elsewhere costs more than a short outage does. */
 export function isUrgent(master: Master, nowMs: number): boolean {
-  return master.certificates.some(
-    (one) => isInUse(one) && isDue(one, nowMs) && endsBefore(one, nowMs + dayMs),
+  return (
+    isStranded(master) ||
+    master.certificates.some((one) => isInUse(one) && isDue(one, nowMs) && endsBefore(one, nowMs + dayMs))
   );
 }
 
@@ -36,7 +46,7 @@ export function renewalOf(master: Master, nowMs: number): MasterRenewal | undefi
   const isIncluded = own.some((one) => isDue(one, nowMs, includedDays)) || wasNotRestarted(master);
   const current = master.certificates.find(isKubelets);
   // A kubelet without a certificate cannot start the components again.
-  const kubelet = current?.validity ? isDue(current, nowMs) : isIncluded;
+  const kubelet = current?.validity ? isDue(current, nowMs) : isIncluded || isStranded(master);
   if (!isIncluded && !kubelet) return undefined;
   const certificates = isIncluded ? own.map(({ role = '' }) => role).toSorted() : [];
   return { node: master.name, certificates, kubelet };

@@ -27,7 +27,7 @@ export function planRenewal(input: RenewalPlanInput, surroundings: Surroundings)
     target: cluster,
     because:
       pins.mode === 'urgent'
-        ? `Certificates on ${namesOf(pins)} have expired or expire within a day, and nothing renews them automatically.`
+        ? `Certificates on ${namesOf(pins)} have expired, expire within a day or are missing, and nothing renews them automatically.`
         : `Certificates on ${namesOf(pins)} are due for renewal. The control plane stops working when they expire.`,
     steps: planSteps(renewalSteps, input, cluster),
     proof: [

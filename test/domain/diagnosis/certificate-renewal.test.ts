@@ -18,10 +18,19 @@ function diagnosisOf(observation: Observation) {
   };
 }
 
+function withoutKubeletCertificates(observation: Observation): Observation {
+  for (const { name, kubelet } of observation.masters) {
+    delete hostOf(observation, name).certificates.find(({ role }) => role === 'kubelet')!.validity;
+    if (kubelet.known) kubelet.value.healthz = 'refused';
+  }
+  return observation;
+}
+
 describe('expired kubeadm certificates', () => {
   for (const [when, observation] of Object.entries({
     'all have expired': stopOn(endIn(healthyObservation(), -3)),
     "only the kubelets' have expired": stopOn(endIn(healthyObservation(), -3, undefined, ['kubelet'])),
+    'the kubelets have lost theirs': withoutKubeletCertificates(stopOn(endIn(healthyObservation(), 200))),
     'one master has expired and another is down': stopOn(endIn(healthyObservation(), -3, ['master-0']), [
       'master-0',
       'master-1',

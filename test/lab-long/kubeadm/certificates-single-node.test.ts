@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { powerOff, switchOn } from '../../../lab/faults/shared/power.ts';
+import { waitForSsh } from '../../../lab/node/ssh.ts';
 import { ownToken } from '../../activities/support/own-tokens.ts';
 import { whileBroken } from '../../lab/support/broken.ts';
 import { recoveryOf } from '../../lab/support/cpr.ts';
@@ -30,6 +32,19 @@ for (const [fault, cause, mode] of [
     assert.deepEqual((await writer.finish()).lost, []);
   });
 }
+
+test('a kubelet that lost its certificate before a reboot gets one, although no API server runs', async () => {
+  await whileBroken(lab, 'kubelet-certificate-missing', 'master-0', async () => {
+    await powerOff(lab, lab.masters);
+    await switchOn(lab, 'master-0');
+    await waitForSsh(lab.settings, 'master-0');
+    await expectCause(fixture, 'ControlPlaneCertificatesExpired');
+    await proposeRenewal(fixture, 'urgent');
+    await approveRenewal(fixture);
+    const { outcome } = await waitForResult(recoveryOf(fixture));
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+  });
+});
 
 test("a renewal works with cpr's own token expired, and says how to replace it", async () => {
   const valid = readFileSync(join(lab.settings.dir, 'cpr.kubeconfig'), 'utf8');

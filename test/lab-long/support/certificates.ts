@@ -47,10 +47,8 @@ export async function expectRenewed(t: TestContext, fixture: LabFixture): Promis
     const { stdout } = await fixture.lab.sh(master, ['kubeadm', 'certs', 'check-expiration']);
     assert.ok((stdout.match(/ 364d /g) ?? []).length >= 10, stdout);
   }
-  const history = JSON.stringify(await recovery.fetchHistory(), (_key, value: unknown) => {
-    const { data } = (value ?? {}) as { data?: unknown };
-    return data instanceof Uint8Array ? Buffer.from(data).toString() : value;
-  });
+  const payloads = JSON.stringify(await recovery.fetchHistory()).matchAll(/"data":"([^"]+)"/g);
+  const history = [...payloads].map(([, data = '']) => Buffer.from(data, 'base64').toString()).join('\n');
   assert.match(history, /apiserver-kubelet-client/);
   assert.doesNotMatch(history, /PRIVATE KEY|LS0tLS1CRUdJTi/);
   const remaining = (await diagnose(fixture)).filter(({ severity }) => severity !== 'info');

@@ -79,6 +79,14 @@ const leaves = /^(?!.*ca$|kubelet$)/;
 const upgrading = ({ observation }: Fixture) => (observation.installation = { upgrade: [] });
 const failing = ({ on }: Fixture) => on(2).faults.push('etcd is not healthy');
 
+/** The kubelet on master-0 loses its certificate, and these programs are down there. */
+const lose =
+  (...down: string[]) =>
+  ({ set, on }: Fixture) => {
+    set(0, /^kubelet$/, { validity: undefined });
+    on(0).faults.push(...down.map((program) => `${program} is not healthy`));
+  };
+
 describe('ControlPlaneCertificates plans', () => {
   it('a rolling renewal of all masters before expiry', async () => {
     const { steps, pins, residualRisk } = await planFor(20);
@@ -145,6 +153,15 @@ describe('ControlPlaneCertificates plans', () => {
       delete on(0).kubeadm,
     ]);
     assert.deepEqual(pins.masters, [{ node: 'master-0', certificates: [], kubelet: true }]);
+  });
+
+  it('a certificate for a kubelet that lost its own, but only if its API server is down too', async () => {
+    const { pins } = await planFor(364, lose('kubelet', 'kube-apiserver'));
+    assert.deepEqual(
+      [pins.mode, pins.masters],
+      ['urgent', [{ node: 'master-0', certificates: [], kubelet: true }]],
+    );
+    assert.equal((await decide(364, lose('kubelet'))).kind, 'refuse');
   });
 
   it('a renewal of a master that was renewed without a restart', async () => {
