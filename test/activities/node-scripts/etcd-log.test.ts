@@ -68,8 +68,11 @@ describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
       '{"level":"panic","caller":"backend/backend.go:201","msg":"failed to open database","error":"invalid database"}',
       '{"level":"fatal","msg":"failed to recover v3 backend from snapshot"}',
       'wal: crc mismatch',
-      'panic: tocommit(9) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?',
+      'panic: tocommit(9000) is out of range [lastIndex(8100)]. Was the raft log corrupted, truncated, or lost?',
       ...unreadable,
+    ],
+    startedEmpty: [
+      '{"level":"fatal","msg":"discovery failed","error":"member 8e9e05c52164694f has already been bootstrapped"}',
     ],
     addressRefused: [
       'Expected node IP to be 10.78.0.23 got 10.78.0.13',

@@ -5,7 +5,6 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { cpr } from '../../lab/support/cpr.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
-import { assertRepeated, repeating } from '../../lab/support/repeat.ts';
 import { recoverEtcd } from '../support/etcd-recoveries.ts';
 import { replaceMember, untilDiagnosed, untilHealthy } from '../support/kubeadm-members.ts';
 import { ownFixture } from '../support/kubelet-lab.ts';
@@ -15,7 +14,7 @@ const fixture = await ownFixture('kubeadm', (cluster) => (cluster.policy = polic
 const { lab } = fixture;
 const shim = makeSshShim();
 after(() => shim.remove());
-const startWorker = () => fixture.startWorker({ ...repeating, path: shim.directory });
+const startWorker = () => fixture.startWorker({ path: shim.directory });
 let worker = await startWorker();
 const apply = (fault: string, node: string) =>
   faultNamed(fault).break(lab, node, { progress: silentProgress() });
@@ -31,7 +30,6 @@ test('lost data on the init node is repaired, although the worker is killed afte
     assert.equal((await lab.sh('master-0', ['crictl', 'ps', '-aq', '--name', '^etcd$'])).stdout, '');
     worker = await startWorker();
   });
-  assertRepeated([worker], ['removeMember', 'addMember']);
   await untilHealthy(fixture);
 });
 

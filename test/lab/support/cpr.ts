@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { run, type RunResult } from '../../../lab/host/run.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import type { LabFixture } from './lab-fixture.ts';
+import { mainOf } from './product.ts';
 
 /** Runs a `cpr` command, asserts its exit code, and returns its stdout. */
 export async function cpr(fixture: LabFixture, args: string[], exitCode = 0): Promise<string> {
@@ -16,10 +16,9 @@ export async function cpr(fixture: LabFixture, args: string[], exitCode = 0): Pr
 
 /** Runs a `cpr` command without asserting its exit code. */
 export async function runCpr(fixture: LabFixture, args: string[]): Promise<RunResult> {
-  const main = join(import.meta.dirname, '../../../client/main.ts');
   const { address, uiUrl } = fixture.temporal.server;
   const env = { TEMPORAL_ADDRESS: address, CPR_WEB_UI: uiUrl, CPR_CONFIG: fixture.inventory };
-  return run([process.execPath, main, ...args], { env, timeoutMs: 120_000 });
+  return run([process.execPath, mainOf('client'), ...args], { env, timeoutMs: 120_000 });
 }
 
 /** The findings of `cpr diagnose`. */

@@ -11,6 +11,7 @@ import { sendResponse } from '../../temporal/support/approvals/commands.ts';
 import { type Recovery, startRecovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../../temporal/support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../../temporal/support/worker-process.ts';
+import { mainOf } from './product.ts';
 
 /** The running lab, a dedicated Temporal server, and any workers that a test starts. */
 export interface LabFixture extends AsyncDisposable {
@@ -32,7 +33,7 @@ export interface WorkerOptions {
   /** A directory to prepend to the worker's PATH. */
   path?: string;
   env?: NodeJS.ProcessEnv;
-  /** The worker's `main.ts`. Defaults to this project's. */
+  /** The worker's entry point. Defaults to that of the product under test. */
   entry?: string;
 }
 
@@ -58,13 +59,18 @@ export async function openLabFixture(
         cluster.api.kubeconfig = file;
       });
     },
-    startWorker: async ({ inventory: config = inventory, path, env: more, entry } = {}) => {
+    startWorker: async ({
+      inventory: config = inventory,
+      path,
+      env: more,
+      entry = mainOf('worker'),
+    } = {}) => {
       const env = {
         ...more,
         TEMPORAL_ADDRESS: temporal.server.address,
         PATH: [path, process.env['PATH']].filter(Boolean).join(':'),
       };
-      const worker = await spawnWorker({ args: ['--config', config], env, ...(entry && { entry }) });
+      const worker = await spawnWorker({ args: ['--config', config], env, entry });
       workers.push(worker);
       return worker;
     },
