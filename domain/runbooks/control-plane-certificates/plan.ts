@@ -60,7 +60,7 @@ const impacts: Record<RenewalParameters['mode'], string> = {
   downtime:
     'Expect downtime: the API is unavailable for up to a minute per restart, because no other master can take over. Workloads keep running.',
   urgent:
-    'Expect downtime: the API may be unavailable until the restarts finish, because they do not wait for the other masters to be healthy. Workloads keep running.',
+    'Expect downtime: the API may be unavailable until the restarts finish. They do not wait for a healthy control plane. Workloads keep running.',
 };
 
 function endingCas({ reached, nowMs }: Surroundings): string[] {
@@ -95,7 +95,7 @@ export function summaryOfRenewal({ because, pins }: RenewalPlan) {
     title:
       pins.mode === 'urgent' ? 'control plane certificates expired' : 'control plane certificates were due',
     problem: because,
-    plan: 'Back up the certificates, renew them, and restart the control plane one master at a time.',
+    plan: `Back up the certificates, renew them, and restart the control plane${pins.masters.length > 1 ? ' one master at a time' : ''}.`,
     done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,
     impact: impacts[pins.mode],
     success: 'Recovered when the new certificates are served, the Leases are renewed and a controller acts.',

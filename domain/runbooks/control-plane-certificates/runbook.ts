@@ -10,7 +10,7 @@ export const controlPlaneCertificates = {
   name: 'ControlPlaneCertificates',
   command: 'recover',
   title: 'Renew the control plane certificates',
-  purpose: 'renews the certificates with kubeadm, and restarts the control plane one master at a time',
+  purpose: 'renews the certificates with kubeadm, and restarts the control plane',
   refusals: renewalRefusals,
   healthyRefusal: 'CertificatesValid',
   detailActivity: 'inspectCertificates' as const,
