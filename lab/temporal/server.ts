@@ -91,8 +91,9 @@ async function launch(
       detached: true,
     },
   );
-  await log.close();
+  // Listen before the next await, or an immediate exit is missed.
   const ended = exitOf(child);
+  await log.close();
   const pid = child.pid ?? 0;
   const stop = () => end(child, ended, options.durable);
   // This process may exit without calling `stop()`. The server then exits too.
