@@ -90,8 +90,9 @@ describe(`A run that was blocked on release ${released}`, { skip: await noReleas
     await rm(directory, { recursive: true });
   });
 
-  it('is tested for every runbook', () => {
-    const covered = new Set<Runbook>(cases.map(([runbook]) => runbook));
+  it('is tested for every runbook that the release has', () => {
+    const addedSince = ['ControlPlaneCertificates'] as const;
+    const covered = new Set<Runbook>([...cases.map(([runbook]) => runbook), ...addedSince]);
     assert.deepEqual(covered, new Set(runbooks.map(({ name }) => name)));
   });
 
