@@ -34,7 +34,7 @@ write_joining_manifest() {
 start() {
     if [ ! -e "$aside/joining" ]; then
         [ "$role" = learner ] || precondition "a $role is listed at $peer_url, but this run has not started etcd here"
-        [ -e "$kept" ] && [ ! -e "$manifest" ] || precondition "${manifest#"$root"} was put back in the meantime: move it to ${last_manifest#"$root"}"
+        [ -e "$kept" ] && [ ! -e "$manifest" ] || precondition "${manifest#"$root"} was recreated in the meantime: move it to ${last_manifest#"$root"}"
         [ ! -e "$member" ] || precondition "data has appeared in ${member#"$root"} since etcd was stopped: move it elsewhere"
         : >"$aside/joining"
         sync "$aside"

@@ -34,7 +34,7 @@ export function checkRenewable({ name, certificates, source }: Master, nowMs: nu
     const fact = `${expiredCa.name} was valid until ${endOf(expiredCa)}`;
     return failure('CaExpired', `the CA ${expiredCa.name} on ${name} has expired`, fact);
   }
-  // A kubelet's certificate is issued anew, so only the CA's own key matters.
+  // A kubelet's certificate is reissued, so only the CA's own key matters.
   const hasCaKey = certificates.some(({ role, signedBy }) => role === 'ca' && signedBy === 'local CA');
   const external = certificates.find(
     (one) => isDue(one, nowMs) && (isRenewable(one) ? one.signedBy !== 'local CA' : !hasCaKey),

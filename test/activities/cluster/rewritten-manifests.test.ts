@@ -25,6 +25,7 @@ async function isPendingChange(
     podDigests: parsePodDigests({ 'manifest.0.file': file, 'manifest.0.body': body }),
   } as NodeObservation;
   const session = { api: { get: async () => ({ items }) }, endpoint: Promise.resolve(known({}, '')) };
+  // The fake session has only the members that withoutRewrites uses.
   const result = await withoutRewrites(known(observed, 'ssh'), session as unknown as ApiSession);
   return valueOf(result)?.kubelet.manifests[0]?.writtenSince === true;
 }

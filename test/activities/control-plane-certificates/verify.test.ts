@@ -35,7 +35,7 @@ describe('the verification of a renewal', () => {
     assert.match(missing({ 'api.served': '', 'api.file': '' }), /the API server presents no certificate/);
   });
 
-  it('fails while a component has not restarted, a Lease stands still, or no controller acts', () => {
+  it('fails while a component has not restarted, a Lease is not renewed, or no controller acts', () => {
     assert.match(missing({ faults: 'etcd has not restarted\n' }), /etcd has not restarted/);
     assert.match(missing({}, [{ name: lease, ageMs: 21_000 }]), /kube-scheduler is being renewed/);
     assert.match(missing({}, undefined, false), /a controller acts/);
