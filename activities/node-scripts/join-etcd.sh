@@ -1,6 +1,6 @@
 # join-etcd.sh NODE start PEER_URL ROLE OTHERS: starts etcd without data, as the learner that was just added at PEER_URL.
 # This run must have stopped etcd here. OTHERS: the other members, as in --initial-cluster.
-# join-etcd.sh NODE finish: restarts the API server once, because its cache may come from the old member's data.
+# join-etcd.sh NODE finish: restarts the API server, unless `start` did: its cache may hold the old member's data.
 # uses: container etcd-gateway etcd-member etcd-stop
 node=$1 phase=$2 peer_url=${3:-} role=${4:-} others=${5:-}
 expect_node "$node"
@@ -46,14 +46,11 @@ start() {
     fi
     # The kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
     restart_kubelet_unless_started 3
+    [ "$kubelet_restarted" = no ] || : >"$aside/api-server-restarted"
 }
 finish() {
-    local id
     [ -d "$aside" ] && [ ! -e "$aside/joined" ] || return 0
-    cri_list 8 containers '.[] | select(.labels["io.kubernetes.pod.name"] == $pod and .state == "CONTAINER_RUNNING") | .id' \
-        --arg pod "kube-apiserver-$node" >"$work/running" || runtime_failed
-    # Its graceful shutdown waits a minute for watches. It has not been ready, so no load balancer uses it.
-    while read -r id; do cri 30 stop --timeout 1 "$id" >/dev/null || runtime_failed; done <"$work/running"
+    [ -e "$aside/api-server-restarted" ] || stop_api_server
     clear_back_off 'kube-system/kube-(apiserver|controller-manager|scheduler)' >/dev/null || runtime_failed
     : >"$aside/joined"
     changed=yes

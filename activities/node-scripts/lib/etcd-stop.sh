@@ -86,12 +86,23 @@ stop_etcd() {
     [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was recreated in the meantime: no data was moved"
     ! is_listening || precondition "an etcd process outside the pod is listening on port $peer_port: stop it"
 }
+# For an API server that has had no etcd, so no load balancer uses it. Its graceful shutdown waits a minute for watches.
+stop_api_server() {
+    local id
+    cri_list 8 containers '.[] | select(.labels["io.kubernetes.pod.name"] == $pod and .state == "CONTAINER_RUNNING") | .id' \
+        --arg pod "kube-apiserver-$node" >"$work/running" || runtime_failed
+    while read -r id; do cri 30 stop --timeout 1 "$id" >/dev/null || runtime_failed; done <"$work/running"
+}
 # A kubelet that waits for the API before it starts a static pod no longer does so after a restart.
+kubelet_restarted=no
 restart_kubelet_unless_started() { # SECONDS [NAME, without `etcd-`]
     local tries
     for ((tries = 0; tries < 2 * $1; tries++)); do [ -z "$(etcd_containers "${2:-$node}" || :)" ] || return 0; sleep 0.5; done
     systemctl reset-failed kubelet || :
+    # The new kubelet would wait half a minute for its own API server, if that listens but has no etcd.
+    [ "$platform" != kubeadm ] || stop_api_server
     systemctl restart --no-block kubelet
+    kubelet_restarted=yes
     note 'restarted the kubelet, which did not start the etcd pod'
 }
 must_move_whole() {

@@ -76,6 +76,20 @@ describe('joining on kubeadm', { concurrency: 4 }, () => {
     assert.equal(node.read(manifest), joining);
   });
 
+  it('stops the API server once, right before it restarts a kubelet that does not start etcd', async (t) => {
+    const node = master(t);
+    const labels = { 'io.kubernetes.pod.name': 'kube-apiserver-master-2' };
+    const apiServer = { id: 'api', metadata: { name: 'kube-apiserver' }, state: 'CONTAINER_RUNNING', labels };
+    node.write('fake/containers.json', JSON.stringify({ containers: [apiServer] }));
+    await run(node, 'quarantine-etcd.sh');
+    await join(node);
+    await run(node, 'join-etcd.sh', ['finish']);
+    assert.deepEqual(
+      node.calls().filter((call) => /^(crictl stop|systemctl restart)/.test(call)),
+      ['crictl stop --timeout 1 api', 'systemctl restart --no-block kubelet'],
+    );
+  });
+
   it('continues from the manifest that an earlier run left out', async (t) => {
     const node = master(t);
     await run(node, 'quarantine-etcd.sh');
