@@ -1,3 +1,4 @@
+import type { Platform } from '../../platform/platform.ts';
 import { sizeOf } from '../../text.ts';
 import type { RetainedEtcdData } from '../observation.ts';
 
@@ -11,12 +12,14 @@ const kindDescriptions: Record<RetainedEtcdData['kind'], string> = {
 export function describeRetainedData(
   { kind, runId, path, bytes, changedAt, manifestOut, empty }: RetainedEtcdData,
   now: string,
+  { hasOperators }: Pick<Platform, 'hasOperators'>,
 ): string {
   const run = runId === undefined ? '' : `, from run ${runId}`;
   const what = `${path}: ${empty ? 'a quarantine without data' : kindDescriptions[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
-  return manifestOut
+  if (!manifestOut) return `${what}; when no longer needed: sudo rm -rf -- ${path}`;
+  return hasOperators
     ? `${what}; contains the etcd manifest: move it back to /etc/kubernetes/manifests before deleting anything`
-    : `${what}; when no longer needed: sudo rm -rf -- ${path}`;
+    : `${what}; contains the etcd manifest: leave it there and run \`cpr recover\`, because without its data it can start a second cluster`;
 }
 
 function ageOf(changedAt: string, now: string): string {

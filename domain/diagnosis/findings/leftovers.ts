@@ -121,7 +121,7 @@ export const leftoverFindings = {
             : kept,
           evidence: evidenceFrom(
             kubelet.source,
-            left.etcd.map((one) => describeRetainedData(one, nodeTime)),
+            left.etcd.map((one) => describeRetainedData(one, nodeTime, platformOf(observation))),
           ),
         };
       }),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { withKubeadmKubelets } from '../../support/kubeadm-kubelets.ts';
 import { leavePaused, retainedEtcdData } from '../../support/leftovers.ts';
 import { healthyObservation, kubeletOf } from '../../support/observations.ts';
 
@@ -42,6 +43,15 @@ test('data retained by an etcd recovery is reported with its path, size, age and
   assert.doesNotMatch(out?.evidence[0]?.fact ?? '', /rm -rf/, 'it contains the only copy of the manifest');
   const open = known({ runs: ['0b1c2d3e4f50'], leaseWatched: false }, 'Temporal');
   assert.deepEqual(diagnose(observation, open), []);
+});
+
+test('on kubeadm, nobody is told to restore a quarantined manifest, which could start a second cluster', () => {
+  const observation = withKubeadmKubelets(healthyObservation());
+  kubeletOf(observation, 'master-0').traces.etcd = [
+    retainedEtcdData({ kind: 'quarantine', manifestOut: true }),
+  ];
+  const finding = diagnose(observation, nothingOpen).find(({ code }) => code === 'EtcdDataKept');
+  assert.match(finding?.evidence[0]?.fact ?? '', /leave it there and run `cpr recover`/);
 });
 
 test('data that the etcd pod archived from a removed member is also reported, without a run', () => {
