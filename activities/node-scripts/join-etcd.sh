@@ -45,7 +45,7 @@ start() {
         changed=yes
     fi
     # The kubelet first updates the mirror pod, and waits minutes for an API server that has no etcd.
-    restart_kubelet_unless_started 3
+    restart_kubelet_unless_started 0
     [ "$kubelet_restarted" = no ] || : >"$aside/api-server-restarted"
 }
 finish() {

@@ -111,11 +111,6 @@ last_write() {
     with_rotated "$(audit_logs | awk 'NR == 1')" | awk 'NR <= 2' | xargs -r tac | grep -aE '"verb":"(update|patch|delete)"' |
         grep -aFm1 '"code":200' | jq -r .stageTimestamp
 }
-has_client_certificate() {
-    if [ "$platform" = kubeadm ] && grep -qs client-certificate-data "$kubeconfig"; then
-        awk '$1 == "client-certificate-data:" { print $2 }' "$kubeconfig" | base64 -d
-    else cat "$current"; fi 2>/dev/null | openssl x509 -noout -checkend 0 >/dev/null 2>&1
-}
 # A restore needs both the kubelet and the runtime to start etcd. If merely busy, they respond within these timeouts.
 find_stalled() {
     local code=0

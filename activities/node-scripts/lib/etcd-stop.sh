@@ -68,21 +68,31 @@ is_listening() { [ -n "$(ss -Hltn "sport = :$peer_port" || echo unknown)" ]; }
 
 # Call this once the manifest is gone. A kubelet that started without the API does not stop static pods, so the pod is
 # removed here. It must stay gone for five seconds, because a kubelet that has not noticed yet recreates it.
-end_pod() { # NAME, without `etcd-`
+end_pod() { # NAME, without `etcd-` [CHECKS: how often it must be absent, half a second apart]
     local pods pod quiet=0 until=$((SECONDS + 150))
     while [ "$SECONDS" -lt "$until" ]; do
         if pods=$(cri_list 8 pods '.[] | select(.metadata.namespace == $namespace and .metadata.name == $pod) | .id' --arg namespace "$etcd_namespace" --arg pod "etcd-$1") &&
             [ -z "$pods" ]; then quiet=$((quiet + 1)); else quiet=0; fi
-        [ "$quiet" -lt 10 ] || return 0
+        [ "$quiet" -lt "${2:-10}" ] || return 0
         for pod in $pods; do if cri 45 stopp "$pod"; then cri 30 rmp "$pod" || :; fi; done >/dev/null
         sleep 0.5
     done 2>"$work/stopping"
     fail "the pod etcd-$1 did not stop: $(last_error "$work/stopping")"
 }
+has_client_certificate() {
+    if [ "$platform" = kubeadm ] && grep -qs client-certificate-data "$kubeconfig"; then
+        awk '$1 == "client-certificate-data:" { print $2 }' "$kubeconfig" | base64 -d
+    else cat "$current"; fi 2>/dev/null | openssl x509 -noout -checkend 0 >/dev/null 2>&1
+}
+# A kubeadm kubelet can wait minutes for its own API server, and then start etcd from the old manifest, without data. A
+# new kubelet has never seen that manifest. One without a valid certificate would not come back.
+replace_kubelet() {
+    [ "$platform" = kubeadm ] && grep -qx ActiveState=active <<<"$unit" && has_client_certificate && timeout 30 systemctl restart kubelet
+}
 stop_etcd() {
     mkdir -p "$aside"
     [ ! -e "$manifest" ] || take_manifest_out
-    end_pod "$node"
+    if replace_kubelet; then end_pod "$node" 2; else end_pod "$node"; fi
     [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was recreated in the meantime: no data was moved"
     ! is_listening || precondition "an etcd process outside the pod is listening on port $peer_port: stop it"
 }
@@ -97,7 +107,11 @@ stop_api_server() {
 kubelet_restarted=no
 restart_kubelet_unless_started() { # SECONDS [NAME, without `etcd-`]
     local tries
-    for ((tries = 0; tries < 2 * $1; tries++)); do [ -z "$(etcd_containers "${2:-$node}" || :)" ] || return 0; sleep 0.5; done
+    for ((tries = 2 * $1; ; tries--)); do
+        [ -z "$(etcd_containers "${2:-$node}" || :)" ] || return 0
+        [ "$tries" -gt 0 ] || break
+        sleep 0.5
+    done
     systemctl reset-failed kubelet || :
     # The new kubelet would wait half a minute for its own API server, if that listens but has no etcd.
     [ "$platform" != kubeadm ] || stop_api_server

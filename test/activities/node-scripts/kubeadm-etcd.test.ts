@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import { certificate } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
 
 /** As kubeadm 1.34.3 writes it on the init node. */
 const written = readFileSync(new URL('../support/kubeadm/etcd.yaml', import.meta.url), 'utf8');
 const manifest = 'etc/kubernetes/manifests/etcd.yaml';
+const clientCertificate = 'var/lib/kubelet/pki/kubelet-client-current.pem';
 const peerUrl = 'https://10.78.0.13:2380';
 const others = 'master-0=https://10.78.0.11:2380,master-1=https://10.78.0.12:2380';
 
@@ -33,6 +35,23 @@ describe('stopping etcd on kubeadm', { concurrency: 4 }, () => {
     assert.equal(node.has(manifest), false);
     assert.match((await run(node, 'restore-etcd.sh', ['manifest']))['why']!, /stays stopped/);
     assert.equal(node.has(manifest), false);
+  });
+
+  it('restarts the kubelet after it removed the manifest, unless the kubelet is stopped or would not come back', async (t) => {
+    const restarts = async (change: (node: FakeNode) => void) => {
+      const node = master(t);
+      node.write(clientCertificate, (await certificate('CN=system:node:master-2')).pem);
+      node.write(
+        'fake/die',
+        `timeout() { [ "$2" != systemctl ] || [ ! -e "$CPR_ROOT/${manifest}" ] || return; command timeout "$@"; }`,
+      );
+      change(node);
+      await run(node, 'quarantine-etcd.sh');
+      return node.calls().includes('systemctl restart kubelet');
+    };
+    assert.equal(await restarts(() => {}), true);
+    assert.equal(await restarts((node) => node.unit({ ActiveState: 'inactive' })), false);
+    assert.equal(await restarts((node) => node.remove(clientCertificate)), false);
   });
 
   it('restores the manifest together with the data', async (t) => {

@@ -19,7 +19,7 @@ export const fence: QuorumStep = {
     changes: fenced.map((node) => ({
       what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
       from: 'in place, if they exist',
-      to: `in ${quarantineDirectory(pins, node)}`,
+      to: `in ${quarantineDirectory(pins, node)}${addsMember(pins) ? '; the kubelet is restarted, so that it cannot start etcd again' : ''}`,
     })),
     undo: `move the data and manifests back${addsMember(pins) ? '; etcd stays stopped on a master without data' : ''}`,
     proof: 'none of these masters has a data directory or a listening etcd',

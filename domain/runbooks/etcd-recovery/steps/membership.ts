@@ -74,7 +74,7 @@ export const addMember: EtcdStep = {
       {
         what: `the API server and the kubelet on ${target.node}`,
         from: 'without etcd',
-        to: 'restarted; the kubelet only if it does not start etcd',
+        to: 'restarted',
       },
     ],
     risk: 'irreversible',

@@ -32,7 +32,7 @@ export const quarantine: EtcdStep = {
         what: `${platformOf(pins).layout.etcdManifest} on ${target.node}`,
         from: 'in place',
         to: addsMember(pins)
-          ? 'removed until the new member is added, so that etcd cannot start a second cluster'
+          ? 'removed until the new member is added, and the kubelet restarted, so that etcd cannot start a second cluster'
           : 'removed while the data is moved, then restored',
       },
     ],
