@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { kubeletLab, testKubeletIncidents } from '../support/kubeadm-kubelets.ts';
+import { openKubeadmLab } from './support/kubeadm-lab.ts';
+import { repair, testKubeletIncidents } from './support/kubelets.ts';
 
-const kubelets = await kubeletLab(3);
-const { expectCauses, repair, sh } = kubelets;
+const kubeadm = await openKubeadmLab(3);
+const { expectCauses, sh } = kubeadm;
 
-testKubeletIncidents(kubelets);
+testKubeletIncidents(kubeadm);
 
 /** What a reboot leaves behind if the kubelet does not come up. */
 const stopEverything = 'systemctl stop kubelet; crictl --timeout 60s rmp -af';
@@ -16,12 +17,12 @@ test('after a power loss that emptied the certificate and kubelet.conf, the mast
     `${stopEverything}; truncate -s0 /var/lib/kubelet/pki/kubelet-client-*.pem /etc/kubernetes/kubelet.conf; systemctl start kubelet`,
   );
   await expectCauses('KubeletClientCredentialLost master-1');
-  const { acts } = await repair(t, 'master-1');
+  const { acts } = await repair(t, kubeadm, ['KubeletAuthRecovery', 'master-1']);
   assert.match(acts.join('\n'), /kubelet\.conf now references/);
 });
 
 test('a kubelet that did not start after a reboot is started, although its own API server is down', async (t) => {
   await sh('master-1', stopEverything);
   await expectCauses('KubeletStopped master-1');
-  assert.equal((await repair(t, 'master-1')).plan.runbook, 'KubeletRestart');
+  await repair(t, kubeadm, ['KubeletRestart', 'master-1']);
 });

@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
-import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
-import { openEtcdLab } from './support/etcd-fixture.ts';
+import { openKubeadmLab } from './support/kubeadm-lab.ts';
 
-const etcd = await openEtcdLab(1, { quorumRestore: 1 });
-const { lab } = etcd;
-const bash = (script: string) => on(lab, 'master-0', 'bash', '-ec', script);
+const { lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(1, {
+  votes: { quorumRestore: 1 },
+});
+const bash = (script: string) => sh('master-0', script);
 
 test('the database is corrupt, and the worker is killed twice: one person restores the snapshot on the node', async (t) => {
   const writer = await startWriter(lab);
@@ -20,13 +20,14 @@ test('the database is corrupt, and the worker is killed twice: one person restor
   await bash('mkdir -p /var/backups/etcd');
   await lab.etcdctl('master-0', ['snapshot', 'save', '/var/backups/etcd/monday.db']);
   await lab.kubectl(['create', 'configmap', 'after-the-backup']);
-  await etcd.break('etcd-all-corrupt');
-  const { pins, residualRisk } = (await etcd.propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
+  await apply('etcd-all-corrupt');
+  const { plan, gate } = await propose(t, 'EtcdQuorumRestore');
+  const { pins, residualRisk } = plan as QuorumPlan;
+  assert.equal(gate?.votesNeeded, 1);
   assert.equal(pins.restore?.source.path, '/var/backups/etcd/monday.db');
   assert.match(residualRisk.join(), /Downtime/);
-  const { report } = await etcd.complete(
+  const { report } = await complete(
     t,
-    ['ada'],
     { script: 'prepare-restore', when: 'begun' },
     { script: 'start-etcd', when: 'ended' },
   );
@@ -37,14 +38,12 @@ test('the database is corrupt, and the worker is killed twice: one person restor
 });
 
 test('etcd is full: the plan states the downtime, and no write is lost', async (t) => {
-  const writer = await startWriter(lab);
-  t.after(() => writer.stop());
-  await etcd.break('etcd-full');
-  const { plan } = await etcd.propose(t, 'EtcdSpace');
-  assert.match(plan?.residualRisk.join() ?? '', /Downtime/);
-  await etcd.complete(t, ['grace']);
-  const { acknowledged, lost } = await writer.finish();
-  assert.deepEqual([acknowledged > 0, lost], [true, []]);
+  await losingNoWrite(t, async () => {
+    await apply('etcd-full');
+    const { plan } = await propose(t, 'EtcdSpace');
+    assert.match(plan?.residualRisk.join() ?? '', /Downtime/);
+    await complete(t);
+  });
 });
 
 test('etcd starts empty in a custom directory with a custom peer port: a named snapshot is restored there', async (t) => {
@@ -58,9 +57,9 @@ test('etcd starts empty in a custom directory with a custom peer port: a named s
   const isEmpty = async () =>
     (await lab.etcdctl('master-0', ['member', 'list'])).includes(':12380') || 'the old member is running';
   await waitUntil('an empty cluster', isEmpty, { withinMs: 180_000 });
-  const { pins } = (await etcd.propose(t, 'EtcdQuorumRestore', '--snapshot=/srv/named.snapshot'))
+  const { pins } = (await propose(t, 'EtcdQuorumRestore', '--snapshot=/srv/named.snapshot'))
     .plan as QuorumPlan;
-  await etcd.complete(t, ['ada']);
+  await complete(t);
   await lab.kubectl(['get', 'configmap', 'in-the-backup']);
   await bash(`test -d /srv/etcd-quarantine-${pins.runId}/member`);
   assert.match(await lab.etcdctl('master-0', ['member', 'list']), /master-0, https:\/\/[\d.]+:12380,/);

@@ -4,27 +4,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
-import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { watchClusters } from '../etcd-quorum/support/clusters.ts';
 import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
-import { openEtcdLab } from './support/etcd-fixture.ts';
+import { openKubeadmLab } from './support/kubeadm-lab.ts';
 
-const etcd = await openEtcdLab(3);
-const { lab } = etcd;
+const { lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(3);
 
 test('quorum is lost, and the worker is killed three times: one cluster accepts writes, and the init node joins it', async (t) => {
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await etcd.break('etcd-quorum-lost', 'master-1');
+  await apply('etcd-quorum-lost', 'master-1');
   using clusters = watchClusters(lab);
-  const { plan, gate } = await etcd.propose(t, 'EtcdQuorumRestore');
+  const { plan, gate } = await propose(t, 'EtcdQuorumRestore');
   const { pins } = plan as QuorumPlan;
   assert.deepEqual([pins.first, gate?.votesNeeded], ['master-1', 2]);
-  await etcd.complete(
+  await complete(
     t,
-    ['ada', 'grace'],
     { script: 'fence-etcd', when: 'ended' },
     { script: 'start-etcd', when: 'begun' },
     { script: 'join-etcd', when: 'ended', address: lab.address('master-0') },
@@ -32,7 +29,7 @@ test('quorum is lost, and the worker is killed three times: one cluster accepts 
   assert.equal((await clusters.finish()).length, 1);
   await assertDataLossMatchesPlan(t, writer, pins);
   assert.match(
-    await on(lab, 'master-0', 'cat', '/etc/kubernetes/manifests/etcd.yaml'),
+    await sh('master-0', 'cat /etc/kubernetes/manifests/etcd.yaml'),
     /--initial-cluster-state=existing/,
   );
 });
@@ -46,30 +43,26 @@ test('a member lost its data and leads an empty cluster, and another is corrupt:
   writer.stop();
   // Back to the manifest that `kubeadm init` wrote.
   const asInitNode = `sed -i '/--initial-cluster-state/d; s,--initial-cluster=.*,--initial-cluster=master-0=https://${lab.address('master-0')}:2380,' /etc/kubernetes/manifests/etcd.yaml`;
-  await restartContainers(lab, 'master-1', ['etcd'], () =>
-    on(lab, 'master-1', 'sh', '-c', OVERWRITE_DATABASE),
-  );
+  await restartContainers(lab, 'master-1', ['etcd'], () => sh('master-1', OVERWRITE_DATABASE));
   await restartContainers(lab, 'master-0', ['etcd'], () =>
-    on(lab, 'master-0', 'sh', '-c', `rm -r /var/lib/etcd/member; ${asInitNode}`),
+    sh('master-0', `rm -r /var/lib/etcd/member; ${asInitNode}`),
   );
   await waitUntil(
     'an empty cluster',
     () => lab.etcdctl('master-0', ['put', 'split', 'yes']).then(() => true),
     { withinMs: 180_000 },
   );
-  const { pins } = (await etcd.propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
+  const { pins } = (await propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
   assert.deepEqual([pins.first, pins.empty], ['master-2', ['master-0']]);
-  await etcd.complete(t, ['ada', 'grace']);
+  await complete(t);
   await lab.kubectl(['get', 'configmap', 'before-the-outage']);
   await assertDataLossMatchesPlan(t, writer, pins);
 });
 
 test('etcd is full, and the worker is killed during defragmentation: no write is lost', async (t) => {
-  const writer = await startWriter(lab);
-  t.after(() => writer.stop());
-  await etcd.break('etcd-full');
-  await etcd.propose(t, 'EtcdSpace');
-  await etcd.complete(t, ['grace'], { script: 'defragment-etcd', when: 'begun' });
-  const { acknowledged, lost } = await writer.finish();
-  assert.deepEqual([acknowledged > 0, lost], [true, []]);
+  await losingNoWrite(t, async () => {
+    await apply('etcd-full');
+    await propose(t, 'EtcdSpace');
+    await complete(t, { script: 'defragment-etcd', when: 'begun' });
+  });
 });

@@ -9,7 +9,6 @@ import { voteUpdate } from '../../../workflows/messages.ts';
 import { whileBroken, withFault } from '../../lab/support/broken.ts';
 import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
 import { type Recovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
-import type { WorkerProcess } from '../../temporal/support/worker-process.ts';
 
 /** A fixture on a dedicated lab. Both are removed after the file's tests, unless the lab was already running. */
 export async function ownFixture(
@@ -28,15 +27,6 @@ export async function ownFixture(
     if (!wasRunning) await labDown(options);
   });
   return fixture;
-}
-
-/** A fixture on a dedicated kubeadm lab, with a running worker. */
-export async function kubeadmFixture(
-  masters: MasterCount,
-  change?: Parameters<typeof openLabFixture>[0],
-): Promise<LabFixture & { worker: WorkerProcess }> {
-  const fixture = await ownFixture('kubeadm', change, masters);
-  return { ...fixture, worker: await fixture.startWorker() };
 }
 
 /** Applies the faults in order, runs `work`, and leaves the lab healthy. */

@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { after, afterEach, type TestContext } from 'node:test';
+import { exitCodes } from '../../../../client/exit-codes.ts';
+import { isCause, isFixedBy } from '../../../../domain/diagnosis/causes.ts';
+import type { Finding } from '../../../../domain/diagnosis/finding.ts';
+import { faultNamed } from '../../../../lab/faults/index.ts';
+import { on } from '../../../../lab/faults/shared/node-health.ts';
+import { silentProgress } from '../../../../lab/host/progress.ts';
+import type { MasterCount } from '../../../../lab/platforms.ts';
+import { cpr, recoveryOf, runCpr, untilFindings } from '../../../lab/support/cpr.ts';
+import { reached } from '../../../lab/support/interrupt/reached.ts';
+import { type Breakpoint, makeSshShim } from '../../../lab/support/interrupt/ssh-shim.ts';
+import { waitForResult, type WorkerOptions } from '../../../lab/support/lab-fixture.ts';
+import { startWriter } from '../../../lab/support/writer.ts';
+import { stepTimes, untilEtcdApprovalRequest } from '../../support/etcd-recoveries.ts';
+import { ownFixture } from '../../support/kubelet-lab.ts';
+
+export type KubeadmLab = Awaited<ReturnType<typeof openKubeadmLab>>;
+
+const shortWaits = { reobserveEvery: '5s', damping: '0s', etcd: { quorumAwayFor: '0s', seenFor: '5s' } };
+
+const causesIn = (findings: Finding[]) => findings.filter((one) => one.severity !== 'info' && isCause(one));
+
+/** A kubeadm lab with a worker, on which a person diagnoses, recovers and approves with `cpr`. */
+export async function openKubeadmLab(masters: MasterCount, policy: object = {}, options: WorkerOptions = {}) {
+  const fixture = await ownFixture(
+    'kubeadm',
+    (cluster) => Object.assign(cluster.policy!, shortWaits, policy),
+    masters,
+  );
+  const { lab } = fixture;
+  const shim = makeSshShim();
+  after(() => shim.remove());
+  afterEach(() => fixture.endRecovery());
+  const current = () => recoveryOf(fixture);
+  let worker = await fixture.startWorker({ path: shim.directory, ...options });
+
+  async function restartWorker(more: WorkerOptions = {}): Promise<void> {
+    await worker.kill();
+    worker = await fixture.startWorker({ path: shim.directory, ...options, ...more });
+  }
+
+  /** Waits until these are the only causes that need attention: `KubeletHung master-0`. */
+  async function expectCauses(...expected: string[]): Promise<Finding[]> {
+    const found = await untilFindings(fixture, `[${expected.join()}]`, (findings) => {
+      const causes = causesIn(findings).map(({ code, node = '' }) => `${code} ${node}`.trim());
+      return causes.join() === expected.join();
+    });
+    return causesIn(found);
+  }
+
+  /** Waits until the diagnosis names the runbook. `cpr recover` must then choose it, and ask for approval. */
+  async function propose(t: TestContext, runbook: string, ...flags: string[]) {
+    await untilFindings(
+      fixture,
+      `fixed by ${runbook}`,
+      ([first]) => first !== undefined && isFixedBy(runbook, first),
+    );
+    const command = runbook === 'Cleanup' ? 'clean' : 'recover';
+    await runCpr(fixture, [command, lab.name, '--by=ada', '--timeout=1s', ...flags]);
+    const state = await untilEtcdApprovalRequest(current());
+    const shown = await cpr(fixture, [command, lab.name], exitCodes.waiting);
+    t.diagnostic(shown);
+    assert.equal(state.runbook, runbook);
+    return { ...state, shown: shown.replaceAll(/\s+/g, ' ') };
+  }
+
+  /** Gives the plan as many approvals as it needs. */
+  async function approve(): Promise<void> {
+    const { digest, gate } = await untilEtcdApprovalRequest(current());
+    for (const by of ['grace', 'barbara'].slice(0, gate?.votesNeeded))
+      await cpr(fixture, ['approve', lab.name, `--digest=${digest}`, `--by=${by}`, '--reason=as planned']);
+  }
+
+  /** Waits for the run to end with this status. */
+  async function expectOutcome(t: TestContext, status = 'healed') {
+    const result = await waitForResult(current());
+    t.diagnostic(stepTimes(result.state));
+    assert.equal(result.outcome.status, status, result.outcome.sentence);
+    await lab.kubectl(['create', 'configmap', `proof-${result.state.plan?.pins.runId}`]);
+    return result;
+  }
+
+  /** Approves, kills the worker at each breakpoint, and expects a recovery. */
+  async function complete(t: TestContext, ...breakpoints: Breakpoint[]) {
+    if (breakpoints[0]) shim.killAt(breakpoints[0]);
+    await approve();
+    for (const next of [...breakpoints, undefined].slice(1)) {
+      await reached(shim, current());
+      if (next) shim.killAt(next);
+      await restartWorker();
+    }
+    return expectOutcome(t);
+  }
+
+  /** Approves, and returns while the run is at the breakpoint. `shim.release` continues it. */
+  async function approveUntil(breakpoint: Breakpoint): Promise<void> {
+    shim.holdAt(breakpoint);
+    await approve();
+    await reached(shim, current());
+  }
+
+  /** Runs `work` under continuous writes, none of which may be lost. */
+  async function losingNoWrite<T>(t: TestContext, work: () => Promise<T>): Promise<T> {
+    const writer = await startWriter(lab);
+    t.after(() => writer.stop());
+    const result = await work();
+    const { acknowledged, failed, lost } = await writer.finish();
+    t.diagnostic(`${acknowledged} writes were acknowledged, ${failed.length} failed`);
+    assert.deepEqual([acknowledged > 20, lost], [true, []]);
+    return result;
+  }
+
+  return {
+    fixture,
+    lab,
+    shim,
+    current,
+    worker: () => worker,
+    sh: (node: string, script: string) => on(lab, node, 'bash', '-ec', script),
+    apply: (fault: string, node = 'master-0') =>
+      faultNamed(fault).break(lab, node, { progress: silentProgress() }),
+    restartWorker,
+    expectCauses,
+    propose,
+    approve,
+    approveUntil,
+    expectOutcome,
+    complete,
+    losingNoWrite,
+  };
+}
