@@ -139,7 +139,9 @@ look_at_pod() {
     if curl -q -s --noproxy '*' -m 5 -o /dev/null http://127.0.0.1:10248/healthz; then say kubelet responds; else say kubelet down; fi
     # With --anonymous-auth=false, /readyz needs a credential.
     [ ! -e "$current" ] || as_kubelet=(--cert "$current" --key "$current")
-    if curl -q -gskf --noproxy '*' -m 2 -o /dev/null "${as_kubelet[@]}" "$local_api/readyz"; then say apiServer ready; fi
+    # Without its etcd, the API server only makes the probe time out.
+    if grep -q $'^etcd\tCONTAINER_RUNNING\t' "$work/containers" &&
+        curl -q -gskf --noproxy '*' -m 2 -o /dev/null "${as_kubelet[@]}" "$local_api/readyz"; then say apiServer ready; fi
     id=$(awk '$2 == "CONTAINER_EXITED" { print $3; exit }' "$work/containers")
     [ -z "$id" ] || say lastExit "$(cri 5 inspect "$id" | jq -r '.status | "\(.exitCode) \(.reason)"' || :)"
 }

@@ -101,7 +101,7 @@ stop_api_server() {
     local id
     cri_list 8 containers '.[] | select(.labels["io.kubernetes.pod.name"] == $pod and .state == "CONTAINER_RUNNING") | .id' \
         --arg pod "kube-apiserver-$node" >"$work/running" || runtime_failed
-    while read -r id; do cri 30 stop --timeout 1 "$id" >/dev/null || runtime_failed; done <"$work/running"
+    while read -r id; do cri 30 stop --timeout 0 "$id" >/dev/null || runtime_failed; done <"$work/running"
 }
 # A kubelet that waits for the API before it starts a static pod no longer does so after a restart.
 kubelet_restarted=no

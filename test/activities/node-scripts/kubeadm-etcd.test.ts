@@ -105,7 +105,7 @@ describe('joining on kubeadm', { concurrency: 4 }, () => {
     await run(node, 'join-etcd.sh', ['finish']);
     assert.deepEqual(
       node.calls().filter((call) => /^(crictl stop|systemctl restart)/.test(call)),
-      ['crictl stop --timeout 1 api', 'systemctl restart --no-block kubelet'],
+      ['crictl stop --timeout 0 api', 'systemctl restart --no-block kubelet'],
     );
   });
 
