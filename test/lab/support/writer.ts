@@ -23,11 +23,13 @@ export interface Writer {
 const PAUSE_MS = 100;
 /** The gateway ports. The second applies if etcd serves HTTP separately from gRPC, as with OpenShift's flags. */
 const PORTS = [2379, 2381];
-const prefix = '/control-plane-recovery-test/writer/';
+const root = '/control-plane-recovery-test/writer/';
 
 /** Continuously writes numbered keys to the members in turn, through their gateway. */
 export async function startWriter(lab: Lab): Promise<Writer> {
   const post = await etcdClient(lab);
+  // Its own keys, because a slow member may still be deleting those of the previous writer.
+  const prefix = `${root}${crypto.randomUUID()}/`;
   const acknowledged = new Map<string, string>();
   const failed: string[] = [];
   const writes: WriterRecord['writes'] = [];
@@ -105,7 +107,7 @@ export async function etcdClient(lab: Lab): Promise<Post> {
         call.on('error', reject);
         call.end(JSON.stringify(body));
       });
-  const range = { key: base64(prefix) };
+  const range = { key: base64(root) };
   const probes = PORTS.flatMap((port) =>
     lab.masters.map((member) => postTo(port)(member, '/v3/kv/range', range).then(() => postTo(port))),
   );
