@@ -38,6 +38,7 @@ defaults
     mode tcp
     log global
     option dontlognull
+    option redispatch
     timeout connect 2s
     timeout client 24h
     timeout server 24h
