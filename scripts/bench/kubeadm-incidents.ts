@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:tls';
 import { ApiError, create } from '../../lab/cluster/api/client.ts';
-import { missingMirrorPods } from '../../lab/cluster/api/health.ts';
 import { SERVER_CA } from '../../lab/cluster/certificates/cluster-pki.ts';
 import { MANIFESTS } from '../../lab/cluster/node-files/paths.ts';
 import { isEtcdHealthy } from '../../lab/faults/shared/etcd-members.ts';
@@ -14,7 +13,6 @@ import { areServing, asRoot, CONFIG_MAPS, type Incident, until } from './inciden
 
 const NODE = 'master-1';
 const SURVIVOR = 'master-0';
-const PODS_PER_MASTER = 4;
 /** Renewed certificates last a year, those of the fault 20 days. */
 const RENEWED_MS = 300 * 24 * 3600_000;
 
@@ -30,15 +28,15 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     bare: (lab) => ({
       snapshot: () =>
         onSurvivor(lab, 'etcdctl snapshot save /var/lib/etcd/bench.db; rm /var/lib/etcd/bench.db'),
+      // A running kubelet would wait for its own API server before it stops or starts a static pod.
       quarantine: () =>
         asRoot(
           lab,
           NODE,
-          `rm ${MANIFESTS}/etcd.yaml; while [ -n "$(crictl pods -q --state ready --name ^etcd-)" ]; do sleep 0.2; done; rm -rf /var/lib/etcd/member`,
+          `systemctl stop kubelet; crictl stop $(crictl ps -q --name 'etcd|kube-apiserver'); rm -rf /var/lib/etcd/member`,
         ),
-      'remove-member': () =>
-        onSurvivor(lab, `etcdctl member remove "$(etcdctl member list | grep ', ${NODE}, ' | cut -d, -f1)"`),
-      'add-member': () => asRoot(lab, NODE, 'kubeadm join phase etcd-join --control-plane'),
+      'remove-member': () => onSurvivor(lab, `etcdctl member remove ${memberIdAt(lab, NODE)}`),
+      'add-member': () => addMember(lab),
       verify: () => until(() => isMasterHealthy(lab, NODE)),
     }),
     isRecovered: (lab) => isMasterHealthy(lab, NODE),
@@ -67,21 +65,40 @@ function onSurvivor(lab: Lab, script: string): Promise<void> {
   return asRoot(lab, SURVIVOR, `etcdctl() { ${command} "$@"; }; ${script}`);
 }
 
-/** The member votes, and the Node is Ready, which needs the master's own API server. */
-async function isMasterHealthy(lab: Lab, master: string): Promise<boolean> {
-  if (!(await areServing(lab, [master])) || !(await isEtcdHealthy(lab, master))) return false;
-  return (await missingMirrorPods(lab.api, PODS_PER_MASTER, master).catch(String)) === true;
+function memberIdAt(lab: Lab, master: string): string {
+  return `"$(etcdctl member list | grep -F //${lab.address(master)}:2380 | cut -d, -f1)"`;
 }
 
+/** What `kubeadm join phase etcd-join` does, without its waits. The joined node's manifest has `existing` already. */
+async function addMember(lab: Lab): Promise<void> {
+  const peerUrl = (master: string): string => `https://${lab.address(master)}:2380`;
+  const members = lab.masters.map((master) => `${master}=${peerUrl(master)}`).join();
+  const change = (command: string): Promise<void> =>
+    until(() => succeeds(onSurvivor(lab, `etcdctl member ${command}`)));
+  await change(`add ${NODE} --learner --peer-urls ${peerUrl(NODE)}`);
+  const edit = `sed -i 's|--initial-cluster=.*|--initial-cluster=${members}|' ${MANIFESTS}/etcd.yaml`;
+  await asRoot(lab, NODE, `${edit}; systemctl start kubelet`);
+  await change(`promote ${memberIdAt(lab, NODE)}`);
+}
+
+/** The member votes, and the Node is Ready, which needs the master's own API server. */
+async function isMasterHealthy(lab: Lab, master: string): Promise<boolean> {
+  return (await areServing(lab, [master])) && (await isEtcdHealthy(lab, master));
+}
+
+/** In two stages, because the controller manager and the scheduler exit if they start without an API server. */
 async function restart(lab: Lab, master: string): Promise<void> {
-  const probes = [
-    'http://127.0.0.1:2381/readyz',
-    'https://127.0.0.1:6443/readyz',
-    'https://127.0.0.1:10257/healthz',
-    'https://127.0.0.1:10259/readyz',
-  ];
-  await asRoot(lab, master, 'crictl --timeout=60s stop $(crictl ps -q --namespace kube-system)');
-  await until(() => succeeds(asRoot(lab, master, `curl -fsk --fail-early -m 5 ${probes.join(' ')}`)));
+  const stages = {
+    'etcd|kube-apiserver': 'http://127.0.0.1:2381/readyz https://127.0.0.1:6443/readyz',
+    'kube-controller-manager|kube-scheduler':
+      'https://127.0.0.1:10257/healthz https://127.0.0.1:10259/readyz',
+  };
+  for (const [names, probes] of Object.entries(stages)) {
+    // The kubelet replaces a removed container without a back-off.
+    const remove = `ids=$(crictl ps -aq --name '${names}'); crictl stop --timeout 2 $ids; crictl rm $ids`;
+    await asRoot(lab, master, remove);
+    await until(() => succeeds(asRoot(lab, master, `curl -fsk --fail-early -m 5 ${probes}`)));
+  }
   await until(() => servesRenewed(lab, master));
 }
 
