@@ -43,6 +43,7 @@ export const connectionFindings = {
       ...kubeletOutages,
       ...runtimeOutages,
       'NodeUnreachable',
+      'EtcdSplit',
       'ConnectionFailing',
       'ControlPlaneCertificateInvalid',
       'CertificateRequestsWaiting',

@@ -68,6 +68,14 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     (seen) => (knownValue(etcdMaster(seen, 'master-1').view.self).clusterId = 'deadbeef'),
   ],
   [
+    'a survivor belongs to another cluster, whose API server rejects a request',
+    'SurvivorsDisagree',
+    (seen) => {
+      knownValue(etcdMaster(seen, 'master-1').view.self).clusterId = 'deadbeef';
+      seen.remediators = unknown('forbidden', 'GET nodehealthchecks');
+    },
+  ],
+  [
     'one survivor still reaches the member',
     'SurvivorsDisagree',
     (seen) => knownValue(etcdMaster(seen, 'master-1').view.reach).forEach((one) => (one.healthy = true)),

@@ -48,22 +48,26 @@ function isDead(member: EtcdMember, { survivors }: ClusterView, masters: EtcdMas
 
 /** Checks that all required data was read, and reports everything missing together. */
 export function checkRequiredReadings(observation: EtcdObservation): EtcdPreflightFailure | undefined {
-  const { api, cluster, masters } = observation;
-  if (!api.known) {
-    // The API server of a member that has formed its own cluster rejects cpr, which is only a symptom.
-    const { disagreement } = clusterViewOf(observation);
-    if (disagreement !== undefined)
-      return preflightFailure(
+  const missing = checkReadings(observation);
+  // The API server of a member that has formed its own cluster rejects cpr's requests, which is only a symptom.
+  const disagreement = missing && clusterViewOf(observation).disagreement;
+  return disagreement === undefined
+    ? missing
+    : preflightFailure(
         'SurvivorsDisagree',
         `the surviving members disagree: ${disagreement}`,
         readFacts(observation),
       );
+}
+
+function checkReadings(observation: EtcdObservation): EtcdPreflightFailure | undefined {
+  const { api, cluster, masters } = observation;
+  if (!api.known)
     return preflightFailure(
       'ApiUnreachable',
       `the API of ${cluster} is unreachable, both directly and through the masters`,
       [factOf(api, 'API', () => '')],
     );
-  }
   if (masters.length < 3) {
     const evidence = [{ fact: `masters of ${cluster}: ${namesOf(masters)}`, source: 'clusters.yaml' }];
     return preflightFailure(
