@@ -30,7 +30,7 @@ async function losePowerAt(
   t.diagnostic(await cpr(fixture, ['status', lab.name], 6));
   await lab.kubectl(['create', 'configmap', `without-${node}`]);
   await powerOn(lab, [node]);
-  await cpr(fixture, ['resolve', lab.name, 'retry', '--by=ada']);
+  await cpr(fixture, ['resolve', lab.name, 'retry', '--by=ada', '--reason=it is back']);
   await untilRun(kubeadm.current(), 'retried', (state) => state.blocked === undefined);
   await expectOutcome(t);
   return blocked?.stepId;
