@@ -1,6 +1,10 @@
 import { known, type Reading } from '../../domain/cluster/reading.ts';
 import { onPlatform, platformOf } from '../../domain/platform/index.ts';
-import type { EtcdNodeState, Inspection } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import {
+  type EtcdNodeState,
+  type Inspection,
+  mayReadEmptyCluster,
+} from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { listCopies } from '../connections/copy-store.ts';
@@ -40,7 +44,7 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
     cluster,
     at,
     masters,
-    apiReads: read.known,
+    apiReads: read.known && !mayReadEmptyCluster(masters),
     ...(encryptedCopy && { encryptedCopy }),
   };
 }

@@ -10,7 +10,7 @@ export interface Inspection extends OnPlatform {
   at: string;
   /** In inventory order. */
   masters: { name: string; seen: Reading<EtcdNodeState> }[];
-  /** The API endpoint served a read that requires quorum. */
+  /** The API endpoint served a read that requires quorum, and not from an empty cluster. */
   apiReads: boolean;
   /** The newest copy listed by `cpr snapshots`. */
   encryptedCopy?: Progress & { path: string };
@@ -171,4 +171,13 @@ export function lastWriteIn(inspection: Inspection): string | undefined {
     .filter((time) => time !== undefined)
     .toSorted()
     .at(-1);
+}
+
+/**
+ * An API server that outlives its member's data still knows cpr's roles, and serves reads from the empty cluster. Those
+ * are no evidence of quorum, provided that every other master was checked directly.
+ */
+export function mayReadEmptyCluster(masters: Inspection['masters']): boolean {
+  const states = masters.flatMap(({ seen }) => (seen.known ? [seen.value] : []));
+  return states.length === masters.length && states.some(({ leadsEmptyCluster }) => leadsEmptyCluster);
 }

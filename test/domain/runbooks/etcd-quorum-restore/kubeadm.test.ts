@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EtcdNodeState } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import {
+  type EtcdNodeState,
+  mayReadEmptyCluster,
+} from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { joining } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { summaryOfQuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/summary.ts';
 import { checkBeforeFence } from '../../../../domain/runbooks/etcd-quorum-restore/preflight/before-change.ts';
@@ -72,6 +75,15 @@ test('a member that leads an empty cluster is fenced, and its writes are declare
   const { pins, residualRisk } = quorumPlan(inspection);
   assert.deepEqual([pins.first, pins.fenced], ['master-1', ['master-0', 'master-2', 'master-1']]);
   assert.match(residualRisk.join(), /etcd on master-0 has started an empty cluster/);
+});
+
+test('an API read may come from an empty cluster only if every master was inspected', () => {
+  assert.equal(mayReadEmptyCluster(outage().masters), false);
+  for (const third of ['corrupt', 'off'] as const) {
+    const inspection = inspectedOnKubeadm('lost', 'runs', third);
+    on(inspection, 0).leadsEmptyCluster = true;
+    assert.equal(mayReadEmptyCluster(inspection.masters), third === 'corrupt');
+  }
 });
 
 test('a snapshot of an empty cluster is never a source', () => {
