@@ -220,7 +220,6 @@ describe('the installed cpr on a kubeadm cluster', () => {
         moveEtcd('other.yaml', 'etcd.yaml', own, '127.0.0.1'),
       );
     }
-    t.after(() => until(({ healthy }) => healthy));
     await until(({ codes }) => codes.join() === 'ExternalEtcd');
     assert.ok(
       (await doctorsComplaints()).some(({ name, state }) => name === 'external-etcd' && state === 'warning'),
@@ -228,6 +227,8 @@ describe('the installed cpr on a kubeadm cluster', () => {
     for (const { name } of recoveries.filter(({ needsLocalEtcd }) => needsLocalEtcd))
       assert.match((await cpr('recover', 'prod', '--runbook', name)).stdout, /ExternalEtcd/, name);
     await changeUntilEnd(t, last, 'systemctl stop kubelet', 'systemctl start kubelet');
+    // Hooks run in this order.
+    t.after(() => until(({ healthy }) => healthy));
     const { stdout } = await cpr(
       'recover',
       'prod',
