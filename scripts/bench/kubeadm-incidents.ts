@@ -94,8 +94,8 @@ async function restart(lab: Lab, master: string): Promise<void> {
       'https://127.0.0.1:10257/healthz https://127.0.0.1:10259/readyz',
   };
   for (const [names, probes] of Object.entries(stages)) {
-    // The kubelet replaces a removed container without a back-off.
-    const remove = `ids=$(crictl ps -aq --name '${names}'); crictl stop --timeout 2 $ids; crictl rm $ids`;
+    // The kubelet replaces a removed container without a back-off. It may have removed an older one already.
+    const remove = `ids=$(crictl ps -aq --name '${names}'); crictl stop --timeout 2 $ids; crictl rm $ids || :`;
     await asRoot(lab, master, remove);
     await until(() => succeeds(asRoot(lab, master, `curl -fsk --fail-early -m 5 ${probes}`)));
   }
