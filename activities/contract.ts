@@ -1,5 +1,6 @@
 import type { PauseReading } from '../domain/approvals/pause.ts';
 import type { SignatureVerdict } from '../domain/approvals/signed-fields.ts';
+import type { BackupActivities } from '../domain/backups/backup.ts';
 import type { EtcdObservation } from '../domain/cluster/etcd/observation.ts';
 import type { KubeletEvidence } from '../domain/cluster/kubelet-evidence.ts';
 import type { Observation } from '../domain/cluster/observation.ts';
@@ -225,4 +226,5 @@ export type Activities = ObserveActivities &
   EtcdSpaceActivities &
   QuorumActivities &
   RenewalActivities &
+  BackupActivities &
   RunHistoryActivities;

@@ -1,4 +1,5 @@
 import { createApproveActivities } from './approve/index.ts';
+import { createBackupActivities } from './backups/activities.ts';
 import type { ClusterRegistry } from './cluster-registry.ts';
 import { createObserveActivities } from './cluster/activities.ts';
 import type { ClusterConnection, InventoryLookup } from './connections/cluster.ts';
@@ -41,5 +42,6 @@ export function createClusterActivities(
     ...createEtcdSpaceActivities(registry),
     ...createQuorumActivities(registry),
     ...createRenewalActivities(registry),
+    ...createBackupActivities(registry),
   };
 }

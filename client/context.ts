@@ -45,6 +45,8 @@ export interface KnownClusters {
   allowedSigners?: Map<string, string>;
   /** The notification targets of each cluster. */
   notifiers?: Map<string, readonly KnownNotifier[]>;
+  /** The interval of each cluster that has scheduled backups. */
+  backupEveryMs?: Map<string, number | undefined>;
   /** Temporal settings from the inventory, if any. */
   temporal?: { profile?: string; webUi?: string };
 }

@@ -46,14 +46,17 @@ export function durationOption(
   initial?: string,
   minimum?: string,
 ): Option {
-  const parse = (value: string) => {
-    const ms = parseDuration(value);
-    if (ms === undefined) throw new InvalidArgumentError(`Expected ${durationExamples}.`);
-    if (ms === 0) throw new InvalidArgumentError('Expected a duration greater than zero.');
-    if (minimum !== undefined && ms < (parseDuration(minimum) ?? 0))
-      throw new InvalidArgumentError(`Expected at least ${minimum}.`);
-    return ms;
-  };
+  const parse = (value: string) => parseDurationArgument(value, minimum);
   const option = new Option(flags, description).argParser(parse);
   return initial === undefined ? option : option.default(parse(initial), initial);
+}
+
+/** Returns milliseconds, or throws the error that commander shows for an invalid argument. */
+export function parseDurationArgument(value: string, minimum?: string): number {
+  const ms = parseDuration(value);
+  if (ms === undefined) throw new InvalidArgumentError(`Expected ${durationExamples}.`);
+  if (ms === 0) throw new InvalidArgumentError('Expected a duration greater than zero.');
+  if (minimum !== undefined && ms < (parseDuration(minimum) ?? 0))
+    throw new InvalidArgumentError(`Expected at least ${minimum}.`);
+  return ms;
 }

@@ -1,5 +1,6 @@
 import type { ApprovalResponse } from '../domain/approvals/approval.ts';
 import type { PauseReading, PauseRequest, PauseState, ResumeRequest } from '../domain/approvals/pause.ts';
+import type { BackupResult } from '../domain/backups/backup.ts';
 import type { Check } from '../domain/check.ts';
 import type { AbortRequest, RecoveryRequest, ResolveStep, RunState } from '../domain/run/run.ts';
 import type { GatheredObservation } from '../must-gather/gathered-observation.ts';
@@ -56,8 +57,15 @@ export interface Gateway {
   testNotifiers(cluster: string, options: WaitOptions & { by: string }): Promise<Delivery[]>;
   /** The latest notifications with failed deliveries. Needs no worker. */
   undelivered(cluster: string): Promise<Undelivered[]>;
+  /** Starts a backup, or joins the one that this started earlier, and waits for it. `signal` ends only the waiting. */
+  backUp(
+    cluster: string,
+    options: { signal: AbortSignal; pollMs: number; onProgress: (status: string) => void },
+  ): Promise<BackupResult>;
   brake: PauseGateway;
+  /** The scheduled health check. */
   schedule: ScheduleGateway;
+  backupSchedule: ScheduleGateway;
   searchAttributes: SearchAttributeGateway;
   /** Whether a workflow with this ID is open. Needs no worker. */
   isOpen(workflowId: string): Promise<boolean>;

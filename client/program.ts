@@ -20,7 +20,7 @@ import { declareResume } from './commands/resume.ts';
 import { declareSchedule } from './commands/schedule/schedule.ts';
 import { declareServe } from './commands/serve/serve.ts';
 import { declareSetup } from './commands/setup/setup.ts';
-import { declareSnapshots } from './commands/snapshots.ts';
+import { declareSnapshots } from './commands/snapshots/snapshots.ts';
 import { declareStatus } from './commands/status/status.ts';
 import { declareWatch } from './commands/watch/watch.ts';
 import { declareWorker } from './commands/worker/worker.ts';

@@ -60,6 +60,11 @@ export function sizeOf(bytes: number): string {
   return bytes < 1024 ** 3 ? `${Math.round(bytes / 1024 ** 2)} MiB` : `${(bytes / 1024 ** 3).toFixed(1)} GiB`;
 }
 
+/** `64 MiB of 2.0 GiB`. */
+export function progressOf(bytes: number, total: number): string {
+  return `${sizeOf(Math.min(bytes, total))} of ${sizeOf(total)}`;
+}
+
 /** The two largest units: `41 s`, `3 min 05 s`, `5 min`, `2 h 10 min`, `3 d 04 h`. Padding keeps timers aligned. */
 export function formatDuration(ms: number, { pad = true } = {}): string {
   const twoUnits = (large: string, small: number, unit: string) =>

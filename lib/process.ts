@@ -1,11 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { type CommandResult, type Limits, watchLimits } from './command-limits.ts';
 
 export interface ProcessOptions extends Limits {
   /** Written to stdin, which is /dev/null otherwise. */
   input?: string | Uint8Array;
+  /** Streamed to stdin after `input`. If it throws, the command sees the end of its input, and the error is rethrown. */
+  upload?: () => AsyncIterable<Uint8Array>;
   cwd?: string;
   /** Added to this process's environment. */
   env?: NodeJS.ProcessEnv;
@@ -29,7 +32,7 @@ export async function runProcess(
   argv: readonly string[],
   options: ProcessOptions,
 ): Promise<CommandResult & { killedBy?: NodeJS.Signals }> {
-  const { input, take, signal, kill = ({ pid }) => killGroup(pid) } = options;
+  const { take, signal, kill = ({ pid }) => killGroup(pid) } = options;
   signal?.throwIfAborted();
   const child = start(argv, options);
   let cut: string | undefined;
@@ -40,12 +43,12 @@ export async function runProcess(
   const consumer = createConsumer(child.stdout, take, () => kill(child));
   child.stdout?.on('data', (chunk: Buffer) => watcher.admit(chunk) && consumer.push(chunk));
   child.stderr?.on('data', (chunk: Buffer) => watcher.addStderr(chunk));
-  // If the command exits without reading its input, its exit code matters, not the broken pipe.
-  child.stdin?.on('error', () => {}).end(input);
+  const fed = child.stdin && feed(child.stdin, options);
   options.onSpawn?.(child);
   const closed = once(child, 'close').finally(() => watcher[Symbol.dispose]());
   const [code, killedBy] = (await closed) as [number | null, NodeJS.Signals | null];
   const stdout = await consumer.settled(signal);
+  if (fed?.error !== undefined) throw asError(fed.error);
   return {
     code: code ?? undefined,
     stdout,
@@ -65,6 +68,23 @@ function start(
     detached: !attended,
     stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', attended ? 'inherit' : 'pipe'],
   });
+}
+
+/** If the command exits without reading its input, its exit code matters, not the broken pipe. */
+function feed(stdin: Writable, { input = '', upload }: ProcessOptions): { error?: unknown } {
+  const result: { error?: unknown } = {};
+  stdin.on('error', () => {});
+  async function* all() {
+    yield input;
+    try {
+      yield* upload!();
+    } catch (error) {
+      result.error = error;
+    }
+  }
+  if (upload) pipeline(all(), stdin).catch(() => {});
+  else stdin.end(input);
+  return result;
 }
 
 /** Delivers chunks in order. When a process exits, its remaining output arrives even if the stream is paused. */

@@ -5,6 +5,7 @@ import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts'
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
 import { type ArchiveCost, measureArchives } from './bench/archive.ts';
+import { backupTable, measureBackups } from './bench/backup.ts';
 import { type CheckRates, measureChecks } from './bench/checks.ts';
 import { type DiagnosisCost, measureDiagnosis } from './bench/diagnosis.ts';
 import type { Share } from './bench/etcd-shares.ts';
@@ -26,7 +27,7 @@ const { values, positionals } = parseArgs({
   options: { help: { type: 'boolean', short: 'h' }, output: { type: 'string', short: 'o' } },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|diagnosis|start|checks|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|start|checks|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -43,6 +44,9 @@ compare the steps. Uses the same lab as etcd.
 kubeadm-member, kubeadm-certificates: On three kubeadm masters, replace a member that lost its data, or renew
 certificates that expire soon, one master at a time. Recover once with a bare script that waits for the same
 end state and once with the runbook. Uses a running kubeadm lab, or starts one and stops it afterward.
+
+backup: On one kubeadm master with 200 MB and then 2 GB in etcd, compare EtcdBackup with \`etcdctl snapshot save\`
+and \`ssh cat | age\`. Also reports the worker's memory and a client's write latency. Needs 15 GB of disk.
 
 diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five times each.
 
@@ -97,6 +101,12 @@ try {
   if (onKubeadm) {
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 3 });
     printRunbook(await measureRunbook(onKubeadm, lab, log));
+  } else if (positionals[0] === 'backup') {
+    const rows = await measureBackups(
+      await labUp({ progress, signal, platform: 'kubeadm', masters: 1 }),
+      log,
+    );
+    console.log(values.output === 'json' ? JSON.stringify(rows, null, 2) : `\n${backupTable(rows)}`);
   } else if (incident) {
     const lab = await labUp({ progress, signal, worker: true });
     printRunbook(await measureRunbook(incident, lab, log));

@@ -17,9 +17,9 @@ import { type SshPlan, sshSteps } from './files/ssh-steps.ts';
 import type { Entry } from './inventory/entry.ts';
 import { inventoryStep } from './inventory/inventory-step.ts';
 import { findEntry } from './inventory/read-entry.ts';
+import { type BackupRequest, planBackups } from './plan-backups.ts';
 
-export interface SetupRequest extends SshSettings {
-  cluster: string;
+export interface SetupRequest extends SshSettings, BackupRequest {
   inventory: string;
   user?: string | undefined;
   signal: AbortSignal;
@@ -34,6 +34,10 @@ export interface SetupPlan extends SshPlan {
   masters: Record<string, string>;
   /** `none` if no approval mode is configured yet. */
   approvals: string;
+  /** The backup interval once the plan is applied. */
+  backupEveryMs: number | undefined;
+  /** The private key file that the plan creates. */
+  newKey: string | undefined;
 }
 
 const defaultUser = 'core';
@@ -62,6 +66,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const ssh = isOwnSsh
     ? await sshSteps(paths, masters, { ...request, workers: seen.workers })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
+  const backups = await planBackups(request, written);
   const entry: Entry = {
     ...platformIn(platformName, written),
     api: apiIn(paths, written, cluster),
@@ -71,6 +76,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
       ...userIn(request, written),
     },
     masters,
+    ...backups.entry,
   };
   return {
     ...ssh,
@@ -79,8 +85,16 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     seen,
     ...assumedUserOn(platform, request, written),
     masters,
-    steps: [...objects, credential, ...ssh.steps, await inventoryStep(inventory, cluster, entry)],
+    steps: [
+      ...objects,
+      credential,
+      ...ssh.steps,
+      ...backups.steps,
+      await inventoryStep(inventory, cluster, entry),
+    ],
     approvals: written?.policy.approvals ?? 'none',
+    backupEveryMs: backups.everyMs,
+    newKey: backups.newKey,
   };
 }
 

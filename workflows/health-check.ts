@@ -67,6 +67,7 @@ async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
     ...verdictOf(observation, findings),
     findings,
     ...sightingToStore(etcd),
+    ...(observation.backups?.latest.known && { backups: observation.backups.latest.value }),
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
   if (Date.now() >= deadlineMs) result.cost = { ...result.cost, cutShort: timedOut };

@@ -10,6 +10,7 @@ export { NodeCertificates } from './runbooks/node-certificates.ts';
 
 export { AccessCheck } from './access-check.ts';
 export { Brake } from './brake.ts';
+export { EtcdBackup } from './etcd-backup.ts';
 export { HealthCheck } from './health-check.ts';
 export { KubeletFollowUp } from './kubelet-follow-up.ts';
 export { Notification } from './notification.ts';

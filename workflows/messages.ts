@@ -1,6 +1,7 @@
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type { ApprovalResponse } from '../domain/approvals/approval.ts';
 import type { PauseState, ResumeRequest } from '../domain/approvals/pause.ts';
+import type { LatestBackups } from '../domain/backups/backup.ts';
 import type { Sighting } from '../domain/cluster/etcd/sighting.ts';
 import type { ObservationCost } from '../domain/cluster/observation.ts';
 import type { Check, HealthVerdict } from '../domain/diagnosis/checks.ts';
@@ -103,6 +104,10 @@ export interface AccessCheckInput {
   cluster: string;
 }
 
+export interface EtcdBackupInput {
+  cluster: string;
+}
+
 export interface HealthCheckInput {
   cluster: string;
   /** Start the matching recovery, which then waits for approval. If false, only check (`cpr diagnose`). */
@@ -132,6 +137,8 @@ export interface HealthCheckResult {
   recovery?: { workflowId: string; started: boolean; sentence: string };
   /** Why no recovery was started although a runbook applies: it would be refused, or was recently declined. */
   notProposed?: string;
+  /** Absent if the cluster has no storage for backups, or it could not be read. */
+  backups?: LatestBackups;
   /** Recoveries of the cluster are paused: a run would request approval but make no changes. */
   paused?: RecoveryPause;
   cost: ObservationCost;

@@ -7,6 +7,7 @@ import { withoutHostKey } from '../connections/node/known-hosts.ts';
 import { listNodes } from '../connections/objects/reads.ts';
 import { askForInstallation } from '../platform/read-installation.ts';
 import { checkApi } from './api.ts';
+import { checkBucket } from './backup-storage.ts';
 import { type AccessCheckOptions, checkMaster } from './masters.ts';
 import { checkSnapshotStorage } from './snapshot-storage.ts';
 
@@ -15,11 +16,12 @@ export async function checkClusterAccess(
   access: ClusterAccess,
   options: AccessCheckOptions = {},
 ): Promise<Check[]> {
-  const [{ installation = {} }, masters, workers, api] = await Promise.all([
+  const [{ installation = {} }, masters, workers, api, bucket] = await Promise.all([
     askForInstallation(access),
     Promise.all(Object.keys(access.cluster.masters).map((node) => checkMaster(access, node, options))),
     checkWorkerKeys(access),
     checkApi(access),
+    checkBucket(access),
   ]);
   const { cluster } = access;
   const { mismatch, externalEtcd } = installation;
@@ -38,7 +40,7 @@ export async function checkClusterAccess(
     ...masters.map(({ check }) => check),
     ...workers,
     ...api,
-    ...(externalEtcd ? [] : [await checkSnapshotStorage(cluster, sizes)]),
+    ...(externalEtcd ? [] : [await checkSnapshotStorage(cluster, sizes), ...bucket]),
   ];
 }
 

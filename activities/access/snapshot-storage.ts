@@ -18,7 +18,7 @@ export async function checkSnapshotStorage(
     return warning(
       name,
       'Snapshots: not configured in the inventory, so EtcdRecovery refuses to run',
-      'Add `snapshots` with `directory` and `recipient` to the cluster (`cpr explain configuration`).',
+      `Run \`cpr setup ${cluster.name} --backup-key FILE\` to create a key, or see \`cpr explain backups\`.`,
     );
   const { directory, recipient } = snapshots;
   try {

@@ -1,3 +1,4 @@
+import { readBackupStatus } from '../backups/read-status.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ObserveActivities } from '../contract.ts';
 import { observeBeforeRestart } from '../kubelet/observe-before-restart.ts';
@@ -15,7 +16,12 @@ export function createObserveActivities(registry: ClusterRegistry): ObserveActiv
         const { beforeRestartOf: node } = input;
         const short =
           node === undefined ? undefined : await observeBeforeRestart(cluster, transport, node, signal);
-        return short ?? (await observeControlPlane(cluster, transport, signal, input));
+        if (short) return short;
+        const [observation, backups] = await Promise.all([
+          observeControlPlane(cluster, transport, signal, input),
+          input.briefIfWell ? readBackupStatus({ cluster, transport, signal }) : undefined,
+        ]);
+        return { ...observation, ...(backups && { backups }) };
       }),
     observeKubelet: ({ cluster: name, node }) =>
       withCluster(registry, { cluster: name, nodes: [node] }, async ({ transport, signal }) => {

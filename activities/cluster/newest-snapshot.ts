@@ -1,7 +1,8 @@
 import type { Observation, Snapshot } from '../../domain/cluster/observation.ts';
 import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import { listCopies } from '../connections/copy-store.ts';
+import { newestCopy } from '../connections/storage/copies.ts';
+import { directoryStore } from '../connections/storage/directory.ts';
 import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
 
 /**
@@ -14,12 +15,13 @@ export async function newestSnapshot(
 ): Promise<NonNullable<Observation['newestSnapshot']>> {
   const source = 'the worker and ssh: observe-kubelet.sh';
   // The etcd observation reports an unreadable directory.
-  const copies = snapshots ? await listCopies(snapshots.directory, name).catch(() => []) : [];
+  const copy =
+    snapshots && (await newestCopy(directoryStore(snapshots.directory), name).catch(() => undefined));
   const onNodes = observations.map((observation) =>
     observation.known ? observation.value.snapshot : undefined,
   );
   const taken: Snapshot[] = [
-    ...copies.map(({ record, path }) => ({ takenAt: record.time, where: `the worker: ${path}` })),
+    ...(copy ? [{ takenAt: copy.record.time, where: `the worker: ${copy.path}` }] : []),
     ...onNodes.filter((one) => one !== undefined && one !== 'none'),
   ];
   const [newest] = taken.toSorted((left, right) => Date.parse(right.takenAt) - Date.parse(left.takenAt));

@@ -2,7 +2,10 @@ import type { CommandResult } from '../../lib/command-limits.ts';
 import { type ProcessOptions, runProcess } from '../../lib/process.ts';
 
 /** An activity must always limit the duration and the output of a command. */
-export interface CommandLimits extends Pick<ProcessOptions, 'silentMs' | 'take' | 'signal' | 'env'> {
+export interface CommandLimits extends Pick<
+  ProcessOptions,
+  'silentMs' | 'take' | 'upload' | 'signal' | 'env'
+> {
   timeoutMs: number;
   stdoutBytes: number;
 }

@@ -1,7 +1,10 @@
+import type { BackupPolicy } from '../../domain/backups/backup.ts';
+import type { Retention } from '../../domain/backups/retention.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
-import type { EtcdPolicy, SnapshotRetention } from '../../domain/run/etcd-policy.ts';
+import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
 import { failure } from '../failure.ts';
+import type { Bucket } from './storage/object-store.ts';
 
 /** One cluster in the inventory: its connection settings and policy. */
 export interface ClusterConnection extends OnPlatform {
@@ -23,6 +26,8 @@ export interface ClusterConnection extends OnPlatform {
   etcd: EtcdPolicy;
   /** Where encrypted copies of etcd snapshots are stored. If absent, none are stored and no member is replaced. */
   snapshots?: SnapshotStorage;
+  /** Only with `snapshots`, whose key encrypts the backups, and whose directory stores them unless there is a bucket. */
+  backups?: BackupPolicy & { s3?: Bucket };
   /** Set if and only if `policy.approvals` is `signed`. */
   approvers?: Approvers;
 }
@@ -41,7 +46,7 @@ export interface SnapshotStorage {
   directory: string;
   /** An age public key: `age1…`. */
   recipient: string;
-  keep: SnapshotRetention;
+  keep: Retention;
 }
 
 export type InventoryLookup = (cluster: string) => ClusterConnection | undefined;

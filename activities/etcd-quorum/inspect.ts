@@ -7,8 +7,8 @@ import {
 } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
-import { listCopies } from '../connections/copy-store.ts';
 import { readNode } from '../connections/objects/reads.ts';
+import { newestStored } from '../connections/storage/stores.ts';
 import { observeMember } from '../etcd/observe/observe-member.ts';
 import { runScript } from '../etcd/run-script.ts';
 import { parseNodeState } from './parse-inspection.ts';
@@ -16,6 +16,8 @@ import { matchPeers } from './peers.ts';
 
 /** An observation must complete within one minute. */
 const INSPECT_TIMEOUT_MS = 50_000;
+/** An unreachable bucket must not hold up a restore from the masters' own data. */
+const STORAGE_TIMEOUT_MS = 5000;
 
 interface InspectOptions {
   /** See `survey-etcd.sh`. */
@@ -26,15 +28,15 @@ interface InspectOptions {
 
 /** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
 export async function inspectEtcd(access: ClusterAccess, options: InspectOptions): Promise<Inspection> {
-  const { name: cluster, masters: all, snapshots } = access.cluster;
+  const { name: cluster, masters: all } = access.cluster;
   const at = new Date().toISOString();
-  const [inspected, read, [copy]] = await Promise.all([
+  const [inspected, read, copy] = await Promise.all([
     Promise.all(
       Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
     ),
     // Uses only the API endpoint. Reachable masters report their leader directly.
     readingOf(readFromEtcd({ ...access, transport: {} }), 'the API'),
-    snapshots ? listCopies(snapshots.directory, cluster).catch(() => []) : [],
+    newestStored(access.cluster, STORAGE_TIMEOUT_MS),
   ]);
   access.signal.throwIfAborted();
   const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };

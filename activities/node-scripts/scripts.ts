@@ -57,6 +57,9 @@ export const nodeScripts = [
   'restart-control-plane.sh',
   'check-renewal.sh',
   'read-leases.sh',
+  'check-backup-source.sh',
+  'back-up-etcd.sh',
+  'stage-snapshot.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];
@@ -68,6 +71,8 @@ export interface ScriptCall {
   platform: PlatformName;
   args: string[];
   input: string;
+  /** More data follows the script on its standard input. The script reads it from descriptor 7. */
+  hasUpload?: boolean;
 }
 
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
@@ -115,6 +120,7 @@ export function scriptText(code: string, call: ScriptCall): string {
     '{',
     ...Object.entries(variables).map(([variable, value]) => `${variable}=${quote(value)}`),
     `set -- ${call.args.map(quote).join(' ')}`,
+    ...(call.hasUpload ? ['exec 7<&0'] : []),
     code,
     '}',
     '',

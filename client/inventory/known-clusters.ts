@@ -32,6 +32,9 @@ export async function readKnownClusters(search: Search): Promise<KnownClusters |
       masters: new Map(masters),
       allowedSigners: new Map(allowedSigners),
       notifiers: new Map(notifiers),
+      backupEveryMs: new Map(
+        Object.values(inventory.clusters).map(({ name, backups }) => [name, backups?.everyMs]),
+      ),
       ...(inventory.temporal && { temporal: inventory.temporal }),
     };
   } catch (error) {

@@ -1,6 +1,7 @@
 import { abortUpdate, reportQuery, resolveStepUpdate, supersedeUpdate } from '../../workflows/messages.ts';
 import type { Gateway } from '../gateway.ts';
 import { notifyAlertsResolved, requestHealthCheck } from './alerts.ts';
+import { backUp } from './backups.ts';
 import { connect, type ConnectOptions, type Session } from './connect.ts';
 import { doctorGateway } from './doctor.ts';
 import { diagnose, gather } from './health-checks.ts';
@@ -19,7 +20,7 @@ import {
   stateOf,
   vote,
 } from './recoveries.ts';
-import { scheduleGateway } from './schedules.ts';
+import { backups, healthChecks, scheduleGateway } from './schedules.ts';
 import { searchAttributeGateway } from './search-attributes.ts';
 import { startRecovery } from './start-recovery.ts';
 import { requireWorkers, workerWait } from './workers.ts';
@@ -63,8 +64,13 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       return testNotifiers(session, cluster, options);
     },
     undelivered: (cluster) => undelivered(session, cluster),
+    async backUp(cluster, options) {
+      await requireWorkers(session, cluster, forWorkers, options.signal);
+      return backUp(session, cluster, options);
+    },
     brake: pauseGateway(session),
-    schedule: scheduleGateway(session),
+    schedule: scheduleGateway(session, healthChecks),
+    backupSchedule: scheduleGateway(session, backups),
     searchAttributes: searchAttributeGateway(session),
     isOpen: (workflowId) => isOpen(session, workflowId),
     doctor: doctorGateway(session),

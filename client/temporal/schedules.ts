@@ -1,20 +1,65 @@
 import { createHash } from 'node:crypto';
-import type { ScheduleDescription, ScheduleHandle } from '@temporalio/client';
+import type { ScheduleDescription, ScheduleHandle, ScheduleOptions } from '@temporalio/client';
+import { backupScheduleId } from '../../domain/backups/backup.ts';
 import { poll } from '../../lib/wait.ts';
 import { readCheckResult } from '../../worker/temporal/scheduled-checks.ts';
-import { type HealthCheckInput, healthCheckScheduleId, runbookQueue } from '../../workflows/messages.ts';
+import {
+  type EtcdBackupInput,
+  type HealthCheckInput,
+  healthCheckScheduleId,
+  runbookQueue,
+} from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { ScheduleGateway, ScheduleView } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { hasName, translated } from './errors.ts';
 
-export function scheduleGateway(session: Session): ScheduleGateway {
-  const handle = (cluster: string) => session.client.schedule.getHandle(healthCheckScheduleId(cluster));
+/** A workflow that runs at an interval for each cluster. */
+interface Scheduled {
+  idOf: (cluster: string) => string;
+  optionsFor(cluster: string, everyMs: number): Required<Pick<ScheduleOptions, 'action' | 'policies'>>;
+}
+
+export const healthChecks: Scheduled = {
+  idOf: healthCheckScheduleId,
+  optionsFor: (cluster) => ({
+    action: {
+      type: 'startWorkflow',
+      workflowType: 'HealthCheck',
+      workflowId: healthCheckScheduleId(cluster),
+      taskQueue: runbookQueue,
+      args: [{ cluster, propose: true } satisfies HealthCheckInput],
+      workflowExecutionTimeout: '10m',
+      staticSummary: `Check ${cluster} and propose a recovery if needed`,
+    },
+    // A late health check is useless, so overlapping and missed checks are skipped.
+    policies: { overlap: 'SKIP', catchupWindow: '1m', pauseOnFailure: false },
+  }),
+};
+
+export const backups: Scheduled = {
+  idOf: backupScheduleId,
+  optionsFor: (cluster, everyMs) => ({
+    action: {
+      type: 'startWorkflow',
+      workflowType: 'EtcdBackup',
+      workflowId: `${backupScheduleId(cluster)}/scheduled`,
+      taskQueue: runbookQueue,
+      args: [{ cluster } satisfies EtcdBackupInput],
+      staticSummary: `Back up etcd of ${cluster}`,
+    },
+    // After an outage of Temporal, the last missed backup is still taken.
+    policies: { overlap: 'SKIP', catchupWindow: everyMs, pauseOnFailure: false },
+  }),
+};
+
+export function scheduleGateway(session: Session, scheduled: Scheduled): ScheduleGateway {
+  const handle = (cluster: string) => session.client.schedule.getHandle(scheduled.idOf(cluster));
   const on = <T>(cluster: string, doing: string, call: () => Promise<T>) =>
     translated({ place: session.place, cluster, doing: `${doing} the schedule of ${cluster}` }, call);
   return {
-    set: (cluster, everyMs) => on(cluster, 'set', () => setSchedule(session, cluster, everyMs)),
-    show: (cluster) => on(cluster, 'read', () => show(session, cluster)),
+    set: (cluster, everyMs) => on(cluster, 'set', () => setSchedule(session, scheduled, cluster, everyMs)),
+    show: (cluster) => on(cluster, 'read', () => show(session, cluster, handle(cluster))),
     pause: (cluster, note) =>
       on(cluster, 'pause', async () => {
         await handle(cluster).pause(note);
@@ -43,12 +88,12 @@ async function untilApplied(
   if (await poll(async () => isApplied(await handle.describe()), { maxTries: 150, everyMs: 100 })) return;
   throw failure('TimedOut', {
     what: `Temporal accepted the change to the schedule of ${cluster}, but does not show it yet.`,
-    next: `Check \`cpr schedule show ${cluster}\`. It is safe to repeat the command.`,
+    next: `Check the schedule ${handle.scheduleId} in the Web UI. It is safe to repeat the command.`,
   });
 }
 
-async function show(session: Session, cluster: string): Promise<ScheduleView> {
-  const described = await session.client.schedule.getHandle(healthCheckScheduleId(cluster)).describe();
+async function show(session: Session, cluster: string, handle: ScheduleHandle): Promise<ScheduleView> {
+  const described = await handle.describe();
   const said = await lastResult(session, described);
   return { ...viewOf(cluster, described), ...(said ? { said } : {}) };
 }
@@ -73,18 +118,22 @@ async function lastResult(
 
 async function setSchedule(
   { client }: Session,
+  scheduled: Scheduled,
   cluster: string,
   everyMs: number,
 ): Promise<'created' | 'changed' | 'already so'> {
-  const wanted = scheduleFor(cluster, everyMs);
-  const handle = client.schedule.getHandle(healthCheckScheduleId(cluster));
+  const offset = offsetOf(cluster, everyMs);
+  const wanted = {
+    spec: { intervals: [{ every: everyMs, offset }] },
+    ...scheduled.optionsFor(cluster, everyMs),
+  };
+  const handle = client.schedule.getHandle(scheduled.idOf(cluster));
   try {
-    await client.schedule.create({ scheduleId: healthCheckScheduleId(cluster), ...wanted });
+    await client.schedule.create({ scheduleId: scheduled.idOf(cluster), ...wanted });
     return 'created';
   } catch (error) {
     if (!hasName(error, 'ScheduleAlreadyRunning')) throw error;
   }
-  const offset = offsetOf(cluster, everyMs);
   const isApplied = (described: ScheduleDescription) =>
     intervalOf(described) === everyMs && described.spec.intervals?.[0]?.offset === offset;
   if (isApplied(await handle.describe())) return 'already so';
@@ -92,24 +141,6 @@ async function setSchedule(
   await handle.update(({ state }) => ({ ...wanted, state }));
   await untilApplied(cluster, handle, isApplied);
   return 'changed';
-}
-
-/** A late health check is useless, so overlapping and missed checks are skipped. */
-function scheduleFor(cluster: string, everyMs: number) {
-  const input: HealthCheckInput = { cluster, propose: true };
-  return {
-    spec: { intervals: [{ every: everyMs, offset: offsetOf(cluster, everyMs) }] },
-    action: {
-      type: 'startWorkflow' as const,
-      workflowType: 'HealthCheck',
-      workflowId: healthCheckScheduleId(cluster),
-      taskQueue: runbookQueue,
-      args: [input],
-      workflowExecutionTimeout: '10m' as const,
-      staticSummary: `Check ${cluster} and propose a recovery if needed`,
-    },
-    policies: { overlap: 'SKIP' as const, catchupWindow: '1m' as const, pauseOnFailure: false },
-  };
 }
 
 /**

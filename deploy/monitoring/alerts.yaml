@@ -86,3 +86,12 @@ groups:
         annotations:
           summary: "cpr's token for {{ $labels.cluster }} is not being renewed"
           description: 'The cluster cannot be recovered without this token. To create a new token, run: cpr setup {{ $labels.cluster }}'
+
+      # The findings account for the backup interval. The delay tolerates a short outage of the storage.
+      - alert: CprBackupMissing
+        expr: max by (cluster, code) (cpr_findings{code=~"Backup(Failed|Overdue|Untested)"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.cluster }}: {{ $labels.code }}'
+          description: 'A restore might lose more data than planned. For the cause, run: cpr diagnose {{ $labels.cluster }}'

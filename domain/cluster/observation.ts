@@ -1,3 +1,4 @@
+import type { BackupStatus } from '../backups/backup.ts';
 import type { OverrideTargetName } from '../overrides/override.ts';
 import type { OverrideReading } from '../overrides/rules.ts';
 import type { WithInstallation } from '../platform/installation.ts';
@@ -47,6 +48,8 @@ export interface Observation extends WithInstallation {
   otherWaiting?: number;
   /** The newest etcd snapshot found, or `none`. */
   newestSnapshot?: Reading<Snapshot | 'none'>;
+  /** Only read for a diagnosis, and only if the cluster has storage for backups. */
+  backups?: BackupStatus;
   /** The token used to read the API. Absent for other credential types and for tokens that never expire. */
   ownToken?: OwnToken;
   /** Only read for a diagnosis, as are each master's `host`, `programs` and `podLogs`. */

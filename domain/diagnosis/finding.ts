@@ -3,6 +3,7 @@ import { admissionFindings } from './findings/admission.ts';
 import { apiFindings } from './findings/api.ts';
 import { archiveFindings } from './findings/archive.ts';
 import { authenticationFindings } from './findings/authentication.ts';
+import { backupFindings } from './findings/backups.ts';
 import { certificateRenewalFindings } from './findings/certificate-renewal.ts';
 import { certificateFindings } from './findings/certificates.ts';
 import { changeFindings } from './findings/changes.ts';
@@ -48,6 +49,7 @@ const entries = {
   ...controllerFindings,
   ...staticPodFindings,
   ...platformFindings,
+  ...backupFindings,
   ...operatorFindings,
   ...podFindings,
   ...archiveFindings,

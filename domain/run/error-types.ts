@@ -43,6 +43,13 @@ export const activityErrorTypes = {
   NotifierRefused: { retryable: false },
   /** The report files could not be written, committed or pushed. */
   ReportNotKept: { retryable: true },
+  /** No master has both a member with quorum and room for a snapshot. */
+  NoBackupSource: { retryable: true },
+  /** A recovery or a pause began, so the backup was stopped. */
+  BackupYielded: { retryable: false },
+  StorageUnavailable: { retryable: true },
+  /** The credentials or permissions are wrong, or the bucket does not exist. */
+  StorageRefused: { retryable: false },
   UnknownCluster: { retryable: false },
   UnknownNode: { retryable: false },
 } as const;

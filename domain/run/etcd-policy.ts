@@ -28,6 +28,3 @@ export const defaultEtcdPolicy: EtcdPolicy = {
   raftGapAtMost: 1_000,
   inPlace: false,
 };
-
-/** Which encrypted copies to keep, by count or by age. The newest is always kept. */
-export type SnapshotRetention = { copies: number } | { forMs: number };

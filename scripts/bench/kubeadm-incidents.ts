@@ -27,7 +27,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
     settle: (lab) => showNodeNotReady(lab, NODE, { progress: silentProgress(), untilNodeNotReady: true }),
     bare: (lab) => ({
       snapshot: () =>
-        onSurvivor(lab, 'etcdctl snapshot save /var/lib/etcd/bench.db; rm /var/lib/etcd/bench.db'),
+        onMember(lab, SURVIVOR, 'etcdctl snapshot save /var/lib/etcd/bench.db; rm /var/lib/etcd/bench.db'),
       // A running kubelet would wait for its own API server before it stops or starts a static pod.
       quarantine: () =>
         asRoot(
@@ -35,7 +35,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
           NODE,
           `systemctl stop kubelet; crictl stop $(crictl ps -q --name 'etcd|kube-apiserver'); rm -rf /var/lib/etcd/member`,
         ),
-      'remove-member': () => onSurvivor(lab, `etcdctl member remove ${memberIdAt(lab, NODE)}`),
+      'remove-member': () => onMember(lab, SURVIVOR, `etcdctl member remove ${memberIdAt(lab, NODE)}`),
       'add-member': () => addMember(lab),
       verify: () => until(() => isMasterHealthy(lab, NODE)),
     }),
@@ -59,10 +59,10 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
 };
 
 /** Runs a script in which `etcdctl` is the one in etcd's container. */
-function onSurvivor(lab: Lab, script: string): Promise<void> {
-  const { ca, cert, key } = etcdCredentialOf(lab.platform, SURVIVOR);
+export function onMember(lab: Lab, node: string, script: string): Promise<void> {
+  const { ca, cert, key } = etcdCredentialOf(lab.platform, node);
   const command = `crictl exec "$(crictl ps -q --name ^etcd$)" etcdctl --cacert ${ca} --cert ${cert} --key ${key}`;
-  return asRoot(lab, SURVIVOR, `etcdctl() { ${command} "$@"; }; ${script}`);
+  return asRoot(lab, node, `etcdctl() { ${command} "$@"; }; ${script}`);
 }
 
 function memberIdAt(lab: Lab, master: string): string {
@@ -74,7 +74,7 @@ async function addMember(lab: Lab): Promise<void> {
   const peerUrl = (master: string): string => `https://${lab.address(master)}:2380`;
   const members = lab.masters.map((master) => `${master}=${peerUrl(master)}`).join();
   const change = (command: string): Promise<void> =>
-    until(() => succeeds(onSurvivor(lab, `etcdctl member ${command}`)));
+    until(() => succeeds(onMember(lab, SURVIVOR, `etcdctl member ${command}`)));
   await change(`add ${NODE} --learner --peer-urls ${peerUrl(NODE)}`);
   const edit = `sed -i 's|--initial-cluster=.*|--initial-cluster=${members}|' ${MANIFESTS}/etcd.yaml`;
   await asRoot(lab, NODE, `${edit}; systemctl start kubelet`);

@@ -16,6 +16,8 @@ export interface Entry {
   ssh: { config?: string; user?: string };
   /** Addresses by node name. */
   masters: Record<string, string>;
+  snapshots?: { directory?: string; recipient: string };
+  backups?: { every: string };
 }
 
 /** Returns the inventory with this entry, or undefined if it is already up to date. */
@@ -70,13 +72,15 @@ function entryText(name: string, entry: Entry): string {
   return setIn(writtenTextOf(), ['clusters', name], nestedEntry(entry)).plain.trimEnd();
 }
 
-function nestedEntry({ platform, api, ssh, masters }: Entry) {
+function nestedEntry({ platform, api, ssh, masters, snapshots, backups }: Entry) {
   const addresses = Object.entries(masters).map(([name, address]) => [name, { address }] as const);
   return {
     ...(platform && { platform }),
     ...(Object.keys(api).length > 0 ? { api: { ...api } } : {}),
     ...(Object.keys(ssh).length > 0 ? { ssh: { ...ssh } } : {}),
     masters: Object.fromEntries(addresses),
+    ...(snapshots && { snapshots: { ...snapshots } }),
+    ...(backups && { backups: { ...backups } }),
   };
 }
 

@@ -111,3 +111,23 @@ tests:
             value: 1
           - labels: 'ALERTS{alertname="CprNotificationFails", alertstate="firing", task_queue="cluster/prod", severity="critical"}'
             value: 1
+
+  - name: backups
+    interval: 1m
+    input_series:
+      - { series: 'cpr_worker_ready', values: '1x60' }
+      - { series: 'cpr_findings{cluster="prod", code="BackupOverdue", severity="warning"}', values: '1x60' }
+      # A short outage of the storage.
+      - {
+          series: 'cpr_findings{cluster="west", code="BackupFailed", severity="warning"}',
+          values: '1x10 stale',
+        }
+      # A cluster without scheduled backups.
+      - { series: 'cpr_findings{cluster="east", code="NoRecentSnapshot", severity="info"}', values: '1x60' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 29m }
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 31m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CprBackupMissing", alertstate="firing", cluster="prod", code="BackupOverdue", severity="warning"}'
+            value: 1

@@ -39,6 +39,7 @@ export interface SimulatedCluster extends CommonSettings {
   nodeAccess?: undefined;
   nodePod?: undefined;
   snapshots?: undefined;
+  backups?: undefined;
 }
 
 /** The clusters that real activities may access. */
@@ -107,7 +108,7 @@ function toClusterAccess(
   written: ReachableCluster,
   baseDir: string,
 ): Omit<RealCluster, keyof CommonSettings> {
-  const { platform, api, ssh = { user: 'core' }, snapshots, nodeAccess, nodePod } = written;
+  const { platform, api, ssh = { user: 'core' }, snapshots, backups, nodeAccess, nodePod } = written;
   return {
     ...(platform && { platformName: platform }),
     api: { ...api, kubeconfig: resolve(baseDir, api.kubeconfig) },
@@ -116,6 +117,19 @@ function toClusterAccess(
     ...(nodePod && { nodePod }),
     masters: written.masters,
     ...(snapshots && { snapshots: { ...snapshots, directory: resolve(baseDir, snapshots.directory) } }),
+    ...(backups && { backups: toBackups(backups, baseDir) }),
+  };
+}
+
+function toBackups(
+  { every, s3, ...policy }: NonNullable<WrittenCluster['backups']>,
+  baseDir: string,
+): NonNullable<RealCluster['backups']> {
+  const credentials = s3?.credentials === undefined ? {} : { credentials: resolve(baseDir, s3.credentials) };
+  return {
+    ...policy,
+    ...(every !== undefined && { everyMs: every }),
+    ...(s3 && { s3: { ...s3, ...credentials } }),
   };
 }
 

@@ -1,12 +1,10 @@
 import { isIP } from 'node:net';
-import { bech32 } from '@scure/base';
 import { z } from 'zod';
 import { platformNames } from '../../domain/platform/platform.ts';
-import { defaultEtcdPolicy, type SnapshotRetention } from '../../domain/run/etcd-policy.ts';
+import { defaultEtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
-import { durationExamples, parseDuration } from './duration.ts';
 import {
-  directory,
+  duration,
   file,
   flag,
   siteKeys,
@@ -14,6 +12,7 @@ import {
   text,
   validateReferences,
 } from './site-schema.ts';
+import { requireSnapshotsForBackups, storageKeys } from './storage-schema.ts';
 
 /**
  * The inventory file schema. A test checks that docs/configuration.md covers every key. Messages state only what was
@@ -32,16 +31,6 @@ const nodeName = z
   .string()
   .max(253, 'expected at most 253 characters')
   .regex(dnsLabels, 'expected the name of the Node object: lowercase letters, digits, dots and dashes');
-
-function duration({ min, max }: { min: string; max: string }) {
-  const [leastMs, mostMs] = [parseDuration(min) ?? 0, parseDuration(max) ?? 0];
-  return z.string(`expected ${durationExamples}`).transform((written, context) => {
-    const ms = parseDuration(written);
-    if (ms === undefined) context.addIssue(`expected ${durationExamples}`);
-    else if (ms < leastMs || ms > mostMs) context.addIssue(`expected a duration from ${min} to ${max}`);
-    return ms ?? 0;
-  });
-}
 
 const approverCount = z
   .number('expected a number of approvers')
@@ -82,22 +71,6 @@ const policy = z.strictObject({
   etcd: etcd.prefault({}),
 });
 
-/** Catches a mistyped public key at load time rather than during a recovery. */
-const recipient = z
-  .string('expected an age public key (age1…)')
-  .refine(isAgeRecipient, 'expected a valid age public key (age1…) without typos');
-
-const keepExamples = 'a number of copies from 1 to 1000, or a duration from 1h to 3650d';
-
-/** `5` keeps five copies, `30d` all copies of the last 30 days. */
-const keep = z.union([z.number(), z.string()], `expected ${keepExamples}`).transform((written, context) => {
-  const kept = parseRetention(written);
-  if (kept === undefined) context.addIssue(`expected ${keepExamples}`);
-  return kept ?? { copies: 1 };
-});
-
-const snapshots = z.strictObject({ directory, recipient, keep: keep.prefault(5) });
-
 const approvals = z.enum(
   ['open', 'signed'],
   'expected `open` or `signed` (omit the key to let cpr observe and plan without making changes)',
@@ -137,14 +110,15 @@ const cluster = z
       .exactOptional(),
     approvals: approvals.exactOptional(),
     approvers: approvers.exactOptional(),
-    snapshots: snapshots.exactOptional(),
+    ...storageKeys,
     policy: policy.prefault({}),
     ...siteKeysOfCluster,
   })
   .refine(...neededUnlessSimulated('api'))
   .refine(...neededUnlessSimulated('masters'))
   .superRefine(refuseAccessWhenSimulated)
-  .superRefine(requireApproversWhenSigned);
+  .superRefine(requireApproversWhenSigned)
+  .superRefine(requireSnapshotsForBackups);
 
 export const inventorySchema = z
   .strictObject({
@@ -188,7 +162,7 @@ function isMap({ value }: { value: unknown }): boolean {
 function refuseAccessWhenSimulated(written: Keys, context: z.RefinementCtx): void {
   if (written['simulated'] === undefined) return;
   const message = 'not allowed with `simulated` (cpr never connects to a simulated cluster)';
-  for (const key of ['platform', 'api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots'])
+  for (const key of ['platform', 'api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots', 'backups'])
     if (written[key] !== undefined) context.addIssue({ code: 'custom', path: [key], message });
 }
 
@@ -215,26 +189,4 @@ function requireApproversWhenSigned(written: Keys, context: z.RefinementCtx): vo
     ? 'expected `allowedSigners: FILE` (`approvals: signed` accepts only the keys in that file)'
     : 'allowed only with `approvals: signed` (signatures are not verified otherwise)';
   context.addIssue({ code: 'custom', path: ['approvers'], message });
-}
-
-/** Key length by recipient type: X25519, post-quantum (`age-keygen -pq`), and their hardware token variants. */
-const recipientBytes: Record<string, number | undefined> = {
-  age: 32,
-  age1pq: 1216,
-  age1tag: 33,
-  age1tagpq: 1249,
-};
-
-function isAgeRecipient(key: string): boolean {
-  const { prefix = '', words = [] } = bech32.decodeUnsafe(key, false) ?? {};
-  const isLowerCase = key === key.toLowerCase();
-  return isLowerCase && bech32.fromWordsUnsafe(words)?.length === recipientBytes[prefix];
-}
-
-function parseRetention(written: number | string): SnapshotRetention | undefined {
-  if (typeof written === 'number')
-    return Number.isInteger(written) && written >= 1 && written <= 1000 ? { copies: written } : undefined;
-  const forMs = parseDuration(written);
-  const [least, most] = [3_600_000, 3650 * 86_400_000];
-  return forMs !== undefined && forMs >= least && forMs <= most ? { forMs } : undefined;
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { notifierKinds } from '../../domain/notifications/notification.ts';
+import { durationExamples, parseDuration } from './duration.ts';
 
 /**
  * Inventory settings shared by all clusters on a worker host: the Temporal profile, notifiers, trigger callers and the
@@ -11,7 +12,17 @@ export const file = z.string('expected a file path').min(1, 'expected a file pat
 export const directory = z.string('expected a directory path').min(1, 'expected a directory path');
 export const flag = z.boolean('expected true or false');
 
-const httpUrl = z
+export function duration({ min, max }: { min: string; max: string }) {
+  const [leastMs, mostMs] = [parseDuration(min) ?? 0, parseDuration(max) ?? 0];
+  return z.string(`expected ${durationExamples}`).transform((written, context) => {
+    const ms = parseDuration(written);
+    if (ms === undefined) context.addIssue(`expected ${durationExamples}`);
+    else if (ms < leastMs || ms > mostMs) context.addIssue(`expected a duration from ${min} to ${max}`);
+    return ms ?? 0;
+  });
+}
+
+export const httpUrl = z
   .string('expected a URL that starts with https:// or http://')
   .refine(
     (written) => /^https?:\/\/[^\s/]/.test(written) && URL.canParse(written),

@@ -8,9 +8,10 @@ import { type Inventory, realClusters } from './inventory.ts';
  */
 export async function unreadableFiles(inventory: Inventory): Promise<string[]> {
   const sentences = await Promise.all([
-    ...Object.values(realClusters(inventory)).flatMap(({ name, api, ssh }) => [
+    ...Object.values(realClusters(inventory)).flatMap(({ name, api, ssh, backups }) => [
       unreadable(inventory, `clusters.${name}.api.kubeconfig`, api.kubeconfig),
       unreadable(inventory, `clusters.${name}.ssh.config`, ssh.config),
+      unreadable(inventory, `clusters.${name}.backups.s3.credentials`, backups?.s3?.credentials),
     ]),
     ...Object.values(inventory.clusters).flatMap(({ name, approvers }) => [
       unreadable(inventory, `clusters.${name}.approvers.allowedSigners`, approvers?.allowedSigners),

@@ -1,7 +1,7 @@
 import type { Activities } from '../../activities/contract.ts';
 
 /**
- * Activities that still run while recoveries are paused: reads, and those that resume remediators or revert overrides.
+ * Activities that still run while recoveries are paused: reads, and those that only undo cpr's own changes.
  * Any activity not listed here is blocked, so an omission fails safe.
  */
 const allowedWhilePaused: readonly (keyof Activities)[] = [
@@ -34,6 +34,7 @@ const allowedWhilePaused: readonly (keyof Activities)[] = [
   'checkAccess',
   'resumeRemediators',
   'restoreLease',
+  'discardBackup',
 ];
 
 export function isBlockedByPause(activityType: string): boolean {

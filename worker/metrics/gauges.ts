@@ -8,6 +8,7 @@ import { listWaiting } from './waiting.ts';
 const prefix = clusterQueue('');
 const isClusterQueue = (queue: string) => queue.startsWith(prefix);
 const clusterOf = (queue: string) => queue.slice(prefix.length);
+const secondsOf = (time: string | undefined) => (time === undefined ? 0 : Date.parse(time) / 1000);
 
 /** Half of Prometheus's default scrape timeout. */
 const READ_MS = 5000;
@@ -55,6 +56,14 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
     'code',
     'severity',
   );
+  const backups = {
+    newest: gauge('backup_timestamp_seconds', 'When the newest etcd backup was taken; 0 if never', 'cluster'),
+    tested: gauge(
+      'backup_tested_timestamp_seconds',
+      'When the newest etcd backup that passed the restore test was taken; 0 if never',
+      'cluster',
+    ),
+  };
   const readCheckResults = createCheckResultReader();
 
   const readWaiting = async (client: Client, own: ReadonlySet<string>) => {
@@ -66,13 +75,26 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
     for (const cluster of own) {
       const { everyMs = 0, newest } = checks.get(cluster) ?? {};
       interval.set({ cluster }, everyMs / 1000);
-      lastChecked.set({ cluster }, newest === undefined ? 0 : Date.parse(newest.at) / 1000);
+      lastChecked.set({ cluster }, secondsOf(newest?.at));
+      if (newest?.backups) {
+        backups.newest.set({ cluster }, secondsOf(newest.backups.newest));
+        backups.tested.set({ cluster }, secondsOf(newest.backups.tested));
+      }
       for (const { code, severity } of newest?.findings ?? []) findings.inc({ cluster, code, severity });
     }
   };
 
   return async (worker, isReady) => {
-    for (const each of [ready, info, served, ...Object.values(since), interval, lastChecked, findings])
+    for (const each of Object.values({
+      ready,
+      info,
+      served,
+      ...since,
+      interval,
+      lastChecked,
+      findings,
+      ...backups,
+    }))
       each.reset();
     ready.set(isReady ? 1 : 0);
     if (worker) info.set({ version: worker.version }, 1);

@@ -1,11 +1,13 @@
 import type { Marker } from './script-result.ts';
+import type { NodeStreamCall } from './transport.ts';
 
 /** Limit for output other than the file: marker lines and sshd banners. */
 const MAX_TEXT_BYTES = 1024 * 1024;
 
 /**
  * Separates the file in a script's output from the text around it. The file follows a line
- * `@@cpr-stream <run> <step> <nonce> <bytes>` and has exactly that many bytes.
+ * `@@cpr-stream <run> <step> <nonce> <bytes>` and has exactly that many bytes. Before it, lines
+ * `@@cpr-progress <nonce> <phase>` may say what the script is doing.
  */
 export interface StreamParts {
   /** Forwards the part of this chunk that belongs to the file. Throws if the output is malformed. */
@@ -18,18 +20,18 @@ export interface StreamParts {
 
 export function createStreamParts(
   { runId, step, nonce }: Marker,
-  maxBytes: number,
-  body: (bytes: Buffer) => Promise<void>,
+  { maxBytes, body, onProgress }: Pick<NodeStreamCall, 'maxBytes' | 'body' | 'onProgress'>,
 ): StreamParts {
   const header = `@@cpr-stream ${runId} ${step} ${nonce} `;
   let before = Buffer.alloc(0);
   let remaining: number | undefined;
+  let total = 0;
   const after: Buffer[] = [];
   let textBytes = 0;
   async function takeBody(chunk: Buffer): Promise<void> {
     const own = chunk.subarray(0, remaining);
     remaining = (remaining ?? 0) - own.length;
-    if (own.length > 0) await body(own);
+    if (own.length > 0) await body(own, total);
     keepText(chunk.subarray(own.length));
   }
   function keepText(chunk: Buffer): void {
@@ -46,11 +48,13 @@ export function createStreamParts(
       if (!found) {
         if (before.length > MAX_TEXT_BYTES)
           throw new Error(`more than ${MAX_TEXT_BYTES} bytes of output before the file`);
+        const phase = lastPhaseIn(before, nonce);
+        if (phase !== undefined) onProgress?.(phase);
         return;
       }
       if (found.bytes > maxBytes)
         throw new Error(`the file is ${found.bytes} bytes, over the limit of ${maxBytes}`);
-      remaining = found.bytes;
+      remaining = total = found.bytes;
       const rest = before.subarray(found.end);
       before = before.subarray(0, found.end);
       await takeBody(rest);
@@ -67,4 +71,9 @@ function headerIn(text: Buffer, header: string): { bytes: number; end: number } 
   const written = text.toString('latin1', at + 1 + header.length, end);
   if (!/^\d{1,15}$/.test(written)) throw new Error('the stream header has no valid file size');
   return { bytes: Number(written), end: end + 1 };
+}
+
+function lastPhaseIn(text: Buffer, nonce: string): string | undefined {
+  const lines = text.toString('utf8').matchAll(new RegExp(`^@@cpr-progress ${nonce} (.*)\\n`, 'gm'));
+  return [...lines].at(-1)?.[1];
 }

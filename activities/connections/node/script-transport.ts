@@ -43,16 +43,18 @@ export function createScriptTransport(
       platform: platformOf(cluster).name,
       args: call.args ?? [],
       input: call.input ?? '',
+      hasUpload: call.upload !== undefined,
     });
     return sendScript(call, text, {
       timeoutMs: call.timeoutMs ?? SCRIPT_TIMEOUT_MS,
       silentMs: START_TIMEOUT_MS,
       ...output,
+      ...(call.upload && { upload: call.upload }),
       signal: call.signal,
     }).catch((error: Error) => {
       call.signal?.throwIfAborted();
-      // For a stream, this is the consumer's error.
-      if (output.take || failureTypeOf(error) !== undefined) throw error;
+      // With a stream or an upload, this is the caller's own error.
+      if (output.take || call.upload || failureTypeOf(error) !== undefined) throw error;
       throw failure('NodeUnreachable', `${call.node}: ${error.message}`);
     });
   }
@@ -64,7 +66,7 @@ export function createScriptTransport(
     },
     async stream(call) {
       const marker = markerFor(cluster, call);
-      const parts = createStreamParts(marker, call.maxBytes, call.body);
+      const parts = createStreamParts(marker, call);
       const stdoutBytes = call.maxBytes + MAX_OUTPUT_BYTES;
       const end = await send(call, marker, { stdoutBytes, take: (chunk) => parts.take(chunk) });
       const values = valuesOrThrow({ ...end, stdout: parts.text() }, marker, call.node, by);

@@ -20,8 +20,10 @@ export interface NodeTransport {
 
 export interface NodeStreamCall extends NodeScriptCall {
   maxBytes: number;
-  /** Receives the file in chunks. Reading pauses while it runs. If it throws, the script is stopped. */
-  body: (bytes: Buffer) => Promise<void>;
+  /** Receives the file in chunks, and its size. Reading pauses while it runs. If it throws, the script is stopped. */
+  body: (bytes: Buffer, total: number) => Promise<void>;
+  /** Receives what the script says it is doing before it sends the file. */
+  onProgress?: (phase: string) => void;
 }
 
 export interface NodeScriptCall {
@@ -33,6 +35,8 @@ export interface NodeScriptCall {
   args?: string[];
   /** The only place for secrets. */
   input?: string;
+  /** Data for the script to read, over SSH only. Called again for each address that is tried. */
+  upload?: () => AsyncIterable<Uint8Array>;
   /** The approved SHA-256 of each script; only a matching version is sent. Defaults to the worker's own version. */
   approved?: Readonly<Record<string, string>>;
   timeoutMs?: number;

@@ -1,7 +1,7 @@
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdRecoveryActivities } from '../../../domain/runbooks/etcd-recovery/activities.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { snapshotFault } from '../../../domain/runbooks/etcd-recovery/snapshots/snapshot-fault.ts';
+import { snapshotFault } from '../../../domain/runbooks/etcd-recovery/snapshot-fault.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { highestRevision, readAllMembers } from '../observe/read-members.ts';

@@ -17,6 +17,7 @@ find_gateway() { # sets etcd_ca, etcd_cert, etcd_key, and gateway to the local U
     # etcd may be configured to serve HTTP and gRPC on separate ports.
     if [[ $pod =~ --listen-client-http-urls=[^\ ]*:([0-9]+) ]]; then gateway=https://localhost:${BASH_REMATCH[1]}; fi
 }
+etcd_authorities() { find_gateway; sed -n '/^-----BEGIN CERTIFICATE/,/^-----END CERTIFICATE/p' "$etcd_ca"; }
 ask_etcd() { # HOST SECONDS PATH [BODY]
     local url
     [ -n "${gateway:-}" ] || find_gateway

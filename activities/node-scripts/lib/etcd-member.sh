@@ -75,11 +75,12 @@ mark_aborted() { # called under the lock
     sync "$run_dir/aborted" "$run_dir"
 }
 
-# Sends a file unchanged, after a line that gives its length.
+# Exactly that many bytes and a newline must follow on descriptor 3.
+begin_stream() { printf '@@cpr-stream %s %s %s %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" "$1" >&3; } # BYTES
 stream_file() { # FILE
     local bytes
     bytes=$(stat -c %s "$1")
-    printf '@@cpr-stream %s %s %s %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" "$bytes" >&3
+    begin_stream "$bytes"
     head -c "$bytes" "$1" >&3
     printf '\n' >&3
 }

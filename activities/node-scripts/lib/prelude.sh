@@ -53,7 +53,7 @@ work=$(exec mktemp -d "$run_state/work.$$.XXXXXX" 2>&1) || cannot_start "$work"
 : >"$work/values"
 unfinished=''
 exec 4>&2 2>"$work/stderr"
-trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4; rm -rf "$work" ${unfinished:+"$unfinished"}' EXIT
+trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4 || :; rm -rf "$work" ${unfinished:+"$unfinished"}' EXIT
 
 # One mutating script at a time per node: an attempt whose worker died may still be running when the next one starts.
 lock() {

@@ -15,11 +15,12 @@ export async function checkCluster(
   cluster: string,
   workflowWorkers: RunningWorker[] | undefined,
 ): Promise<Check[]> {
-  const [schedule, access] = await Promise.all([
+  const [schedule, backups, access] = await Promise.all([
     checkSchedule(context, gateway, cluster),
+    checkBackupSchedule(context, gateway, cluster),
     checkWorker(context, gateway, cluster, workflowWorkers),
   ]);
-  return [...access, schedule];
+  return [...access, schedule, ...backups];
 }
 
 async function checkWorker(
@@ -75,4 +76,28 @@ function evaluateSchedule(
     name,
     said ? `${every}; the last check (${ago}) found ${found}` : `${every}; a check is running`,
   );
+}
+
+/** Compares the schedule with this machine's inventory. Returns nothing if neither has one. */
+async function checkBackupSchedule(context: Context, gateway: Gateway, cluster: string): Promise<Check[]> {
+  const name = 'backups';
+  const inventory = await context.inventory().catch(() => undefined);
+  const wanted = inventory?.backupEveryMs?.get(cluster);
+  const remedy = `Run \`cpr snapshots schedule ${cluster}\`.`;
+  try {
+    const { everyMs, paused, scheduleId } = await gateway.backupSchedule.show(cluster);
+    const every = `etcd backup every ${formatDuration(everyMs)}`;
+    if (paused)
+      return [warning(name, `${every}: paused`, `Resume the schedule ${scheduleId} in the Web UI.`)];
+    return [
+      !inventory || wanted === everyMs
+        ? good(name, every)
+        : warning(name, `${every}, which differs from the inventory`, remedy),
+    ];
+  } catch (error) {
+    if (!isFailure(error, 'NoSchedule')) return [checkFromError(name, error)];
+    return wanted === undefined
+      ? []
+      : [wrong(name, 'The inventory has `backups.every`, but no backup is scheduled', remedy)];
+  }
 }

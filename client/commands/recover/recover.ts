@@ -2,6 +2,7 @@ import type { Declare } from '../../declare-command.ts';
 import { addStartOptions } from '../../runs/start-options.ts';
 import { addRestoreOptions } from './restore-options.ts';
 import type { RecoverOptions } from './start-recovery.ts';
+import { addSupersedeOptions } from './supersede-options.ts';
 
 export const declareRecover: Declare = (parent) => {
   const command = parent
@@ -16,14 +17,8 @@ export const declareRecover: Declare = (parent) => {
     .option(
       '--break-glass',
       'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',
-    )
-    .option(
-      '--supersede',
-      'End the open recovery first, if it is waiting for approval and has changed nothing',
-    )
-    .option('--reason <text>', 'Reason for --supersede, recorded in the report of the superseded recovery')
-    .option('--key <file>', 'Signing key for --supersede, if approvals are signed (see `cpr abort`)');
-  addRestoreOptions(command)
+    );
+  addRestoreOptions(addSupersedeOptions(command))
     .examples(
       ['cpr recover prod-eu-1', 'Start a recovery and show its plan for approval'],
       ['cpr recover prod-eu-1 --dry-run', 'Show the plan only'],

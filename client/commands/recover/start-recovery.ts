@@ -58,7 +58,7 @@ async function chooseRunbook(
 }
 
 /** Joining an open run would show a plan that ignores the given restore options. */
-async function requireNoneOpen(gateway: Gateway, cluster: string): Promise<void> {
+export async function requireNoneOpen(gateway: Gateway, cluster: string): Promise<void> {
   const open = await gateway.newestRun(cluster);
   if (open?.status !== 'RUNNING') return;
   throw failure('BadUsage', {
@@ -77,7 +77,7 @@ function requireRunbook(written: string | undefined): void {
 }
 
 /** Superseding may end another user's recovery, so it requires a reason. */
-function requireReason({ supersede, reason, key }: RecoverOptions): void {
+export function requireReason({ supersede, reason, key }: RecoverOptions): void {
   if (!supersede && (reason !== undefined || key !== undefined))
     throw failure('BadUsage', {
       what: '--reason and --key require --supersede.',

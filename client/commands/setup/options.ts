@@ -9,6 +9,8 @@ export interface SetupOptions {
   user?: string;
   jump?: string;
   every?: number;
+  backupEvery?: string;
+  backupKey?: string;
   dryRun?: boolean;
   yes?: boolean;
   remove?: boolean;

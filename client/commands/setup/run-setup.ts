@@ -1,4 +1,5 @@
 import { connectAsAdmin } from '../../../setup/cluster/admin.ts';
+import { readClusters } from '../../../setup/inventory/read-entry.ts';
 import { planSetup, type SetupPlan } from '../../../setup/plan-setup.ts';
 import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
@@ -18,12 +19,31 @@ export async function runSetup(context: Context, cluster: string, options: Setup
   const inventory = await inventoryFor(context, cluster);
   const admin = await connectAsAdmin({ ...options, env, signal });
   try {
-    const request = { ...options, cluster, inventory, signal };
+    const backupEvery = options.backupEvery ?? (await offerBackups(context, cluster, inventory, options));
+    const request = { ...options, backupEvery, cluster, inventory, signal };
     const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
     return await confirmAndApply(context, cluster, options, plan);
   } finally {
     admin.api.close();
   }
+}
+
+const offeredInterval = '6h';
+
+/** Returns the interval, if the user wants scheduled backups and has none yet. */
+async function offerBackups(
+  { io }: Context,
+  cluster: string,
+  inventory: string,
+  { yes, dryRun }: SetupOptions,
+): Promise<string | undefined> {
+  if (!io.interactive || yes || dryRun) return undefined;
+  if ((await readClusters(inventory))[cluster]?.backups?.everyMs !== undefined) return undefined;
+  const answer = await io.ask(
+    `Schedule an encrypted, tested etcd backup every ${offeredInterval}? [y/N] `,
+    io.signal,
+  );
+  return /^y(es)?$/i.test(answer?.trim() ?? '') ? offeredInterval : undefined;
 }
 
 async function confirmAndApply(
@@ -34,7 +54,10 @@ async function confirmAndApply(
 ): Promise<ExitCode> {
   const style = styleOf(context);
   const temporal = await tryTemporal(async () =>
-    temporalSteps(await context.connect(), cluster, options.every),
+    temporalSteps(await context.connect(), cluster, {
+      every: options.every,
+      backupEveryMs: plan.backupEveryMs,
+    }),
   );
   const steps = [...plan.steps, ...(temporal.result ?? [])];
   const text = () => `${renderCluster(plan, cluster, style)}\n\n${renderSteps(steps, style)}`;
@@ -76,26 +99,36 @@ async function tryTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; ope
 }
 
 function renderEnd(
-  { approvals, assumedUser }: SetupPlan,
+  { approvals, assumedUser, newKey, backupEveryMs }: SetupPlan,
   cluster: string,
   steps: Step[],
   open: string[],
   context: Context,
 ): string {
   const style = styleOf(context);
+  const keyNote =
+    newKey === undefined
+      ? []
+      : [
+          `Move ${newKey} off this machine, for example into a password manager. No backup can be restored without it, and the worker does not need it.`,
+        ];
   if (open.length > 0) {
     const first = style.yellow(`Setup of ${cluster} is incomplete.`);
     return [
       first,
-      ...open.map(renderProblem),
+      ...[...open, ...keyNote].map(renderProblem),
       labeled('Next', `Fix the reported problems, then run \`cpr setup ${cluster}\` again.`, style),
     ].join('\n');
   }
   const next = [
+    ...keyNote,
     ...(assumedUser === undefined ? [] : [userNote(cluster, assumedUser)]),
     ...(approvals === 'none' ? [chooseApprovals] : []),
     'Start or restart `cpr worker`: it reads the inventory only at startup.',
     `Run \`cpr doctor ${cluster}\` to check that everything is ready.`,
+    backupEveryMs === undefined
+      ? `Run \`cpr setup ${cluster} --backup-every ${offeredInterval}\` to schedule etcd backups.`
+      : `Run \`cpr snapshots create ${cluster}\` to take a backup now.`,
   ];
   return [
     style.green(`${cluster} is set up: ${summary(steps)}.`),

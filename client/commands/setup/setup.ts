@@ -1,4 +1,4 @@
-import { type Declare, durationOption } from '../../declare-command.ts';
+import { type Declare, durationOption, parseDurationArgument } from '../../declare-command.ts';
 import { asFailure } from './as-failure.ts';
 import type { SetupOptions } from './options.ts';
 
@@ -10,12 +10,18 @@ const everyOption = () =>
     '10s',
   );
 
+/** The inventory gets the duration as the user wrote it. */
+function asWritten(duration: string): string {
+  parseDurationArgument(duration, '1m');
+  return duration;
+}
+
 export const declareSetup: Declare = (parent) => {
   parent
     .command('setup')
     .summary('Set up or update access to a cluster')
     .description(
-      "Set up cpr for a cluster. This requires an admin kubeconfig, which is used once and never stored.\n\nThe command discovers the platform (OpenShift or kubeadm) and the masters, shows the account and roles that it will create, and asks for confirmation. It then writes a kubeconfig for the account, an SSH configuration with the nodes' host keys, and the cluster's inventory entry, and schedules the health check.\n\nRun it again to apply changes or to continue after an interruption.",
+      "Set up cpr for a cluster. This requires an admin kubeconfig, which is used once and never stored.\n\nThe command discovers the platform (OpenShift or kubeadm) and the masters, shows the account and roles that it will create, and asks for confirmation. It then writes a kubeconfig for the account, an SSH configuration with the nodes' host keys, and the cluster's inventory entry, and schedules the health check. It also offers to schedule etcd backups and to create their encryption key.\n\nRun it again to apply changes or to continue after an interruption.",
     )
     .argument('<cluster>', 'Name for the cluster, such as prod-eu-1')
     .option('--kubeconfig <file>', 'Admin kubeconfig (default: KUBECONFIG, ~/.kube/config)')
@@ -24,14 +30,24 @@ export const declareSetup: Declare = (parent) => {
     .option('--user <name>', 'SSH user with sudo access on the masters (default: core)')
     .option('--jump <host>', 'Jump host for the masters, as in `ssh -J`')
     .addOption(everyOption())
+    .option(
+      '--backup-every <duration>',
+      'Schedule etcd backups, such as every 6h (default: ask, or keep the setting)',
+      asWritten,
+    )
+    .option(
+      '--backup-key <key>',
+      'age public key or key file for encrypting backups and snapshot copies; a missing file is created (default: the current key, or ./<cluster>.age-key)',
+    )
     .option('--dry-run', 'Show the changes without applying them')
     .option('--yes', 'Do not prompt for confirmation')
     .option(
       '--remove',
-      'Remove everything that setup created; refused while a recovery or temporary override is active',
+      'Remove everything that setup created, except backups and their key; refused while a recovery or temporary override is active',
     )
     .examples(
       ['cpr setup prod-eu-1 --kubeconfig admin.kubeconfig', 'Set up a cluster'],
+      ['cpr setup prod-eu-1 --backup-every 6h', 'Also schedule encrypted etcd backups'],
       ['cpr setup prod-eu-1 --dry-run', 'Preview the changes'],
       ['cpr setup prod-eu-1 --remove', 'Remove everything that setup created'],
     )

@@ -3,21 +3,20 @@ import { followUpWorkflowId } from '../../../domain/runbooks/kubelet-auth-recove
 import { formatDuration } from '../../../domain/text.ts';
 import type { Step } from '../../../setup/step.ts';
 import { failure, isFailure } from '../../failure.ts';
-import type { Gateway } from '../../gateway.ts';
+import type { Gateway, ScheduleGateway } from '../../gateway.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
 
 /** Same default as `cpr schedule set`. */
 const DEFAULT_INTERVAL_MS = 5 * 60_000;
 
-/** If `every` is undefined, keeps the current interval. */
+/** If `every` is undefined, keeps the health check's current interval. `backupEveryMs` is from the inventory. */
 export async function temporalSteps(
   gateway: Gateway,
   cluster: string,
-  every: number | undefined,
+  { every, backupEveryMs }: { every?: number | undefined; backupEveryMs?: number | undefined },
 ): Promise<Step[]> {
   const missing = await gateway.searchAttributes.missing();
-  const before = await intervalOf(gateway, cluster);
-  const wanted = every ?? before ?? DEFAULT_INTERVAL_MS;
+  const before = await intervalOf(gateway.schedule, cluster);
   return [
     {
       where: 'temporal',
@@ -26,20 +25,48 @@ export async function temporalSteps(
       details: missing,
       apply: () => gateway.searchAttributes.register(),
     },
-    {
-      where: 'temporal',
-      what: `health check every ${formatDuration(wanted)}`,
-      change: before === wanted ? 'already so' : before === undefined ? 'create' : 'change',
-      details: [],
-      apply: async () => void (await gateway.schedule.set(cluster, wanted)),
-    },
+    ...scheduleSteps(gateway.schedule, cluster, 'health check', [
+      before,
+      every ?? before ?? DEFAULT_INTERVAL_MS,
+    ]),
+    ...(await backupScheduleSteps(gateway, cluster, backupEveryMs)),
   ];
 }
 
+export async function backupScheduleSteps(
+  { backupSchedule }: Gateway,
+  cluster: string,
+  everyMs?: number,
+): Promise<Step[]> {
+  return scheduleSteps(backupSchedule, cluster, 'etcd backup', [
+    await intervalOf(backupSchedule, cluster),
+    everyMs,
+  ]);
+}
+
 export async function temporalRemoval(gateway: Gateway, cluster: string): Promise<Step[]> {
-  if ((await intervalOf(gateway, cluster)) === undefined) return [];
-  const carryOut = () => gateway.schedule.remove(cluster);
-  return [{ where: 'temporal', what: 'health check', change: 'remove', details: [], apply: carryOut }];
+  const before = await intervalOf(gateway.schedule, cluster);
+  return [
+    ...scheduleSteps(gateway.schedule, cluster, 'health check', [before]),
+    ...(await backupScheduleSteps(gateway, cluster)),
+  ];
+}
+
+/** An undefined interval means no schedule. */
+function scheduleSteps(
+  schedule: ScheduleGateway,
+  cluster: string,
+  what: string,
+  [before, wanted]: (number | undefined)[],
+): Step[] {
+  const step = { where: 'temporal', details: [] as string[] } as const;
+  if (wanted === undefined)
+    return before === undefined
+      ? []
+      : [{ ...step, what, change: 'remove', apply: () => schedule.remove(cluster) }];
+  const change = before === wanted ? 'already so' : before === undefined ? 'create' : 'change';
+  const apply = async () => void (await schedule.set(cluster, wanted));
+  return [{ ...step, what: `${what} every ${formatDuration(wanted)}`, change, apply }];
 }
 
 /** Open workflows still need the credential: an override to revert its setting, a recovery to roll back. */
@@ -60,9 +87,9 @@ export async function refuseWhileOpen(
   });
 }
 
-async function intervalOf(gateway: Gateway, cluster: string): Promise<number | undefined> {
+async function intervalOf(schedule: ScheduleGateway, cluster: string): Promise<number | undefined> {
   try {
-    return (await gateway.schedule.show(cluster)).everyMs;
+    return (await schedule.show(cluster)).everyMs;
   } catch (error) {
     if (isFailure(error, 'NoSchedule')) return undefined;
     throw error;

@@ -3,6 +3,7 @@ import { labelOf } from '../../../domain/pages/labels.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import type { RunSummary } from '../../gateway.ts';
+import { describeBackups } from '../../render/backups.ts';
 import { currentActivity } from '../../render/new-events.ts';
 import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
 import { formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
@@ -55,6 +56,7 @@ function paint(health: StatusRow['health'], style: Style): string {
 
 function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, view: View): string[] {
   const details = [run ? describeRun(cluster, run, state, view) : '', pausedBy(brake)];
+  if (look?.backups?.newest !== undefined) details.push(describeBackups(look.backups, view.now));
   if (schedule?.paused) details.push(`Health checks paused: ${schedule.note}`);
   if (view.wide && look?.notProposed)
     details.push(`No recovery proposed: ${withLocalTimes(look.notProposed, view.now)}`);

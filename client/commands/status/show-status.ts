@@ -2,6 +2,7 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
+import { describeBackups } from '../../render/backups.ts';
 import { renderPauseStatus } from '../../render/pause.ts';
 import { renderRun } from '../../render/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
@@ -17,20 +18,36 @@ import { renderFleet } from './render.ts';
 
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
   const gateway = await connectFor(context, cluster);
-  const brake = await gateway.brake.read(cluster);
+  const [brake, backups] = await Promise.all([gateway.brake.read(cluster), latestBackups(gateway, cluster)]);
+  const backedUp = backups ? `${describeBackups(backups, context.io.now())}.` : '';
   const paused = renderPauseStatus(cluster, brake, viewOf(context));
   const { run, state } = await newestState(gateway, cluster).catch((error: unknown) => {
     // A cluster can be paused even if it has no recovery, or no worker can return the recovery's state.
-    if (paused !== '' && isText(context)) context.io.out(`${paused}\n`);
+    const known = joinNonEmpty([paused, backedUp]);
+    if (known !== '' && isText(context)) context.io.out(`${known}\n`);
     throw error;
   });
   const view = viewOf(context, gateway, run);
   await printResult(context, {
-    data: { workflowId: run.workflowId, runId: run.runId, page: view.page, brake, state },
-    text: () => joinNonEmpty([renderRun(state, view), state.paused ? '' : paused], '\n\n'),
+    data: { workflowId: run.workflowId, runId: run.runId, page: view.page, brake, state, backups },
+    text: () =>
+      joinNonEmpty(
+        [renderRun(state, view), state.paused ? '' : paused, state.outcome ? backedUp : ''],
+        '\n\n',
+      ),
   });
   // The outcome of a finished recovery does not affect the exit code.
   return state.outcome ? exitCodes.done : runExitCode(state);
+}
+
+/** From the latest health check, if that found a backup. */
+async function latestBackups(gateway: Gateway, cluster: string) {
+  const checks = await gateway.checks().then(
+    (all) => all.get(cluster),
+    () => undefined,
+  );
+  const { backups } = (checks && (await gateway.latestCheckResult(checks).catch(() => undefined))) ?? {};
+  return backups?.newest === undefined ? undefined : backups;
 }
 
 async function newestState(gateway: Gateway, cluster: string) {

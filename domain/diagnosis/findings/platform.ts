@@ -70,20 +70,4 @@ export const platformFindings = {
       };
     },
   },
-
-  NoRecentSnapshot: {
-    headline: 'there is no recent etcd snapshot',
-    find: ({ observation: { newestSnapshot, at, installation } }) => {
-      const snapshot = valueOf(newestSnapshot);
-      if (!newestSnapshot || snapshot === undefined || installation?.externalEtcd) return undefined;
-      if (snapshot !== 'none' && isWithinMinutes(snapshot.takenAt, at, 2 * 24 * 60)) return undefined;
-      const newest =
-        snapshot === 'none' ? 'none was found' : `the latest is from ${snapshot.takenAt}, ${snapshot.where}`;
-      return {
-        severity: 'info',
-        sentence: `there is no etcd snapshot from the last two days: ${newest}`,
-        evidence: [{ fact: newest, source: newestSnapshot.source }],
-      };
-    },
-  },
 } satisfies Record<string, FindingDefinition>;

@@ -47,7 +47,7 @@ export const quorumRefusals = {
   },
   SnapshotEncrypted: {
     handOver:
-      'The worker has no key to decrypt the copy. Run `cpr snapshots decrypt`, copy the file to a master, and start again with `--snapshot <path>`. To use older data instead, pass `--way`.',
+      'The worker has no key to decrypt the copy. Run `cpr snapshots restore <cluster> --identity <file>`, which decrypts it on your machine, sends it to a master and plans again. To use older data instead, pass `--way`.',
   },
   EncryptionKeyMissing: {
     handOver:

@@ -3,10 +3,10 @@ import { describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import { failure } from '../../../client/failure.ts';
 import type { DoctorGateway, Gateway, ScheduleView } from '../../../client/gateway.ts';
-import { good, wrong } from '../../../domain/check.ts';
+import { type Check, good, wrong } from '../../../domain/check.ts';
 import { InventoryError } from '../../../worker/config/problems.ts';
 import { version } from '../../../worker/version.ts';
-import { cpr, fakeConsole } from '../support/console.ts';
+import { cpr, fakeConsole, unusedGateway } from '../support/console.ts';
 import { now } from '../support/states.ts';
 
 const minute = 60_000;
@@ -76,10 +76,22 @@ Ready.
     assert.ok(out.split('\n').every((line) => line.length <= 80));
   });
 
+  it('compares the backup schedule with the inventory', async () => {
+    const known = { backupEveryMs: new Map([['lab', 60 * minute]]) };
+    const stateWith = async (change?: Partial<ScheduleView>) => {
+      const backupSchedule = change && { backupSchedule: site({}, scheduled(change)).schedule! };
+      const { out } = await cpr('doctor lab -o json', { ...site(), ...backupSchedule }, { known });
+      return (JSON.parse(out) as { checks: Check[] }).checks.find(({ name }) => name === 'backups')?.state;
+    };
+    const hourly = { everyMs: 60 * minute };
+    const states = await Promise.all([hourly, { ...hourly, paused: true }, {}, undefined].map(stateWith));
+    assert.deepEqual(states, ['good', 'warning', 'warning', 'wrong']);
+  });
+
   it('shows a cluster as soon as it responds, and lists the pending clusters', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const terminal = fakeConsole({ io: { live: true } });
-    const others = { connect: async () => gateway as Gateway, inventory: async () => known };
+    const others = { connect: async () => gateway, inventory: async () => known };
     const known = {
       path: 'clusters.yaml',
       masters: new Map([
@@ -91,11 +103,7 @@ Ready.
       if (cluster === 'dead') await promise;
       return [good('api', `API of ${cluster}`)];
     };
-    const gateway = {
-      ...site({ checkAccess }),
-      place: { address: 'a', namespace: 'b' },
-      close: async () => {},
-    };
+    const gateway = { ...unusedGateway(), ...site({ checkAccess }) };
     const running = runCommandLine(['doctor'], terminal.io, others);
     while (!terminal.out().includes('API of quick')) await new Promise(setImmediate);
     assert.doesNotMatch(terminal.out(), /API of dead/);

@@ -202,3 +202,30 @@ describe('cpr status of all clusters', () => {
     assert.ok(peak > 1 && peak <= 20, String(peak));
   });
 });
+
+describe('cpr status shows the age of the last tested backup', () => {
+  const withBackups = (backups: NonNullable<HealthCheckResult['backups']>, known: Known = {}) =>
+    fleet({ lab: { look: { ...healthyResult(), backups }, ...known } });
+  const finished: Known = { run: { ...run, status: 'COMPLETED' }, state: healed };
+
+  for (const [backups, expected] of [
+    [{ newest: ago(10), tested: ago(10) }, /Last tested backup: 10 min ago(?!;)/],
+    [{ newest: ago(10), tested: ago(40) }, /Last tested backup: 40 min ago; untested: 10 min ago/],
+    [{ newest: ago(10) }, /No tested backup; untested: 10 min ago/],
+  ] as const)
+    it(`for one and all clusters: ${expected.source}`, async () => {
+      for (const [command, known] of [
+        ['status', {}],
+        ['status lab', {}],
+        ['status lab', finished],
+      ] as const) {
+        const { out } = await cpr(command, withBackups(backups, known));
+        assert.match(out.replaceAll(/\s+/g, ' '), expected, command);
+      }
+    });
+
+  it('only if the cluster has a backup', async () => {
+    for (const command of ['status', 'status lab'])
+      assert.doesNotMatch((await cpr(command, withBackups({}, finished))).out, /backup:|tested/);
+  });
+});

@@ -1,5 +1,6 @@
 import { runCommandLine } from '../../../client/command-line.ts';
 import type { Io, KnownClusters } from '../../../client/context.ts';
+import { failure } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import { now } from './states.ts';
 
@@ -121,13 +122,11 @@ export function unusedGateway(): Gateway {
       pause: unexpected('brake.pause'),
       resume: unexpected('brake.resume'),
     },
-    schedule: {
-      set: unexpected('schedule.set'),
-      show: unexpected('schedule.show'),
-      pause: unexpected('schedule.pause'),
-      resume: unexpected('schedule.resume'),
-      trigger: unexpected('schedule.trigger'),
-      remove: unexpected('schedule.remove'),
+    backUp: unexpected('backUp'),
+    schedule: unusedSchedule('schedule'),
+    backupSchedule: {
+      ...unusedSchedule('backupSchedule'),
+      show: () => Promise.reject(failure('NoSchedule', { what: 'There is no such schedule.' })),
     },
     searchAttributes: { missing: async () => [], register: unexpected('searchAttributes.register') },
     isOpen: async () => false,
@@ -138,6 +137,17 @@ export function unusedGateway(): Gateway {
       checkAccess: unexpected('doctor.checkAccess'),
     },
     close: async () => {},
+  };
+}
+
+function unusedSchedule(name: string): Gateway['schedule'] {
+  return {
+    set: unexpected(`${name}.set`),
+    show: unexpected(`${name}.show`),
+    pause: unexpected(`${name}.pause`),
+    resume: unexpected(`${name}.resume`),
+    trigger: unexpected(`${name}.trigger`),
+    remove: unexpected(`${name}.remove`),
   };
 }
 

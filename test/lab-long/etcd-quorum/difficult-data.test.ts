@@ -1,25 +1,23 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { API_POD } from '../../../lab/cluster/node-files/paths.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { startRollout } from '../../../lab/faults/shared/rollout.ts';
 import { changeDelays, readDelays, resetDelays } from '../../../lab/platform/delays.ts';
 import { runCpr } from '../../lab/support/cpr.ts';
 import { startWriter } from '../../lab/support/writer.ts';
+import { enableEncryption, setEncryptionKey } from '../support/encryption.ts';
 import { requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { revisionOf, until, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 import { untilEtcdApprovalRequest } from '../support/etcd-recoveries.ts';
-import { editApiServer } from '../support/etcd-servers.ts';
 import { removeRetained } from '../support/leftovers.ts';
 import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
 const restore = await openRestoreFixture('quodata', '10.69.0', 'main');
 const { lab, fixture } = restore;
 const backup = '/home/core/backup/snapshot_1.db';
-const config = `${API_POD}/secrets/encryption-config/encryption-config`;
 const onAll = (script: string) =>
   Promise.all(lab.masters.map((node) => on(lab, node, 'bash', '-ec', script)));
 
@@ -30,16 +28,6 @@ beforeEach(async () => {
   await onAll('mkdir -p /home/core/backup');
 });
 afterEach(() => fixture.endRecovery());
-
-async function setEncryptionKey(name: string) {
-  const providers = [{ aescbc: { keys: [{ name, secret: btoa(name.repeat(32)) }] } }, { identity: {} }];
-  const content = {
-    apiVersion: 'apiserver.config.k8s.io/v1',
-    kind: 'EncryptionConfiguration',
-    resources: [{ resources: ['secrets'], providers }],
-  };
-  await onAll(`mkdir -p $(dirname ${config}); echo '${JSON.stringify(content)}' >${config}`);
-}
 
 /** The maximum number of members that were down at the same time before `end`. */
 async function mostDownUntil(end: Promise<unknown>) {
@@ -55,11 +43,7 @@ async function mostDownUntil(end: Promise<unknown>) {
 }
 
 test('restores an encrypted backup taken under NOSPACE, one rollout before a power failure', async (t) => {
-  await setEncryptionKey('1');
-  for (const node of lab.masters)
-    await editApiServer(lab, node, (manifest) =>
-      manifest.replace(/^( +- )--etcd-servers/m, `$1--encryption-provider-config=${config}\n$&`),
-    );
+  await enableEncryption(lab);
   await lab.kubectl(['create', 'secret', 'generic', 'encrypted', '--from-literal=key=value']);
   const revision = await revisionOf(lab);
   await restore.break('etcd-full', 'master-0');
@@ -75,13 +59,13 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
   await powerOff(lab, lab.masters);
   await powerOn(lab, lab.masters);
 
-  await setEncryptionKey('2');
+  await setEncryptionKey(lab, '2');
   await restore.recover('--runbook=EtcdQuorumRestore');
   const { state, outcome } = await restore.expectOutcome(t, 'EncryptionKeyMissing');
   assert.equal(state.gate, undefined, 'refused before approval');
   assert.match(outcome.sentence, /aescbc:1/);
 
-  await setEncryptionKey('1');
+  await setEncryptionKey(lab, '1');
   await restore.recover();
   const pins = await restore.approve(t);
   assert.deepEqual(

@@ -147,9 +147,24 @@ describe('snapshot copies', () => {
   it('are kept by number or by age', () => {
     assert.deepEqual(keeping('30'), { copies: 30 });
     assert.deepEqual(keeping('30d'), { forMs: 30 * 86_400_000 });
+    assert.deepEqual(keeping('[3, 1d]'), { copies: 3, forMs: 86_400_000 });
   });
 
-  for (const keep of ['0', '-1', '1.5', '1m', 'all', '99999d']) {
+  it('can have backups in a bucket, but not without a key', () => {
+    const backups = '    backups: { every: 6h, s3: { bucket: backups, prefix: /etcd, credentials: ./s3 } }\n';
+    assert.deepEqual(parse(`${withCopies(recipient).trimEnd()}\n${backups}`)['prod-eu-1']?.backups, {
+      everyMs: 6 * 3600_000,
+      keep: { copies: 28 },
+      restoreTest: true,
+      s3: { bucket: 'backups', prefix: 'etcd/', credentials: '/etc/cpr/s3' },
+    });
+    assert.match(
+      problemsOf(`${healthy.trimEnd()}\n${backups}`).join(),
+      /backups: allowed only with `snapshots`/,
+    );
+  });
+
+  for (const keep of ['0', '-1', '1.5', '1m', 'all', '99999d', '[]', '[3, 4]', '[3, all]']) {
     it(`reject keep: ${keep}`, () => {
       assert.match(problemsOf(withCopies(recipient, keep)).join(), /expected a number of copies/);
     });

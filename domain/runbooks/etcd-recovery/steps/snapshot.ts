@@ -1,8 +1,8 @@
+import { shownRecipient } from '../../../backups/record.ts';
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { StepText } from '../../../run/step.ts';
 import { deletionHint, type EtcdStep } from '../context.ts';
-import { shownRecipient } from '../snapshots/copies.ts';
 
 /**
  * Reading, writing or sending a full database takes minutes and loads the healthy members, so attempts are few and

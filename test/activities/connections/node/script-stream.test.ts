@@ -11,7 +11,10 @@ const result = '\n@@cpr-result er-1 stream-snapshot abc ok \n';
 
 async function part(output: Buffer, size: number, maxBytes = 1_000_000) {
   const body: Buffer[] = [];
-  const parts = createStreamParts(marker, maxBytes, async (bytes) => void body.push(Buffer.from(bytes)));
+  const parts = createStreamParts(marker, {
+    maxBytes,
+    body: async (bytes) => void body.push(Buffer.from(bytes)),
+  });
   for (let at = 0; at < output.length; at += size) await parts.take(output.subarray(at, at + size));
   return { body: Buffer.concat(body), text: parts.text(), whole: parts.isComplete() };
 }

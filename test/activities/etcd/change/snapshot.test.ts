@@ -278,7 +278,7 @@ describe('a snapshot copy', { concurrency }, () => {
     const broken: NodeTransport = {
       ...masters.transport,
       async stream(call) {
-        await call.body(Buffer.alloc(1000));
+        await call.body(Buffer.alloc(1000), 2000);
         throw failure('NodeUnreachable', 'connection lost');
       },
     };

@@ -195,7 +195,7 @@ describe('observeEtcd', { concurrency: 2 }, () => {
     const fake = await fakeEtcd(t);
     assert.deepEqual(valueOf((await observe(fake)).copies), { recipient: '', freeBytes: 0 });
     const directory = '/tmp/not-made-yet/copies/of/snapshots';
-    fake.cluster.snapshots = { directory, recipient: 'age1x', keep: {} as never };
+    fake.cluster.snapshots = { directory, recipient: 'age1x', keep: {} };
     const destination = valueOf((await observe(fake)).copies);
     assert.equal(destination?.recipient, 'age1x');
     assert.ok((destination?.freeBytes ?? 0) > 0);

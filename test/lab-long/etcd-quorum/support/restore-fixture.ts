@@ -17,7 +17,12 @@ import { ownLab, shortDelays } from '../../support/own-lab.ts';
 export type RestoreFixture = Awaited<ReturnType<typeof openRestoreFixture>>;
 
 /** A lab with a fast operator, and two approvers with signing keys who use `cpr`. */
-export async function openRestoreFixture(name: string, subnet: string, platform: Platform) {
+export async function openRestoreFixture(
+  name: string,
+  subnet: string,
+  platform: Platform,
+  entry: object = {},
+) {
   const { lab, close } = await ownLab(name, subnet, platform, { delays: shortDelays });
   const keys = keyRing();
   const people = ['ada', 'grace'];
@@ -28,7 +33,7 @@ export async function openRestoreFixture(name: string, subnet: string, platform:
   );
   const fixture = await openEtcdFixture(
     { quorumAwayFor: '30s', seenFor: '0s' },
-    { approvals: 'signed', approvers: { allowedSigners } },
+    { approvals: 'signed', approvers: { allowedSigners }, ...entry },
   );
   after(async () => {
     await fixture[Symbol.asyncDispose]();

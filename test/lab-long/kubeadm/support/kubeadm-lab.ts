@@ -22,10 +22,15 @@ const shortWaits = { reobserveEvery: '5s', damping: '0s', etcd: { quorumAwayFor:
 const causesIn = (findings: Finding[]) => findings.filter((one) => one.severity !== 'info' && isCause(one));
 
 /** A kubeadm lab with a worker, on which a person diagnoses, recovers and approves with `cpr`. */
-export async function openKubeadmLab(masters: MasterCount, policy: object = {}, options: WorkerOptions = {}) {
+export async function openKubeadmLab(
+  masters: MasterCount,
+  policy: object = {},
+  options: WorkerOptions = {},
+  entry: object = {},
+) {
   const fixture = await ownFixture(
     'kubeadm',
-    (cluster) => Object.assign(cluster.policy!, shortWaits, policy),
+    (cluster) => Object.assign(cluster, { policy: { ...cluster.policy, ...shortWaits, ...policy } }, entry),
     masters,
   );
   const { lab } = fixture;

@@ -1,0 +1,30 @@
+import type { BackupActivities } from '../../domain/backups/backup.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
+import { discardUnfinished } from '../connections/storage/store-copy.ts';
+import { pruneBackups } from './prune.ts';
+import { inspectSources } from './sources.ts';
+import { withBackupStore } from './storage.ts';
+import { takeBackup } from './take-backup.ts';
+import { unlessInterrupted } from './yield.ts';
+
+export function createBackupActivities(registry: ClusterRegistry): BackupActivities {
+  return {
+    takeBackup: ({ cluster, runId, brake }) =>
+      withCluster(registry, { cluster }, (access) =>
+        unlessInterrupted({ cluster, brake }, access.signal, (signal) =>
+          withBackupStore({ ...access, signal }, (store) => takeBackup({ ...access, signal }, store, runId)),
+        ),
+      ),
+    pruneBackups: ({ cluster, runId }) =>
+      withCluster(registry, { cluster }, (access) =>
+        withBackupStore(access, (store) => pruneBackups(store, access.cluster, runId)),
+      ),
+    discardBackup: ({ cluster, runId }) =>
+      withCluster(registry, { cluster }, async (access) => {
+        if (!access.cluster.snapshots) return;
+        await inspectSources(access, runId);
+        const key = { cluster, kind: 'backup', run: runId, time: new Date().toISOString() } as const;
+        await withBackupStore(access, (store) => discardUnfinished(store, key));
+      }),
+  };
+}

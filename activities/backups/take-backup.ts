@@ -1,0 +1,144 @@
+import { activityInfo } from '@temporalio/activity';
+import type { StoredBackup } from '../../domain/backups/backup.ts';
+import { type BackupDetails, type RestoreTest, testTurnedOff } from '../../domain/backups/record.ts';
+import type { BackupSource } from '../../domain/backups/source.ts';
+import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
+import { platformOf } from '../../domain/platform/index.ts';
+import { progressOf } from '../../domain/text.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
+import { readClusterVersion } from '../connections/objects/platform-reads.ts';
+import { eachCopy, nameOf } from '../connections/storage/copies.ts';
+import type { ObjectStore } from '../connections/storage/object-store.ts';
+import { createSnapshotReader } from '../connections/storage/snapshot-reader.ts';
+import { type CopyContent, storeCopy } from '../connections/storage/store-copy.ts';
+import { failure } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
+import { redact } from '../redact.ts';
+import { authoritiesIn } from './authorities.ts';
+import { inspectSources } from './sources.ts';
+
+/** Enough for 8 GB on a slow disk and a slow link. A stalled connection times out much earlier. */
+const SCRIPT_MS = 3 * 3600_000;
+/** The control plane's files, and the growth of the database. */
+const ARCHIVE_MARGIN = 1024 ** 3;
+
+export async function takeBackup(
+  access: ClusterAccess,
+  store: ObjectStore,
+  runId: string,
+): Promise<StoredBackup> {
+  const { name: cluster, snapshots } = access.cluster;
+  const { attempt } = activityInfo();
+  if (attempt > 1)
+    for await (const { path, record, isDamaged } of eachCopy(store, cluster, ['backup']))
+      if (record.run === runId && !isDamaged) return { path, record };
+
+  reportWaiting(['choosing a member']);
+  const [{ sources, unfit }, versions] = await Promise.all([
+    inspectSources(access, runId),
+    readVersions(access),
+  ]);
+  // A retry uses another member, in case the last one is at fault.
+  const source = sources[(attempt - 1) % sources.length];
+  if (!source) throw failure('NoBackupSource', `no master can provide a backup: ${unfit.join('; ')}`);
+  let total = 0;
+  const onReadBack = (bytes: number) =>
+    reportWaiting([`reading the backup back: ${progressOf(bytes, total)}`]);
+  // Only a cluster with `snapshots` has a store.
+  const key = {
+    cluster,
+    kind: 'backup',
+    run: runId,
+    time: new Date().toISOString(),
+    recipient: snapshots!.recipient,
+  } as const;
+  const record = await storeCopy(store, { ...key, onReadBack }, async (write) => {
+    const { values, ...snapshot } = await receive(access, source, runId, write);
+    total = snapshot.bytes;
+    const revision = count(requireValue(values, 'revision'), 'revision');
+    return { ...snapshot, node: source.node, revision, backup: detailsOf(access, source, values, versions) };
+  });
+  return { path: store.pathOf(nameOf(record)), record };
+}
+
+/** Checks the snapshot in the archive as it passes. */
+async function receive(
+  { cluster, transport, signal }: ClusterAccess,
+  { node, clusterId, memberId, status, witness }: BackupSource,
+  runId: string,
+  write: Parameters<CopyContent>[0],
+): Promise<{ values: Values; sha256: string; bytes: number }> {
+  const reader = createSnapshotReader('backup');
+  const tested = activityInfo().attempt === 1 ? 'test-or-fail' : 'test';
+  const mode = cluster.backups?.restoreTest === false ? 'untested' : tested;
+  let received = 0;
+  const values = await transport.stream({
+    node,
+    script: 'back-up-etcd.sh',
+    runId,
+    args: [node, decimalId(clusterId), decimalId(memberId), mode, witness?.clientUrl ?? ''],
+    maxBytes: 2 * status.dbSizeBytes + ARCHIVE_MARGIN,
+    timeoutMs: SCRIPT_MS,
+    signal,
+    onProgress: (phase) => reportWaiting([`${phase} on ${node}`]),
+    async body(chunk, total) {
+      const before = received;
+      received += chunk.length;
+      if (before === 0 || before >> 22 !== received >> 22)
+        reportWaiting([`encrypting and storing: ${progressOf(received, total)}`]);
+      await reader.write(chunk);
+      await write(chunk);
+    },
+  });
+  const { trailerMatches, ...snapshot } = await reader.finish();
+  if (!trailerMatches)
+    throw failure('SnapshotNotVerified', `the integrity trailer of the snapshot from ${node} does not match`);
+  return { values, ...snapshot };
+}
+
+type Versions = Omit<BackupDetails['versions'], 'etcd'>;
+
+/** A backup does not depend on the API. */
+async function readVersions(access: ClusterAccess): Promise<Versions> {
+  const signal = AbortSignal.any([access.signal, AbortSignal.timeout(5000)]);
+  const versions: Versions = {};
+  await withApi({ ...access, signal }, async (api) => {
+    versions.kubernetes = redact((await api.get<{ gitVersion: string }>('/version')).gitVersion, 60);
+    if (!platformOf(access.cluster).hasOperators) return;
+    const [{ version } = {}] = (await readClusterVersion(api)).status?.history ?? [];
+    if (version !== undefined) versions.openshift = redact(version, 60);
+  }).catch(() => {});
+  return versions;
+}
+
+function detailsOf(
+  { cluster }: ClusterAccess,
+  source: BackupSource,
+  values: Values,
+  versions: Versions,
+): BackupDetails {
+  const authorities = authoritiesIn(requireValue(values, 'authorities'));
+  if (authorities.length === 0)
+    throw failure('NodeScriptFailed', `${source.node}: etcd's CA file has no certificate`);
+  return {
+    platform: platformOf(cluster).name,
+    etcdClusterId: source.clusterId,
+    authorities,
+    versions: { etcd: source.status.version, ...versions },
+    encryptionKeys: linesOf(requireValue(values, 'encryptionKeys')).map((key) => redact(key, 300)),
+    test: testOf(source, values),
+  };
+}
+
+function testOf({ node, witness }: BackupSource, values: Values): RestoreTest {
+  const untested = requireValue(values, 'untested');
+  if (untested !== '')
+    return { result: 'untested', reason: untested === 'off' ? testTurnedOff : redact(untested, 400) };
+  return {
+    result: 'passed',
+    durationMs: count(requireValue(values, 'testMs'), 'testMs'),
+    hash: String(count(requireValue(values, 'hash'), 'hash')),
+    comparedWith: witness && values['compared'] === witness.clientUrl ? witness.node : node,
+  };
+}

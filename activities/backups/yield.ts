@@ -1,0 +1,53 @@
+import { recoveryWorkflowId } from '../../domain/run/run.ts';
+import { sleep } from '../../lib/wait.ts';
+import { failure } from '../failure.ts';
+import { describeRun, hasEnded } from '../temporal/executions.ts';
+
+const POLL_MS = 2000;
+
+interface Rivals {
+  cluster: string;
+  /** The ID of the workflow that is open while the cluster is paused. */
+  brake: string;
+}
+
+/** Runs `work` unless a recovery is running or the cluster is paused, and aborts it as soon as either begins. */
+export async function unlessInterrupted<T>(
+  rivals: Rivals,
+  outer: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const interrupt = new AbortController();
+  const signal = AbortSignal.any([outer, interrupt.signal]);
+  const check = async () => {
+    const reason = await reasonToYield(rivals);
+    if (reason !== undefined) interrupt.abort(failure('BackupYielded', reason));
+  };
+  const watch = async () => {
+    while (!signal.aborted) {
+      await sleep(POLL_MS, signal);
+      // While Temporal does not respond, no recovery advances either.
+      await check().catch(() => {});
+    }
+  };
+  await check();
+  watch().catch(() => {});
+  try {
+    signal.throwIfAborted();
+    return await work(signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw error;
+  } finally {
+    interrupt.abort();
+  }
+}
+
+/** A plan can wait for approval for hours, and a degraded cluster needs its backups most. */
+async function reasonToYield({ cluster, brake }: Rivals): Promise<string | undefined> {
+  const [recovery, pause] = await Promise.all([describeRun(recoveryWorkflowId(cluster)), describeRun(brake)]);
+  if (pause && !hasEnded(pause)) return `${cluster} was paused`;
+  if (!recovery || hasEnded(recovery)) return undefined;
+  const [phase] = recovery.searchAttributes['RunbookPhase'] ?? [];
+  return phase === 'waiting-for-approval' ? undefined : `${recovery.type} is running on ${cluster}`;
+}

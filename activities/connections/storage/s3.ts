@@ -1,0 +1,160 @@
+import { devNull } from 'node:os';
+import { PassThrough, type Readable } from 'node:stream';
+import {
+  AbortMultipartUploadCommand,
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListMultipartUploadsCommand,
+  paginateListObjectsV2,
+  S3Client,
+} from '@aws-sdk/client-s3';
+import { fromIni } from '@aws-sdk/credential-provider-ini';
+import { Upload } from '@aws-sdk/lib-storage';
+import { type Bucket, type ObjectStore, type ObjectWriter, StorageError } from './object-store.ts';
+import { writeTo } from './write-to.ts';
+
+/** S3 allows 10,000 parts, so an object can have 48 GiB. Each part in flight is held in memory. */
+const PART_BYTES = 5 * 1024 ** 2;
+const PARTS_IN_FLIGHT = 2;
+const STALL_MS = 60_000;
+
+/** Aborting `signal` ends all requests. */
+export function s3Store(settings: Bucket, signal?: AbortSignal): ObjectStore {
+  const { bucket, prefix } = settings;
+  const client = createClient(settings);
+  const options = signal ? { abortSignal: signal } : {};
+  const target = (name: string) => ({ Bucket: bucket, Key: prefix + name });
+  const pathOf = (name = '') => `s3://${bucket}/${prefix}${name}`;
+  const fail = (error: unknown): never => {
+    throw storageError(error, pathOf(), settings);
+  };
+  const end = () => client.destroy();
+  // Uploads take no signal for their requests.
+  signal?.addEventListener('abort', end, { once: true });
+
+  async function list(start: string): Promise<Map<string, number>> {
+    const sizes = new Map<string, number>();
+    const request = { Bucket: bucket, Prefix: prefix + start };
+    for await (const { Contents = [] } of paginateListObjectsV2({ client }, request, options))
+      for (const { Key = '', Size = 0 } of Contents) sizes.set(Key.slice(prefix.length), Size);
+    return sizes;
+  }
+
+  async function removeUnfinished(name: string): Promise<void> {
+    const { Bucket: from, Key } = target(name);
+    const listing = new ListMultipartUploadsCommand({ Bucket: from, Prefix: Key });
+    for (const { Key: key, UploadId } of (await client.send(listing, options)).Uploads ?? [])
+      if (key === Key)
+        await client.send(new AbortMultipartUploadCommand({ ...target(name), UploadId }), options);
+  }
+
+  return {
+    pathOf,
+    list: (start) => list(start).catch(fail),
+    create: (name) => Promise.resolve(startUpload(client, target(name), fail)),
+    async *read(name) {
+      try {
+        const { Body } = await client.send(new GetObjectCommand(target(name)), options);
+        // In Node, the body is the HTTP response.
+        yield* withoutStall(Body as Readable);
+      } catch (error) {
+        fail(error);
+      }
+    },
+    remove: (name) => client.send(new DeleteObjectCommand(target(name)), options).then(() => {}, fail),
+    removeUnfinished: (name) => removeUnfinished(name).catch(fail),
+    [Symbol.dispose]() {
+      signal?.removeEventListener('abort', end);
+      end();
+    },
+  };
+}
+
+function createClient({ endpoint, region, credentials }: Bucket): S3Client {
+  return new S3Client({
+    region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
+    followRegionRedirects: true,
+    ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
+    ...(credentials !== undefined && {
+      credentials: fromIni({
+        filepath: credentials,
+        configFilepath: devNull,
+        profile: 'default',
+        ignoreCache: true,
+      }),
+    }),
+    // Many compatible servers reject the SDK's checksum trailers. Every copy is read back instead.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    requestHandler: { connectionTimeout: 10_000, socketTimeout: STALL_MS },
+  });
+}
+
+function startUpload(
+  client: S3Client,
+  target: { Bucket: string; Key: string },
+  fail: (error: unknown) => never,
+): ObjectWriter {
+  const body = new PassThrough();
+  const params = { ...target, Body: body };
+  // After an error, the upload aborts its parts.
+  const done = new Upload({ client, params, partSize: PART_BYTES, queueSize: PARTS_IN_FLIGHT }).done();
+  let error: unknown;
+  const settled = done.catch((thrown: unknown) => void (error = thrown));
+  // A failed upload destroys the body, but only `done` has the reason.
+  body.on('error', () => {});
+  const failed = () => settled.then(() => fail(error ?? new Error('the upload ended early')));
+  return {
+    async write(bytes) {
+      if (!(await writeTo(body, bytes))) await failed();
+    },
+    async finish() {
+      body.end();
+      await done.catch(fail);
+    },
+    async [Symbol.asyncDispose]() {
+      body.destroy(new Error('discarded'));
+      await settled;
+    },
+  };
+}
+
+/** The SDK's socket timeout ends with the response headers. */
+async function* withoutStall(body: Readable): AsyncIterable<Uint8Array> {
+  let isWaiting = true;
+  const expire = () => isWaiting && body.destroy(new Error(`no data for ${STALL_MS / 1000} s`));
+  const timer = setTimeout(expire, STALL_MS);
+  try {
+    for await (const chunk of body) {
+      isWaiting = false;
+      yield chunk;
+      isWaiting = true;
+      timer.refresh();
+    }
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+interface SdkError extends NodeJS.ErrnoException {
+  $metadata?: { httpStatusCode?: number };
+}
+
+function storageError(error: unknown, where: string, { endpoint, credentials }: Bucket): StorageError {
+  const { name, message, code, $metadata } = error as SdkError;
+  const status = $metadata?.httpStatusCode;
+  const source = credentials ?? 'the environment';
+  if (name === 'NoSuchKey') return new StorageError(`${where}: no such object`, 'missing');
+  if (name === 'NoSuchBucket') return new StorageError(`${where}: the bucket does not exist`, 'denied');
+  if (name === 'CredentialsProviderError')
+    return new StorageError(`${where}: no S3 credentials were found in ${source}`, 'denied');
+  if (status === 401 || status === 403)
+    return new StorageError(
+      `${where}: access denied with the credentials in ${source} (${name}: ${message})`,
+      'denied',
+    );
+  if (status !== undefined) return new StorageError(`${where}: HTTP ${status}, ${name}: ${message}`);
+  return new StorageError(
+    `${where}: the connection to ${endpoint ?? 'Amazon S3'} failed: ${message || code}`,
+  );
+}

@@ -1,0 +1,90 @@
+import { createHash } from 'node:crypto';
+import {
+  type CopyKey,
+  copyKeyIn,
+  copyName,
+  type CopyRecord,
+  namePrefix,
+} from '../../../domain/backups/record.ts';
+import { type OnProgress, readAndCompare } from './copies.ts';
+import { startEncryption } from './encrypt.ts';
+import { type ObjectStore, readText, StorageError, writeText } from './object-store.ts';
+
+/** Sends the plaintext to `write`, and returns what it was. If it throws, nothing is stored. */
+export type CopyContent = (
+  write: (plain: Uint8Array) => Promise<void>,
+) => Promise<Pick<CopyRecord, 'node' | 'sha256' | 'bytes' | 'revision' | 'backup'>>;
+
+/** Written before a file and removed after its record. It proves that a file without a record is cpr's own. */
+const MARKER = '.unfinished';
+/** Longer than any upload is allowed to take. */
+const ABANDONED_MS = 24 * 3600_000;
+const BATCH_BYTES = 512 * 1024;
+
+/** Encrypts as it streams, so no plaintext reaches the store. The record is written once the file has been read back. */
+export async function storeCopy(
+  store: ObjectStore,
+  { recipient, onReadBack, ...key }: CopyKey & { recipient: string; onReadBack?: OnProgress },
+  content: CopyContent,
+): Promise<CopyRecord> {
+  const name = copyName(key);
+  await discardUnfinished(store, key);
+  await writeText(store, name + MARKER, JSON.stringify(key));
+  try {
+    const { cluster, run, time } = key;
+    const record = { cluster, run, time, recipient, ...(await encryptInto(store, name, recipient, content)) };
+    const fault = await readAndCompare(store, record, (_chunk, bytes) => onReadBack?.(bytes));
+    if (fault !== undefined) throw new StorageError(`${store.pathOf(name)} was stored incorrectly: ${fault}`);
+    await writeText(store, `${name}.json`, `${JSON.stringify(record, undefined, 2)}\n`);
+    return record;
+  } finally {
+    // If this fails too, the marker stays for the next attempt.
+    await settle(store, name).catch(() => {});
+  }
+}
+
+async function encryptInto(store: ObjectStore, name: string, recipient: string, content: CopyContent) {
+  const encryption = await startEncryption(recipient);
+  await using writer = await store.create(name);
+  const hash = createHash('sha256');
+  let [fileBytes, batched] = [0, 0];
+  const batch: Uint8Array[] = [];
+  const flush = async () => {
+    const bytes = Buffer.concat(batch.splice(0));
+    hash.update(bytes);
+    [fileBytes, batched] = [fileBytes + bytes.length, 0];
+    await writer.write(bytes);
+  };
+  const described = await content(async (plain) => {
+    batch.push(...encryption.update(plain));
+    batched += plain.length;
+    if (batched >= BATCH_BYTES) await flush();
+  });
+  batch.push(...encryption.final());
+  await flush();
+  await writer.finish();
+  return { ...described, fileSha256: hash.digest('hex'), fileBytes };
+}
+
+/** Removes what earlier attempts of this run left behind, and what other runs left more than a day before `time`. */
+export async function discardUnfinished(
+  store: ObjectStore,
+  { cluster, kind, run, time }: CopyKey,
+): Promise<void> {
+  for (const [marker, bytes] of await store.list(namePrefix(cluster, kind))) {
+    const key =
+      marker.endsWith(MARKER) && bytes < 1024 ? copyKeyIn(await readText(store, marker)) : undefined;
+    if (!key || copyName(key) + MARKER !== marker) continue;
+    if (key.run === run || Date.parse(time) - Date.parse(key.time) > ABANDONED_MS)
+      await settle(store, copyName(key));
+  }
+}
+
+/** Removes the marker, and the file too unless it has a record. */
+async function settle(store: ObjectStore, name: string): Promise<void> {
+  if (!(await store.list(name)).has(`${name}.json`)) {
+    await store.removeUnfinished(name);
+    await store.remove(name);
+  }
+  await store.remove(name + MARKER);
+}

@@ -1,0 +1,170 @@
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { shownRecipient } from '../../../domain/backups/record.ts';
+import { listOf, progressOf } from '../../../domain/text.ts';
+import type { RealCluster } from '../../../worker/config/inventory.ts';
+import { asPrefix, bucketName } from '../../../worker/config/storage-schema.ts';
+import {
+  allLocations,
+  CopyFault,
+  type Location,
+  newestFirst,
+  type OnProgress,
+  openCopies,
+  type OpenCopy,
+} from '../../../worker/storage/copies.ts';
+import { identitiesIn, recipientsOf } from '../../../worker/storage/identities.ts';
+import type { Context } from '../../context.ts';
+import { failure } from '../../failure.ts';
+import { requireInventory } from '../../inventory/known-clusters.ts';
+import { requireKnown } from '../../inventory/require-known.ts';
+import { oneLine } from '../../render/text.ts';
+import { showProgress } from '../../terminal/show-progress.ts';
+import { showWaiting } from '../../terminal/show-waiting.ts';
+
+export interface CopyOptions {
+  from?: string;
+  endpoint?: string;
+  run?: string;
+}
+
+export interface FoundCopies extends Disposable {
+  cluster: string;
+  /** The directories and buckets that were read. */
+  where: string;
+  /** Newest first. */
+  copies: OpenCopy[];
+}
+
+/** The cluster's inventory entry. */
+export async function requireRealCluster(context: Context, cluster: string): Promise<RealCluster> {
+  await requireKnown(context, cluster);
+  const entry = (await requireInventory(context)).clusters[cluster];
+  if (entry && entry.simulated === undefined) return entry;
+  throw failure('BadUsage', { what: `${cluster} is simulated, so it has no etcd to back up or restore.` });
+}
+
+export async function findCopies(
+  context: Context,
+  cluster: string,
+  options: CopyOptions,
+): Promise<FoundCopies> {
+  const locations = await locationsOf(context, cluster, options);
+  using stack = new DisposableStack();
+  const found = [];
+  for (const location of locations) {
+    const open = () => openCopies(location, cluster, context.io.signal);
+    const opened = await showWaiting(context, `Listing the copies of ${cluster}`, open).catch(
+      (error: unknown) => {
+        throw asFailure(context, error, cluster);
+      },
+    );
+    found.push(stack.use(opened));
+  }
+  const owned = stack.move();
+  return {
+    cluster,
+    where: listOf(found.map(({ where }) => where)),
+    copies: found.flatMap(({ copies }) => copies).toSorted(newestFirst),
+    [Symbol.dispose]: () => owned.dispose(),
+  };
+}
+
+async function locationsOf(
+  context: Context,
+  cluster: string,
+  { from, endpoint }: CopyOptions,
+): Promise<Location[]> {
+  if (from?.startsWith('s3://')) return [bucketAt(from, endpoint, context.io.env)];
+  if (endpoint !== undefined)
+    throw failure('BadUsage', { what: '--endpoint requires --from s3://BUCKET/PREFIX.' });
+  if (from === '' || from?.includes('://'))
+    throw failure('BadUsage', { what: '--from must be a directory or s3://BUCKET/PREFIX.' });
+  if (from !== undefined) return [resolve(from)];
+  const locations = allLocations(await requireRealCluster(context, cluster));
+  if (locations.length > 0) return locations;
+  throw failure('BadConfiguration', {
+    what: `The inventory has no snapshot directory for ${cluster}.`,
+    next: 'Name a location with --from, or see `cpr explain backups` to set one up.',
+  });
+}
+
+function bucketAt(url: string, given: string | undefined, env: NodeJS.ProcessEnv): Location {
+  const [bucket = '', ...path] = url.slice('s3://'.length).split('/');
+  const endpoint = given ?? env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'];
+  if (!bucketName.test(bucket))
+    throw failure('BadUsage', { what: `--from: '${bucket}' is not a valid bucket name.` });
+  if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint) && URL.canParse(endpoint)))
+    throw failure('BadUsage', {
+      what: 'The S3 endpoint must be a URL that starts with https:// or http://.',
+    });
+  return { bucket, prefix: asPrefix(path.join('/')), ...(endpoint !== undefined && { endpoint }) };
+}
+
+/** The copies of `run`, or all of them. Throws if there are none. */
+export function selectCopies(
+  { cluster, where, copies }: FoundCopies,
+  run?: string,
+): [OpenCopy, ...OpenCopy[]] {
+  const [first, ...others] = copies.filter(({ record }) => run === undefined || record.run === run);
+  if (first) return [first, ...others];
+  throw failure('NoSnapshot', {
+    what: `No copy of ${cluster}${run === undefined ? '' : ` from run ${run}`} was found in ${where}.`,
+    next: `Run \`cpr snapshots list ${cluster}\` on the worker's host, or name another location with --from.`,
+  });
+}
+
+/** Never falls back to an older copy by itself, because that would lose more data than the user expects. */
+export async function chooseCopy(found: FoundCopies, run?: string, identities?: string[]): Promise<OpenCopy> {
+  const [copy] = selectCopies(found, run);
+  const { recipient } = copy.record;
+  if (copy.isDamaged) throw unusable(copy, 'its size does not match its record');
+  if (!identities || (await recipientsOf(identities)).includes(recipient)) return copy;
+  throw failure('SnapshotUnusable', {
+    what: `${copy.path} is encrypted for a different key.`,
+    next: `Pass the private key of ${shownRecipient(recipient)}.`,
+  });
+}
+
+export async function readIdentities(file: string): Promise<string[]> {
+  try {
+    return identitiesIn(await readFile(file), file);
+  } catch (error) {
+    throw failure('BadUsage', { what: `--identity: ${oneLine((error as Error).message)}` });
+  }
+}
+
+/** Shows the progress of reading a copy, stops on Ctrl-C, and explains a damaged copy or a failing storage. */
+export function whileReading<T>(
+  context: Context,
+  doing: string,
+  copy: OpenCopy,
+  work: (onProgress: OnProgress) => Promise<T>,
+): Promise<T> {
+  return showProgress(context, doing, (report) =>
+    work((bytes) => {
+      context.io.signal.throwIfAborted();
+      report(`${doing}: ${progressOf(bytes, copy.record.fileBytes)}`);
+    }),
+  ).catch((error: unknown) => {
+    throw error instanceof CopyFault
+      ? unusable(copy, error.message)
+      : asFailure(context, error, copy.record.cluster);
+  });
+}
+
+function unusable({ path, record }: OpenCopy, why: string): Error {
+  return failure('SnapshotUnusable', {
+    what: `Cannot use ${path}: ${oneLine(why)}.`,
+    next: `Run \`cpr snapshots verify ${record.cluster}\` to see which copies are intact, and select one with --run.`,
+  });
+}
+
+function asFailure({ io }: Context, error: unknown, cluster: string): unknown {
+  if (io.signal.aborted) return failure('Cancelled', { what: 'Canceled.' });
+  if ((error as Error).name !== 'StorageError') return error;
+  return failure('StorageFailed', {
+    what: `Cannot read the copies of ${cluster} in ${oneLine((error as Error).message)}`,
+    next: 'To use other credentials, set the AWS_* variables and pass --from s3://BUCKET/PREFIX. To read only local copies, pass --from DIRECTORY.',
+  });
+}

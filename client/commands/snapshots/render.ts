@@ -1,0 +1,65 @@
+import type { BackupResult } from '../../../domain/backups/backup.ts';
+import { type CopyRecord, isTested } from '../../../domain/backups/record.ts';
+import { formatDuration, sizeOf } from '../../../domain/text.ts';
+import type { CopyCheck, OpenCopy } from '../../../worker/storage/copies.ts';
+import { describeBackups } from '../../render/backups.ts';
+import { labeled } from '../../render/labeled.ts';
+import { joinNonEmpty, oneLine, plural, table, WIDE, wrap } from '../../render/text.ts';
+import { formatTime } from '../../render/time.ts';
+import type { View } from '../../render/view.ts';
+import type { FoundCopies } from './find-copies.ts';
+
+export function renderCopies({ cluster, where, copies }: FoundCopies, { now, wide }: View): string {
+  if (copies.length === 0) return wrap(`No snapshot copies of ${cluster} found in ${where}.`);
+  const head = ['TAKEN', 'REVISION', 'SIZE', 'STATUS', 'RUN', ...(wide ? ['NODE', 'FILE'] : [])];
+  const rows = copies.map((copy) => {
+    const { time, revision, bytes, run, node } = copy.record;
+    // With the date in every row.
+    const cells = [formatTime(time, 0), String(revision), sizeOf(bytes), statusOf(copy), run];
+    return wide ? cells.concat(node, copy.path) : cells;
+  });
+  const backups = copies
+    .filter(({ record, isDamaged }) => record.backup && !isDamaged)
+    .map(({ record }) => record);
+  const latest = { newest: backups[0]?.time, tested: backups.find(isTested)?.time };
+  return `${table(head, rows, 2 * WIDE)}\n\n${describeBackups(latest, now)}.`;
+}
+
+function statusOf({ record, isDamaged }: OpenCopy): string {
+  if (isDamaged) return 'damaged';
+  if (!record.backup) return 'snapshot only';
+  return isTested(record) ? 'tested' : 'untested';
+}
+
+export function renderCheck({ path, opened, faults }: { path: string } & CopyCheck): string {
+  const how = opened ? 'decrypted; the snapshot is intact' : 'matches its metadata; not decrypted';
+  return `${faults.length > 0 ? '✗' : '✓'} ${oneLine(path)}\n${wrap(faults.join('; ') || how, '  ')}`;
+}
+
+export function describeCopy({ revision, time, node }: CopyRecord, now: number): string {
+  return `snapshot at revision ${revision}, taken ${formatTime(time, now)} on ${oneLine(node)}`;
+}
+
+export function renderBackup(result: BackupResult & { status: 'stored' }, { style }: View): string {
+  const { path, record, deleted, notDeleted } = result;
+  const { test } = record.backup!;
+  const title = `${record.cluster}: backup ${record.run} is stored`;
+  return joinNonEmpty([
+    `${test.result === 'passed' ? style.green(`${title} and tested`) : style.yellow(`${title}, but untested`)}\n`,
+    labeled('Snapshot', `Revision ${record.revision}, ${sizeOf(record.bytes)}, from ${record.node}.`, style),
+    labeled(
+      'Test',
+      test.result === 'passed'
+        ? `Restored in ${formatDuration(test.durationMs)}, with the same hash as the live member on ${test.comparedWith}.`
+        : `Skipped: ${test.reason}.`,
+      style,
+    ),
+    labeled('Retention', deleted > 0 ? `${plural(deleted, 'older backup')} deleted.` : '', style),
+    labeled(
+      'Retention',
+      notDeleted === undefined ? '' : `Older backups were not deleted: ${notDeleted}`,
+      style,
+    ),
+    labeled('File', path, style),
+  ]);
+}

@@ -1,0 +1,26 @@
+import { formatDuration } from '../../../domain/text.ts';
+import { needsChange } from '../../../setup/step.ts';
+import type { Context } from '../../context.ts';
+import { printResult } from '../../terminal/output.ts';
+import { backupScheduleSteps } from '../setup/temporal-steps.ts';
+import { requireRealCluster } from './find-copies.ts';
+
+export async function applySchedule(context: Context, cluster: string): Promise<void> {
+  const everyMs = (await requireRealCluster(context, cluster)).backups?.everyMs;
+  const [step] = await backupScheduleSteps(await context.connect(), cluster, everyMs);
+  if (step && needsChange(step)) await step.apply();
+  const change = changes[step?.change ?? 'already so'];
+  const text = () =>
+    everyMs === undefined
+      ? `Backup schedule for ${cluster} ${step ? change : 'not created'}: the inventory has no \`backups.every\`.`
+      : `Backup schedule for ${cluster} ${change} (every ${formatDuration(everyMs)}).`;
+  await printResult(context, { data: { cluster, everyMs, change }, text });
+}
+
+const changes = {
+  create: 'created',
+  change: 'changed',
+  remove: 'deleted',
+  'already so': 'unchanged',
+  'left out': 'unchanged',
+};

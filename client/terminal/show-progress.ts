@@ -1,0 +1,34 @@
+import type { Context } from '../context.ts';
+import { printNote } from './output.ts';
+import { showWaiting } from './show-waiting.ts';
+
+const PRINT_EVERY_MS = 15_000;
+
+/**
+ * Shows what `work` reports, as "phase" or "phase: details". Without a terminal, prints a line for each new phase and
+ * every 15 seconds.
+ */
+export function showProgress<T>(
+  context: Context,
+  first: string,
+  work: (report: (status: string) => void) => Promise<T>,
+): Promise<T> {
+  const { io } = context;
+  let status = first;
+  let printed = { phase: phaseOf(first), at: io.now() };
+  const report = (next: string) => {
+    status = next;
+    if (io.live || (phaseOf(next) === printed.phase && io.now() - printed.at < PRINT_EVERY_MS)) return;
+    printed = { phase: phaseOf(next), at: io.now() };
+    printNote(context, `… ${next}`);
+  };
+  return showWaiting(
+    context,
+    () => status,
+    () => work(report),
+  );
+}
+
+function phaseOf(status: string): string {
+  return status.split(':')[0] ?? '';
+}

@@ -1,0 +1,57 @@
+import type { Reading } from '../cluster/reading.ts';
+import type { CopyRecord } from './record.ts';
+import type { Retention } from './retention.ts';
+
+/** The inventory's `backups`, without the storage. */
+export interface BackupPolicy {
+  /** Absent if backups are taken only on demand. */
+  everyMs?: number;
+  keep: Retention;
+  restoreTest: boolean;
+}
+
+export const defaultBackupPolicy = { keep: { copies: 28 }, restoreTest: true } satisfies BackupPolicy;
+
+/** The ID of the Temporal schedule. The workflow ID of every backup starts with it and a slash. */
+export function backupScheduleId(cluster: string): string {
+  return `backup/${cluster}`;
+}
+
+export interface StoredBackup {
+  /** A file on the worker's host, or an `s3://` URL. */
+  path: string;
+  record: CopyRecord;
+}
+
+/** The result of `EtcdBackup`. A backup that fails also fails its workflow. */
+export type BackupResult =
+  | ({ status: 'stored'; deleted: number; notDeleted?: string } & StoredBackup)
+  | { status: 'skipped'; reason: string };
+
+/** When the newest intact backup and the newest tested one were taken. */
+export interface LatestBackups {
+  newest?: string;
+  tested?: string;
+  /** Why the newest backup is untested. */
+  untestedBecause?: string;
+}
+
+/** What a diagnosis reads about backups. */
+export interface BackupStatus extends Omit<BackupPolicy, 'keep'> {
+  latest: Reading<LatestBackups>;
+  /** Present if backups are scheduled and the last one that finished has failed. */
+  failure?: { at: string; message: string; workflowId: string };
+}
+
+/** They run on the cluster's queue. */
+export interface BackupActivities {
+  /**
+   * Takes, tests, encrypts and stores one backup per run. Throws `BackupYielded` as soon as a recovery is running, or
+   * the workflow `brake` is open.
+   */
+  takeBackup(input: { cluster: string; runId: string; brake: string }): Promise<StoredBackup>;
+  /** Applies the retention limits. Deletes nothing unless this run's backup is listed. */
+  pruneBackups(input: { cluster: string; runId: string }): Promise<{ deleted: number }>;
+  /** Removes what an interrupted backup left on the masters and in the storage. */
+  discardBackup(input: { cluster: string; runId: string }): Promise<void>;
+}

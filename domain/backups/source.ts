@@ -1,0 +1,73 @@
+import type { EtcdMember, MemberStatus } from '../cluster/etcd/observation.ts';
+import type { Reading } from '../cluster/reading.ts';
+import { sizeOf } from '../text.ts';
+
+/** A master whose member has served a request that needs quorum. */
+export interface Candidate {
+  clusterId: string;
+  memberId: string;
+  status: MemberStatus;
+  members: EtcdMember[];
+  /** What a backup may use without causing disk pressure. */
+  spareBytes: number;
+  /** False on an arbiter, which lacks the other static pods. */
+  hasApiServer: boolean;
+}
+
+export interface BackupSource extends Candidate {
+  node: string;
+  /** Another healthy member to compare with, so that the restore test also detects a source that has diverged. */
+  witness?: { node: string; clientUrl: string };
+}
+
+/** A snapshot is as large as the database, which can grow meanwhile. */
+export function spaceForCopy(databaseBytes: number): number {
+  return Math.ceil(databaseBytes * 1.1) + 64 * 1024 ** 2;
+}
+
+/**
+ * The masters that can provide a backup, best first: followers, because a leader's disk latency delays every write,
+ * then by free space. `unfit` has a reason for each of the others.
+ */
+export function chooseSources(masters: { node: string; seen: Reading<Candidate> }[]): {
+  sources: BackupSource[];
+  unfit: string[];
+} {
+  const responding = masters.flatMap(({ node, seen }) => (seen.known ? [{ ...seen.value, node }] : []));
+  // etcd does not know which member is the corrupt one.
+  if (responding.some(({ status }) => status.errors.some((error) => error.includes('CORRUPT'))))
+    return { sources: [], unfit: ['etcd has the CORRUPT alarm'] };
+  const voters = responding
+    .filter(({ status }) => !status.learner)
+    .toSorted((a, b) => Number(isLeader(a)) - Number(isLeader(b)) || b.spareBytes - a.spareBytes);
+  return {
+    sources: voters.filter((one) => !faultOf(one)).map((one) => withWitness(one, voters)),
+    unfit: masters.flatMap(({ node, seen }) => {
+      const fault = seen.known ? faultOf(seen.value) : seen.why;
+      if (fault === undefined) return [];
+      // Errors from a script already name their node.
+      return [!seen.known && fault.startsWith(node) ? fault : `${node}: ${fault}`];
+    }),
+  };
+}
+
+function isLeader({ memberId, status }: Candidate): boolean {
+  return status.leader === memberId;
+}
+
+function faultOf({ status, spareBytes, hasApiServer }: Candidate): string | undefined {
+  if (status.learner) return 'its member is a learner';
+  if (!hasApiServer) return 'it has no API server';
+  const needed = spaceForCopy(status.dbSizeBytes);
+  return spareBytes < needed
+    ? `a snapshot needs ${sizeOf(needed)} of disk space, and ${sizeOf(spareBytes)} can be spared`
+    : undefined;
+}
+
+function withWitness(source: BackupSource, voters: BackupSource[]): BackupSource {
+  for (const { node, memberId } of voters) {
+    const [clientUrl] = source.members.find(({ id }) => id === memberId)?.clientUrls ?? [];
+    if (memberId !== source.memberId && clientUrl) return { ...source, witness: { node, clientUrl } };
+  }
+  return source;
+}

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { CopyRecord } from '../../../domain/backups/record.ts';
+import { backupsToRemove, copiesToRemove } from '../../../domain/backups/retention.ts';
+import { backupDetails, untested } from '../../support/backups.ts';
+import { copy, day, now } from './copies.ts';
+
+const runsOf = (gone: CopyRecord[]) => gone.map(({ run }) => run).sort();
+const tested = { backup: backupDetails() };
+
+const trusting = (...authorities: string[]) => ({ backup: backupDetails({ authorities }) });
+
+describe('retention', () => {
+  const copies = [copy(1), copy(40), copy(3), copy(90)];
+  it('removes what exceeds the count, the age, or either', () => {
+    assert.deepEqual(runsOf(copiesToRemove(copies, { copies: 2 }, now)), ['er-40', 'er-90']);
+    assert.deepEqual(runsOf(copiesToRemove(copies, { forMs: 30 * day }, now)), ['er-40', 'er-90']);
+    assert.deepEqual(runsOf(copiesToRemove(copies, { copies: 3, forMs: 100 * day }, now)), ['er-90']);
+    assert.deepEqual(runsOf(copiesToRemove(copies, { copies: 9, forMs: 50 * day }, now)), ['er-90']);
+  });
+
+  it('never removes the newest copy or the newest tested backup, however old', () => {
+    assert.deepEqual(runsOf(copiesToRemove([copy(400), copy(300)], { forMs: day }, now)), ['er-400']);
+    const backups = [
+      copy(1, { backup: untested }),
+      copy(2, { backup: untested }),
+      copy(300, tested),
+      copy(400, tested),
+    ];
+    assert.deepEqual(runsOf(copiesToRemove(backups, { copies: 1, forMs: day }, now)), ['er-2', 'er-400']);
+  });
+
+  it('follows a CA rotation, and ignores other clusters and backups from the future', () => {
+    const latest = copy(1, trusting('old', 'new'));
+    const stored = [copy(-9, trusting('new')), latest, copy(2, trusting('old')), copy(3, trusting('other'))];
+    assert.deepEqual(runsOf(backupsToRemove(stored, latest, { copies: 1 })), ['er-2']);
+  });
+});

@@ -1,0 +1,30 @@
+import { after, test } from 'node:test';
+import { eraseData } from '../../../lab/faults/shared/data-backup.ts';
+import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
+import { startS3Server } from '../../support/s3-server.ts';
+import { openRestoreFixture } from '../etcd-quorum/support/restore-fixture.ts';
+import { assertEtcdHealthy } from '../support/etcd-health.ts';
+import { testBackups } from './support/backup-lab.ts';
+import { assertRestored, loseEverything } from './support/disaster.ts';
+
+const s3 = await startS3Server();
+after(() => s3[Symbol.asyncDispose]());
+const restore = await openRestoreFixture('backups', '10.67.0', 'main', {
+  backups: { every: '1m', s3: s3.bucket('etcd/') },
+});
+const { lab, fixture } = restore;
+await fixture.startWorker();
+
+testBackups(fixture);
+
+test('after all data is lost, one command and two approvals restore a scheduled backup from S3', async (t) => {
+  await loseEverything(t, fixture, async () => {
+    await powerOff(lab, lab.masters);
+    for (const node of lab.masters) await eraseData(lab, node);
+    await powerOn(lab, lab.masters);
+  });
+  await restore.approve(t);
+  await restore.expectOutcome(t, 'healed');
+  await assertRestored(fixture);
+  await assertEtcdHealthy(lab);
+});

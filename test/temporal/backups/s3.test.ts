@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { after, before, describe, it, type TestContext } from 'node:test';
+import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3';
+import pLimit from 'p-limit';
+import { checkBucket } from '../../../activities/access/backup-storage.ts';
+import { listCopies, newestCopy } from '../../../activities/connections/storage/copies.ts';
+import { type Bucket, writeText } from '../../../activities/connections/storage/object-store.ts';
+import { s3Store } from '../../../activities/connections/storage/s3.ts';
+import { defaultBackupPolicy } from '../../../domain/backups/backup.ts';
+import { freePorts } from '../../../lab/temporal/ports.ts';
+import { clusterWith } from '../../activities/support/fakes/node.ts';
+import { backupDetails, snapshotOf, storeSample } from '../../support/backups.ts';
+import { type S3Server, startS3Server, withoutS3 } from '../../support/s3-server.ts';
+import { testStore } from '../../support/store-contract.ts';
+
+const key = { run: 'eb-1', time: '2026-11-28T06:00:00.000Z' };
+const backup = backupDetails();
+
+describe('a bucket', { skip: withoutS3 }, () => {
+  let server: S3Server;
+  before(async () => (server = await startS3Server()));
+  after(() => server[Symbol.asyncDispose]());
+
+  function open(t: TestContext, change: Partial<Bucket> = {}) {
+    const store = s3Store({ ...server.bucket(`${randomUUID()}/etcd/`), ...change });
+    t.after(() => store[Symbol.dispose]());
+    return store;
+  }
+  const unfinishedUploads = async () =>
+    (await server.client.send(new ListMultipartUploadsCommand({ Bucket: 'backups' }))).Uploads ?? [];
+
+  testStore(open);
+
+  it('finds the newest backup behind more than 1,000 objects', async (t) => {
+    const store = open(t);
+    const names = Array.from({ length: 1010 }, (_, index) => `backup_lab_2020_${index}`);
+    await pLimit(16).map(names, (name) => writeText(store, name, 'x'));
+    await storeSample(store, key, { backup });
+    assert.equal((await newestCopy(store, 'lab'))?.record.run, key.run);
+  });
+
+  it('aborts the parts of a killed upload', async (t) => {
+    await server.client.send(new CreateMultipartUploadCommand({ Bucket: 'backups', Key: 'killed/one' }));
+    assert.equal((await unfinishedUploads()).length, 1);
+    await open(t, { prefix: 'killed/' }).removeUnfinished('one');
+    assert.deepEqual(await unfinishedUploads(), []);
+  });
+
+  it('keeps the stored backups, and no parts, if it fills up during an upload', async (t) => {
+    // SeaweedFS enforces quotas only from its shell, so a proxy sends the response of a full MinIO.
+    const proxy = createServer((incoming, response) => {
+      const { method, url = '', headers } = incoming;
+      if (!/partNumber=[3-9]/.test(url))
+        return void incoming.pipe(
+          request(server.bucket().endpoint + url, { method, headers }, (answer) =>
+            answer.pipe(response.writeHead(answer.statusCode!, answer.headers)),
+          ),
+        );
+      const error = '<Error><Code>XMinioStorageFull</Code><Message>Storage is full</Message></Error>';
+      incoming.resume().on('end', () => response.writeHead(507).end(error));
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => proxy.close());
+    const store = open(t, { endpoint: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` });
+    await storeSample(store, key, { backup });
+    const large = { backup, snapshot: snapshotOf(40 * 1024 ** 2) };
+    await assert.rejects(
+      storeSample(store, { ...key, run: 'eb-2' }, large),
+      /HTTP 507, XMinioStorageFull: Storage is full/,
+    );
+    assert.deepEqual([(await store.list('')).size, await unfinishedUploads()], [2, []]);
+  });
+
+  it('names wrong credentials, a missing file, a missing bucket and a refused connection', async (t) => {
+    const [port] = await freePorts(1);
+    for (const [change, kind, message] of [
+      [{ credentials: server.credentials.wrong }, 'denied', /access denied with the credentials in .*wrong/],
+      [{ credentials: '/nowhere' }, 'denied', /no S3 credentials were found in \/nowhere/],
+      [{ bucket: 'absent' }, 'denied', /the bucket does not exist/],
+      [{ endpoint: `http://127.0.0.1:${port}` }, 'other', /connection to http.* failed: .*ECONNREFUSED/],
+    ] as const)
+      await assert.rejects(listCopies(open(t, change), 'lab'), { kind, message });
+  });
+
+  it('is checked by `cpr doctor`, which leaves nothing in it', async (t) => {
+    const check = async (change: Partial<Bucket>) => {
+      const backups = { ...defaultBackupPolicy, s3: { ...server.bucket('doctor/'), ...change } };
+      return (await checkBucket({ cluster: { ...clusterWith('master-0'), backups }, signal: t.signal }))[0]
+        ?.state;
+    };
+    assert.deepEqual(
+      [await check({}), await check({ credentials: server.credentials.readOnly })],
+      ['good', 'wrong'],
+    );
+    assert.equal((await open(t, { prefix: 'doctor/' }).list('')).size, 0);
+  });
+});

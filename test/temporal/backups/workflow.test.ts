@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test, type TestContext } from 'node:test';
+import type { NodeStreamCall, NodeTransport } from '../../../activities/connections/node/transport.ts';
+import { failure } from '../../../activities/failure.ts';
+import { createClusterActivities } from '../../../activities/index.ts';
+import { runCommandLine } from '../../../client/command-line.ts';
+import { exitCodes } from '../../../client/exit-codes.ts';
+import { poll } from '../../../lib/wait.ts';
+import { createActivities } from '../../../worker/activities.ts';
+import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
+import { type HealthCheckResult, recoveryWorkflowId } from '../../../workflows/messages.ts';
+import { certificate } from '../../activities/support/certificates.ts';
+import { fakeConsole } from '../../client/support/console.ts';
+import { archiveOf, recipient, snapshotOf } from '../../support/backups.ts';
+import { startTestTemporal } from '../support/temporal.ts';
+import { withWorker } from '../support/workers.ts';
+
+const temporal = await startTestTemporal();
+after(() => temporal.close());
+const { pem } = await certificate('CN=etcd-ca');
+const nodes = ['master-0', 'master-1', 'master-2'];
+
+type Send = (call: NodeStreamCall) => Promise<unknown>;
+const sendArchive = async ({ body }: NodeStreamCall, snapshot = snapshotOf()) => {
+  const archive = await archiveOf(snapshot);
+  await body(archive, archive.length);
+};
+
+/** Three healthy masters, of which master-0 leads. test/lab-long/backups runs the real scripts. */
+function mastersThat(send: Send): NodeTransport {
+  const members = nodes.map((name, index) => ({ ID: index + 1, name, clientURLs: [`https://${name}:2379`] }));
+  return {
+    async run({ node, script }) {
+      if (script !== 'check-backup-source.sh') throw failure('NodeUnreachable', 'not part of this test');
+      const header = { cluster_id: 7, member_id: nodes.indexOf(node) + 1, revision: 4711 };
+      const status = [{ Status: { header, version: '3.6.5', leader: 1, dbSize: 200_000 } }];
+      return {
+        status: JSON.stringify(status),
+        members: JSON.stringify({ header, members }),
+        spare: '9000000000',
+        apiServer: 'yes',
+      };
+    },
+    async stream(call) {
+      await send(call);
+      const tested = { untested: '', hash: '123', testMs: '2000', compared: call.args![4]! };
+      return { ...tested, revision: '4711', encryptionKeys: 'aescbc:1', authorities: pem };
+    },
+  };
+}
+
+interface Site {
+  cluster: string;
+  cpr(line: string): Promise<{ code: number; text: string }>;
+  files(): string[];
+}
+
+/** Runs `work` with a worker for a cluster of its own. */
+async function withSite(
+  t: TestContext,
+  send: Send,
+  work: (site: Site) => Promise<void>,
+  backups = '{ keep: 1 }',
+) {
+  const directory = mkdtempSync(join(tmpdir(), 'cpr-backups-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const cluster = `c${crypto.randomUUID().slice(0, 8)}`;
+  const masters = nodes.map((node, index) => `${node}: { address: 192.0.2.${index + 1} }`).join();
+  const entry = `api: { kubeconfig: k }, masters: { ${masters} }, approvals: open, snapshots: { directory: ., recipient: ${recipient} }, backups: ${backups}`;
+  const config = join(directory, 'clusters.yaml');
+  writeFileSync(config, `clusters: { ${cluster}: { ${entry} } }`);
+  const inventory = await loadInventory(config);
+  const onCluster = createClusterActivities(
+    (name) => realClusters(inventory)[name],
+    () => mastersThat(send),
+  );
+  const cpr = async (line: string) => {
+    const terminal = fakeConsole({ env: { CPR_CONFIG: config, TEMPORAL_ADDRESS: temporal.server.address } });
+    const code = await runCommandLine([...line.split(' '), cluster], terminal.io);
+    return { code, text: terminal.out() + terminal.err().replaceAll(/\s+/g, ' ') };
+  };
+  const files = () => readdirSync(directory).filter((name) => name !== 'clusters.yaml');
+  await withWorker(
+    temporal,
+    { inventory, activities: { ...createActivities(inventory), ...onCluster } },
+    () => work({ cluster, cpr, files }),
+  );
+}
+
+test('a backup comes from a follower, and replaces the expired one', (t) =>
+  withSite(t, sendArchive, async ({ cpr, files }) => {
+    const first = await cpr('snapshots create');
+    assert.match(first.text, /stored and tested.*from master-1.*live member on\s+master-2/s);
+    const { record, deleted } = JSON.parse((await cpr('snapshots create -o json')).text);
+    assert.deepEqual(
+      [deleted, files().length, files().every((name) => name.includes(record.run))],
+      [1, 2, true],
+    );
+  }));
+
+test('after a lost connection, the retry uses another master and leaves one backup', (t) => {
+  const send: Send = async (call) => {
+    if (call.node !== 'master-1') return sendArchive(call);
+    await call.body((await archiveOf(snapshotOf(2e6))).subarray(0, 1e6), 2e6);
+    throw failure('NodeUnreachable', 'connection lost');
+  };
+  return withSite(t, send, async ({ cpr, files }) => {
+    assert.match((await cpr('snapshots create')).text, /from master-2/);
+    assert.equal(files().length, 2);
+  });
+});
+
+test('a failed backup deletes nothing, and is a finding until one succeeds', (t) => {
+  let isBroken = false;
+  const send: Send = (call) => sendArchive(call, isBroken ? snapshotOf().fill(0, 0, 100) : snapshotOf());
+  const work = async ({ cpr, files }: Site) => {
+    const untilFindings = async (...expected: string[]) => {
+      const read = async () =>
+        (JSON.parse((await cpr('diagnose -o json')).text) as HealthCheckResult).findings
+          .map(({ code }) => code)
+          .filter((code) => code.startsWith('Backup'));
+      // Temporal's visibility store may lag.
+      assert.deepEqual(
+        await poll(read, { until: (codes) => codes.join() === expected.join(), maxTries: 20, everyMs: 200 }),
+        expected,
+      );
+    };
+    await untilFindings('BackupOverdue');
+    await cpr('snapshots create');
+    const stored = files();
+    isBroken = true;
+    const { code, text } = await cpr('snapshots create');
+    assert.deepEqual([code, /integrity trailer/.test(text), files()], [exitCodes.error, true, stored]);
+    await untilFindings('BackupFailed');
+    isBroken = false;
+    await cpr('snapshots create');
+    await untilFindings();
+  };
+  return withSite(t, send, work, '{ every: 6h, keep: 1 }');
+});
+
+test('a recovery stops a running backup, and a pause keeps one from starting', (t) => {
+  const started = Promise.withResolvers<void>();
+  const hang: Send = ({ signal }) =>
+    new Promise((_resolve, reject) => {
+      signal!.addEventListener('abort', () => reject(new Error('aborted')));
+      started.resolve();
+    });
+  return withSite(t, hang, async ({ cluster, cpr, files }) => {
+    const running = cpr('snapshots create');
+    await started.promise;
+    const recovery = await temporal.client.workflow.start('EtcdRecovery', {
+      workflowId: recoveryWorkflowId(cluster),
+      taskQueue: 'unserved',
+    });
+    const { code, text } = await running;
+    assert.deepEqual([code, /EtcdRecovery is running/.test(text), files()], [exitCodes.refused, true, []]);
+    await recovery.terminate();
+    await cpr('pause --reason=maintenance');
+    assert.match((await cpr('snapshots create')).text, /No backup was taken.*maintenance/s);
+  });
+});
+
+test('the schedule follows the inventory, and takes backups', (t) => {
+  const work = async ({ cluster, cpr, files }: Site) => {
+    assert.match((await cpr('snapshots schedule')).text, /created \(every 30 d\)/);
+    assert.match((await cpr('snapshots schedule')).text, /unchanged/);
+    await temporal.client.schedule.getHandle(`backup/${cluster}`).trigger();
+    assert.ok(
+      await poll(async () => files().some((name) => name.endsWith('.json')), { maxTries: 300, everyMs: 100 }),
+    );
+  };
+  return withSite(t, sendArchive, work, '{ every: 30d }');
+});

@@ -1,0 +1,114 @@
+import { Decrypter } from 'age-encryption';
+import {
+  listCopies,
+  nameOf,
+  type OnProgress,
+  readAndCompare,
+  type StoredCopy,
+} from '../../activities/connections/storage/copies.ts';
+import { type ObjectStore, StorageError } from '../../activities/connections/storage/object-store.ts';
+import {
+  createSnapshotReader,
+  type FileChunk,
+} from '../../activities/connections/storage/snapshot-reader.ts';
+import { type Location, openStore } from '../../activities/connections/storage/stores.ts';
+import { keyOf } from '../../domain/backups/record.ts';
+
+/** Reads encrypted copies for the `cpr` command, which needs neither Temporal nor a worker for that. */
+
+export { newestFirst } from '../../activities/connections/storage/copies.ts';
+export { allLocations } from '../../activities/connections/storage/stores.ts';
+export type { Location, OnProgress };
+
+export interface OpenCopy extends StoredCopy {
+  store: ObjectStore;
+}
+
+/** The copies in one location. Disposing of the result closes the store. */
+export async function openCopies(
+  location: Location,
+  cluster: string,
+  signal: AbortSignal,
+): Promise<{ where: string; copies: OpenCopy[] } & Disposable> {
+  const store = await openStore(location, signal);
+  const close = () => store[Symbol.dispose]();
+  try {
+    const copies = (await listCopies(store, cluster)).map((copy) => Object.assign(copy, { store }));
+    return { where: store.pathOf(), copies, [Symbol.dispose]: close };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+/** The copy is not what its record describes. */
+export class CopyFault extends Error {}
+
+/**
+ * Yields the files in a copy, chunk by chunk. Throws at the end unless the snapshot matches its record and its trailer,
+ * so nothing may be used before then. `onProgress` may throw to stop it.
+ */
+export async function* decryptFiles(
+  { store, record }: OpenCopy,
+  identities: string[],
+  onProgress: OnProgress,
+): AsyncGenerator<FileChunk> {
+  const decrypter = new Decrypter();
+  for (const identity of identities) decrypter.addIdentity(identity);
+  const ready: FileChunk[] = [];
+  const reader = createSnapshotReader(keyOf(record).kind, (chunk) => ready.push(chunk));
+  let done = 0;
+  try {
+    for await (const plain of await decrypter.decrypt(ReadableStream.from(store.read(nameOf(record))))) {
+      await reader.write(plain);
+      onProgress((done += plain.length));
+      yield* ready.splice(0);
+    }
+    const { bytes, sha256, trailerMatches } = await reader.finish();
+    yield* ready.splice(0);
+    const faults = [
+      bytes !== record.bytes && `the snapshot has ${bytes} bytes, expected ${record.bytes}`,
+      sha256 !== record.sha256 && 'the snapshot’s SHA-256 does not match the verified hash',
+      !trailerMatches && 'the snapshot’s integrity trailer does not match',
+    ].filter(Boolean);
+    if (faults.length > 0) throw new CopyFault(faults.join('; '));
+  } catch (error) {
+    if (error instanceof StorageError || error instanceof CopyFault || (error as Error).name === 'AbortError')
+      throw error;
+    throw new CopyFault(`the file cannot be decrypted: ${(error as Error).message}`);
+  }
+}
+
+export interface CopyCheck {
+  /** Whether the copy was decrypted. Without a private key, only its size and hash are checked. */
+  opened: boolean;
+  /** One sentence each. Empty when the copy matches its record. */
+  faults: string[];
+}
+
+/** With `identities`, also decrypts the copy in memory and verifies the snapshot as `etcdutl snapshot restore` does. */
+export async function checkCopy(
+  copy: OpenCopy,
+  identities: string[],
+  onProgress: OnProgress,
+): Promise<CopyCheck> {
+  const fault = await readAndCompare(copy.store, copy.record, (_chunk, bytes) => onProgress(bytes));
+  if (fault !== undefined || identities.length === 0)
+    return { opened: false, faults: fault === undefined ? [] : [fault] };
+  try {
+    for await (const _ of decryptFiles(copy, identities, onProgress));
+    return { opened: true, faults: [] };
+  } catch (error) {
+    if (!(error instanceof CopyFault)) throw error;
+    return { opened: !error.message.includes('cannot be decrypted'), faults: [error.message] };
+  }
+}
+
+/** Passes the encrypted file to `take`. Throws at the end unless it matches its record. */
+export async function download(
+  { store, record }: OpenCopy,
+  take: (chunk: Uint8Array, bytes: number) => Promise<void>,
+): Promise<void> {
+  const fault = await readAndCompare(store, record, take);
+  if (fault !== undefined) throw new CopyFault(fault);
+}

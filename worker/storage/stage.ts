@@ -1,0 +1,69 @@
+import { authoritiesIn } from '../../activities/backups/authorities.ts';
+import type { ClusterConnection } from '../../activities/connections/cluster.ts';
+import { count, requireValue } from '../../activities/connections/node/script-values.ts';
+import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
+import type { NodeScriptCall } from '../../activities/connections/node/transport.ts';
+import { type CopyRecord, isSameCluster } from '../../domain/backups/record.ts';
+import { spaceForCopy } from '../../domain/backups/source.ts';
+import { sizeOf } from '../../domain/text.ts';
+import { decryptFiles, type OnProgress, type OpenCopy } from './copies.ts';
+
+/** Puts a decrypted snapshot on a master, over SSH from this machine. The key stays in this process. */
+
+const UPLOAD_MS = 4 * 3600_000;
+
+export type Destination =
+  | { node: string; path: string; isThere: boolean }
+  | { node: string; unfit: 'other-cluster' | 'other'; reason: string };
+
+function run(
+  cluster: ClusterConnection,
+  { run: runId }: CopyRecord,
+  call: Omit<NodeScriptCall, 'script' | 'runId'>,
+) {
+  const args = [call.node, ...(call.args ?? [])];
+  return createSshTransport(cluster).run({ ...call, script: 'stage-snapshot.sh', runId, args });
+}
+
+/** Whether this master can take the snapshot. Read-only. */
+export async function checkDestination(
+  cluster: ClusterConnection,
+  node: string,
+  record: CopyRecord,
+  signal: AbortSignal,
+): Promise<Destination> {
+  try {
+    const values = await run(cluster, record, { node, args: ['check'], timeoutMs: 120_000, signal });
+    const trusted = authoritiesIn(requireValue(values, 'authorities'));
+    if (record.backup && trusted.length === 0)
+      return { node, unfit: 'other', reason: `${node} has no etcd CA to compare with the backup's` };
+    if (record.backup && !isSameCluster(record.backup.authorities, trusted))
+      return { node, unfit: 'other-cluster', reason: `etcd on ${node} trusts none of the backup's CAs` };
+    const isThere = values['sha256'] === record.sha256;
+    const [free, needed] = [count(requireValue(values, 'free'), 'free'), spaceForCopy(record.bytes)];
+    if (isThere || free >= needed) return { node, path: requireValue(values, 'path'), isThere };
+    return {
+      node,
+      unfit: 'other',
+      reason: `${node} has ${sizeOf(free)} free in /var/lib, and needs ${sizeOf(needed)}`,
+    };
+  } catch (error) {
+    signal.throwIfAborted();
+    return { node, unfit: 'other', reason: (error as Error).message };
+  }
+}
+
+/** The file gets its name on the master only if it has the SHA-256 in the record. */
+export async function stageSnapshot(
+  cluster: ClusterConnection,
+  node: string,
+  copy: OpenCopy,
+  { identities, onProgress, signal }: { identities: string[]; onProgress: OnProgress; signal: AbortSignal },
+): Promise<void> {
+  async function* upload() {
+    for await (const { isSnapshot, bytes } of decryptFiles(copy, identities, onProgress))
+      if (isSnapshot) yield bytes;
+  }
+  const args = ['write', copy.record.sha256, new Date(copy.record.time).toISOString()];
+  await run(cluster, copy.record, { node, args, upload, timeoutMs: UPLOAD_MS, signal });
+}
