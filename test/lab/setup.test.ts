@@ -3,8 +3,10 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
+import { runCommandLine } from '../../client/command-line.ts';
 import { run, type RunResult } from '../../lab/host/run.ts';
 import { writtenTextOf } from '../../setup/inventory/written-text.ts';
+import { fakeConsole } from '../client/support/console.ts';
 import { removeAccount, restoreAccount, writeAdminKubeconfig } from './support/administrator.ts';
 import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
 
@@ -21,6 +23,7 @@ describe('cpr setup', () => {
   let site: string;
   let inventory: string;
   let admin: string;
+  let worker: Awaited<ReturnType<LabFixture['startWorker']>>;
 
   before(async () => {
     fixture = await openLabFixture();
@@ -61,7 +64,7 @@ describe('cpr setup', () => {
     assert.equal(code, 0, stderr);
     assert.match(stdout, /prod is set up/);
     assert.equal((await stat(join(site, 'prod.kubeconfig'))).mode & 0o777, 0o600);
-    await fixture.startWorker({ inventory });
+    worker = await fixture.startWorker({ inventory });
     const diagnosis = await cpr(['diagnose', 'prod', '-o', 'json']);
     const { healthy, findings } = JSON.parse(diagnosis.stdout) as {
       healthy: boolean;
@@ -155,7 +158,27 @@ describe('cpr setup', () => {
     assert.match(elsewhere.stderr, /is already set up as prod/);
   });
 
-  it('refuses removal while an override is open, and removes everything afterward', async () => {
+  it('offers backups at a terminal, and creates their key and schedule', async () => {
+    const key = join(dirname(admin), 'backups.key');
+    const answering = async (...answers: string[]) => {
+      const env = { TEMPORAL_ADDRESS: fixture.temporal.server.address, CPR_CONFIG: inventory };
+      const terminal = fakeConsole({ answers, env });
+      const args = ['setup', 'prod', '--kubeconfig', admin, '--backup-key', key];
+      assert.equal(await runCommandLine(args, terminal.io), 0, terminal.err());
+      return terminal.err() + terminal.out();
+    };
+    assert.match(
+      await answering('y', 'yes'),
+      /\[y\/N\].*create +etcd backup every 6 h.*Move\s+\S+backups\.key/s,
+    );
+    assert.doesNotMatch(await answering(), /\[y\/N\]/);
+    await worker.kill();
+    await fixture.startWorker({ inventory });
+    assert.match((await cpr(['snapshots', 'create', 'prod'])).stdout, /stored and tested/);
+    assert.match((await cpr(['snapshots', 'verify', 'prod', '--identity', key])).stdout, /is intact/);
+  });
+
+  it('refuses removal while an override is open, and removes everything but the backups afterward', async () => {
     const { client } = fixture.temporal;
     const watchdog = await client.workflow.start('OverrideLease', {
       workflowId: 'override-lease/prod',
@@ -168,7 +191,7 @@ describe('cpr setup', () => {
 
     const { code, stderr } = await setup('--remove', '--yes');
     assert.equal(code, 0, stderr);
-    assert.deepEqual(await readdir(site), ['clusters.yaml']);
+    assert.deepEqual(await readdir(site), ['clusters.yaml', 'snapshots']);
     assert.equal(await readFile(inventory, 'utf8'), others.replaceAll('\n', '\r\n'));
     const left = await fixture.lab.kubectl([
       'get',
@@ -178,7 +201,8 @@ describe('cpr setup', () => {
       'name',
     ]);
     assert.ok(!left.includes('control-plane-recovery'), left);
-    await assert.rejects(client.schedule.getHandle('health-check/prod').describe(), /not found/i);
+    for (const id of ['health-check/prod', 'backup/prod'])
+      await assert.rejects(client.schedule.getHandle(id).describe(), /not found/i);
   });
 });
 

@@ -11,10 +11,17 @@ import { exitCodes } from '../../../client/exit-codes.ts';
 import { poll } from '../../../lib/wait.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
-import { type HealthCheckResult, recoveryWorkflowId } from '../../../workflows/messages.ts';
+import { createGauges } from '../../../worker/metrics/gauges.ts';
+import {
+  clusterQueue,
+  type HealthCheckResult,
+  healthCheckScheduleId,
+  recoveryWorkflowId,
+} from '../../../workflows/messages.ts';
 import { certificate } from '../../activities/support/certificates.ts';
 import { fakeConsole } from '../../client/support/console.ts';
 import { archiveOf, recipient, snapshotOf } from '../../support/backups.ts';
+import { until } from '../support/processes.ts';
 import { startTestTemporal } from '../support/temporal.ts';
 import { withWorker } from '../support/workers.ts';
 
@@ -54,8 +61,8 @@ function mastersThat(send: Send): NodeTransport {
 
 interface Site {
   cluster: string;
-  cpr(line: string): Promise<{ code: number; text: string }>;
-  files(): string[];
+  cpr: (line: string) => Promise<{ code: number; text: string }>;
+  files: () => string[];
 }
 
 /** Runs `work` with a worker for a cluster of its own. */
@@ -90,6 +97,16 @@ async function withSite(
   );
 }
 
+async function untilFindings(cpr: Site['cpr'], ...expected: string[]) {
+  const read = async () =>
+    (JSON.parse((await cpr('diagnose -o json')).text) as HealthCheckResult).findings
+      .map(({ code }) => code)
+      .filter((code) => code.startsWith('Backup'));
+  // Temporal's visibility store may lag.
+  const isExpected = (codes: string[]) => codes.join() === expected.join();
+  assert.deepEqual(await poll(read, { until: isExpected, maxTries: 20, everyMs: 200 }), expected);
+}
+
 test('a backup comes from a follower, and replaces the expired one', (t) =>
   withSite(t, sendArchive, async ({ cpr, files }) => {
     const first = await cpr('snapshots create');
@@ -117,27 +134,16 @@ test('a failed backup deletes nothing, and is a finding until one succeeds', (t)
   let isBroken = false;
   const send: Send = (call) => sendArchive(call, isBroken ? snapshotOf().fill(0, 0, 100) : snapshotOf());
   const work = async ({ cpr, files }: Site) => {
-    const untilFindings = async (...expected: string[]) => {
-      const read = async () =>
-        (JSON.parse((await cpr('diagnose -o json')).text) as HealthCheckResult).findings
-          .map(({ code }) => code)
-          .filter((code) => code.startsWith('Backup'));
-      // Temporal's visibility store may lag.
-      assert.deepEqual(
-        await poll(read, { until: (codes) => codes.join() === expected.join(), maxTries: 20, everyMs: 200 }),
-        expected,
-      );
-    };
-    await untilFindings('BackupOverdue');
+    await untilFindings(cpr, 'BackupOverdue');
     await cpr('snapshots create');
     const stored = files();
     isBroken = true;
     const { code, text } = await cpr('snapshots create');
     assert.deepEqual([code, /integrity trailer/.test(text), files()], [exitCodes.error, true, stored]);
-    await untilFindings('BackupFailed');
+    await untilFindings(cpr, 'BackupFailed');
     isBroken = false;
     await cpr('snapshots create');
-    await untilFindings();
+    await untilFindings(cpr);
   };
   return withSite(t, send, work, '{ every: 6h, keep: 1 }');
 });
@@ -164,14 +170,32 @@ test('a recovery stops a running backup, and a pause keeps one from starting', (
   });
 });
 
-test('the schedule follows the inventory, and takes backups', (t) => {
-  const work = async ({ cluster, cpr, files }: Site) => {
-    assert.match((await cpr('snapshots schedule')).text, /created \(every 30 d\)/);
-    assert.match((await cpr('snapshots schedule')).text, /unchanged/);
-    await temporal.client.schedule.getHandle(`backup/${cluster}`).trigger();
-    assert.ok(
-      await poll(async () => files().some((name) => name.endsWith('.json')), { maxTries: 300, everyMs: 100 }),
-    );
-  };
-  return withSite(t, sendArchive, work, '{ every: 30d }');
-});
+test('the schedule follows the inventory, and its backups appear in the metrics', (t) =>
+  withSite(
+    t,
+    sendArchive,
+    async ({ cluster, cpr, files }) => {
+      assert.match((await cpr('snapshots schedule')).text, /created \(every 30 d\)/);
+      assert.match((await cpr('snapshots schedule')).text, /unchanged/);
+      await temporal.client.schedule.getHandle(`backup/${cluster}`).trigger();
+      await until(async () => files().some((name) => name.endsWith('.json')));
+
+      await cpr('schedule set --every=30d');
+      await temporal.client.schedule.getHandle(healthCheckScheduleId(cluster)).trigger();
+      const [{ time }] = JSON.parse((await cpr('snapshots list -o json')).text);
+      const worker = {
+        connection: temporal.client.connection,
+        namespace: 'default',
+        version: 'test',
+        queues: [clusterQueue(cluster)],
+      };
+      const scrape = createGauges();
+      const samples = ['backup', 'backup_tested'].map(
+        (name) => `cpr_${name}_timestamp_seconds{cluster="${cluster}"} ${Date.parse(time) / 1000}\n`,
+      );
+      await until(() =>
+        scrape(worker as never, true).then((text) => samples.every((one) => text.includes(one))),
+      );
+    },
+    '{ every: 30d }',
+  ));

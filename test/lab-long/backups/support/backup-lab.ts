@@ -42,7 +42,10 @@ export async function untilNothingLeft(lab: Lab): Promise<void> {
  */
 export async function afterSnapshot(t: TestContext, lab: Lab, script: string): Promise<void> {
   const hook = `#!/bin/bash
-if [ "$1" = -czf ]; then snapshot=$(echo "\${2%/*}"/snapshot_*.db); ( ${script} ) >&2; fi
+if [[ $* == *--verbatim-files-from* ]]; then
+  snapshot=$(ls /var/lib/cpr-backup/snapshot_*.db /proc/[0-9]*/root/tmp/cpr-backup/snapshot_*.db 2>/dev/null | head -n1)
+  ( ${script} ) >&2
+fi
 exec /usr/bin/tar "$@"`;
   await onAll(lab, `echo ${btoa(hook)} | base64 -d >/usr/local/sbin/tar; chmod +x /usr/local/sbin/tar`);
   t.after(() => onAll(lab, 'rm -f /usr/local/sbin/tar'));
