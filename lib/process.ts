@@ -15,14 +15,17 @@ export interface ProcessOptions extends Limits {
   /** Lets the command prompt the user: it keeps the terminal and stderr, and gets no process group of its own. */
   attended?: boolean;
   /**
-   * Receives stdout as it arrives, instead of it being collected. Reading pauses while the callback runs. If it throws,
-   * the command is killed.
+   * Receives stdout as it arrives, instead of it being collected. Reading pauses while the callback is behind. If it
+   * throws, the command is killed.
    */
   take?: (chunk: Buffer) => Promise<void>;
   onSpawn?: (child: ChildProcess) => void;
   /** How to stop the command. By default, its process group gets SIGKILL. */
   kill?: (child: ChildProcess) => void;
 }
+
+/** Lets the command keep writing while `take` waits for a disk or the network. */
+const MAX_QUEUED_BYTES = 2 * 1024 ** 2;
 
 /**
  * Runs a command in its own process group, and stops it when it exceeds a limit or `signal` aborts. Throws if it cannot
@@ -92,6 +95,7 @@ function createConsumer(stdout: Readable | null, take: ProcessOptions['take'], k
   const collected: Buffer[] = [];
   let error: unknown;
   let queue = Promise.resolve();
+  let queuedBytes = 0;
   const consume = async (chunk: Buffer) => {
     try {
       if (error === undefined) await take?.(chunk);
@@ -99,13 +103,15 @@ function createConsumer(stdout: Readable | null, take: ProcessOptions['take'], k
       error = thrown ?? new Error('refused');
       kill();
     }
+    queuedBytes -= chunk.length;
     // Also after an error: a paused stream never closes.
-    stdout?.resume();
+    if (queuedBytes < MAX_QUEUED_BYTES) stdout?.resume();
   };
   return {
     push(chunk: Buffer): void {
       if (!take) return void collected.push(chunk);
-      stdout?.pause();
+      queuedBytes += chunk.length;
+      if (queuedBytes >= MAX_QUEUED_BYTES) stdout?.pause();
       queue = queue.then(() => consume(chunk));
     },
     /** Returns the collected output after the last chunk. Throws after an abort, or if `take` threw. */

@@ -9,10 +9,11 @@ if [ "$platform" = kubeadm ]; then find_scratch; remove_scratch; fi
 find_member "$node"
 if [ "$platform" != kubeadm ]; then find_scratch; remove_scratch; fi
 
-ask() { in_member 10 etcdctl --command-timeout=8s -w json "$@" >"$work/$1" || end_with unknown "etcdctl $* failed: $(last_error)"; }
+ask() { in_member 10 etcdctl --command-timeout=8s -w json "$@" >"$work/$1" 2>"$work/$1-error" 3>&- 4>&-; }
+ask endpoint status & asking=$!
 # Linearizable, so the member has quorum and has caught up.
-ask member list
-ask endpoint status
+ask member list || end_with unknown "etcdctl member list failed: $(last_error "$work/member-error")"
+wait "$asking" || end_with unknown "etcdctl endpoint status failed: $(last_error "$work/endpoint-error")"
 say members "$(<"$work/member")"
 say status "$(<"$work/endpoint")"
 say spare "$(spare_bytes)"

@@ -10,7 +10,7 @@ import { ensureCommands } from '../../lab/host/requirements.ts';
 import { mustRun } from '../../lab/host/run.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { sshConfigPath } from '../../lab/node/ssh.ts';
-import { type LabFixture, openLabFixture } from '../../test/lab/support/lab-fixture.ts';
+import { openLabFixture } from '../../test/lab/support/lab-fixture.ts';
 import { etcdClient } from '../../test/lab/support/writer.ts';
 import { startS3Server } from '../../test/support/s3-server.ts';
 import { runbookQueue } from '../../workflows/messages.ts';
@@ -19,6 +19,7 @@ import { onMember } from './kubeadm-incidents.ts';
 
 const NODE = 'master-0';
 const SIZES = [200e6, 2000e6];
+const ROUNDS = 5;
 
 export interface BackupTimes {
   bytes: number;
@@ -32,44 +33,70 @@ export interface BackupTimes {
 
 type Post = Awaited<ReturnType<typeof etcdClient>>;
 
-/** At each size: nothing, a bare script, and EtcdBackup without its test, with it, and to S3. Needs one kubeadm master. */
+/**
+ * At each size: nothing, a bare script in turns with EtcdBackup without its test, then EtcdBackup with the test and to S3.
+ * Needs one kubeadm master.
+ */
 export async function measureBackups(lab: Lab, say: (text: string) => void): Promise<BackupTimes[]> {
   await ensureCommands([{ command: 'age', package: 'age', why: 'for the bare script' }], silentProgress());
   await setQuota(lab, NODE, 8e9);
   await using s3 = await startS3Server();
   const post = await etcdClient(lab);
-  const variants = {
-    'EtcdBackup, no test': { restoreTest: false },
-    'EtcdBackup, tested': {},
-    'EtcdBackup, no test, S3': { restoreTest: false, s3: s3.bucket() },
-  };
-  const rows: BackupTimes[] = [];
+  const runs: BackupTimes[] = [];
   for (const bytes of SIZES) {
     say(`growing etcd to ${bytes / 1e6} MB`);
     await growTo(post, bytes);
-    const measure = async (what: string, work: () => Promise<unknown>, pid?: number) => {
+    const measure = async (what: string, work: () => Promise<unknown>, grew?: () => number) => {
       await mustRun(['sync']);
-      say(what);
-      rows.push({ bytes, what, ...(await whileWriting(post, work, pid)) });
+      const run = { bytes, what, ...(await whileWriting(post, work, grew)) };
+      say(`${what}: ${(run.ms / 1000).toFixed(1)} s`);
+      runs.push(run);
     };
     await measure('idle', () => sleep(10_000));
-    await measure('script', () => bareBackup(lab));
-    for (const [what, settings] of Object.entries(variants)) {
-      await using stage = await openLabFixture((cluster) =>
-        Object.assign(cluster, { backups: { keep: 1, ...settings } }),
-      );
-      const { pid } = await stage.startWorker();
-      // A worker in service has its SSH connections and its code loaded.
-      const check = {
-        workflowId: 'warm-up',
-        taskQueue: runbookQueue,
-        args: [{ cluster: lab.name, propose: false }],
-      };
-      await stage.temporal.client.workflow.execute('HealthCheck', check);
-      await measure(what, () => backUp(stage), pid);
-    }
+    await withWorker(lab, { restoreTest: false }, async (...worker) => {
+      for (let round = 0; round < ROUNDS; round++) {
+        await measure('script', () => bareBackup(lab));
+        await measure('EtcdBackup, no test', ...worker);
+      }
+    });
+    await withWorker(lab, {}, (...worker) => measure('EtcdBackup, tested', ...worker));
+    await withWorker(lab, { restoreTest: false, s3: s3.bucket() }, (...worker) =>
+      measure('EtcdBackup, no test, S3', ...worker),
+    );
   }
-  return rows;
+  return [...Map.groupBy(runs, ({ bytes, what }) => `${bytes} ${what}`).values()].map(summarize);
+}
+
+/** The median run, with the largest growth of any. */
+function summarize(runs: BackupTimes[]): BackupTimes {
+  const median = runs.toSorted((a, b) => a.ms - b.ms)[Math.floor(runs.length / 2)]!;
+  if (median.grewBytes === undefined) return median;
+  return { ...median, grewBytes: Math.max(...runs.map(({ grewBytes = 0 }) => grewBytes)) };
+}
+
+/** `grew` returns by how much the worker's resident memory has grown since before its first backup. */
+async function withWorker(
+  lab: Lab,
+  settings: object,
+  work: (backUp: () => Promise<void>, grew: () => number) => Promise<void>,
+): Promise<void> {
+  await using fixture = await openLabFixture((cluster) =>
+    Object.assign(cluster, { backups: { keep: 1, ...settings } }),
+  );
+  const { pid } = await fixture.startWorker();
+  const { workflow } = fixture.temporal.client;
+  const args = [{ cluster: lab.name, propose: false }];
+  const options = { workflowId: 'bench', taskQueue: runbookQueue, args };
+  // A worker in service has its SSH connections and its code loaded.
+  await workflow.execute('HealthCheck', options);
+  const resident = () =>
+    Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024;
+  const before = resident();
+  const backUp = async () => {
+    const result: BackupResult = await workflow.execute('EtcdBackup', options);
+    if (result.status !== 'stored') throw new Error(`no backup: ${result.reason}`);
+  };
+  await work(backUp, () => resident() - before);
 }
 
 async function growTo(post: Post, bytes: number): Promise<void> {
@@ -101,24 +128,15 @@ async function bareBackup(lab: Lab): Promise<void> {
   }
 }
 
-async function backUp({ temporal, lab }: LabFixture): Promise<void> {
-  const options = { workflowId: 'bench', taskQueue: runbookQueue, args: [{ cluster: lab.name }] };
-  const result: BackupResult = await temporal.client.workflow.execute('EtcdBackup', options);
-  if (result.status !== 'stored') throw new Error(`no backup: ${result.reason}`);
-}
-
 async function whileWriting(
   post: Post,
   work: () => Promise<unknown>,
-  pid?: number,
+  grew?: () => number,
 ): Promise<Omit<BackupTimes, 'bytes' | 'what'>> {
-  const resident = () =>
-    Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid ?? 'self'}/status`, 'utf8'))?.[1]) * 1024;
-  const before = resident();
-  let peak = before;
+  let peak = 0;
   const latencies: number[] = [];
   const done = new AbortController();
-  const sampler = setInterval(() => (peak = Math.max(peak, resident())), 50);
+  const sampler = setInterval(() => (peak = Math.max(peak, grew?.() ?? 0)), 50);
   const writing = (async () => {
     while (!done.signal.aborted) {
       const began = performance.now();
@@ -139,7 +157,7 @@ async function whileWriting(
   return {
     ms,
     latencyMs: { median: at(0.5), p99: at(0.99) },
-    ...(pid !== undefined && { grewBytes: peak - before }),
+    ...(grew && { grewBytes: peak }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { createCipheriv, hkdfSync } from 'node:crypto';
+import { createCipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 import { Encrypter } from 'age-encryption';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -26,7 +26,9 @@ export async function startEncryption(recipient: string): Promise<Encryption> {
     nonce.writeUIntBE(counter++, 5, 6);
     nonce[11] = Number(isLast);
     const cipher = createCipheriv('chacha20-poly1305', key, nonce, { authTagLength: TAG_BYTES });
-    output.push(cipher.update(chunk.subarray(0, filled)), cipher.final(), cipher.getAuthTag());
+    output.push(cipher.update(chunk.subarray(0, filled)));
+    cipher.final();
+    output.push(cipher.getAuthTag());
     filled = 0;
   }
   function flush(): Uint8Array[] {
@@ -54,7 +56,7 @@ export async function startEncryption(recipient: string): Promise<Encryption> {
 }
 
 /** An empty file consists of the header, the payload's nonce, and the tag of one empty chunk, which is dropped. */
-async function createHeader(recipient: string): Promise<{ header: Uint8Array; key: Uint8Array }> {
+async function createHeader(recipient: string): Promise<{ header: Uint8Array; key: KeyObject }> {
   let fileKey: Uint8Array | undefined;
   const encrypter = new Encrypter();
   encrypter.addRecipient(recipient);
@@ -68,5 +70,5 @@ async function createHeader(recipient: string): Promise<{ header: Uint8Array; ke
   const header = (await encrypter.encrypt(new Uint8Array())).subarray(0, -TAG_BYTES);
   if (!fileKey) throw new Error('age did not provide a file key');
   const key = hkdfSync('sha256', fileKey, header.subarray(-NONCE_BYTES), 'payload', 32);
-  return { header, key: new Uint8Array(key) };
+  return { header, key: createSecretKey(new Uint8Array(key)) };
 }

@@ -15,7 +15,7 @@ export interface ObjectStore extends Disposable {
 
 /** Disposing of an unfinished writer discards its data. */
 export interface ObjectWriter extends AsyncDisposable {
-  write(bytes: Uint8Array): Promise<void>;
+  write(...parts: Uint8Array[]): Promise<void>;
   finish(): Promise<void>;
 }
 

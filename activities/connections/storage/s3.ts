@@ -105,8 +105,8 @@ function startUpload(
   body.on('error', () => {});
   const failed = () => settled.then(() => fail(error ?? new Error('the upload ended early')));
   return {
-    async write(bytes) {
-      if (!(await writeTo(body, bytes))) await failed();
+    async write(...parts) {
+      for (const bytes of parts) if (!(await writeTo(body, bytes))) await failed();
     },
     async finish() {
       body.end();

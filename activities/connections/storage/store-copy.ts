@@ -50,10 +50,12 @@ async function encryptInto(store: ObjectStore, name: string, recipient: string, 
   let [fileBytes, batched] = [0, 0];
   const batch: Uint8Array[] = [];
   const flush = async () => {
-    const bytes = Buffer.concat(batch.splice(0));
-    hash.update(bytes);
-    [fileBytes, batched] = [fileBytes + bytes.length, 0];
-    await writer.write(bytes);
+    for (const part of batch) {
+      hash.update(part);
+      fileBytes += part.length;
+    }
+    batched = 0;
+    await writer.write(...batch.splice(0));
   };
   const described = await content(async (plain) => {
     batch.push(...encryption.update(plain));

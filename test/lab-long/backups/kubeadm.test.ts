@@ -128,7 +128,7 @@ test('the documented restore without cpr works, also after /etc/kubernetes is lo
     .catch(() => {});
   const unpacked = await unpackWithAge(fixture);
   await sh(
-    'systemctl stop kubelet; crictl --timeout 60s rmp -af; rm -rf /etc/kubernetes/* /var/lib/etcd/*; mkdir -p /root/backup',
+    'systemctl stop kubelet; crictl --timeout 60s rmp -af; rm -rf /etc/kubernetes/* /var/lib/etcd; mkdir -p /root/backup',
   );
   for (const name of readdirSync(unpacked))
     await lab.ssh('master-0', ['sudo', 'dd', `of=/root/backup/${name}`], {
