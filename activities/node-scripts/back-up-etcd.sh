@@ -66,10 +66,11 @@ say authorities "$(etcd_authorities)"
 
 kill "$watcher"
 wait "$watcher" || :
-# A header for each file, their contents in blocks, and two empty blocks, in records of 128 blocks.
+# A header for each file, their contents in blocks, and two empty blocks, in records of 20 blocks. With larger records,
+# `age -d | tar -x` would end with a broken pipe, because tar does not read their padding.
 blocks() { echo $((($(stat -c %s "$1") + 511) / 512)); }
-records=$((($(blocks "$archive") + $(blocks "$snapshot") + 4 + 127) / 128))
-begin_stream $((records * 65536))
-tar -cf - --format=gnu -b 128 -C "$place" "${archive##*/}" "${snapshot##*/}" >&3
+records=$((($(blocks "$archive") + $(blocks "$snapshot") + 4 + 19) / 20))
+begin_stream $((records * 10240))
+tar -cf - --format=gnu -b 20 -C "$place" "${archive##*/}" "${snapshot##*/}" >&3
 printf '\n' >&3
 end ok
