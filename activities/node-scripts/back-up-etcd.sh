@@ -1,7 +1,7 @@
 # back-up-etcd.sh NODE CLUSTER OWN test|test-or-fail|untested [WITNESS]: takes a snapshot through the local member OWN,
 # tests it against the member at the client URL WITNESS, and sends it in a tar archive with the control plane's files.
 # Leaves nothing behind. test-or-fail: fail if the hashes are not comparable, so that the backup is taken again.
-# uses: container etcd-gateway etcd-member api-server etcd-tools etcd-files etcd-empty etcd-snapshot etcd-compatibility etcd-isolated etcd-backup backup-resources restore-test
+# uses: container etcd-gateway etcd-member api-server etcd-tools etcd-files etcd-empty etcd-snapshot etcd-isolated etcd-backup backup-resources restore-test
 node=$1 cluster=$2 own=$3 mode=$4 witness=${5:-}
 expect_node "$node"
 lock_backups 30 || end_with busy 'another backup is running on this node'

@@ -2,7 +2,7 @@
 # snapshot, restores it next to the old data, and verifies that the result accepts writes. Nothing is stopped.
 # IDENTITY: the source's cluster ID, a member that a database lists, or a snapshot's trailer.
 # CORRUPT: the approvers have accepted data with that alarm.
-# uses: container etcd-gateway etcd-member etcd-stop api-server etcd-quorum etcd-tools etcd-files etcd-snapshot etcd-compatibility etcd-isolated
+# uses: container etcd-gateway etcd-member etcd-stop api-server etcd-quorum etcd-tools etcd-tools-pod etcd-files etcd-snapshot etcd-compatibility etcd-isolated
 node=$1 way=$2 source=$root$3 identity=$4 at_least=$5 raised=$6 peer_url=$7 accepted_alarm=${8:-}
 expect_node "$node"
 lock

@@ -1,7 +1,7 @@
 # unfence-etcd.sh NODE: restores the data and manifest that this run quarantined, and removes the prepared data. The
 # caller must start with the master that was to be restored: once that master is marked as aborted, the restored etcd
 # can never start, so the old members can safely return.
-# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-tools
+# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-tools etcd-tools-pod
 node=$1
 expect_node "$node"
 lock

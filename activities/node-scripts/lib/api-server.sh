@@ -20,3 +20,17 @@ with_rotated() { # LOG: newest first
     local name=${1##*/}
     [ -z "$1" ] || newest_first "${1%/*}/${name%.*}"*"${name#"${name%.*}"}"
 }
+
+# OpenShift keeps the configuration in the resource directory of the pod's revision.
+encryption_configs() {
+    if [ "$platform" = kubeadm ]; then api_file encryption-provider-config; return; fi
+    { grep -ohE -- '/etc/kubernetes/static-pod-resources/kube-apiserver-pod[-0-9]*|--encryption-provider-config=[^ "\\]+' "$api_manifest" 2>/dev/null || :; } |
+        sed '/^\//s,$,/secrets/encryption-config/encryption-config,; s/^--[^=]*=//' | sort -u | sed "s,^,$root,"
+}
+configured_keys() { # prints the API server's keys as "provider:name"
+    local file
+    encryption_configs | while read -r file; do
+        # Matches JSON and YAML alike.
+        grep -ohE "\\b(aescbc|aesgcm|secretbox|kms)\"?:|\\bname\"?: *[\"']?[^\"',} ]+" "$file" 2>/dev/null || :
+    done | tr -d "\"' " | awk -F: '$1 == "name" { print provider ":" $2; next } { provider = $1 }' | sort -u
+}

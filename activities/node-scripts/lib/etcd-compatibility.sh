@@ -1,19 +1,5 @@
 # Can this node's static pods use an older database? Prints only the names of encryption keys, never a key.
 
-# OpenShift keeps the configuration in the resource directory of the pod's revision.
-encryption_configs() {
-    if [ "$platform" = kubeadm ]; then api_file encryption-provider-config; return; fi
-    { grep -ohE -- '/etc/kubernetes/static-pod-resources/kube-apiserver-pod[-0-9]*|--encryption-provider-config=[^ "\\]+' "$api_manifest" 2>/dev/null || :; } |
-        sed '/^\//s,$,/secrets/encryption-config/encryption-config,; s/^--[^=]*=//' | sort -u | sed "s,^,$root,"
-}
-configured_keys() { # prints the API server's keys as "provider:name"
-    local file
-    encryption_configs | while read -r file; do
-        # Matches JSON and YAML alike.
-        grep -ohE "\\b(aescbc|aesgcm|secretbox|kms)\"?:|\\bname\"?: *[\"']?[^\"',} ]+" "$file" 2>/dev/null || :
-    done | tr -d "\"' " | awk -F: '$1 == "name" { print provider ":" $2; next } { provider = $1 }' | sort -u
-}
-
 # A stored object consists of its path, three numbers (the second is its revision), and its value, which starts with the
 # name of its encryption key. The input has one such record per line, as decimal bytes.
 read -r -d '' encrypted_awk <<'AWK' || :

@@ -10,11 +10,11 @@ after(() => s3[Symbol.asyncDispose]());
 const backups = { every: '1m', s3: s3.bucket('etcd/') };
 const kubeadm = await openKubeadmLab(3, { votes: { quorumRestore: 1 } }, {}, { backups });
 const { fixture, lab } = kubeadm;
+const erase = () => onAll(lab, 'rm -rf /var/lib/etcd/*');
 
 testBackups(fixture);
 
 test('after three masters lose all data, a scheduled backup from S3 restores the cluster', async (t) => {
-  const erase = () => onAll(lab, 'rm -rf /var/lib/etcd/*');
   await loseEverything(t, fixture, () =>
     crashContainers(lab, lab.masters, ['etcd', 'kube-apiserver'], erase),
   );

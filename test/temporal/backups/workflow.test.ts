@@ -118,13 +118,14 @@ test('a backup comes from a follower, and replaces the expired one', (t) =>
     );
   }));
 
+const breakOffOnMaster1: Send = async (call) => {
+  if (call.node !== 'master-1') return sendArchive(call);
+  await call.body((await archiveOf(snapshotOf(2e6))).subarray(0, 1e6), 2e6);
+  throw failure('NodeUnreachable', 'connection lost');
+};
+
 test('after a lost connection, the retry uses another master and leaves one backup', (t) => {
-  const send: Send = async (call) => {
-    if (call.node !== 'master-1') return sendArchive(call);
-    await call.body((await archiveOf(snapshotOf(2e6))).subarray(0, 1e6), 2e6);
-    throw failure('NodeUnreachable', 'connection lost');
-  };
-  return withSite(t, send, async ({ cpr, files }) => {
+  return withSite(t, breakOffOnMaster1, async ({ cpr, files }) => {
     assert.match((await cpr('snapshots create')).text, /from master-2/);
     assert.equal(files().length, 2);
   });
