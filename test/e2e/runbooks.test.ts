@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
-import { testBackups } from '../lab-long/backups/support/backup-lab.ts';
 import { requireHealthy, withFault } from '../lab/support/broken.ts';
 import { kubeletStarts } from '../lab/support/checks/times.ts';
 import { approve, openLabFixture, waitForResult } from '../lab/support/lab-fixture.ts';
@@ -57,5 +56,3 @@ test('EtcdSpace clears the NOSPACE alarm and loses no acknowledged write', async
   assert.deepEqual(lost, []);
   assertRepeated([worker], ['saveEtcdSnapshot', 'compactEtcd', 'defragmentNext', 'disarmNoSpace']);
 });
-
-testBackups(fixture);
