@@ -12,6 +12,7 @@ import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { checkSimulated } from '../simulator/access.ts';
 import { createSimulatedActivities } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
+import { approvalPagesOf } from './config/site.ts';
 
 /** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory): Activities {
@@ -20,7 +21,7 @@ export function createActivities(inventory: Inventory): Activities {
     ...createRoutedActivities(inventory),
     // Simulated clusters use real policy and approvals.
     ...createPolicyActivities(lookup),
-    ...createApproveActivities({ inventory: lookup }),
+    ...createApproveActivities({ inventory: lookup, pageOrigins: () => approvalPagesOf(inventory) }),
     ...createNotifyActivities({
       notifiers: inventory.notify ?? {},
       webUi: () => inventory.temporal?.webUi ?? process.env['CPR_WEB_UI'],

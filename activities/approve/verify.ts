@@ -6,6 +6,7 @@ import { excerpt } from '../../domain/text.ts';
 import type { Approvers } from '../connections/cluster.ts';
 import type { VerifyStatementInput } from '../contract.ts';
 import { hasEntries, linesForPrincipal, readProtectedFile } from './allowed-signers.ts';
+import { fidoFault } from './fido.ts';
 import {
   hostFault,
   principalsOf,
@@ -15,7 +16,6 @@ import {
   verifyAnyKey,
   withSignatureFiles,
 } from './ssh-keygen.ts';
-import { wasTouched } from './touch.ts';
 
 type Refused = Extract<SignatureVerdict, { valid: false }>;
 
@@ -27,12 +27,13 @@ const NAME_LENGTH = 320;
 
 /**
  * Verifies who signed a statement, using ssh-keygen and the cluster's allowed-signers file. Anything that cannot be
- * verified is refused with a reason. Throws only if `signal` aborts.
+ * verified is refused with a reason. Throws only if `signal` aborts. A passkey counts only on one of `pageOrigins`.
  */
 export async function verifySignature(
   approvers: Approvers | undefined,
   { cluster, statement, signature }: VerifyStatementInput,
   signal: AbortSignal,
+  pageOrigins: readonly string[] = [],
 ): Promise<SignatureVerdict> {
   const parsed = readStatement(statement, signature);
   if ('valid' in parsed) return parsed;
@@ -40,7 +41,7 @@ export async function verifySignature(
   if ('valid' in texts) return texts;
   try {
     return await withSignatureFiles({ ...texts, signature: parsed.signature }, (files) =>
-      verifySigner({ text: parsed.text, files, signal }, parsed, cluster),
+      verifySigner({ text: parsed.text, files, signal }, parsed, cluster, pageOrigins),
     );
   } catch (error) {
     signal.throwIfAborted();
@@ -98,7 +99,7 @@ async function readSigners(
 }
 
 /** The file is either a text list of public keys or a binary KRL from `ssh-keygen -k`. */
-function keysIn(revoked: Buffer): string | Buffer {
+export function keysIn(revoked: Buffer): string | Buffer {
   return revoked.subarray(0, 6).toString('latin1') === 'SSHKRL' ? revoked : decodeTextFile(revoked);
 }
 
@@ -106,13 +107,14 @@ async function verifySigner(
   signed: SignedText,
   { by, signature }: { by: string; signature: string },
   cluster: string,
+  pageOrigins: readonly string[],
 ): Promise<SignatureVerdict> {
   const verification = await verify(signed, by);
-  if (verification.yes && wasTouched(signature) === false)
-    return badSignature(
-      `The hardware key ${verification.key} was not touched: use a key that requires a touch.`,
-    );
-  if (verification.yes) return { valid: true, proof: { principal: by, key: verification.key } };
+  if (verification.yes) {
+    const { key } = verification;
+    const fault = fidoFault(signature, key, pageOrigins);
+    return fault === undefined ? { valid: true, proof: { principal: by, key } } : badSignature(fault);
+  }
   if (/sshkey_check_revoked: (?!Key is revoked)/.test(verification.why)) {
     return unusable(
       `${revocationList(cluster)} is neither an ssh-keygen revocation list nor a list of keys.`,

@@ -6,3 +6,12 @@ export function runLink(
   const base = webUi.replace(/\/+$/, '');
   return `${base}/namespaces/${namespace}/workflows/${encodeURIComponent(workflowId)}/${runId}/user-metadata`;
 }
+
+/** The URL of a run on the approval page. Without a run, the link leads to the cluster's open run or its status. */
+export function approvalLink(
+  origin: string,
+  { cluster, runId }: { cluster: string; runId?: string | undefined },
+): string {
+  const run = runId === undefined ? '' : `/runs/${encodeURIComponent(runId)}`;
+  return `${origin}/clusters/${encodeURIComponent(cluster)}${run}`;
+}

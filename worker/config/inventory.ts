@@ -1,14 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { LineCounter, parseDocument } from 'yaml';
-import type { Approvers, ClusterConnection } from '../../activities/connections/cluster.ts';
+import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { masters } from '../../simulator/observations/control-plane.ts';
 import { describeIssues, findMangledValues, InventoryError, inventoryError } from './problems.ts';
 import { inventorySchema, type WrittenCluster } from './schema.ts';
-import { type Site, toSite } from './site.ts';
+import { type Site, toApprovers, toSite } from './site.ts';
 
 /** The validated `clusters.yaml`. Paths are absolute. */
 export interface Inventory extends Site {
@@ -158,13 +158,6 @@ function toEtcdPolicy(written: WrittenCluster['policy']['etcd']): EtcdPolicy {
     machinePatienceMs: written.machinePatience,
     raftGapAtMost: written.raftGap,
     inPlace: written.inPlace,
-  };
-}
-
-function toApprovers({ allowedSigners, revoked }: Approvers, baseDir: string): Approvers {
-  return {
-    allowedSigners: resolve(baseDir, allowedSigners),
-    ...(revoked === undefined ? {} : { revoked: resolve(baseDir, revoked) }),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   duration,
   file,
   flag,
+  signerFiles,
   siteKeys,
   siteKeysOfCluster,
   text,
@@ -76,8 +77,6 @@ const approvals = z.enum(
   'expected `open` or `signed` (omit the key to let cpr observe and plan without making changes)',
 );
 
-const approvers = z.strictObject({ allowedSigners: file, revoked: file.exactOptional() });
-
 const master = z.strictObject({
   address: z
     .string('expected an IP address')
@@ -109,7 +108,7 @@ const cluster = z
       .superRefine(refuseSharedAddress)
       .exactOptional(),
     approvals: approvals.exactOptional(),
-    approvers: approvers.exactOptional(),
+    approvers: signerFiles.exactOptional(),
     ...storageKeys,
     policy: policy.prefault({}),
     ...siteKeysOfCluster,

@@ -80,12 +80,26 @@ const triggers = z
     context.addIssue({ code: 'custom', path: ['clientAuthorities'], message });
   });
 
+export const signerFiles = z.strictObject({ allowedSigners: file, revoked: file.exactOptional() });
+
+/** Browsers bind a passkey to a host name, never to an IP address, and offer it only over HTTPS. */
+const pageOrigin = z
+  .string('expected a URL, such as https://cpr.example.com:8443')
+  .refine(
+    (written) => /^https:\/\/([\w-]+\.)*[a-z][\w-]*(:\d+)?\/?$/i.test(written) && URL.canParse(written),
+    'expected https:// with a host name and no path, such as https://cpr.example.com:8443 (passkeys do not work with an IP address)',
+  )
+  .transform((written) => new URL(written).origin);
+
+const approvalPage = z.strictObject({ url: pageOrigin, users: signerFiles.exactOptional() });
+
 const reports = z.strictObject({ directory, git: flag.default(false) });
 
 export const siteKeys = {
   temporal: temporal.exactOptional(),
   notify: z.record(shortName, notifier).exactOptional(),
   triggers: triggers.exactOptional(),
+  approvalPage: approvalPage.exactOptional(),
   reports: reports.exactOptional(),
 };
 

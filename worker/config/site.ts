@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { Approvers } from '../../activities/connections/cluster.ts';
 import type { Notifier } from '../../activities/notify/notifier.ts';
 import { notifierKinds } from '../../domain/notifications/notification.ts';
 import type { WrittenSite } from './site-schema.ts';
@@ -8,6 +9,8 @@ export interface Site {
   temporal?: { profile?: string; webUi?: string };
   notify?: Record<string, Notifier>;
   triggers?: Triggers;
+  /** `url` is an origin. `users` may sign in for the clusters that have no approvers. */
+  approvalPage?: { url: string; users?: Approvers };
   reports?: { directory: string; git: boolean };
 }
 
@@ -19,14 +22,40 @@ export type Triggers = Omit<WrittenTriggers, 'callers'> & { callers: Record<stri
 /** `certificate`: the common name in the subject of a client certificate. */
 export type Caller = { token: string } | { certificate: string };
 
-export function toSite({ temporal, notify, triggers, reports }: WrittenSite, baseDir: string): Site {
+export function toSite(
+  { temporal, notify, triggers, approvalPage, reports }: WrittenSite,
+  baseDir: string,
+): Site {
   const at = (path: string) => resolve(baseDir, path);
   return {
     ...(temporal && { temporal }),
     ...(notify && { notify: mapValues(notify, (written) => toNotifier(written, at)) }),
     ...(triggers && { triggers: toTriggers(triggers, at) }),
+    ...(approvalPage && {
+      approvalPage: {
+        ...approvalPage,
+        ...(approvalPage.users && { users: toApprovers(approvalPage.users, baseDir) }),
+      },
+    }),
     ...(reports && { reports: { ...reports, directory: at(reports.directory) } }),
   };
+}
+
+export function toApprovers({ allowedSigners, revoked }: Approvers, baseDir: string): Approvers {
+  return {
+    allowedSigners: resolve(baseDir, allowedSigners),
+    ...(revoked === undefined ? {} : { revoked: resolve(baseDir, revoked) }),
+  };
+}
+
+/** The origins of the inventory's approval page, and of the one that `cpr dev` or the demo serves. */
+export function approvalPagesOf({ approvalPage }: Site): string[] {
+  return [approvalPage?.url, process.env['CPR_APPROVAL_PAGE']].flatMap((url) => url || []);
+}
+
+/** The approval page that notifications link to. */
+export function approvalPageOf(site: Site): string | undefined {
+  return approvalPagesOf(site)[0];
 }
 
 type At = (path: string) => string;

@@ -1,0 +1,7 @@
+/** The approval page reads the allowed-signers files with the worker's code, so that both accept the same keys. */
+export {
+  isAccepted,
+  type ListedPasskey,
+  type PasskeyList,
+  readPasskeys,
+} from '../../activities/approve/passkey-owners.ts';
