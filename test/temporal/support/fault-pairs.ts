@@ -79,7 +79,7 @@ function pairsOf(names: string[]): Pair[] {
 
 /** Pairs that no runbook may repair: a title pattern, the refusal and its advice. The first match applies. */
 const refusals: [title: RegExp, reason: string, advice: RegExp][] = [
-  [/^(kubelet|runtime)-(hung|stopped) and etcd-quorum-lost/, 'MasterUnfit', /systemctl/],
+  [/^(kubelet|runtime)-(hung|stopped) and etcd-quorum-lost/, 'MasterUnfit', /systemctl|restart it, then/],
   [/^etcd-data-\S+ and etcd-quorum-lost$/, 'NothingToRestore', /--snapshot/],
   [
     /^(kubelet|runtime)-\S+ and etcd-(data|address|bad)\S+ elsewhere/,
