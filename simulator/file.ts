@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { failure, messageOf } from '../activities/failure.ts';
 import { openLocked } from '../lib/locks.ts';
-import { withEtcd } from './etcd/state.ts';
+import { type EtcdModel, withEtcd } from './etcd/state.ts';
 import { breakKubelet, healthyCluster, type SimulatedCluster } from './state.ts';
 
 export interface ClusterFile {
@@ -27,34 +27,39 @@ export async function onCluster<T>(
     signal.throwIfAborted();
     throw unusable(file.path, error);
   });
-  const cluster = read(database, file);
+  const saved = readState(database, file.path);
+  const cluster = clusterFrom(saved, file);
   try {
     return await work(cluster);
   } finally {
-    write(database, cluster);
+    // Not saved, because the next worker may have different scripts.
+    const state = JSON.stringify({ ...cluster, scripts: undefined });
+    if (state !== saved) write(database, state);
   }
 }
 
-function read(database: DatabaseSync, { path, name, scripts }: ClusterFile): SimulatedCluster {
-  const row = readRow(database, path);
-  if (row) return { ...(JSON.parse(String(row['state'])) as SimulatedCluster), name, scripts };
-  const cluster = withEtcd(healthyCluster(name, scripts));
+/** Three healthy masters with etcd and its operator. */
+export function newCluster(name: string, scripts: ClusterFile['scripts']): EtcdModel {
+  return withEtcd(healthyCluster(name, scripts));
+}
+
+function clusterFrom(saved: string | undefined, { name, scripts }: ClusterFile): SimulatedCluster {
+  if (saved !== undefined) return { ...(JSON.parse(saved) as SimulatedCluster), name, scripts };
+  const cluster = newCluster(name, scripts);
   breakKubelet(cluster);
   return cluster;
 }
 
-function write(database: DatabaseSync, cluster: SimulatedCluster): void {
-  // Not saved, because the next worker may have different scripts.
-  const state = JSON.stringify({ ...cluster, scripts: undefined });
+function write(database: DatabaseSync, state: string): void {
   database.exec('DELETE FROM cluster');
   database.prepare('INSERT INTO cluster VALUES (?)').run(state);
   database.exec('COMMIT');
 }
 
-function readRow(database: DatabaseSync, path: string) {
+function readState(database: DatabaseSync, path: string): string | undefined {
   try {
     database.exec('CREATE TABLE IF NOT EXISTS cluster (state TEXT NOT NULL)');
-    return database.prepare('SELECT state FROM cluster').get();
+    return database.prepare('SELECT state FROM cluster').get()?.['state']?.toString();
   } catch (error) {
     throw unusable(path, error);
   }

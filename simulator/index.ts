@@ -2,6 +2,7 @@ import { heartbeating } from '../activities/heartbeat.ts';
 import { scriptHashes } from '../activities/node-scripts/scripts.ts';
 import { sleep } from '../lib/wait.ts';
 import { activitiesOn, type SimulatedActivities } from './activities.ts';
+import { failIfRequested } from './failing-step.ts';
 import { onCluster } from './file.ts';
 import { healthyCluster, type SimulatedCluster } from './state.ts';
 
@@ -10,11 +11,14 @@ type Name = keyof SimulatedActivities;
 /** Actions are slowed down so that a person can watch and interrupt the run. */
 const actionDelayMs = 1_500;
 const observationDelayMs = 200;
+/** About as long as the API call and the SSH connections to a real cluster take to time out. */
+const timeoutMs = 10_000;
 
 /** The activities of simulated clusters. `fileOf`: the file that holds a cluster's state. */
 export function createSimulatedActivities(fileOf: (cluster: string) => string): SimulatedActivities {
   const names = Object.keys(activitiesOn(healthyCluster('', {}))) as Name[];
-  const activity = (name: Name) => (input: { cluster: string }) =>
+  const scripts = scriptHashes();
+  const activity = (name: Name) => (input: { cluster: string; withinMs?: number }) =>
     heartbeating(async (signal) => {
       await sleep(
         /^(observe|read|record|examine|inspect|measure|survey)/.test(name)
@@ -22,10 +26,19 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
           : actionDelayMs,
         signal,
       );
-      const file = { path: fileOf(input.cluster), name: input.cluster, scripts: scriptHashes() };
-      const work = (cluster: SimulatedCluster): Promise<unknown> =>
-        activitiesOn(cluster)[name](input as never);
-      return markSimulated(await onCluster(file, signal, work));
+      const file = { path: fileOf(input.cluster), name: input.cluster, scripts };
+      let waitMs = 0;
+      const work = async (cluster: SimulatedCluster): Promise<unknown> => {
+        if (cluster.timesOut) waitMs = Math.min(timeoutMs, input.withinMs ?? timeoutMs);
+        await failIfRequested(cluster);
+        return activitiesOn(cluster)[name](input as never);
+      };
+      try {
+        return markSimulated(await onCluster(file, signal, work));
+      } finally {
+        // After the file is unlocked, so that concurrent calls time out together.
+        if (waitMs > 0) await sleep(waitMs, signal);
+      }
     });
   // Each name has the type that it has in `activitiesOn`.
   return Object.fromEntries(names.map((name) => [name, activity(name)])) as unknown as SimulatedActivities;

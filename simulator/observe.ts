@@ -26,7 +26,7 @@ import {
 import { knownValue, yearsAfter } from './observations/etcd.ts';
 import { describeKubeadmFiles } from './observations/kubelet.ts';
 import { pendingCsrsIn } from './pending-csrs.ts';
-import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
+import { type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
@@ -40,7 +40,8 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
     cluster: cluster.name,
     at: now.toISOString(),
   };
-  for (const name of Object.keys(cluster.nodes)) describeNode(observation, nodeIn(cluster, name), name, now);
+  for (const [name, node] of Object.entries(cluster.nodes)) describeNode(observation, node, name, now);
+  hideUnreachable(observation, cluster);
   if (cluster.platformName === 'kubeadm')
     for (const { kubelet, address } of observation.masters)
       if (kubelet.known) describeKubeadmFiles(kubelet.value, address);
@@ -58,7 +59,12 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
   ];
   if (observation.api.known && cluster.detour !== undefined)
     observation.api.value.through = { master: cluster.detour, because: 'connect ECONNREFUSED' };
-  return cluster.apiReachable ? observation : apiUnreachable(observation);
+  return cluster.apiReachable ? observation : apiUnreachable(observation, cluster.timesOut && 'ETIMEDOUT');
+}
+
+function hideUnreachable(observation: Observation, { nodes, timesOut }: SimulatedCluster): void {
+  for (const [name, { sshReachable }] of Object.entries(nodes))
+    if (!sshReachable) unreachableBySsh(observation, name, timesOut && 'Connection timed out');
 }
 
 function describeWorkers({ workers }: Observation, cluster: SimulatedCluster): void {
@@ -79,7 +85,7 @@ export function readyOf({ kubeletActive, hangs }: SimulatedNode): WorkerNode['re
 function describeEtcd(observation: Observation, cluster: EtcdModel): void {
   observation.platform.remediators = remediatorsIn(cluster);
   for (const { name, etcd } of observation.masters)
-    if (etcd.known && !serving(cluster, name)) etcd.value.healthy = false;
+    if (etcd.known && !serving(cluster, name)) etcd.value = { healthy: false, detail: 'connection refused' };
   // A member cannot be queried on a master that is unreachable over SSH.
   for (const master of observation.masters) if (master.member) master.member = viewOf(cluster, master.name);
 }
@@ -103,7 +109,6 @@ function describeNode(observation: Observation, node: SimulatedNode, name: strin
     for (const pod of master.mirrorPods.value) pod.statusTime = node.mirrorPodsSince ?? observedAt;
   }
   describeHealth(master, node);
-  if (!node.sshReachable) unreachableBySsh(observation, name);
 }
 
 function describeHealth({ etcd, apiServer, node: status }: MasterObservation, node: SimulatedNode): void {

@@ -26,6 +26,16 @@ export interface SimulatedCluster extends OnPlatform {
   etcdObject: unknown;
   /** Every change that an action made, in order, such as `restart master-1`. */
   effects: string[];
+  /** Connections are not refused, but time out. */
+  timesOut?: true;
+  failingStep?: FailingStep;
+}
+
+export interface FailingStep {
+  /** Its number in the plan, from 1, or its ID. */
+  step: number | string;
+  /** How many more attempts fail. */
+  times: number;
 }
 
 export interface SimulatedNode {

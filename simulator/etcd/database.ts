@@ -1,6 +1,6 @@
 import type { KindSize, MemberSpace } from '../../domain/runbooks/etcd-space/observation.ts';
 
-const mebibyte = 1024 ** 2;
+export const mebibyte = 1024 ** 2;
 
 /** The contents of the etcd database, and its file size on each master. */
 export interface SimulatedDatabase {

@@ -103,9 +103,13 @@ export function kubeletOf(observation: Observation, node: string): KubeletEviden
   return kubelet.value;
 }
 
-export function unreachableBySsh(observation: Observation, node: string): Observation {
+export function unreachableBySsh(
+  observation: Observation,
+  node: string,
+  error = 'Connection refused',
+): Observation {
   const master = masterOf(observation, node);
-  const why = 'ssh: connect to host port 22: Connection refused';
+  const why = `ssh: connect to host port 22: ${error}`;
   master.kubelet = unknown(why, `ssh ${node}: observe-kubelet.sh`);
   delete master.member;
   master.etcd = unknown(why, `ssh ${node}: etcd health`);
@@ -114,8 +118,8 @@ export function unreachableBySsh(observation: Observation, node: string): Observ
 }
 
 /** Without the API, only data read over SSH remains. */
-export function apiUnreachable(observation: Observation): Observation {
-  const why = 'connect ECONNREFUSED 10.78.0.14:6443';
+export function apiUnreachable(observation: Observation, error = 'ECONNREFUSED'): Observation {
+  const why = `connect ${error} 10.78.0.14:6443`;
   observation.api = unknown(why, 'GET /version');
   observation.signer = unknown(why, 'GET leases/kube-system/kube-controller-manager');
   observation.csrs = unknown(why, 'GET certificatesigningrequests');

@@ -1,6 +1,5 @@
 import { defaultEtcdPolicy, type EtcdPolicy } from '../../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../../domain/run/policy.ts';
-import { fillDatabase } from '../../../simulator/etcd/database.ts';
 import {
   etcdMasterIn,
   type EtcdModel,
@@ -12,6 +11,7 @@ import { etcdScripts } from '../../support/etcd/decisions.ts';
 import { healthyCluster, type TestCluster } from '../state.ts';
 
 export { etcdMasterIn } from '../../../simulator/etcd/state.ts';
+export { fillEtcd } from '../../../simulator/faults.ts';
 
 export type TestEtcd = TestCluster & EtcdModel;
 
@@ -40,16 +40,6 @@ export function healthyEtcd(name: string, options: TestEtcdOptions = {}): TestEt
 }
 
 // Each of these injects a fault into a healthy model and returns the model.
-export function fillEtcd(cluster: TestEtcd, { objects = 9, history = 54 } = {}): TestEtcd {
-  fillDatabase(cluster.model, {
-    objects: [{ kind: 'configmaps', count: 64, bytes: objects * mebibyte }],
-    historyBytes: history * mebibyte,
-  });
-  return cluster;
-}
-
-const mebibyte = 1024 ** 2;
-
 export function changeMemberAddress(cluster: TestEtcd, name = 'master-2', to = '10.78.0.23'): TestEtcd {
   etcdMasterIn(cluster, name).address = to;
   return cluster;
