@@ -16,7 +16,7 @@ import type { SshSettings } from './files/ssh-config.ts';
 import { type SshPlan, sshSteps } from './files/ssh-steps.ts';
 import type { Entry } from './inventory/entry.ts';
 import { inventoryStep } from './inventory/inventory-step.ts';
-import { findEntry } from './inventory/read-entry.ts';
+import { findEntry, readInherited } from './inventory/read-entry.ts';
 import { type BackupRequest, planBackups } from './plan-backups.ts';
 
 export interface SetupRequest extends SshSettings, BackupRequest {
@@ -50,8 +50,9 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const platform = platformOf({ platformName });
   const seen = await inspectCluster(api);
   const identity = { uid: seen.uid, endpoint, masters: seen.masters };
-  const written = await findEntry(inventory, cluster, identity);
-  const masters = chooseAddresses(seen.masters, written?.masters);
+  const listed = await findEntry(inventory, cluster, identity);
+  const written = listed ?? (await readInherited(inventory));
+  const masters = chooseAddresses(seen.masters, listed?.masters);
   const pods = written?.nodeAccess === 'pod';
   const names = ownNamesOf(Object.keys(masters), seen.healthChecks);
   const manifests = [...readManifests(names, { pods, platformName }).values()].flat();
@@ -69,7 +70,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const backups = await planBackups(request, written);
   const entry: Entry = {
     ...platformIn(platformName, written),
-    api: apiIn(paths, written, cluster),
+    api: apiIn(paths, listed, cluster),
     ssh: {
       ...(isOwnSsh &&
         written?.ssh.config !== paths.sshConfig && { config: relativeToInventory(paths.sshConfig) }),
@@ -83,7 +84,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     server: endpoint.server,
     platform,
     seen,
-    ...assumedUserOn(platform, request, written),
+    ...assumedUserOn(platform, request, listed, written),
     masters,
     steps: [
       ...objects,
@@ -109,8 +110,15 @@ function platformIn(platform: PlatformName, written: RealCluster | undefined): P
   return platform === platformOf(written ?? {}).name ? {} : { platform };
 }
 
-function assumedUserOn({ layout }: Platform, { user }: SetupRequest, written: RealCluster | undefined) {
-  return layout.sshUser === undefined && user === undefined && !written ? { assumedUser: defaultUser } : {};
+function assumedUserOn(
+  { layout }: Platform,
+  { user }: SetupRequest,
+  listed: RealCluster | undefined,
+  written: RealCluster | undefined,
+) {
+  const isChosen =
+    user !== undefined || listed !== undefined || (written?.ssh.user ?? defaultUser) !== defaultUser;
+  return layout.sshUser === undefined && !isChosen ? { assumedUser: defaultUser } : {};
 }
 
 function userIn({ user }: SetupRequest, written: RealCluster | undefined): { user?: string } {

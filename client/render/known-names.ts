@@ -1,10 +1,10 @@
-import { didYouMean } from '../../worker/config/did-you-mean.ts';
+import { didYouMean, listKnown } from '../../worker/config/did-you-mean.ts';
 
 /** "Known clusters: a, b. Did you mean a?", for an error about an unknown name. */
 export function knownNames(what: string, input: string, known: readonly string[]): string {
   const completions = known.filter((name) => name.startsWith(input));
   const suggestion = completions.length === 1 ? completions[0] : didYouMean(input, known);
-  return `Known ${what}: ${known.join(', ') || 'none'}.${suggestion ? ` Did you mean ${suggestion}?` : ''}`;
+  return `${listKnown(what, input, known)}${suggestion ? ` Did you mean ${suggestion}?` : ''}`;
 }
 
 /** The names that contain the input, or else the closest match for a typo. */

@@ -1,9 +1,10 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { PlatformName } from '../../domain/platform/platform.ts';
+import { valueAt } from '../../worker/config/defaults.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
+import { parseYaml, valuesOf } from '../../worker/config/yaml.ts';
 import { setupRefused } from '../error.ts';
 import { deleteIn, setIn, type Value } from './edit-yaml.ts';
 import { type WrittenText, writtenTextOf } from './written-text.ts';
@@ -104,12 +105,8 @@ function leavesOf(value: Value, path: string[] = []): [string[], string][] {
   return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
 }
 
-function valueAt(from: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>((value, key) => fieldsOf(value)?.[key], from);
-}
-
 function mapAt({ plain }: WrittenText, path: readonly string[]): Record<string, unknown> | undefined {
-  return fieldsOf(valueAt(parseDocument(plain).toJS(), path));
+  return fieldsOf(valueAt(valuesOf(parseYaml(plain)), path));
 }
 
 interface Change {
@@ -139,7 +136,7 @@ function applyVerifiedEdit({ file, before, name, manualEdit }: Change, edit: () 
 }
 
 function othersIn({ plain }: WrittenText, name: string): unknown {
-  const { clusters, ...site } = fieldsOf(parseDocument(plain).toJS()) ?? {};
+  const { clusters, ...site } = fieldsOf(valuesOf(parseYaml(plain))) ?? {};
   const { [name]: _, ...others } = fieldsOf(clusters) ?? {};
   return { site, others };
 }

@@ -1,7 +1,13 @@
 import { dirname } from 'node:path';
-import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/approvals/input.ts';
-import { parseInventory, type RealCluster, realClusters } from '../../worker/config/inventory.ts';
+import {
+  parseInventory,
+  readSource,
+  type RealCluster,
+  realClusters,
+  requireInventorySize,
+} from '../../worker/config/inventory.ts';
+import { isInventoryError } from '../../worker/config/problems.ts';
 import { entryMatchesCluster, type Identity } from '../cluster/same-cluster.ts';
 import { setupRefused } from '../error.ts';
 import { readIfExists } from '../files/replace-file.ts';
@@ -11,13 +17,31 @@ import { writtenTextOf } from './written-text.ts';
 export async function readClusters(file: string): Promise<Record<string, RealCluster>> {
   const bytes = await readIfExists(file);
   if (!bytes) return {};
+  requireInventorySize(file, bytes);
   const { plain } = writtenTextOf(bytes);
-  const document = parseDocument(plain);
-  const clusters = fieldsOf(fieldsOf(document.errors.length > 0 ? undefined : document.toJS())?.['clusters']);
-  const isEmpty = document.errors.length === 0 && Object.keys(clusters ?? {}).length === 0;
-  if (isEmpty) return {};
+  const clusters = fieldsOf(fieldsOf(readSource(plain, file).written)?.['clusters']);
+  if (Object.keys(clusters ?? {}).length === 0) return {};
   const inventory = parseInventory(plain, { file, baseDir: dirname(file) });
   return realClusters({ file, ...inventory });
+}
+
+/** The settings that a new entry would inherit from `defaults`. Undefined if there are none, or they need more keys. */
+export async function readInherited(file: string): Promise<RealCluster | undefined> {
+  const { plain } = writtenTextOf(await readIfExists(file));
+  const written = fieldsOf(readSource(plain, file).written);
+  if (written?.['defaults'] === undefined) return undefined;
+  const clusters = { new: { api: { kubeconfig: '-' }, masters: { new: { address: '192.0.2.1' } } } };
+  try {
+    const inventory = parseInventory(JSON.stringify({ ...written, clusters }), {
+      file,
+      baseDir: dirname(file),
+    });
+    return realClusters({ file, ...inventory })['new'];
+  } catch (error) {
+    // The inventory is validated again with the real entry, before it is written.
+    if (isInventoryError(error)) return undefined;
+    throw error;
+  }
 }
 
 /**

@@ -1,13 +1,25 @@
 /** Returns the closest candidate within typo distance, or undefined if there is none or there is a tie. */
 export function didYouMean(written: string, candidates: readonly string[]): string | undefined {
   const tolerance = Math.max(1, Math.floor(written.length / 3));
-  const ranked = candidates
-    .map((candidate) => ({ candidate, distance: distance(written.toLowerCase(), candidate.toLowerCase()) }))
-    .filter((entry) => entry.distance <= tolerance)
-    .sort((a, b) => a.distance - b.distance);
-  const [best, second] = ranked;
+  const [best, second] = ranked(written, candidates).filter((entry) => entry.distance <= tolerance);
   if (best === undefined || best.distance === second?.distance) return undefined;
   return best.candidate;
+}
+
+const MAX_LISTED = 20;
+
+/** "Known clusters: a, b.", or only the three most similar names of a long list. */
+export function listKnown(what: string, written: string, known: readonly string[]): string {
+  if (known.length <= MAX_LISTED) return `Known ${what}: ${known.join(', ') || 'none'}.`;
+  // No name is longer, and the comparison takes time for each character.
+  const similar = ranked(written.slice(0, 253), known).slice(0, 3);
+  return `Of ${known.length} ${what}, the most similar are ${similar.map(({ candidate }) => candidate).join(', ')}.`;
+}
+
+function ranked(written: string, candidates: readonly string[]): { candidate: string; distance: number }[] {
+  return candidates
+    .map((candidate) => ({ candidate, distance: distance(written.toLowerCase(), candidate.toLowerCase()) }))
+    .sort((a, b) => a.distance - b.distance);
 }
 
 /** Completes the error "unknown key; …". */

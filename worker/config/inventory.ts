@@ -1,14 +1,26 @@
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { LineCounter, parseDocument } from 'yaml';
+import { buffer } from 'node:stream/consumers';
+import { LineCounter } from 'yaml';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { masters } from '../../simulator/observations/control-plane.ts';
-import { describeIssues, findMangledValues, InventoryError, inventoryError } from './problems.ts';
+import { applyDefaults } from './defaults.ts';
+import { duplicates } from './duplicates.ts';
+import {
+  aliasProblem,
+  describeIssues,
+  findMangledValues,
+  InventoryError,
+  inventoryError,
+  problemAt,
+  type Source,
+} from './problems.ts';
 import { inventorySchema, type WrittenCluster } from './schema.ts';
 import { type Site, toApprovers, toSite } from './site.ts';
+import { parseYaml, valuesOf } from './yaml.ts';
 
 /** The validated `clusters.yaml`. Paths are absolute. */
 export interface Inventory extends Site {
@@ -18,19 +30,21 @@ export interface Inventory extends Site {
 
 export type ClusterConfig = RealCluster | SimulatedCluster;
 
-export interface RealCluster extends ClusterConnection, TriggerSelectors {
+export interface RealCluster extends ClusterConnection, Routing {
   simulated?: undefined;
 }
 
-/** How incoming triggers identify the cluster. */
-interface TriggerSelectors {
+/** How tasks and incoming triggers reach the cluster. */
+interface Routing {
+  /** The name of a task queue that it shares with other clusters. By default it has its own. */
+  taskQueue?: string;
   /** Labels that match this cluster's alerts. */
   alerts?: Record<string, string>;
   azure?: { resourceId: string; location: string };
 }
 
 /** Settings that apply to real and simulated clusters alike. */
-type CommonSettings = Pick<ClusterConnection, 'name' | 'policy' | 'etcd' | 'approvers'> & TriggerSelectors;
+type CommonSettings = Pick<ClusterConnection, 'name' | 'policy' | 'etcd' | 'approvers'> & Routing;
 
 export interface SimulatedCluster extends CommonSettings {
   /** Path of the simulator's state file. */
@@ -51,13 +65,27 @@ export function realClusters({ clusters }: Inventory): Record<string, RealCluste
   );
 }
 
+/** Room for 10,000 clusters. Parsing blocks the process, for a minute at four times this size. */
+const MAX_BYTES = 5_000_000;
+
 /** Throws `InventoryError` with one line for each problem. */
 export async function loadInventory(file: string): Promise<Inventory> {
   const path = resolve(file);
-  const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
-    throw new InventoryError(`${file}: cannot be read: ${readFailure(error)}`);
-  });
+  // A stream, because the size of a pipe or a device is not known in advance.
+  const bytes = await buffer(createReadStream(path, { end: MAX_BYTES })).catch(
+    (error: NodeJS.ErrnoException) => {
+      throw new InventoryError(`${file}: cannot be read: ${readFailure(error)}`);
+    },
+  );
+  requireInventorySize(file, bytes);
   return { file: path, ...parseInventory(decodeTextFile(bytes), { file, baseDir: dirname(path) }) };
+}
+
+export function requireInventorySize(file: string, { length }: Buffer): void {
+  if (length <= MAX_BYTES) return;
+  throw new InventoryError(
+    `${file}: too large for an inventory (over ${MAX_BYTES / 1_000_000} MB). Check the path, or move repeated settings to \`defaults\`.`,
+  );
 }
 
 /** `file` is used only in error messages. */
@@ -65,8 +93,23 @@ export function parseInventory(
   text: string,
   { file, baseDir }: { file: string; baseDir: string },
 ): Omit<Inventory, 'file'> {
+  const source = readSource(text, file);
+  const checked = inventorySchema.safeParse(source.merged);
+  if (!checked.success) throw inventoryError(file, describeIssues(checked.error, source));
+  const site = toSite(checked.data, baseDir);
+  const clusters = Object.entries(checked.data.clusters).map(([name, written]) =>
+    toCluster(name, written, site, baseDir),
+  );
+  const shared = duplicates(clusters, ({ simulated }) => simulated).map(([name, first]) =>
+    problemAt(source, ['clusters', name, 'simulated'], `expected its own file (${first} uses the same one)`),
+  );
+  if (shared.length > 0) throw inventoryError(file, shared);
+  return { ...site, clusters: Object.fromEntries(clusters.map((cluster) => [cluster.name, cluster])) };
+}
+
+export function readSource(text: string, file: string): Source {
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseYaml(text, lines);
   if (document.errors.length > 0) {
     const problems = document.errors.map(({ pos, message }) => {
       return { line: lines.linePos(pos[0]).line, path: '', sentence: `invalid YAML: ${message}` };
@@ -75,22 +118,22 @@ export function parseInventory(
   }
   const odd = findMangledValues(document, lines);
   if (odd.length > 0) throw inventoryError(file, odd);
-  const checked = inventorySchema.safeParse(document.toJS());
-  if (!checked.success) throw inventoryError(file, describeIssues(checked.error, document, lines));
-  const site = toSite(checked.data, baseDir);
-  const clusters = Object.entries(checked.data.clusters).map(
-    ([name, written]) => [name, toCluster(name, written, site, baseDir)] as const,
-  );
-  return { ...site, clusters: Object.fromEntries(clusters) };
+  try {
+    const written = valuesOf(document);
+    return { document, lines, written, merged: applyDefaults(written) };
+  } catch (error) {
+    throw inventoryError(file, [aliasProblem(document, lines, error as Error)]);
+  }
 }
 
 function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: string): ClusterConfig {
-  const { approvers, alerts, azure } = written;
+  const { approvers, taskQueue, alerts, azure } = written;
   const common = {
     name,
     ...(approvers && { approvers: toApprovers(approvers, baseDir) }),
     policy: toPolicy(written, site),
     etcd: toEtcdPolicy(written.policy.etcd),
+    ...(taskQueue !== undefined && { taskQueue }),
     ...(alerts && { alerts }),
     ...(azure && { azure }),
   };

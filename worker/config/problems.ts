@@ -1,6 +1,7 @@
-import { type Document, isMap, isScalar, type LineCounter, visit } from 'yaml';
+import { type Alias, type Document, isMap, isScalar, type LineCounter, visit } from 'yaml';
 import type { z } from 'zod';
 import { curlyQuote } from '../../domain/text-file.ts';
+import { valueAt, writtenAt } from './defaults.ts';
 import { adviceOnKey } from './did-you-mean.ts';
 import { keysAt } from './schema-keys.ts';
 import { inventorySchema } from './schema.ts';
@@ -18,11 +19,15 @@ export class InventoryError extends Error {
   override name = 'InventoryError';
 }
 
+/** A mistake that is repeated in every cluster of a fleet would otherwise scroll the first ones off the screen. */
+const MAX_SHOWN = 20;
+
 /** The message has one line per problem. */
 export function inventoryError(file: string, problems: Problem[]): Error {
-  const lines = problems.map(
-    ({ line, path, sentence }) => `${file}:${line}: ${path}${path && ': '}${sentence}`,
-  );
+  const lines = problems
+    .slice(0, MAX_SHOWN)
+    .map(({ line, path, sentence }) => `${file}:${line}: ${path}${path && ': '}${sentence}`);
+  if (problems.length > MAX_SHOWN) lines.push(`${file}: and ${problems.length - MAX_SHOWN} more`);
   return new InventoryError(lines.join('\n'));
 }
 
@@ -30,12 +35,26 @@ export function isInventoryError(error: unknown): error is InventoryError {
   return error instanceof InventoryError;
 }
 
-/** Returns all problems, sorted by line. */
-export function describeIssues(error: z.ZodError, document: Document, lines: LineCounter): Problem[] {
-  return error.issues
-    .flatMap((issue) => describeIssue(issue, document))
-    .map(({ at, sentence }) => ({ line: lineOf(document, lines, at), path: at.join('.'), sentence }))
-    .sort((a, b) => a.line - b.line);
+/** A parsed file. `written` is its content, and `merged` the same with `defaults` applied. */
+export interface Source {
+  document: Document;
+  lines: LineCounter;
+  written: unknown;
+  merged: unknown;
+}
+
+/** Returns all problems, sorted by line. A problem in `defaults` is listed once, however many clusters inherit it. */
+export function describeIssues(error: z.ZodError, source: Source): Problem[] {
+  const problems = error.issues
+    .flatMap((issue) => describeIssue(issue, source.merged))
+    .map(({ at, sentence }) => problemAt(source, at, sentence));
+  const distinct = new Map(problems.map((problem) => [`${problem.path} ${problem.sentence}`, problem]));
+  return [...distinct.values()].sort((a, b) => a.line - b.line);
+}
+
+export function problemAt({ document, lines, written }: Source, at: string[], sentence: string): Problem {
+  const path = writtenAt(written, at);
+  return { line: lineOf(document, lines, path), path: path.join('.'), sentence };
 }
 
 interface Described {
@@ -43,7 +62,7 @@ interface Described {
   sentence: string;
 }
 
-function describeIssue(issue: z.core.$ZodIssue, document: Document): Described[] {
+function describeIssue(issue: z.core.$ZodIssue, merged: unknown): Described[] {
   const at = issue.path.map(String);
   if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(at, key));
   if (issue.code === 'invalid_key') {
@@ -53,7 +72,7 @@ function describeIssue(issue: z.core.$ZodIssue, document: Document): Described[]
     issue.code === 'invalid_type' && issue.message.startsWith('Invalid input')
       ? `expected ${issue.expected === 'object' || issue.expected === 'record' ? 'a map of keys' : issue.expected}`
       : issue.message;
-  return [{ at, sentence: `${expected}, ${found(document, at)}` }];
+  return [{ at, sentence: `${expected}, ${found(valueAt(merged, at))}` }];
 }
 
 function unknownKey(parent: string[], key: string): Described {
@@ -63,8 +82,7 @@ function unknownKey(parent: string[], key: string): Described {
   };
 }
 
-function found(document: Document, path: string[]): string {
-  const value: unknown = path.length === 0 ? document.toJS() : document.getIn(path);
+function found(value: unknown): string {
   if (value === undefined) return 'but the key is missing';
   if (value === null) return 'but it is empty';
   if (typeof value === 'object') return 'got a map or a list';
@@ -88,6 +106,17 @@ function lineOf(document: Document, lines: LineCounter, path: string[]): number 
     node = pair.value;
   }
   return lines.linePos(offset).line || 1;
+}
+
+/** The parser's errors about aliases have no position. Points to the alias that the error names, or else the first. */
+export function aliasProblem(document: Document, lines: LineCounter, { message }: Error): Problem {
+  const aliases: Alias[] = [];
+  visit(document, { Alias: (_, alias) => void aliases.push(alias) });
+  const alias = aliases.find(({ source }) => message.endsWith(`: ${source}`)) ?? aliases[0];
+  const sentence = message.startsWith('Excessive alias count')
+    ? 'the aliases expand to too many values; put shared settings under `defaults`'
+    : `invalid YAML: ${message}`;
+  return { line: lines.linePos(alias?.range?.[0] ?? 0).line || 1, path: '', sentence };
 }
 
 /** Finds values mangled by an editor (curly quotes, wrong encoding). Such a path would never resolve. */

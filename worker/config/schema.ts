@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { platformNames } from '../../domain/platform/platform.ts';
 import { defaultEtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
+import { accessKeys, defaultKeys } from './defaults.ts';
 import {
   duration,
   file,
@@ -24,7 +25,7 @@ const dnsLabels = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
 /** The cluster name becomes part of workflow IDs, task queue names and paths. */
 const clusterName = z
-  .string()
+  .string('expected a name')
   .max(63, 'expected at most 63 characters')
   .regex(dnsLabels, 'expected a name of lowercase letters, digits, dots and dashes');
 
@@ -73,8 +74,8 @@ const policy = z.strictObject({
 });
 
 const approvals = z.enum(
-  ['open', 'signed'],
-  'expected `open` or `signed` (omit the key to let cpr observe and plan without making changes)',
+  ['open', 'signed', 'none'],
+  'expected `open`, `signed` or `none` (to let cpr observe and plan without making changes)',
 );
 
 const master = z.strictObject({
@@ -107,6 +108,7 @@ const cluster = z
     masters: atLeastOne(z.record(nodeName, master), 'master')
       .superRefine(refuseSharedAddress)
       .exactOptional(),
+    taskQueue: clusterName.exactOptional(),
     approvals: approvals.exactOptional(),
     approvers: signerFiles.exactOptional(),
     ...storageKeys,
@@ -119,9 +121,15 @@ const cluster = z
   .superRefine(requireApproversWhenSigned)
   .superRefine(requireSnapshotsForBackups);
 
+/** The values are validated in each cluster that inherits them. */
+const defaults = z.strictObject(
+  Object.fromEntries(defaultKeys.map((key) => [key, z.unknown().exactOptional()])),
+);
+
 export const inventorySchema = z
   .strictObject({
     clusters: atLeastOne(z.record(clusterName, cluster), 'cluster').superRefine(requireSimulatedPrefix),
+    defaults: defaults.exactOptional(),
     ...siteKeys,
   })
   .superRefine(validateReferences);
@@ -161,7 +169,7 @@ function isMap({ value }: { value: unknown }): boolean {
 function refuseAccessWhenSimulated(written: Keys, context: z.RefinementCtx): void {
   if (written['simulated'] === undefined) return;
   const message = 'not allowed with `simulated` (cpr never connects to a simulated cluster)';
-  for (const key of ['platform', 'api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots', 'backups'])
+  for (const key of accessKeys)
     if (written[key] !== undefined) context.addIssue({ code: 'custom', path: [key], message });
 }
 

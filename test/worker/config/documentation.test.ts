@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { searchAttributeNames } from '../../../domain/search-attributes.ts';
+import { defaultKeys } from '../../../worker/config/defaults.ts';
 import { schemaKeys } from '../../../worker/config/schema-keys.ts';
 import { inventorySchema } from '../../../worker/config/schema.ts';
 import { workerExitCodes } from '../../../worker/errors.ts';
@@ -13,14 +14,21 @@ const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.
 
 it('docs/configuration.md has exactly one row for each inventory key', () => {
   const documented = [
-    ...page.matchAll(/^\| `((?:clusters|temporal(?!\.toml)|notify|triggers|reports)\b[^`]*)` \| \S/gm),
+    ...page.matchAll(
+      /^\| `((?:clusters|defaults|temporal(?!\.toml)|notify|triggers|reports)\b[^`]*)` \| \S/gm,
+    ),
   ].map(([, key]) => key);
   const keys = schemaKeys(inventorySchema);
   assert.ok(
     keys.includes('clusters.<name>.policy.votes.breakGlass'),
     'schemaKeys should reach the leaves of the schema',
   );
-  assert.deepEqual(documented, keys);
+  assert.deepEqual(
+    documented,
+    keys.filter((key) => !key.startsWith('defaults.')),
+  );
+  const [sentence = ''] = /^`defaults` can set .*$/m.exec(page) ?? [];
+  assert.deepEqual(sentence.match(/\w+(?=`)/g)?.slice(1), defaultKeys);
 });
 
 it('docs/configuration.md shows how to register exactly the search attributes in use', () => {

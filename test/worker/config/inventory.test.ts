@@ -245,7 +245,7 @@ describe('an invalid inventory is rejected with the file, line, path and expecte
     {
       claim: 'an unknown approval mode',
       text: healthy.replace('approvals: open', 'approvals: yes please'),
-      says: `clusters.yaml:12: clusters.prod-eu-1.approvals: expected \`open\` or \`signed\` (omit the key to let cpr observe and plan without making changes), got 'yes please'`,
+      says: `clusters.yaml:12: clusters.prod-eu-1.approvals: expected \`open\`, \`signed\` or \`none\` (to let cpr observe and plan without making changes), got 'yes please'`,
     },
     {
       claim: 'no kubeconfig',
