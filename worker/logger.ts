@@ -26,9 +26,13 @@ export function createLogger({ level = 'info', destination = 1 }: LogOptions = {
   return pino(options, pino.destination({ dest: destination, mkdir: true, sync: true }));
 }
 
+/** The SDK warns about this for every cluster queue, where it is intended. */
+const noWorkflows = 'No workflows registered, not polling for workflow tasks';
+
 /** Adapts the logger for the SDK, workflows and activities. */
 export function temporalLogger(logger: Pino): TemporalLogger {
   const log = (level: LogLevel, message: string, meta?: object) => {
+    if (message === noWorkflows) return;
     const line = logger[level === 'WARN' ? 'warn' : (level.toLowerCase() as 'info')].bind(logger);
     line({ ...meta }, message);
   };

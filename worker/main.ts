@@ -15,6 +15,7 @@ control planes that it repairs. JSON logs go to standard output; SIGTERM and Ctr
   --config FILE        inventory file (see cpr explain configuration)
   --profile NAME       profile in temporal.toml, as used by the temporal CLI
   --cluster NAME       serve only this cluster; may be repeated
+  --task-queue NAME    serve only the clusters with this taskQueue; may be repeated
   --metrics IP:PORT    serve /metrics and /healthz on this address
   --log-level LEVEL    ${logLevels.join(', ')} (default: info)
   --help               show this help
@@ -38,6 +39,7 @@ async function main(): Promise<number> {
       logger,
       profile: options.profile,
       clusters: options.cluster,
+      taskQueues: options['task-queue'],
       metrics: options.metrics,
       signal: interrupted(),
     });
@@ -61,6 +63,7 @@ function readOptions() {
         config: { type: 'string' },
         profile: { type: 'string' },
         cluster: { type: 'string', multiple: true },
+        'task-queue': { type: 'string', multiple: true },
         metrics: { type: 'string' },
         'log-level': { type: 'string', default: 'info' },
         help: { type: 'boolean', default: false },

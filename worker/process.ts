@@ -7,15 +7,18 @@ import { keepTokensRenewed } from './credentials/keep-renewed.ts';
 import { type Logger, temporalLogger } from './logger.ts';
 import { type Endpoint, openEndpoint } from './metrics/endpoint.ts';
 import type { WorkersOptions } from './run-worker.ts';
+import { chooseQueues } from './task-queues.ts';
 import { checkNamespace } from './temporal/check-namespace.ts';
 import { connectToTemporal, type TemporalOptions, type WorkerConnection } from './temporal/connect.ts';
+import { DEFAULT_POLL_LIMIT } from './temporal/pollers.ts';
+import { serveFormerQueues } from './upgrade/former-queues.ts';
 import { startWithHandover } from './upgrade/start-with-handover.ts';
 import { workerVersion } from './version.ts';
 
 export interface WorkerProcessOptions
   extends
     Omit<TemporalOptions, 'inventory'>,
-    Pick<WorkersOptions, 'inventory' | 'activities' | 'clusters' | 'shutdownGraceMs'> {
+    Pick<WorkersOptions, 'inventory' | 'activities' | 'clusters' | 'taskQueues' | 'shutdownGraceMs'> {
   logger: Logger;
   /** Listen address for `/metrics` and `/healthz`, such as `127.0.0.1:9464`. Disabled if absent. */
   metrics?: string | undefined;
@@ -36,7 +39,7 @@ export async function runWorker(options: WorkerProcessOptions): Promise<void> {
   const endpoint = options.metrics === undefined ? undefined : await openEndpoint(options.metrics);
   try {
     installRuntime(logger, endpoint?.sdkAddress);
-    for (const sentence of await unreadableFiles(inventory)) logger.warn(sentence);
+    for (const sentence of await inventoryWarnings(options)) logger.warn(sentence);
     const fault = await signatureFault(inventory, signal);
     if (fault !== undefined) logger.warn(`This worker cannot verify signed approvals: ${fault}`);
     const temporal = await connectToTemporal(options);
@@ -48,6 +51,17 @@ export async function runWorker(options: WorkerProcessOptions): Promise<void> {
     await Runtime.instance().shutdown();
   }
   logger.info({ reason: signal.aborted ? 'asked to' : 'ended' }, 'worker stopped');
+}
+
+async function inventoryWarnings(options: WorkerProcessOptions): Promise<string[]> {
+  const { inventory } = options;
+  const queues = Object.values(chooseQueues(inventory, options));
+  // A worker is not meant to have the credentials of clusters that it does not serve.
+  const clusters = Object.fromEntries(queues.flat().map((name) => [name, inventory.clusters[name]!]));
+  const warnings = await unreadableFiles({ ...inventory, clusters });
+  if (queues.length < DEFAULT_POLL_LIMIT / 2) return warnings;
+  const tooMany = `This worker polls ${queues.length} task queues, and Temporal allows ${DEFAULT_POLL_LIMIT} polls for all workers by default. Set \`taskQueue\` in the inventory so that clusters share a queue.`;
+  return [...warnings, tooMany];
 }
 
 /** Returns why signatures cannot be verified on this host, if any cluster requires them. */
@@ -67,17 +81,31 @@ async function serve(
   for (const sentence of await checkNamespace(temporal, inventory)) logger.warn(sentence);
   const bundle = options.bundle ?? (await workflowBundle(temporalLogger(logger)));
   if (signal.aborted) return;
-  const workers = await startWithHandover({ ...options, connection, namespace, bundle });
-  const { queues } = workers;
+  const settings = { ...options, connection, namespace, bundle };
+  const workers = await startWithHandover(settings);
+  const { queues, clusters } = workers;
   const stop = () => void workers.stop().catch(() => {});
   logger.info({ address, namespace, queues, inventory: inventory.file }, 'worker ready');
-  endpoint?.report({ connection, address, namespace, queues, signal, version: workerVersion(bundle) });
+  endpoint?.report({
+    connection,
+    address,
+    namespace,
+    queues,
+    clusters,
+    signal,
+    version: workerVersion(bundle),
+  });
   options.onReady?.(queues);
   signal.addEventListener('abort', stop, { once: true });
   // Replaying open runs takes up to 15 s, so a stop may have been requested in the meantime.
   if (signal.aborted) stop();
   void keepTokensRenewed(options);
-  await workers.finished;
+  const ended = new AbortController();
+  const former = serveFormerQueues(settings, clusters, AbortSignal.any([signal, ended.signal]));
+  await workers.finished.finally(() => {
+    ended.abort();
+    return former;
+  });
 }
 
 /** Histogram bucket bounds for workflow metrics, in seconds. The SDK's defaults assume milliseconds. */

@@ -2,19 +2,17 @@ import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/w
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/decide/index.ts';
 import { runHistoryActivities } from '../activities/temporal/activities.ts';
-import { clusterQueue, runbookQueue } from '../workflows/messages.ts';
+import { runbookQueue } from '../workflows/messages.ts';
 import type { WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';
-import { workerError } from './errors.ts';
 import { guardPayloads, guards } from './interceptors/guards.ts';
 import { limitChecks } from './interceptors/limit-checks.ts';
-import { ownIdentity } from './temporal/pollers.ts';
+import { chooseQueues, type Selection, withSharedQueues } from './task-queues.ts';
+import { ownIdentity, pollsFor, RUNBOOK_POLLS } from './temporal/pollers.ts';
 import { workerVersion } from './version.ts';
 
-export interface WorkersOptions {
+export interface WorkersOptions extends Selection {
   inventory: Inventory;
-  /** Serve only these clusters. Defaults to all; unknown names are an error. */
-  clusters?: readonly string[] | undefined;
   /** Defaults to both. */
   only?: 'runbooks' | 'clusters';
   connection: NativeConnection;
@@ -30,39 +28,44 @@ export interface WorkersOptions {
 export interface RunningWorkers {
   /** The task queues that are served. */
   queues: string[];
+  clusters: string[];
   /** Resolves after `stop()`. Rejects if a worker fails, once the others have stopped. */
   finished: Promise<void>;
   /** Stops polling and waits for running activities to finish or be returned. The caller closes the connection. */
   stop(): Promise<void>;
 }
 
-/** Serves the `runbooks` queue (workflows and decisions) and one queue per cluster (observations and actions). */
+/** Serves the `runbooks` queue (workflows and decisions) and the clusters' queues (observations and actions). */
 export async function startWorkers(options: WorkersOptions): Promise<RunningWorkers> {
-  const clusters = chooseClusters(options.inventory, options.clusters);
+  const chosen = chooseQueues(options.inventory, options);
+  const queues = options.only === 'runbooks' ? {} : chosen;
   const { decide, touch } = split(options.activities);
-  const workers = options.only === 'clusters' ? [] : [await runbookWorker(options, decide)];
-  for (const cluster of options.only === 'runbooks' ? [] : clusters) {
+  // Hashes the bundle, so it is computed once for all queues.
+  const version = workerVersion(options.bundle);
+  const workers = options.only === 'clusters' ? [] : [await runbookWorker(options, version, decide)];
+  for (const [taskQueue, clusters] of Object.entries(queues)) {
     workers.push(
       await Worker.create({
-        ...common(options),
-        taskQueue: clusterQueue(cluster),
+        ...common(options, version),
+        taskQueue,
         activities: touch,
-        interceptors: { activity: [limitChecks(), ...guards(cluster)] },
-        maxConcurrentActivityTaskExecutions: 10,
-        // Each poll is an open call, and many proxies allow only 100 per connection.
-        maxConcurrentActivityTaskPolls: 1,
+        interceptors: { activity: [limitChecks(), ...guards(clusters)] },
+        // More than a cluster ever uses, so the activities of unresponsive clusters cannot take all slots of a queue.
+        maxConcurrentActivityTaskExecutions: 10 * clusters.length,
+        activityTaskPollerBehavior: { type: 'simple-maximum', maximum: pollsFor(clusters) },
       }),
     );
   }
-  return run(workers);
+  return { ...run(workers), clusters: Object.values(queues).flat() };
 }
 
-function runbookWorker(options: WorkersOptions, decide: object): Promise<Worker> {
+async function runbookWorker(options: WorkersOptions, version: string, decide: object): Promise<Worker> {
   return Worker.create({
-    ...common(options),
+    ...common(options, version),
     taskQueue: runbookQueue,
-    workflowBundle: options.bundle,
-    buildId: workerVersion(options.bundle),
+    workflowBundle: await withSharedQueues(options.bundle, options.inventory),
+    buildId: version,
+    activityTaskPollerBehavior: { type: 'simple-maximum', maximum: RUNBOOK_POLLS },
     activities: decide,
     interceptors: { activity: [guardPayloads()] },
     maxCachedWorkflows: 50,
@@ -77,12 +80,12 @@ function runbookWorker(options: WorkersOptions, decide: object): Promise<Worker>
   });
 }
 
-function common(options: WorkersOptions): Omit<WorkerOptions, 'taskQueue'> {
+function common(options: WorkersOptions, version: string): Omit<WorkerOptions, 'taskQueue'> {
   const { connection, namespace, shutdownGraceMs = 10_000 } = options;
   return {
     connection,
     namespace,
-    identity: options.identity ?? `${ownIdentity}/${workerVersion(options.bundle)}`,
+    identity: options.identity ?? `${ownIdentity}/${version}`,
     shutdownGraceTime: shutdownGraceMs,
     shutdownForceTime: shutdownGraceMs + 10_000,
     // Activities have a 5 s heartbeat timeout, so throttling must be short.
@@ -91,7 +94,7 @@ function common(options: WorkersOptions): Omit<WorkerOptions, 'taskQueue'> {
   };
 }
 
-function run(workers: Worker[]): RunningWorkers {
+function run(workers: Worker[]): Omit<RunningWorkers, 'clusters'> {
   const stopAll = () => {
     for (const worker of workers) if (worker.getState() === 'RUNNING') worker.shutdown();
   };
@@ -114,19 +117,6 @@ function run(workers: Worker[]): RunningWorkers {
       return finished;
     },
   };
-}
-
-/** Rejects unknown names, because a recovery on an unserved queue would hang. */
-function chooseClusters(inventory: Inventory, wanted: readonly string[] | undefined): string[] {
-  const known = Object.keys(inventory.clusters);
-  const unknown = (wanted ?? []).filter((name) => !known.includes(name));
-  if (unknown.length > 0) {
-    throw workerError(
-      'BadConfiguration',
-      `${inventory.file} has no cluster named ${unknown.join(', ')}. Known clusters: ${known.join(', ')}.`,
-    );
-  }
-  return wanted === undefined || wanted.length === 0 ? known : known.filter((name) => wanted.includes(name));
 }
 
 /** Activities that need no cluster credentials run on the workflow queue. */

@@ -17,3 +17,4 @@ export { Notification } from './notification.ts';
 export { OldMemberGuard } from './old-member-guard.ts';
 export { OverrideLease } from './override-lease.ts';
 export { ReportCopy } from './report-copy.ts';
+export { SharedQueues } from './shared-queues.ts';

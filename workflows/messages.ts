@@ -166,9 +166,26 @@ export interface Delivery {
 
 export const runbookQueue = 'runbooks';
 
-/** The task queue for a cluster's activities, served by the worker that has its credentials. */
-export function clusterQueue(cluster: string): string {
-  return `cluster/${cluster}`;
+/** Recoveries, notifications and commands overtake a backlog of scheduled checks, which have the default priority, 3. */
+export const urgent = { priorityKey: 1 };
+
+/** The clusters on each shared task queue. Result of the `SharedQueues` workflow. */
+export type ClustersByQueue = Record<string, string[]>;
+
+/** A workflow cannot read the inventory, so the worker defines this global in the workflow code that it loads. */
+export const sharedQueuesGlobal = 'cprSharedQueues';
+
+/** Empty outside a workflow. */
+export function configuredQueues(): ClustersByQueue {
+  return (Reflect.get(globalThis, sharedQueuesGlobal) as ClustersByQueue | undefined) ?? {};
+}
+
+/**
+ * The task queue for a cluster's activities, served by the workers that have its credentials. A replay does not compare
+ * task queues, so an open run follows a change of the inventory with its next activity.
+ */
+export function clusterQueue(cluster: string, shared = configuredQueues()): string {
+  return Object.keys(shared).find((queue) => shared[queue]?.includes(cluster)) ?? `cluster/${cluster}`;
 }
 
 export { recoveryWorkflowId } from '../domain/run/run.ts';

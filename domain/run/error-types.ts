@@ -50,6 +50,8 @@ export const activityErrorTypes = {
   StorageUnavailable: { retryable: true },
   /** The credentials or permissions are wrong, or the bucket does not exist. */
   StorageRefused: { retryable: false },
+  /** A health check was turned away before it observed anything. Its workflow asks again later. */
+  WorkerBusy: { retryable: false },
   UnknownCluster: { retryable: false },
   UnknownNode: { retryable: false },
 } as const;

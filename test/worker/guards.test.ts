@@ -21,7 +21,7 @@ function guarded(describePause: () => Promise<unknown>, info: object = mutatingA
   } as unknown as Client; // only the parts that the guards use
   const environment = new MockActivityEnvironment(info, {
     client,
-    interceptors: guards('a'),
+    interceptors: guards(['a', 'shared-with-a']),
     logger,
   });
   let started = false;
@@ -148,7 +148,7 @@ const work = () => Promise.resolve('done');
 
 describe('the queue of one cluster', () => {
   it('serves that cluster', async () => {
-    assert.equal(await runBehind(work, [guardCluster('a')], { cluster: 'a', node: 'master-1' }), 'done');
+    assert.equal(await runBehind(work, [guardCluster(['a'])], { cluster: 'a', node: 'master-1' }), 'done');
   });
 
   for (const argument of [{ cluster: 'b' }, {}, undefined, { cluster: ['a'] }]) {
@@ -158,7 +158,7 @@ describe('the queue of one cluster', () => {
         started = true;
         return work();
       };
-      const refused = runBehind(noted, [guardCluster('a')], argument);
+      const refused = runBehind(noted, [guardCluster(['a', 'c'])], argument);
       await assert.rejects(
         refused,
         (error: ApplicationFailure) => error.type === 'UnknownCluster' && error.nonRetryable === true,

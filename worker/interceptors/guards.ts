@@ -1,12 +1,12 @@
 import { ApplicationFailure } from '@temporalio/activity';
-import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
+import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { removeSecrets } from '../secrets.ts';
-import { intercept } from './intercept.ts';
+import { intercept, requestedCluster } from './intercept.ts';
 import { guardPause } from './pause-guard.ts';
 
-/** Interceptors for a cluster's queue. The first is outermost, so it also redacts errors thrown by the others. */
-export function guards(cluster: string): ActivityInterceptorsFactory[] {
-  return [guardPayloads(), guardCluster(cluster), guardPause(cluster)];
+/** Interceptors for the queue of these clusters. The first is outermost, so it also redacts errors thrown by the others. */
+export function guards(clusters: readonly string[]): ActivityInterceptorsFactory[] {
+  return [guardPayloads(), guardCluster(clusters), guardPause()];
 }
 
 /** Redacts secrets from every activity result and error before they reach Temporal. */
@@ -20,19 +20,15 @@ export function guardPayloads(): ActivityInterceptorsFactory {
   });
 }
 
-/** A worker may hold credentials for several clusters. A task on one cluster's queue must not touch another. */
-export function guardCluster(cluster: string): ActivityInterceptorsFactory {
+/** A worker may hold credentials for many clusters. A task must not touch one that belongs to another queue. */
+export function guardCluster(clusters: readonly string[]): ActivityInterceptorsFactory {
   return intercept((input, next) => {
     const requested = requestedCluster(input);
-    if (requested === cluster) return next(input);
-    const message = `this queue serves ${cluster}, but the activity targets ${requested ?? 'no cluster'}`;
+    if (requested !== undefined && clusters.includes(requested)) return next(input);
+    const served = clusters.length === 1 ? clusters[0] : `${clusters.length} other clusters`;
+    const message = `this queue serves ${served}, but the activity targets ${requested ?? 'no cluster'}`;
     throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
   });
-}
-
-function requestedCluster({ args }: ActivityExecuteInput): string | undefined {
-  const [argument] = args as [{ cluster?: unknown } | undefined];
-  return typeof argument?.cluster === 'string' ? argument.cluster : undefined;
 }
 
 /** Results are JSON by contract, so a JSON round trip is lossless. Copies only if a secret was found. */

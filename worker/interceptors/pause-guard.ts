@@ -5,16 +5,18 @@ import { heartbeating } from '../../activities/heartbeat.ts';
 import { readBrake } from '../../activities/temporal/pause.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
 import { brakeWorkflowId } from '../../workflows/messages.ts';
-import { intercept } from './intercept.ts';
+import { intercept, requestedCluster } from './intercept.ts';
 import { isBlockedByPause } from './pausable-activities.ts';
 
 /**
  * A run checks for a pause before each step, but the activity may then wait in its queue or for a retry. This
  * interceptor checks again immediately before each attempt.
  */
-export function guardPause(cluster: string): ActivityInterceptorsFactory {
+export function guardPause(): ActivityInterceptorsFactory {
   return intercept(async (input, next) => {
     if (!isBlockedByPause(Context.current().info.activityType)) return await next(input);
+    const cluster = requestedCluster(input);
+    if (cluster === undefined) throw failure('UnknownCluster', 'the activity targets no cluster');
     // Temporal may take longer to respond than the activity's heartbeat timeout.
     await heartbeating(() => refuseWhilePaused(cluster));
     const { cancellationSignal, cancelled } = Context.current();

@@ -1,4 +1,5 @@
 import type { Client } from '@temporalio/client';
+import pLimit from 'p-limit';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { type CheckRef, listScheduledChecks, readCheckResult } from '../temporal/scheduled-checks.ts';
 
@@ -9,6 +10,9 @@ export interface Checks {
   /** The result of the latest completed check. */
   newest: HealthCheckResult | undefined;
 }
+
+/** After a restart, the results of a whole fleet are unread. */
+const CONCURRENT_READS = 16;
 
 /** Caches each result, so a scrape between two checks needs only one call for all clusters. */
 export function createCheckResultReader(): (
@@ -29,10 +33,10 @@ export function createCheckResultReader(): (
   };
   return async (client, clusters) => {
     const ours = [...(await listScheduledChecks(client))].filter(([cluster]) => clusters.has(cluster));
-    const found = ours.map(async ([cluster, { schedule, scheduled }]) => {
+    const found = pLimit(CONCURRENT_READS).map(ours, async ([cluster, { schedule, scheduled }]) => {
       const everyMs = schedule.paused ? 0 : schedule.everyMs;
       return [cluster, { everyMs, newest: await newestOf(client, cluster, scheduled) }] as const;
     });
-    return new Map(await Promise.all(found));
+    return new Map(await found);
   };
 }

@@ -1,13 +1,9 @@
 import { Client } from '@temporalio/client';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
-import { clusterQueue } from '../../workflows/messages.ts';
 import { createCheckResultReader } from './check-results.ts';
 import type { ServingWorker } from './readiness.ts';
 import { listWaiting } from './waiting.ts';
 
-const prefix = clusterQueue('');
-const isClusterQueue = (queue: string) => queue.startsWith(prefix);
-const clusterOf = (queue: string) => queue.slice(prefix.length);
 const secondsOf = (time: string | undefined) => (time === undefined ? 0 : Date.parse(time) / 1000);
 
 /** Half of Prometheus's default scrape timeout. */
@@ -98,7 +94,7 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
       each.reset();
     ready.set(isReady ? 1 : 0);
     if (worker) info.set({ version: worker.version }, 1);
-    const own = new Set(worker?.queues.filter(isClusterQueue).map(clusterOf));
+    const own = new Set(worker?.clusters);
     for (const cluster of own) served.set({ cluster }, 1);
     if (worker && isReady) {
       const { connection, namespace } = worker;

@@ -8,6 +8,7 @@ export interface ServingWorker {
   namespace: string;
   version: string;
   queues: readonly string[];
+  clusters: readonly string[];
   /** Aborted when the worker is stopping. */
   signal: AbortSignal;
 }

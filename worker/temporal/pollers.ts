@@ -17,5 +17,16 @@ export function isPolling({ lastAccessTime }: Poller, timeoutMs = POLLER_TIMEOUT
   return Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < timeoutMs;
 }
 
+/** A frontend's default for the open activity polls of a namespace (`frontend.namespaceCount`). */
+export const DEFAULT_POLL_LIMIT = 1200;
+
+/** The activity polls that a worker keeps open on the `runbooks` queue. */
+export const RUNBOOK_POLLS = 4;
+
+/** The polls that a worker keeps open on the queue of these clusters. A poll only fetches tasks, so few are enough. */
+export function pollsFor(clusters: readonly string[]): number {
+  return Math.min(clusters.length, 4);
+}
+
 /** This process's identity in histories and poller lists. The version is appended. */
 export const ownIdentity = `cpr-worker/${hostname()}/${process.pid}`;

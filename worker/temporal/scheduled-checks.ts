@@ -13,6 +13,8 @@ export interface ScheduledChecks {
   schedule: { everyMs: number; paused: boolean; note: string };
   /** The checks it started most recently, newest first. */
   scheduled: CheckRef[];
+  /** When it started the first of these. */
+  lastAt?: string;
 }
 
 /** Page size for Temporal list calls. */
@@ -40,7 +42,9 @@ function checksOf({ spec, state, info }: ScheduleSummary): ScheduledChecks {
     workflowId: workflow.workflowId,
     runId: workflow.firstExecutionRunId,
   }));
+  const lastAt = info.recentActions.at(-1)?.takenAt.toISOString();
   return {
+    ...(lastAt && { lastAt }),
     schedule: {
       everyMs: spec?.intervals?.[0]?.every ?? 0,
       paused: state.paused,

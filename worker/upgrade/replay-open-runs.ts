@@ -91,7 +91,7 @@ async function replay(
 type ListPage = Partial<Awaited<ReturnType<Client['workflowService']['listWorkflowExecutions']>>>;
 
 /** Calls the service directly, because the client fails on runs whose stored data it cannot decode. */
-async function openRuns({ workflowService, options }: Client, until: number): Promise<OpenRun[]> {
+export async function openRuns({ workflowService, options }: Client, until: number): Promise<OpenRun[]> {
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${runbookQueue}'`;
   const { namespace } = options;
   const runs: OpenRun[] = [];

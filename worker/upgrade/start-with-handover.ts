@@ -68,7 +68,7 @@ export async function startWithHandover(
   const finished = Promise.all([clusters.finished, runs.then((workers) => workers?.finished)]).then(() => {});
   // If either group of workers fails, stop both: one is useless without the other.
   finished.catch(() => void stop().catch(() => {}));
-  return { queues: clusters.queues, finished, stop };
+  return { ...clusters, finished, stop };
 }
 
 /** Returns true once no other version serves the runs, or false if `signal` aborts first. */

@@ -4,6 +4,7 @@ import {
   patched,
   proxyActivities,
   proxyLocalActivities,
+  sleep,
 } from '@temporalio/workflow';
 import type {
   Activities,
@@ -18,6 +19,7 @@ import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
+import { describeFailure } from './failures.ts';
 
 export const nonRetryableErrorTypes = Object.entries(activityErrorTypes)
   .filter(([, { retryable }]) => !retryable)
@@ -74,12 +76,23 @@ export function readPolicyOf(cluster: string, timeouts: ActivityOptions = {}) {
   return clusterActivities(cluster).observe.readPolicy.executeWithOptions(options, [{ cluster }]);
 }
 
-/** Reads only as much as a diagnosis needs, and gives up after a minute. */
-export function observeBriefly(cluster: string, summary: string, withinMs?: number) {
-  return clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
-    { ...labelled(summary), scheduleToCloseTimeout: '60s' },
-    [{ cluster, briefIfWell: true, ...(withinMs !== undefined && { withinMs }) }],
-  );
+/**
+ * Reads only as much as a diagnosis needs, and gives up after a minute. Waiting for a busy worker does not count toward
+ * that minute, because it says nothing about the cluster.
+ */
+export async function observeBriefly(cluster: string, summary: string, withinMs?: number) {
+  for (;;) {
+    try {
+      return await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
+        { ...labelled(summary), scheduleToCloseTimeout: '60s' },
+        [{ cluster, briefIfWell: true, ...(withinMs !== undefined && { withinMs }) }],
+      );
+    } catch (error) {
+      if (describeFailure(error).type !== 'WorkerBusy') throw error;
+    }
+    // Random, so that the checks that were turned away together do not return together.
+    await sleep(15_000 + Math.floor(Math.random() * 45_000), { summary: 'Waiting for a busy worker' });
+  }
 }
 
 /** Decisions run as activities so that the history records them and an upgrade cannot change them mid-run. */

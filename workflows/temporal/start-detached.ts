@@ -5,6 +5,7 @@ import {
   startChild,
   WorkflowIdReusePolicy,
 } from '@temporalio/workflow';
+import { urgent } from '../messages.ts';
 
 /** Starts a child workflow that outlives this one. Returns undefined if a workflow with that ID is already open. */
 export async function startDetached(
@@ -19,6 +20,7 @@ export async function startDetached(
       args: [input] as never,
       parentClosePolicy: ParentClosePolicy.ABANDON,
       workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
+      priority: urgent,
       staticSummary,
       staticDetails,
     });

@@ -4,15 +4,16 @@ import { runWorker } from '../../../worker/process.ts';
 import type { Context } from '../../context.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
 
-interface ServeOptions {
+export interface ServeOptions {
   cluster?: string[];
+  taskQueue?: string[];
   metrics?: string;
 }
 
 /** Equivalent to `npm run worker`, with command-line options. */
 export async function serveInventory(
   { io, options }: Context,
-  { cluster, metrics }: ServeOptions,
+  { cluster, taskQueue, metrics }: ServeOptions,
 ): Promise<void> {
   const { profile, address } = options;
   const inventory = await requireInventory({ io, options });
@@ -23,6 +24,7 @@ export async function serveInventory(
     profile,
     env: address === undefined ? io.env : { ...io.env, TEMPORAL_ADDRESS: address },
     clusters: cluster,
+    taskQueues: taskQueue,
     metrics,
     signal: io.signal,
   });
