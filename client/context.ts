@@ -47,6 +47,8 @@ export interface KnownClusters {
   notifiers?: Map<string, readonly KnownNotifier[]>;
   /** The interval of each cluster that has scheduled backups. */
   backupEveryMs?: Map<string, number | undefined>;
+  /** Pairs of names that refer to one cluster. */
+  sameKubeconfig?: [string, string][];
   /** Temporal settings from the inventory, if any. */
   temporal?: { profile?: string; webUi?: string };
 }

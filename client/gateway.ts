@@ -41,6 +41,10 @@ export interface Gateway {
   recentRuns(cluster: string): Promise<RunSummary[]>;
   /** Every open recovery in the namespace. */
   openRuns(): Promise<RunSummary[]>;
+  /** The retained recoveries that match, newest first. */
+  runs(filter: RunFilter): Promise<RunSummary[]>;
+  /** The workflow IDs of all recoveries and pauses, up to a second late. Undefined if there are too many to list. */
+  retainedWorkflowIds(): Promise<Set<string> | undefined>;
   /** The state of an open run; needs a worker. */
   state(run: RunRef): Promise<RunState>;
   /** The result of a closed run; needs no worker. */
@@ -105,6 +109,16 @@ export interface RunSummary extends RunRef {
   closedAt?: Date;
   /** The IncidentState search attribute: `healed`, `refused`… */
   incident?: string;
+  /** The RunbookPhase search attribute: `waiting-for-approval`… */
+  phase?: string;
+}
+
+export interface RunFilter {
+  cluster?: string | undefined;
+  runbook?: string | undefined;
+  /** Only open runs. */
+  open?: boolean | undefined;
+  limit: number;
 }
 
 /** References to a cluster's latest health checks. */
@@ -112,6 +126,8 @@ export interface ClusterChecks {
   schedule?: { everyMs: number; paused: boolean; note: string };
   /** Scheduled checks, newest first. The first may still be running, and any may have failed. */
   scheduled: CheckRef[];
+  /** When the schedule last started a check. ISO 8601. */
+  lastAt?: string;
   /** The latest completed check that was started by `cpr diagnose` or by an alert. */
   diagnosed?: CheckRef;
 }
@@ -166,8 +182,17 @@ export interface DoctorGateway {
   workers(): Promise<RunningWorker[] | undefined>;
   /** The workers that serve the cluster. */
   workersOf(cluster: string): Promise<RunningWorker[] | undefined>;
+  /** The task queues of these clusters. */
+  queuesOf(clusters: readonly string[]): Promise<TaskQueue[]>;
   /** Checks access to the cluster from the worker host. */
   checkAccess(cluster: string, options: WaitOptions): Promise<Check[]>;
+}
+
+export interface TaskQueue {
+  name: string;
+  clusters: string[];
+  /** Undefined if the user may not list them. */
+  workers: RunningWorker[] | undefined;
 }
 
 export interface RunningWorker {

@@ -17,6 +17,7 @@ import { declareAbort, declareReject, declareWithdraw } from './commands/reject-
 import { declareReport } from './commands/report.ts';
 import { declareResolve } from './commands/resolve.ts';
 import { declareResume } from './commands/resume.ts';
+import { declareRuns } from './commands/runs/runs.ts';
 import { declareSchedule } from './commands/schedule/schedule.ts';
 import { declareServe } from './commands/serve/serve.ts';
 import { declareSetup } from './commands/setup/setup.ts';
@@ -36,6 +37,7 @@ const groups: [string, Declare[]][] = [
       declareRecover,
       declareClean,
       declareStatus,
+      declareRuns,
       declareWatch,
       declareReport,
       declareGather,

@@ -1,5 +1,6 @@
+import { duplicates } from '../../worker/config/duplicates.ts';
 import { findInventory } from '../../worker/config/find.ts';
-import type { Inventory } from '../../worker/config/inventory.ts';
+import { type Inventory, realClusters } from '../../worker/config/inventory.ts';
 import { labInventories } from '../../worker/config/labs.ts';
 import { isInventoryError } from '../../worker/config/problems.ts';
 import type { Context, KnownClusters, KnownNotifier } from '../context.ts';
@@ -34,6 +35,10 @@ export async function readKnownClusters(search: Search): Promise<KnownClusters |
       notifiers: new Map(notifiers),
       backupEveryMs: new Map(
         Object.values(inventory.clusters).map(({ name, backups }) => [name, backups?.everyMs]),
+      ),
+      sameKubeconfig: duplicates(
+        Object.values(realClusters(inventory)),
+        ({ api }) => `${api.kubeconfig} ${api.context}`,
       ),
       ...(inventory.temporal && { temporal: inventory.temporal }),
     };

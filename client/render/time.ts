@@ -43,6 +43,12 @@ function zoneIn(locale: string, at: Date): string {
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? 'UTC';
 }
 
+/** "12 min": only the largest unit. */
+export function formatAge(iso: string | Date, now: number): string {
+  const age = Math.max(0, now - new Date(iso).getTime());
+  return formatDuration(age).split(' ').slice(0, 2).join(' ');
+}
+
 /** "12 s ago", "in 3 min 05 s". */
 export function formatRelative(iso: string | Date, now: number): string {
   const difference = new Date(iso).getTime() - now;

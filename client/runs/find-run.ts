@@ -9,7 +9,11 @@ import { formatTime } from '../render/time.ts';
 export async function requireRun(gateway: Gateway, cluster: string): Promise<RunSummary> {
   const run = await gateway.newestRun(cluster);
   if (run) return run;
-  throw failure('NoRecovery', {
+  throw noRecovery(gateway, cluster);
+}
+
+export function noRecovery(gateway: Gateway, cluster: string): Error {
+  return failure('NoRecovery', {
     what: `No recovery of ${cluster} found in Temporal.`,
     where: describeTarget(gateway.place),
     next: `If there was one, it is past the namespace retention period or on a different server (--profile). ${howToStart(cluster)}`,

@@ -6,13 +6,14 @@ import { checkTemporal } from './check-temporal.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
 import { startAndWait } from './start-workflow.ts';
-import { listWorkers } from './workers.ts';
+import { listWorkers, queueOf, queuesOf } from './workers.ts';
 
 export function doctorGateway(session: Session): DoctorGateway {
   return {
     checkTemporal: () => checkTemporal(session),
     workers: () => listWorkers(session),
-    workersOf: (cluster) => listWorkers(session, cluster),
+    workersOf: async (cluster) => (await queueOf(session, cluster)).workers,
+    queuesOf: (clusters) => queuesOf(session, clusters),
     checkAccess: (cluster, options) => checkAccess(session, cluster, options),
   };
 }

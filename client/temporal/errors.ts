@@ -20,6 +20,8 @@ interface Attempt {
   cluster: string;
   /** Completes "could not …": `query the state of recovery/lab`. */
   doing: string;
+  /** Set for a query or an update. Any other call is answered by the server alone. */
+  needsWorker?: boolean;
 }
 
 /**
@@ -74,10 +76,20 @@ function translateCode(error: unknown, attempt: Attempt): Error {
   if (isGrpcCode(error, grpcCodes.notFound) && /namespace/i.test(String(error)))
     return noNamespace(attempt, error);
   const { deadlineExceeded, cancelled, failedPrecondition, resourceExhausted } = grpcCodes;
-  if (isGrpcCode(error, deadlineExceeded, cancelled, failedPrecondition, resourceExhausted)) {
-    return noResponse(attempt, error);
-  }
+  if (isGrpcCode(error, failedPrecondition)) return noResponse(attempt, error);
+  if (isGrpcCode(error, deadlineExceeded, cancelled, resourceExhausted))
+    return attempt.needsWorker && !isThrottled(error)
+      ? noResponse(attempt, error)
+      : overloaded(attempt, error);
   return error instanceof Error ? error : new Error(String(error));
+}
+
+/** Whether a limit of the server rejected the call. A run with too many unanswered queries has the same code. */
+export function isThrottled(error: unknown): boolean {
+  const isServerLimit = /rate limit|rps limit|max qps|poller limit|overloaded/i.test(
+    innermost(error).message,
+  );
+  return isServerLimit && isGrpcCode(error, grpcCodes.resourceExhausted);
 }
 
 export function hasName(error: unknown, name: string): boolean {
@@ -110,7 +122,7 @@ function runFailed(cause: unknown, { cluster, place, doing }: Attempt, error: un
   const { name = '' } = (cause ?? {}) as { name?: string };
   if (name === 'TimeoutFailure') {
     const what = `Timed out: could not ${doing}. ${message}`;
-    const next = `Check that a worker for cluster/${cluster} is running and can reach the cluster.`;
+    const next = `Check that a worker for ${cluster} is running and can reach the cluster.`;
     return failure('TimedOut', { what, next, cause: error });
   }
   if (name === 'CancelledFailure' || name === 'TerminatedFailure') {
@@ -172,10 +184,19 @@ function versionMismatch({ cluster }: Attempt, error: unknown): Error {
   });
 }
 
-function noResponse({ cluster, place, doing }: Attempt, error: unknown): Error {
+function overloaded({ place, doing }: Attempt, error: unknown): Error {
+  return failure('TemporalUnreachable', {
+    what: `Temporal at ${place.address} is overloaded: could not ${doing} (${innermost(error).message}).`,
+    where: describeTarget(place),
+    next: 'No progress is lost. Try again, and if this continues, check the load and the limits of the server: see `cpr explain capacity`.',
+    cause: error,
+  });
+}
+
+function noResponse({ place, doing }: Attempt, error: unknown): Error {
   return failure('NoWorker', {
     what: `No worker responded in time: could not ${doing}.`,
-    where: `task queues runbooks and cluster/${cluster}, ${describeTarget(place)}`,
+    where: `task queue runbooks, ${describeTarget(place)}`,
     next: 'Run `cpr worker` to start one. No progress is lost: runs continue when a worker is running.',
     cause: error,
   });

@@ -6,20 +6,10 @@ import { connect, type ConnectOptions, type Session } from './connect.ts';
 import { doctorGateway } from './doctor.ts';
 import { diagnose, gather } from './health-checks.ts';
 import { latestCheckResult, listChecks } from './latest-checks.ts';
+import { listRuns, retainedWorkflowIds } from './list-runs.ts';
 import { testNotifiers, undelivered } from './notifications.ts';
 import { pauseGateway } from './pauses.ts';
-import {
-  findRun,
-  isOpen,
-  openRuns,
-  queryRun,
-  recentRuns,
-  resultOf,
-  runWithId,
-  send,
-  stateOf,
-  vote,
-} from './recoveries.ts';
+import { findRun, isOpen, queryRun, resultOf, runWithId, send, stateOf, vote } from './recoveries.ts';
 import { backups, healthChecks, scheduleGateway } from './schedules.ts';
 import { searchAttributeGateway } from './search-attributes.ts';
 import { startRecovery } from './start-recovery.ts';
@@ -50,8 +40,10 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     notifyAlertsResolved: (run, alerts) => notifyAlertsResolved(session, run, alerts),
     newestRun: (cluster) => findRun(session, cluster),
     runWithId: (cluster, runId) => runWithId(session, cluster, runId),
-    recentRuns: (cluster) => recentRuns(session, cluster),
-    openRuns: () => openRuns(session),
+    recentRuns: (cluster) => listRuns(session, { cluster, limit: 20 }),
+    openRuns: () => listRuns(session, { open: true, limit: Infinity }),
+    runs: (filter) => listRuns(session, filter),
+    retainedWorkflowIds: () => retainedWorkflowIds(session),
     state: (run) => stateOf(session, run),
     result: (run) => resultOf(session, run),
     report: (run) => queryRun(session, run, reportQuery, 'query the report of'),

@@ -33,7 +33,7 @@ export async function diagnose(
     startAndWait(session, 'HealthCheck', start, options, {
       what: `The diagnosis of ${cluster} timed out after ${formatDuration(options.timeoutMs)}.`,
       where: workflowId,
-      next: `Check the workflow history in the Web UI to see what is pending. The worker for cluster/${cluster} may have just stopped.`,
+      next: `Check the workflow history in the Web UI to see what is pending. The worker for ${cluster} may have just stopped.`,
     }),
   );
 }

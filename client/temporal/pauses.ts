@@ -14,18 +14,18 @@ const POLL_MS = 150;
 export function pauseGateway(session: Session): PauseGateway {
   const { client, place } = session;
   const handle = (cluster: string) => client.workflow.getHandle(brakeWorkflowId(cluster));
-  const on = <T>(cluster: string, doing: string, call: () => Promise<T>) =>
-    translated({ place, cluster, doing: `${doing} the pause state of ${cluster}` }, call);
+  const on = <T>(cluster: string, doing: string, call: () => Promise<T>, needsWorker = false) =>
+    translated({ place, cluster, doing: `${doing} the pause state of ${cluster}`, needsWorker }, call);
   return {
     read: (cluster) =>
       on(cluster, 'read', () =>
         withinDeadline(session, () => findPause(client.workflow, brakeWorkflowId(cluster))),
       ),
     state: (cluster) =>
-      on(cluster, 'read', () => sendQuery(session, () => handle(cluster).query(brakeStateQuery))),
+      on(cluster, 'read', () => sendQuery(session, () => handle(cluster).query(brakeStateQuery)), true),
     pause: (request) => on(request.cluster, 'set', () => pause(session, request)),
     resume: (cluster, release) =>
-      on(cluster, 'clear', () => sendMessage(session, handle(cluster), releaseUpdate, release)),
+      on(cluster, 'clear', () => sendMessage(session, handle(cluster), releaseUpdate, release), true),
   };
 }
 

@@ -4,7 +4,6 @@ import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
 import type { ApprovalResponse } from '../../domain/approvals/approval.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { runbooks } from '../../domain/runbooks/index.ts';
 import {
   type ApprovalResult,
   type RecoveryResult,
@@ -55,36 +54,7 @@ async function describe(session: Session, cluster: string, workflowId: string, r
   }
 }
 
-const MAX_RECENT_RUNS = 20;
-
-export function recentRuns({ client, place }: Session, cluster: string): Promise<RunSummary[]> {
-  const query = `WorkflowId = '${recoveryWorkflowId(cluster)}'`;
-  return translated({ place, cluster, doing: `list the recoveries of ${cluster}` }, async () => {
-    const runs: RunSummary[] = [];
-    for await (const info of client.workflow.list({ query, pageSize: MAX_RECENT_RUNS })) {
-      const [incident] = info.searchAttributes['IncidentState'] ?? [];
-      runs.push({ ...summarize(info, cluster), ...(incident ? { incident: String(incident) } : {}) });
-      if (runs.length === MAX_RECENT_RUNS) break;
-    }
-    return runs.sort((a, b) => b.startedAt.getTime() - a.startedAt.getTime());
-  });
-}
-
-export async function openRuns({ client, place }: Session): Promise<RunSummary[]> {
-  const types = runbooks.map(({ name }) => `'${name}'`).join(', ');
-  const query = `WorkflowType IN (${types}) AND ExecutionStatus = 'Running'`;
-  return translated({ place, cluster: '', doing: 'list the open recoveries' }, async () => {
-    const prefix = recoveryWorkflowId('');
-    const runs: RunSummary[] = [];
-    for await (const info of client.workflow.list({ query })) {
-      const { workflowId } = info;
-      if (workflowId.startsWith(prefix)) runs.push(summarize(info, workflowId.slice(prefix.length)));
-    }
-    return runs;
-  });
-}
-
-function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: string): RunSummary {
+export function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: string): RunSummary {
   const { workflowId, runId, type: runbook, status, startTime: startedAt, closeTime } = info;
   const closed = closeTime ? { closedAt: closeTime } : {};
   return { cluster, workflowId, runId, runbook, status: status.name, startedAt, ...closed };
@@ -112,7 +82,12 @@ export function queryRun<Answer>(
 }
 
 export function resultOf(session: Session, run: RunRef): Promise<RecoveryResult> {
-  return onRun(session, run, 'read the result of', () => handleOf(session, run).result());
+  const attempt = {
+    place: session.place,
+    cluster: run.cluster,
+    doing: `read the result of ${run.workflowId}`,
+  };
+  return translated(attempt, () => handleOf(session, run).result());
 }
 
 export function send<Answer, Sent>(
@@ -145,5 +120,8 @@ function handleOf({ client }: Session, run: RunRef) {
 }
 
 function onRun<T>({ place }: Session, run: RunRef, doing: string, call: () => Promise<T>): Promise<T> {
-  return translated({ place, cluster: run.cluster, doing: `${doing} ${run.workflowId}` }, call);
+  return translated(
+    { place, cluster: run.cluster, doing: `${doing} ${run.workflowId}`, needsWorker: true },
+    call,
+  );
 }

@@ -1,5 +1,5 @@
 import type { WorkflowStartOptions } from '@temporalio/client';
-import { runbookQueue } from '../../workflows/messages.ts';
+import { runbookQueue, urgent } from '../../workflows/messages.ts';
 import { failure, type FailureText } from '../failure.ts';
 import type { WaitOptions } from '../gateway.ts';
 import { within } from '../terminal/interruptible.ts';
@@ -18,6 +18,7 @@ export async function startUnlessOpen(
     const handle = await client.workflow.start(type, {
       ...options,
       taskQueue: runbookQueue,
+      priority: urgent,
       workflowIdConflictPolicy: 'FAIL',
       workflowIdReusePolicy: 'ALLOW_DUPLICATE',
     });
@@ -36,6 +37,6 @@ export async function startAndWait<Result>(
   wait: WaitOptions,
   timedOut: FailureText,
 ): Promise<Result> {
-  const handle = await client.workflow.start(type, { ...options, taskQueue: runbookQueue });
+  const handle = await client.workflow.start(type, { ...options, taskQueue: runbookQueue, priority: urgent });
   return within<Result>(wait, handle.result(), () => failure('TimedOut', timedOut));
 }

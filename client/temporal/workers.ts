@@ -1,13 +1,15 @@
+import pLimit from 'p-limit';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
 import { clusterQueue, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
-import type { RunningWorker } from '../gateway.ts';
+import type { RunningWorker, TaskQueue } from '../gateway.ts';
 import { describeTarget } from '../render/temporal-target.ts';
 import { cancelled } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode, translate } from './errors.ts';
 import { withinDeadline } from './messaging.ts';
+import { sharedQueues } from './shared-queues.ts';
 
 type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
 
@@ -16,6 +18,8 @@ interface WorkerWait {
   forMs: number;
   everyMs: number;
 }
+
+const CONCURRENT_CALLS = 16;
 
 export const workerWait: WorkerWait = { forMs: 5000, everyMs: 250 };
 
@@ -38,16 +42,34 @@ export async function requireWorkers(
 
 /** A queue whose pollers cannot be listed counts as served. */
 async function unservedQueues(session: Session, cluster: string): Promise<string[]> {
-  const workers = await Promise.all([listWorkers(session), listWorkers(session, cluster)]);
-  return [runbookQueue, clusterQueue(cluster)].filter((_, index) => workers[index]?.length === 0);
+  const [forRuns, { name, workers }] = await Promise.all([listWorkers(session), queueOf(session, cluster)]);
+  return [...(forRuns?.length === 0 ? [runbookQueue] : []), ...(workers?.length === 0 ? [name] : [])];
 }
 
-/** Lists the workers that run workflows or, given a cluster, the workers that serve it. */
-export async function listWorkers(session: Session, cluster?: string): Promise<RunningWorker[] | undefined> {
-  const pollers = await (cluster === undefined
-    ? pollersOf(session, runbookQueue, queueTypes.workflow)
-    : pollersOf(session, clusterQueue(cluster), queueTypes.activity));
-  return pollers && [...new Set(pollers)].toSorted().map(parseWorkerIdentity);
+/** Lists the workers that run workflows. */
+export function listWorkers(session: Session): Promise<RunningWorker[] | undefined> {
+  return pollersOf(session, runbookQueue, queueTypes.workflow);
+}
+
+/** The queue of a cluster's activities. The workers are asked for it only if nobody polls the cluster's own queue. */
+export async function queueOf(session: Session, cluster: string): Promise<TaskQueue> {
+  const own = await describeQueue(session, clusterQueue(cluster), [cluster]);
+  if (own.workers?.length !== 0 || (await listWorkers(session))?.length === 0) return own;
+  const name = clusterQueue(cluster, await sharedQueues(session));
+  return name === own.name ? own : describeQueue(session, name, [cluster]);
+}
+
+/** The queues of many clusters, each described once. */
+export async function queuesOf(session: Session, clusters: readonly string[]): Promise<TaskQueue[]> {
+  // If no worker can tell, the checks of each cluster report why.
+  const shared =
+    (await listWorkers(session))?.length === 0 ? {} : await sharedQueues(session).catch(() => ({}));
+  const byQueue = Map.groupBy(clusters, (cluster) => clusterQueue(cluster, shared));
+  return pLimit(CONCURRENT_CALLS).map(byQueue, ([name, served]) => describeQueue(session, name, served));
+}
+
+async function describeQueue(session: Session, name: string, clusters: string[]): Promise<TaskQueue> {
+  return { name, clusters, workers: await pollersOf(session, name, queueTypes.activity) };
 }
 
 function parseWorkerIdentity(identity: string): RunningWorker {
@@ -65,12 +87,12 @@ function noWorker({ place }: Session, cluster: string, missing: string[]): Error
   });
 }
 
-/** The identities of running workers; undefined if the user may not list them. */
+/** The running workers; undefined if the user may not list them. */
 async function pollersOf(
   session: Session,
   queue: string,
   taskQueueType: QueueType,
-): Promise<string[] | undefined> {
+): Promise<RunningWorker[] | undefined> {
   const { client, place } = session;
   try {
     const request = { namespace: place.namespace, taskQueue: { name: queue }, taskQueueType };
@@ -78,10 +100,10 @@ async function pollersOf(
       client.workflowService.describeTaskQueue(request),
     );
     const running = (pollers ?? []).filter((poller) => isPolling(poller));
-    return running.map(({ identity }) => identity ?? '');
+    return [...new Set(running.map(({ identity }) => identity ?? ''))].toSorted().map(parseWorkerIdentity);
   } catch (error) {
     // Some users can start runs but not describe task queues.
     if (isGrpcCode(error, grpcCodes.permissionDenied)) return undefined;
-    throw translate(error, { place, cluster: queue, doing: `describe task queue ${queue}` });
+    throw translate(error, { place, cluster: '', doing: `describe task queue ${queue}` });
   }
 }

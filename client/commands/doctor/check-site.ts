@@ -1,13 +1,13 @@
 import { type Check, good, warning, wrong } from '../../../domain/check.ts';
 import { isInventoryError } from '../../../worker/config/problems.ts';
 import { version } from '../../../worker/version.ts';
-import type { Context } from '../../context.ts';
+import type { Context, KnownClusters } from '../../context.ts';
 import { failureFrom } from '../../failure.ts';
 import type { Gateway, RunningWorker } from '../../gateway.ts';
 import { plural } from '../../render/text.ts';
 
 interface CheckedInventory {
-  check: Check;
+  checks: Check[];
   isValid: boolean;
   clusters(gateway: Gateway): Promise<string[]>;
 }
@@ -19,20 +19,37 @@ export async function checkInventory(context: Context): Promise<CheckedInventory
     if (inventory) {
       const names = [...inventory.masters.keys()];
       const check = good('inventory', `${inventory.path}: ${plural(names.length, 'cluster')}`);
-      return { check, isValid: true, clusters: async () => names };
+      return { checks: [check, ...checkDuplicates(inventory)], isValid: true, clusters: async () => names };
     }
     const check = warning(
       'inventory',
       'No inventory on this machine, so cluster names are not validated',
       'Run `cpr setup` to create an inventory, or select one with --config or CPR_CONFIG.',
     );
-    return { check, isValid: true, clusters: async (gateway) => [...(await gateway.checks()).keys()] };
+    return {
+      checks: [check],
+      isValid: true,
+      clusters: async (gateway) => [...(await gateway.checks()).keys()],
+    };
   } catch (error) {
     if (!isInventoryError(error)) throw error;
     const remedy =
       'Fix the inventory; see `cpr explain configuration` for all keys. The remaining checks need a valid inventory.';
-    return { check: wrong('inventory', error.message, remedy), isValid: false, clusters: async () => [] };
+    return { checks: [wrong('inventory', error.message, remedy)], isValid: false, clusters: async () => [] };
   }
+}
+
+function checkDuplicates({ sameKubeconfig = [] }: KnownClusters): Check[] {
+  const [pair, ...others] = sameKubeconfig;
+  if (!pair) return [];
+  const more = others.length > 0 ? `, and so do ${plural(others.length, 'other pair')}` : '';
+  return [
+    warning(
+      'duplicates',
+      `${pair.join(' and ')} use the same kubeconfig and context${more}`,
+      'List each cluster once. Each name has its own lock, so two recoveries could change the cluster at the same time.',
+    ),
+  ];
 }
 
 interface CheckedServer {

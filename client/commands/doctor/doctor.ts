@@ -5,7 +5,7 @@ export const declareDoctor: Declare = (parent) => {
     .command('doctor')
     .summary('Check that cpr is ready for a recovery')
     .description(
-      "Check the prerequisites for a recovery and suggest a fix for each problem. This command is read-only.\n\nThe checks cover the inventory, Temporal and its namespace, and the workers. Each cluster's worker also checks SSH access, host keys, permissions, approvers, snapshots and notifications.",
+      "Check the prerequisites for a recovery and suggest a fix for each problem. This command is read-only.\n\nThe checks cover the inventory, Temporal and its namespace, the workers, and the size of the fleet against their limits. Each cluster's worker also checks SSH access, host keys, permissions, approvers, snapshots and notifications.\n\nWith more than 10 clusters, each kind of problem is listed once. Use -o wide to see every check.",
     )
     .argument('[cluster]', 'Cluster to check (default: all clusters in the inventory)')
     .examples(

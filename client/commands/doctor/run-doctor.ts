@@ -3,12 +3,16 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
+import { checkCapacity } from './check-capacity.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkInventory, checkServer } from './check-site.ts';
 import { type Group, renderSummary } from './render.ts';
 import { createScreen } from './screen.ts';
+import { summarizeFleet } from './summarize-fleet.ts';
 
 const CLUSTER_CONCURRENCY = 16;
+/** Each cluster takes about ten lines. */
+const MAX_UNABRIDGED = 10;
 
 export async function runDoctor(context: Context, named?: string): Promise<ExitCode> {
   const groups: Group[] = [];
@@ -20,7 +24,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
   };
   try {
     const inventory = await checkInventory(context);
-    add({ title: 'Inventory', checks: [inventory.check] });
+    add({ title: 'Inventory', checks: inventory.checks });
     if (inventory.isValid) {
       if (named !== undefined) await requireKnown(context, named);
       screen.wait(['Temporal']);
@@ -29,14 +33,25 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
       if (gateway) {
         const clusters = named === undefined ? await inventory.clusters(gateway) : [named];
         order = clusters;
+        const capacity = named === undefined ? await checkCapacity(gateway, clusters, workers) : [];
+        if (capacity.length > 0) add({ title: 'Capacity', checks: capacity });
+        const isFleet = clusters.length > MAX_UNABRIDGED && context.options.output !== 'wide';
         const waiting = new Set(clusters);
         screen.wait(waiting);
         // Show results as they arrive, so that an unreachable cluster does not delay the others.
         await pLimit(CLUSTER_CONCURRENCY).map(clusters, async (cluster) => {
-          const found = await checkCluster(context, gateway, cluster, workers);
+          context.io.signal.throwIfAborted();
+          const group = {
+            title: cluster,
+            cluster,
+            checks: await checkCluster(context, gateway, cluster, workers),
+          };
           waiting.delete(cluster);
-          add({ title: cluster, cluster, checks: found });
+          groups.push(group);
+          if (isFleet) screen.count(clusters.length);
+          else screen.show(group);
         });
+        if (isFleet) screen.show(summarizeFleet(groups));
       }
     }
   } finally {

@@ -1,14 +1,18 @@
 import { liveLine } from '../../../lib/live-line.ts';
 import type { Context } from '../../context.ts';
-import { isText, styleOf } from '../../terminal/output.ts';
+import { isText, printNote, styleOf } from '../../terminal/output.ts';
 import { type Group, renderGroup } from './render.ts';
 
 export interface Screen {
   /** Shows which checks are pending. Entries later removed from `names` disappear from the line. */
   wait(names: Iterable<string>): void;
   show(group: Group): void;
+  /** Reports progress where the pending checks cannot be shown: without a terminal. */
+  count(total: number): void;
   close(): void;
 }
+
+const MAX_NAMED = 3;
 
 /** Text output shows each group as soon as it completes; JSON and YAML are printed at the end. */
 export function createScreen(context: Context): Screen {
@@ -18,7 +22,9 @@ export function createScreen(context: Context): Screen {
   let stop: (() => void) | undefined;
   const draw = () => {
     const seconds = Math.round((context.io.now() - since) / 1000);
-    return `… checking ${[...waiting].join(', ')}, ${seconds} s`;
+    const names = [...waiting];
+    const what = names.length > MAX_NAMED ? `${names.length} more clusters` : names.join(', ');
+    return `… checking ${what}, ${seconds} s`;
   };
   return {
     wait(names) {
@@ -31,6 +37,11 @@ export function createScreen(context: Context): Screen {
       stop?.();
       context.io.out(`${renderGroup(group, styleOf(context))}\n\n`);
       stop = [...waiting].length > 0 ? line.redraw(draw) : undefined;
+    },
+    count(total) {
+      const done = total - [...waiting].length;
+      if (!context.io.live && done < total && done % Math.max(50, Math.ceil(total / 10)) === 0)
+        printNote(context, `… checked ${done} of ${total} clusters`);
     },
     close: () => stop?.(),
   };

@@ -1,4 +1,3 @@
-import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { type Declare, durationOption } from '../../declare-command.ts';
 import type { ScheduleGateway } from '../../gateway.ts';
@@ -13,7 +12,7 @@ interface Target {
   context: Context;
   user: string;
   /** Each subcommand receives only its own options. */
-  options: { every: number; reason?: string };
+  options: { reason?: string };
 }
 
 export const declareSchedule: Declare = (parent) => {
@@ -29,23 +28,42 @@ export const declareSchedule: Declare = (parent) => {
       .argument('<cluster>', 'Cluster name from the inventory')
       .examples([`cpr schedule ${name} prod-eu-1${example}`, ''])
       .handle(async (context, cluster: string, options: Target['options']) => {
-        const { schedule } = await connectFor(context, cluster);
+        // The schedule of a cluster that was removed from the inventory can still be deleted.
+        const { schedule } = await (name === 'delete' ? context.connect() : connectFor(context, cluster));
         const user = hostUser(context.io.env);
         await printResult(context, await work({ schedule, cluster, context, user, options }));
       });
 
-  declare('set', ' --every 5m', async ({ schedule, cluster, options: { every } }) => {
-    const change = await schedule.set(cluster, every);
-    const result = change === 'already so' ? 'unchanged' : change;
-    const text = () => `Health check for ${cluster} ${result} (every ${formatDuration(every)}).`;
-    return { data: { cluster, everyMs: every, change }, text };
-  })
+  group
+    .command('set')
     .summary('Create a schedule or change its interval')
     .description(
-      'Create the scheduled health check for a cluster, or change its interval. A paused schedule stays paused.',
+      'Create the scheduled health check for a cluster, or change its interval. A paused schedule stays paused. The checks of different clusters are spread over the interval.',
     )
+    .argument('[cluster]', 'Cluster name from the inventory')
+    .option('--all', 'Set the schedule of every cluster in the inventory')
     // A shorter interval would add load to a cluster that is already unhealthy.
-    .addOption(durationOption('--every <duration>', 'Interval between checks', '5m', '10s'));
+    .addOption(durationOption('--every <duration>', 'Interval between checks', '5m', '10s'))
+    .examples(
+      ['cpr schedule set prod-eu-1 --every 5m', 'Check one cluster every five minutes'],
+      ['cpr schedule set --all', 'Do the same for every cluster; safe to repeat'],
+    )
+    .handle(async (context, cluster: string | undefined, options: { every: number; all?: true }) => {
+      const { setSchedules } = await import('./set-schedules.ts');
+      await setSchedules(context, cluster, options);
+    });
+
+  group
+    .command('list')
+    .summary('List the schedules of all clusters')
+    .description(
+      'List the scheduled health check of each cluster. Clusters without an active one come first.',
+    )
+    .examples(['cpr schedule list', ''])
+    .handle(async (context) => {
+      const { listSchedules } = await import('./list-schedules.ts');
+      await listSchedules(context);
+    });
 
   declare('show', '', async ({ schedule, cluster, context }) => {
     const view = await schedule.show(cluster);

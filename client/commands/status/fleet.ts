@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import { brakeWorkflowId, type HealthCheckResult, recoveryWorkflowId } from '../../../workflows/messages.ts';
 import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
 import { createPartialReader, type PartialReader } from './partial-reader.ts';
@@ -26,6 +26,8 @@ export interface Fleet {
 
 const CLUSTER_CONCURRENCY = 16;
 const TIMEOUT_MS = 20_000;
+/** Asking about each cluster is never stale, but takes two more calls for each. */
+const MAX_ASKED_ONE_BY_ONE = 50;
 
 /**
  * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster,
@@ -39,23 +41,36 @@ export async function readFleet(gateway: Gateway, known: readonly string[]): Pro
   ]);
   const scheduled = [...checks].flatMap(([cluster, { schedule }]) => (schedule ? [cluster] : []));
   const names = new Set([...known, ...open.map((run) => run.cluster), ...scheduled]);
-  const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) => {
-    const run = open.find((each) => each.cluster === cluster);
-    return readCluster(gateway, reader, cluster, run, checks.get(cluster));
-  });
+  const ids =
+    names.size > MAX_ASKED_ONE_BY_ONE ? await gateway.retainedWorkflowIds().catch(() => {}) : undefined;
+  const openRuns = new Map(open.map((run) => [run.cluster, run]));
+  const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) =>
+    readCluster(gateway, reader, cluster, {
+      open: openRuns.get(cluster),
+      checks: checks.get(cluster),
+      mayExist: (workflowId) => ids?.has(workflowId) ?? true,
+    }),
+  );
   return { clusters, missing: reader.missing() };
+}
+
+/** What the lists of the whole fleet say about a cluster. */
+interface Listed {
+  open: RunSummary | undefined;
+  checks: ClusterChecks | undefined;
+  mayExist: (workflowId: string) => boolean;
 }
 
 async function readCluster(
   gateway: Gateway,
   reader: PartialReader,
   cluster: string,
-  open: RunSummary | undefined,
-  checks: ClusterChecks | undefined,
+  { open, checks, mayExist }: Listed,
 ): Promise<ClusterStatus> {
   const [brake = unread, run, look] = await Promise.all([
-    reader.attempt(() => gateway.brake.read(cluster)),
-    open ?? reader.attempt(() => gateway.newestRun(cluster)),
+    mayExist(brakeWorkflowId(cluster)) ? reader.attempt(() => gateway.brake.read(cluster)) : neverPaused,
+    open ??
+      (mayExist(recoveryWorkflowId(cluster)) ? reader.attempt(() => gateway.newestRun(cluster)) : undefined),
     checks && reader.attempt(() => gateway.latestCheckResult(checks)),
   ]);
   // Without a worker the run's details are unavailable; its status line reports that.
@@ -70,4 +85,5 @@ async function readCluster(
   };
 }
 
+const neverPaused: PauseReading = { state: 'off' };
 const unread: PauseReading = { state: 'unknown', because: 'Temporal did not respond' };

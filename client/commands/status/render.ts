@@ -1,12 +1,19 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { formatDuration } from '../../../domain/text.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { currentActivity } from '../../render/new-events.ts';
-import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
-import { formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
+import {
+  joinNonEmpty,
+  PAGE_WIDTH,
+  plural,
+  type Style,
+  WIDE,
+  wrap,
+  wrapKeepingCode,
+} from '../../render/text.ts';
+import { formatAge, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';
 
@@ -15,10 +22,39 @@ const NO_CLUSTERS = 'No clusters found: no open recoveries, scheduled checks or 
 /** The cluster name comes last, so that a long name does not shift the other columns. */
 const head = columns('STATE', 'SINCE', 'LAST CHECK');
 
+/** More clusters than this do not fit on a screen. */
+const MAX_UNABRIDGED = 25;
+const MAX_PER_CAUSE = 5;
+
 /** Lists each cluster with its cause and pending action. The summary comes last so that it stays on screen. */
 export function renderFleet(rows: readonly StatusRow[], view: View): string {
   if (rows.length === 0) return NO_CLUSTERS;
-  return [`${head}CLUSTER`, ...rows.map((row) => renderRow(row, view)), '', summary(rows)].join('\n');
+  const left = view.wide || rows.length <= MAX_UNABRIDGED ? [] : repetitions(rows);
+  const hidden = new Set(left.flat());
+  const shown = rows.filter((row) => !hidden.has(row));
+  return joinNonEmpty([renderRows(shown, view), describeHidden(left), summary(rows)], '\n\n');
+}
+
+function renderRows(rows: readonly StatusRow[], view: View): string {
+  return rows.length === 0 ? '' : [`${head}CLUSTER`, ...rows.map((row) => renderRow(row, view))].join('\n');
+}
+
+/** Healthy clusters, and all but the first few with each cause. A recovery or a pause is always shown. */
+function repetitions(rows: readonly StatusRow[]): StatusRow[][] {
+  const idle = rows.filter(
+    ({ run, brake, schedule }) => run?.status !== 'RUNNING' && brake.state === 'off' && !schedule?.paused,
+  );
+  return [...Map.groupBy(idle, ({ health, headline }) => `${health} ${headline}`).values()]
+    .map((same) => (same[0]!.health === 'healthy' ? same : same.slice(MAX_PER_CAUSE)))
+    .filter((same) => same.length > 0);
+}
+
+function describeHidden(groups: StatusRow[][]): string {
+  const lines = groups.map((same) => {
+    const { health, headline } = same[0]!;
+    return wrap(`${same.length} ${health}${headline && `: ${headline}`}`, '    ', PAGE_WIDTH, '  ');
+  });
+  return lines.length === 0 ? '' : ['Not shown (`cpr status -o wide` lists all):', ...lines].join('\n');
 }
 
 function columns(state: string, since: string, lastCheck: string): string {
@@ -27,9 +63,7 @@ function columns(state: string, since: string, lastCheck: string): string {
 
 function renderRow(row: StatusRow, view: View): string {
   const { cluster, health, headline, look, since } = row;
-  const ages = [since, look?.at].map((at) =>
-    at === undefined ? undefined : roughly(view.now - Date.parse(at)),
-  );
+  const ages = [since, look?.at].map((at) => (at === undefined ? undefined : formatAge(at, view.now)));
   const first = columns(health, ages[0] ?? '-', ages[1] === undefined ? '-' : `${ages[1]} ago`);
   const indent = ' '.repeat(head.length);
   const width = view.wide ? WIDE : PAGE_WIDTH;
@@ -42,11 +76,6 @@ function renderRow(row: StatusRow, view: View): string {
     ...details.map((detail) => wrapKeepingCode(detail, `${indent}  `, width)),
   ].join('\n');
   return `${paint(health, view.style)}${text.slice(health.length)}`;
-}
-
-/** "12 min": only the largest unit. */
-function roughly(ms: number): string {
-  return formatDuration(ms).split(' ').slice(0, 2).join(' ');
 }
 
 function paint(health: StatusRow['health'], style: Style): string {
@@ -108,6 +137,6 @@ function summary(rows: readonly StatusRow[]): string {
   const waiting = rows.filter(needsPerson).length;
   const forPerson = waiting === 0 ? '' : ` ${waiting} ${waiting === 1 ? 'needs' : 'need'} your action.`;
   const hasUnchecked = rows.some(({ look, schedule }) => !look && !schedule);
-  const hint = hasUnchecked ? '\nTo schedule health checks: `cpr schedule set <cluster>`' : '';
+  const hint = hasUnchecked ? '\nTo schedule health checks: `cpr schedule set --all`' : '';
   return `${plural(rows.length, 'cluster')}: ${counts.join(', ')}.${forPerson}${hint}`;
 }

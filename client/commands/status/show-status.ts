@@ -1,3 +1,4 @@
+import type { LatestBackups } from '../../../domain/backups/backup.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway } from '../../gateway.ts';
@@ -7,22 +8,29 @@ import { renderPauseStatus } from '../../render/pause.ts';
 import { renderRun } from '../../render/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
 import { joinNonEmpty } from '../../render/text.ts';
-import { requireRun, stateOf } from '../../runs/find-run.ts';
+import { noRecovery, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { isText, printNote, printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
-import { readFleet } from './fleet.ts';
+import { type ClusterStatus, readFleet } from './fleet.ts';
 import { byUrgency, healthOf } from './health.ts';
+import { renderCluster } from './render-cluster.ts';
 import { renderFleet } from './render.ts';
 
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
   const gateway = await connectFor(context, cluster);
-  const [brake, backups] = await Promise.all([gateway.brake.read(cluster), latestBackups(gateway, cluster)]);
+  const [brake, checked, run] = await Promise.all([
+    gateway.brake.read(cluster),
+    latestCheck(gateway, cluster),
+    gateway.newestRun(cluster),
+  ]);
+  const backups = checked.look?.backups?.newest === undefined ? undefined : checked.look.backups;
+  if (!run) return statusWithoutRun(context, gateway, { cluster, brake, ...checked }, backups);
   const backedUp = backups ? `${describeBackups(backups, context.io.now())}.` : '';
   const paused = renderPauseStatus(cluster, brake, viewOf(context));
-  const { run, state } = await newestState(gateway, cluster).catch((error: unknown) => {
-    // A cluster can be paused even if it has no recovery, or no worker can return the recovery's state.
+  const state = await stateOf(gateway, run).catch((error: unknown) => {
+    // A cluster can be paused even if no worker can return the recovery's state.
     const known = joinNonEmpty([paused, backedUp]);
     if (known !== '' && isText(context)) context.io.out(`${known}\n`);
     throw error;
@@ -40,19 +48,36 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   return state.outcome ? exitCodes.done : runExitCode(state);
 }
 
-/** From the latest health check, if that found a backup. */
-async function latestBackups(gateway: Gateway, cluster: string) {
+/** Best effort: the recovery is shown even if the health checks cannot be read. */
+async function latestCheck(
+  gateway: Gateway,
+  cluster: string,
+): Promise<Pick<ClusterStatus, 'look' | 'schedule'>> {
   const checks = await gateway.checks().then(
     (all) => all.get(cluster),
     () => undefined,
   );
-  const { backups } = (checks && (await gateway.latestCheckResult(checks).catch(() => undefined))) ?? {};
-  return backups?.newest === undefined ? undefined : backups;
+  const look = checks && (await gateway.latestCheckResult(checks).catch(() => undefined));
+  return { ...(look && { look }), ...(checks?.schedule && { schedule: checks.schedule }) };
 }
 
-async function newestState(gateway: Gateway, cluster: string) {
-  const run = await requireRun(gateway, cluster);
-  return { run, state: await stateOf(gateway, run) };
+async function statusWithoutRun(
+  context: Context,
+  gateway: Gateway,
+  status: ClusterStatus,
+  backups: LatestBackups | undefined,
+): Promise<ExitCode> {
+  const { cluster, brake, look, schedule } = status;
+  // Without an inventory, the name may be mistyped.
+  if (!look && !schedule && brake.state === 'off' && !(await context.inventory()))
+    throw noRecovery(gateway, cluster);
+  const view = viewOf(context);
+  const row = { ...status, ...healthOf(status, view.now) };
+  await printResult(context, {
+    data: { ...row, backups },
+    text: () => joinNonEmpty([renderCluster(row, view), renderPauseStatus(cluster, brake, view)], '\n\n'),
+  });
+  return exitCodes.done;
 }
 
 export async function statusOfAll(context: Context): Promise<void> {

@@ -34,6 +34,7 @@ function site(change: Partial<DoctorGateway> = {}, schedule = scheduled()): Part
     checkTemporal: async () => [good('server', 'Server: temporal.test:7233')],
     workers: async () => [worker],
     workersOf: async () => [worker],
+    queuesOf: async () => [],
     checkAccess: async () => [good('api', 'API: https://api.test:6443')],
     ...change,
   };

@@ -67,7 +67,7 @@ function fleet(clusters: Record<string, Known>): Partial<Gateway> {
 }
 
 it('cpr status suggests a schedule if a cluster has no health check', async () => {
-  const hint = /`cpr schedule set <cluster>`/;
+  const hint = /`cpr schedule set --all`/;
   assert.match((await cpr('status', fleet({}))).out, hint);
   assert.doesNotMatch(
     (await cpr('status', fleet({ lab: { look: healthyResult() }, 'prod-eu-1': { look: healthyResult() } })))

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CommandFailure } from '../../../client/failure.ts';
-import type { Gateway } from '../../../client/gateway.ts';
-import { gatewayOf } from '../../../client/temporal/gateway.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { fakeTemporal } from '../support/fake-temporal.ts';
 import { run } from '../support/runs.ts';
-import { observing } from '../support/states.ts';
-import { named, sessionWith } from '../support/temporal.ts';
+import { named } from '../support/temporal.ts';
 
 const request: RecoveryRequest = {
   cluster: 'lab',
@@ -67,6 +65,28 @@ describe('the Temporal gateway', () => {
     assert.match(error.text.what, /No worker is polling task queue cluster\/lab\./);
     assert.match(error.text.next ?? '', /with a clusters\.yaml that lists lab/);
     assert.equal(temporal.calls['start'], undefined);
+  });
+
+  it("looks for workers on the cluster's shared queue", async () => {
+    const shared = { 'shared/eu': ['lab'] };
+    const served = fakeTemporal({ shared, pollers: { runbooks: 0, 'shared/eu': 0 } });
+    assert.equal((await served.gateway.startRecovery(request, 'KubeletAuthRecovery')).started, true);
+    const unserved = fakeTemporal({ shared, pollers: { runbooks: 0 } });
+    const error = await failureOf(unserved.gateway.startRecovery(request, 'KubeletAuthRecovery'));
+    assert.match(error.text.what, /No worker is polling task queue shared\/eu\./);
+  });
+
+  it('names the server, not the worker, if the server is overloaded', async () => {
+    const throttled = Object.assign(new Error('namespace rate limit exceeded'), { code: 8 });
+    const failures = await Promise.all([
+      failureOf(fakeTemporal({ describeQueue: grpc(4) }).gateway.diagnose('lab', { timeoutMs: 1000 })),
+      failureOf(fakeTemporal({ describeQueue: grpc(8) }).gateway.diagnose('lab', { timeoutMs: 1000 })),
+      failureOf(fakeTemporal({ update: throttled }).gateway.vote(run, vote)),
+    ]);
+    for (const { text } of failures) {
+      assert.match(text.what, /^Temporal at temporal\.test:7233 is overloaded/);
+      assert.doesNotMatch(JSON.stringify(text), /worker|cluster\/cluster/);
+    }
   });
 
   it('waits briefly for a new worker that the server does not list yet', async () => {
@@ -208,98 +228,6 @@ describe('the schedule of a cluster', () => {
     assert.equal(error.code, 'NoSchedule');
   });
 });
-
-interface Behavior {
-  /** Type of the recovery that is open. */
-  open?: string;
-  /** Seconds since a worker polled, by queue. */
-  pollers?: Record<string, number>;
-  /** Number of task queue descriptions before a new worker is listed. */
-  appearsAfter?: number;
-  result?: () => Promise<unknown>;
-  update?: Error;
-  scheduleEvery?: number;
-}
-
-interface FakeTemporal {
-  gateway: Gateway;
-  calls: Record<string, unknown[][]>;
-}
-
-/** The part of the SDK's client that the gateway uses. */
-function fakeTemporal(behavior: Behavior = {}): FakeTemporal {
-  const calls: FakeTemporal['calls'] = {};
-  const record = (name: string, ...args: unknown[]) => void (calls[name] ??= []).push(args);
-  const session = sessionWith({
-    connection: { close: async () => {} },
-    workflow: workflowClient(behavior, record),
-    schedule: scheduleClient(behavior, record),
-    workflowService: {
-      describeTaskQueue: async ({ taskQueue }: { taskQueue: { name: string } }) => {
-        record('describeTaskQueue', taskQueue.name);
-        if (calls['describeTaskQueue']!.length <= (behavior.appearsAfter ?? 0)) return { pollers: [] };
-        const { [taskQueue.name]: age } = behavior.pollers ?? { runbooks: 0, 'cluster/lab': 0 };
-        const seconds = Math.floor(Date.now() / 1000) - (age ?? 0);
-        return { pollers: age === undefined ? [] : [{ lastAccessTime: { seconds } }] };
-      },
-    },
-  });
-  const patience = { forMs: behavior.appearsAfter === undefined ? 0 : 60_000, everyMs: 1 };
-  return { gateway: gatewayOf(session, patience), calls };
-}
-
-type Recorder = (name: string, ...args: unknown[]) => void;
-
-function workflowClient({ open, result, update }: Behavior, record: Recorder) {
-  return {
-    start: async (type: string, options: unknown) => {
-      record('start', type, options);
-      if (open) throw named('WorkflowExecutionAlreadyStartedError');
-      return { firstExecutionRunId: 'new-run', result: result ?? (async () => ({})) };
-    },
-    getHandle: () => ({
-      describe: async () => ({
-        type: open,
-        workflowId: run.workflowId,
-        runId: run.runId,
-        status: { name: 'RUNNING' },
-        startTime: run.startedAt,
-      }),
-      query: async () => observing(),
-      startUpdate: async (definition: unknown, options: unknown) => {
-        record('update', definition, options);
-        if (update) throw update;
-        return { result: async () => ({ have: 1, need: 1, sentence: 'Approved.' }) };
-      },
-    }),
-  };
-}
-
-function scheduleClient({ scheduleEvery }: Behavior, record: Recorder) {
-  const described = {
-    scheduleId: 'health-check/lab',
-    spec: { intervals: [{ every: scheduleEvery, offset: 0 }] },
-    state: { paused: true },
-    info: { recentActions: [], nextActionTimes: [] },
-  };
-  return {
-    create: async (options: unknown) => {
-      record('schedule.create', options);
-      if (scheduleEvery !== undefined) throw named('ScheduleAlreadyRunning');
-    },
-    getHandle: () => ({
-      describe: async () => {
-        if (scheduleEvery === undefined) throw named('ScheduleNotFoundError');
-        return described;
-      },
-      update: async (change: (previous: unknown) => { spec: typeof described.spec }) => {
-        const changed = change(described);
-        record('schedule.update', changed);
-        described.spec = changed.spec;
-      },
-    }),
-  };
-}
 
 async function failureOf(work: Promise<unknown>): Promise<CommandFailure> {
   const error: unknown = await work.then(

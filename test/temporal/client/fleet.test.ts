@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { NativeConnection } from '@temporalio/worker';
 import type { Activities } from '../../../activities/contract.ts';
+import { failure } from '../../../activities/failure.ts';
 import type { StatusRow } from '../../../client/commands/status/health.ts';
-import { healthCheckScheduleId } from '../../../workflows/messages.ts';
+import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { checkHealth } from '../support/approvals/health-checks.ts';
@@ -12,7 +13,16 @@ import { serveClusters } from '../support/served-clusters.ts';
 import { temporalActivities } from '../support/temporal-activities.ts';
 import { testInventory, withWorker } from '../support/workers.ts';
 
-const names = ['fleet-broken', 'fleet-well', 'fleet-shared', 'fleet-a', 'fleet-b', 'fleet-c', 'fleet-d'];
+const names = [
+  'fleet-broken',
+  'fleet-well',
+  'fleet-shared',
+  'fleet-busy',
+  'fleet-a',
+  'fleet-b',
+  'fleet-c',
+  'fleet-d',
+];
 
 describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
@@ -88,6 +98,24 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
       all.resolve();
       await nativeConnection.close();
     }
+  });
+
+  it('waits for a busy worker instead of reporting the cluster as unreachable', async () => {
+    const simulator = recoveries.host(healthyCluster('fleet-busy'));
+    simulator.intercept('observeControlPlane', () =>
+      Promise.reject(failure('WorkerBusy', 'too many checks')),
+    );
+    const check = await recoveries.temporal.client.workflow.start('HealthCheck', {
+      workflowId: 'busy',
+      taskQueue: runbookQueue,
+      args: [{ cluster: 'fleet-busy', propose: false }],
+    });
+    await until(async () => {
+      const { events } = await check.fetchHistory();
+      assert.ok(!events!.some((event) => event.workflowExecutionCompletedEventAttributes));
+      return events!.some((event) => event.timerStartedEventAttributes);
+    });
+    await check.terminate();
   });
 
   it('staggers the checks of a fleet', async () => {
