@@ -4,12 +4,14 @@ import { terminalProgress } from '../lab/host/progress.ts';
 import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
+import { parseDuration } from '../worker/config/duration.ts';
 import { type ArchiveCost, measureArchives } from './bench/archive.ts';
 import { backupTable, measureBackups } from './bench/backup.ts';
 import { type CheckRates, measureChecks } from './bench/checks.ts';
 import { type DiagnosisCost, measureDiagnosis } from './bench/diagnosis.ts';
 import type { Share } from './bench/etcd-shares.ts';
 import { type EtcdTimes, measureEtcd } from './bench/etcd.ts';
+import { fleetTable, measureFleet } from './bench/fleet.ts';
 import { incidents } from './bench/incidents.ts';
 import { kubeadmIncidents } from './bench/kubeadm-incidents.ts';
 import { type KubeletTimes, measureKubelet } from './bench/kubelet.ts';
@@ -24,10 +26,15 @@ import { measureStart } from './bench/start.ts';
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { help: { type: 'boolean', short: 'h' }, output: { type: 'string', short: 'o' } },
+  options: {
+    help: { type: 'boolean', short: 'h' },
+    output: { type: 'string', short: 'o' },
+    clusters: { type: 'string', default: '1000' },
+    every: { type: 'string', default: '5m' },
+  },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|start|checks|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|start|checks|fleet|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -54,6 +61,11 @@ checks: Measure health checks per second for one worker, and the same API calls 
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
 The clusters are fake: one process serves all API servers, and a program with a canned response replaces ssh,
 so logins and work on the nodes are not measured.
+
+fleet [--clusters 1000] [--every 5m]: Check practice clusters with two workers for three intervals, on a Temporal
+dev server with default limits. 10 % are unreachable and 2 % broken. Exits with 1 if a check is missed, a poller
+error is logged, or a fault is not reported exactly once. Also times the worker's start, \`cpr status\` and a
+recovery. Needs no lab, and takes 18 minutes.
 
 archive: Diagnose generated must-gathers of 375, 750 and 1500 MB as tar.gz files, and report the peak memory
 and the time per byte relative to the smallest. Needs no lab.
@@ -86,6 +98,17 @@ if (positionals[0] === 'archive') {
 if (positionals[0] === 'checks') {
   printChecks(await measureChecks(await resolveTemporalBinary({ progress, signal }), { say: log, signal }));
   process.exit(0);
+}
+if (positionals[0] === 'fleet') {
+  const [clusters, everyMs = 0] = [Number(values.clusters), parseDuration(values.every)];
+  if (!Number.isInteger(clusters) || clusters < 1 || everyMs < 20_000) {
+    console.error('Expected a number for --clusters, and at least 20s for --every.');
+    process.exit(2);
+  }
+  const binary = await resolveTemporalBinary({ progress, signal });
+  const result = await measureFleet(binary, { clusters, everyMs, say: log, signal });
+  console.log(values.output === 'json' ? JSON.stringify(result, null, 2) : `\n${fleetTable(result)}`);
+  process.exit(result.problems.length === 0 ? 0 : 1);
 }
 const reason = unsupportedHostReason(thisMachine());
 if (reason) {
