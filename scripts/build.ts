@@ -10,7 +10,7 @@ import { workflowBundle } from '../worker/bundle.ts';
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
 /** The folders with files that the code reads or runs. */
-const assetFolders = ['activities', 'deploy', 'lab'];
+const assetFolders = ['activities', 'client/page/assets', 'deploy', 'lab'];
 
 await rm(dist, { recursive: true, force: true });
 const { code, stdout, stderr } = await run(

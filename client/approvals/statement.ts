@@ -1,7 +1,7 @@
 import { pasteable } from '../../domain/approvals/input.ts';
 import type { AuthorFields, Statement } from '../../domain/approvals/signed-fields.ts';
 import { type Intent, statementFor } from '../../domain/approvals/statement.ts';
-import { mustSign } from '../../domain/approvals/validate-command.ts';
+import { needsSignature } from '../../domain/approvals/validate-command.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
 import type { Context } from '../context.ts';
@@ -31,7 +31,7 @@ export async function buildStatement(
   { by, reason = '', key, expires }: StatementOptions,
 ): Promise<Statement> {
   const { cluster, approvals, phase } = state;
-  const signed = intent.kind === 'vote' ? state.gate?.mode === 'signed' : mustSign(state, intent);
+  const signed = needsSignature(state, intent);
   if (approvals !== 'signed' && key !== undefined) throw keyNotNeeded(cluster);
   const name = signed ? await signerName(context, { cluster, by, key }) : claimedName(context, by);
   const statement = statementFor(state, intent, issuedNow(context, name, reason, expires));

@@ -32,7 +32,7 @@ export function renderApprovalRequest(state: RunState, view: View): string {
   ].join('\n');
 }
 
-function describeMissingApprovals(gate: ApprovalRequest): string {
+export function describeMissingApprovals(gate: ApprovalRequest): string {
   const missing = missingApprovals(gate);
   const more = missing < gate.votesNeeded ? 'more ' : '';
   const signed = gate.mode === 'signed' ? 'signed ' : '';

@@ -34,7 +34,7 @@ function legend(plan: Plan): string[] {
   return text === '' ? [] : [wrap(text, '   ', undefined, ' ')];
 }
 
-function dangerLabel({ steps }: Plan): string {
+export function dangerLabel({ steps }: Pick<Plan, 'steps'>): string {
   return steps.some(grantsTemporaryAdmin)
     ? 'Irreversible, or temporarily grants cluster-admin'
     : 'Irreversible';
@@ -44,7 +44,7 @@ function lowerFirst(text: string): string {
   return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
-function abortText({ steps }: Plan): string {
+export function abortText({ steps }: Plan): string {
   const noReturn = steps.findIndex(({ pointOfNoReturn }) => pointOfNoReturn);
   if (noReturn < 1) return '';
   const isFullyReversible = steps.slice(0, noReturn).every(({ undo }) => undo !== undefined);
@@ -71,13 +71,16 @@ export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'sty
   ].join('\n');
 }
 
-function renderStepDetails({ sentence, changes, proof, risk, undo }: PlanStep, number: number): string {
+/** An irreversible step has affected the cluster even if its change is reverted later. */
+export function undoLabel({ risk }: PlanStep): string {
+  return risk === 'irreversible' ? 'reverted afterward' : 'rollback';
+}
+
+function renderStepDetails(step: PlanStep, number: number): string {
+  const { sentence, changes, proof, undo } = step;
   const lines = [
     ...changes.flatMap(({ what, from, to }) => [what, `  ${from} → ${to}`]),
-    // An irreversible step has affected the cluster even if its change is reverted later.
-    ...(undo === undefined
-      ? []
-      : [`${risk === 'irreversible' ? 'reverted afterward' : 'rollback'}: ${undo}`]),
+    ...(undo === undefined ? [] : [`${undoLabel(step)}: ${undo}`]),
     `verification: ${proof}`,
   ];
   return [

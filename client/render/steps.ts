@@ -1,6 +1,6 @@
 import { labelOf } from '../../domain/pages/labels.ts';
 import { isDangerous, summaryOf } from '../../domain/pages/summaries.ts';
-import type { BlockedStep, RunState, StepState } from '../../domain/run/run.ts';
+import type { BlockedStep, ResolveAction, RunState, StepState } from '../../domain/run/run.ts';
 import { formatDuration } from '../../domain/text.ts';
 import { oneLine, PAGE_WIDTH, type Style, wrap } from './text.ts';
 import type { View } from './view.ts';
@@ -37,7 +37,7 @@ const runId = /\b[0-9a-f]{12}\b/;
 function stepLines(state: RunState, step: StepState, number: number, { now, style }: View): string {
   const mark = markOf(state, step);
   const title = wrap(titleOfStep(state, step), INDENT, PAGE_WIDTH - 12, stepStart(mark, number));
-  const line = paintOf(mark, style)(withRight(title, duration(step, now)));
+  const line = paintOf(mark, style)(withRight(title, stepDuration(step, now)));
   const showsNote = step.state === 'running' || step.state === 'skipped';
   const notes = [...(showsNote && step.note ? [step.note] : []), ...waitingLines(step)];
   return [line, ...notes.map((note) => style.dim(wrap(note, INDENT)))].join('\n');
@@ -78,7 +78,7 @@ function paintOf(mark: string, style: Style): (text: string) => string {
 }
 
 /** How long the step took or has been running, or why it did not run. */
-function duration({ state, startedAt, endedAt }: StepState, now: number): string {
+export function stepDuration({ state, startedAt, endedAt }: StepState, now: number): string {
   if (state === 'skipped' || state === 'undone' || state === 'already-so') return labelOf(state);
   if (startedAt === undefined || state === 'pending') return '';
   const ms = (endedAt === undefined ? now : Date.parse(endedAt)) - Date.parse(startedAt);
@@ -94,15 +94,9 @@ export function withRight(text: string, right: string): string {
 }
 
 export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: Pick<View, 'style'>): string {
-  const { cluster, steps, pastPointOfNoReturn } = state;
+  const { cluster, steps } = state;
   const number = steps.findIndex(({ id }) => id === blocked.stepId) + 1;
-  const choiceLabels = {
-    retry: 'To retry the step:',
-    skip: `To skip the step: ${blocked.skipMeans ?? ''}`,
-    abort: pastPointOfNoReturn?.abortMeans
-      ? `To stop here, which means that ${pastPointOfNoReturn.abortMeans}:`
-      : 'To roll back the reversible changes and stop:',
-  };
+  const choiceLabels = describeChoices(state);
   return [
     style.red(wrap(`Stopped at step ${number}: ${blocked.error} (${oneLine(blocked.errorType)})`)),
     '',
@@ -112,4 +106,15 @@ export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: 
       `  cpr resolve ${cluster} ${choice} --reason '…'`,
     ]),
   ].join('\n');
+}
+
+/** Each text introduces the command or button for its choice. */
+export function describeChoices({ blocked, pastPointOfNoReturn }: RunState): Record<ResolveAction, string> {
+  return {
+    retry: 'To retry the step:',
+    skip: `To skip the step: ${blocked?.skipMeans ?? ''}`,
+    abort: pastPointOfNoReturn?.abortMeans
+      ? `To stop here, which means that ${pastPointOfNoReturn.abortMeans}:`
+      : 'To roll back the reversible changes and stop:',
+  };
 }

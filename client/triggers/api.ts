@@ -1,25 +1,29 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import type { ClusterConfig } from '../../worker/config/inventory.ts';
 import type { Gateway } from '../gateway.ts';
 
-/** An API with its own response and error format: the admin API, the Alertmanager webhook, or the recoveries API. */
+/** Paths with their own response and error format, such as the Alertmanager webhook or the approval page. */
 export interface Api {
   owns(path: string): boolean;
+  /** A trigger's credential is neither required nor looked at. */
+  isPublic?: true;
   handle(call: ApiRequest, dependencies: ApiDependencies): Promise<ApiResponse>;
   /** Formats an error for this API's clients, including errors raised before the request is routed to it. */
   refuse(problem: Problem, sentence: string): ApiResponse;
 }
 
-/** A fully read request from an authenticated caller. */
+/** A fully read request. Its caller is authenticated, unless the API is public. */
 export interface ApiRequest {
   method: string;
   /** Decoded, without the query. */
   path: string;
   query: URLSearchParams;
+  headers: IncomingHttpHeaders;
   /** Parsed JSON; undefined without a body. */
   body: unknown;
   /** `https://host:port` as sent by the caller, for absolute URLs in responses. */
   base: string;
-  /** For the run's report: `portal (10.0.0.5)`. */
+  /** For the run's report: `portal (10.0.0.5)`. For a public API, only the address. */
   caller: string;
 }
 
@@ -28,6 +32,17 @@ export interface ApiResponse {
   headers?: Record<string, string>;
   /** A string is sent as plain text, anything else as JSON. */
   body?: string | object;
+  log?: RequestLog;
+}
+
+/** Log fields for a request, in addition to the response. */
+export interface RequestLog {
+  caller?: string;
+  refused?: string;
+  /** Logged but never sent to the client: it may contain host names. */
+  because?: string;
+  /** Suppresses the log line of a request that may repeat thousands of times. */
+  isRepeated?: boolean;
 }
 
 /** The dependencies of an API. They include no cluster credentials. */

@@ -6,6 +6,8 @@ import type { TLSSocket } from 'node:tls';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import type { Triggers } from '../../worker/config/site.ts';
 
+export type Callers = Pick<Triggers, 'callers' | 'fromThisHost'>;
+
 /** A shorter token could be guessed. */
 const MIN_TOKEN_LENGTH = 20;
 
@@ -19,7 +21,7 @@ const forwardingHeaders = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via', '
 /** Returns the caller's name, or the reason why authentication failed. */
 export async function authenticateCaller(
   request: IncomingMessage,
-  triggers: Triggers,
+  triggers: Callers,
 ): Promise<{ name: string } | { refused: string }> {
   const { authorization } = request.headers;
   if (authorization !== undefined) return authenticateToken(authorization, triggers);
@@ -39,7 +41,7 @@ const authenticationRequired =
 
 async function authenticateToken(
   authorization: string,
-  { callers }: Triggers,
+  { callers }: Callers,
 ): Promise<{ name: string } | { refused: string }> {
   const [, sent] = /^bearer +(\S+)$/i.exec(authorization.trim()) ?? [];
   if (sent === undefined) return { refused: 'The header must be `Authorization: Bearer TOKEN`.' };
@@ -62,7 +64,7 @@ async function readTokens(callers: Triggers['callers']): Promise<{ name: string;
 }
 
 /** Returns a warning for each caller whose token is unusable. */
-export async function unusableTokens({ callers }: Triggers): Promise<string[]> {
+export async function unusableTokens({ callers }: Callers): Promise<string[]> {
   const usable = await readTokens(callers);
   return Object.entries(callers).flatMap(([name, caller]) =>
     'token' in caller && usable.every((one) => one.name !== name)
@@ -80,7 +82,7 @@ function isSame(token: string, sent: string): boolean {
 }
 
 /** `authorized` means that a configured CA signed the certificate and that it is currently valid. */
-function callerOfCertificate(socket: TLSSocket, { callers }: Triggers): string | undefined {
+function callerOfCertificate(socket: TLSSocket, { callers }: Callers): string | undefined {
   if (!socket.authorized) return undefined;
   const { subject } = socket.getPeerCertificate();
   // Typed as a string, but an array if the subject has several common names.

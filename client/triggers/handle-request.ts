@@ -1,32 +1,21 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Triggers } from '../../worker/config/site.ts';
 import type { Logger } from '../../worker/logger.ts';
 import { within } from '../terminal/interruptible.ts';
-import type { Api, ApiDependencies, ApiResponse } from './api.ts';
-import { addressOf, authenticateCaller } from './authenticate-caller.ts';
+import type { Api, ApiDependencies, ApiResponse, RequestLog } from './api.ts';
+import { addressOf, authenticateCaller, type Callers } from './authenticate-caller.ts';
 import { type Limits, networkOf, type RateLimiter } from './limits.ts';
 import { discardBody, readBody, readTarget, type Refusal, type Target } from './read-request.ts';
 import { defaultErrorResponse, refusalFrom } from './refuse.ts';
 
 /** The dependencies of the request handler. */
 export interface Service extends ApiDependencies {
-  triggers: Triggers;
+  triggers: Callers;
   /** In routing order: the first match handles the request. */
   apis: readonly Api[];
   log: Logger;
   limits: Limits;
   addressLimiter: RateLimiter;
   callerLimiter: RateLimiter;
-}
-
-/** Log fields for a request, in addition to the response. */
-interface RequestLog {
-  caller?: string;
-  refused?: string;
-  /** Logged but never sent to the client: it may contain host names. */
-  because?: string;
-  /** Suppresses the log line: the same refusal was just logged and may repeat thousands of times. */
-  isRepeated?: boolean;
 }
 
 /** Never throws. */
@@ -50,13 +39,17 @@ export async function handleRequest(
     answer = refusalOf(api, { problem, sentence });
   }
   send(response, answer);
+  Object.assign(requestLog, answer.log);
   if (requestLog.isRepeated) return;
   const { method } = request;
   const { status } = answer;
   const ms = Math.round(performance.now() - startedAt);
   const { caller, refused, because } = requestLog;
   const line = { from, caller, method, path: path.slice(0, 400), status, ms, refused, because };
-  service.log[status >= 500 ? 'error' : refused === undefined ? 'info' : 'warn'](line, logMessageOf(answer));
+  service.log[status >= 500 ? 'error' : refused === undefined ? 'info' : 'warn'](
+    line,
+    answer.log?.refused ?? logMessageOf(answer),
+  );
 }
 
 async function routeRequest(
@@ -77,16 +70,9 @@ async function routeRequest(
     requestLog.isRepeated = addressLimit === 'still empty';
     return refuse(tooMany(`from ${from}`));
   }
-  const identity = await authenticateCaller(request, service.triggers);
-  if ('refused' in identity) return refuse({ problem: 'NotProved', sentence: identity.refused });
-  const caller = `${identity.name} (${from})`;
-  requestLog.caller = caller;
-  const callerLimit = service.callerLimiter(identity.name);
-  if (callerLimit !== 'taken') {
-    requestLog.isRepeated = callerLimit === 'still empty';
-    return refuse(tooMany(`from ${identity.name}`));
-  }
-  if (target.refusal) return refuse(target.refusal);
+  const refusal =
+    (api?.isPublic ? undefined : await admitCaller(request, service, requestLog)) ?? target.refusal;
+  if (refusal) return refuse(refusal);
   if (!api) return refuse({ problem: 'NotFound', sentence: `Path not found: ${target.path}.` });
   const read = await readBody(request, service.limits);
   if ('problem' in read) {
@@ -94,10 +80,26 @@ async function routeRequest(
     return refusalOf(api, read);
   }
   const { path, query, base } = target;
-  const call = { method: request.method ?? '', path, query, base, caller, body: read.body };
+  const { method = '', headers } = request;
+  const call = { method, path, query, headers, base, caller: requestLog.caller ?? from, body: read.body };
   const { clusters, connect, limits } = service;
   const response = api.handle(call, { clusters, connect });
   return within({ timeoutMs: limits.responseTimeoutMs }, response, () => new Error('The request timed out.'));
+}
+
+/** Records the caller in `requestLog`, or returns why the request is refused. */
+async function admitCaller(
+  request: IncomingMessage,
+  service: Service,
+  requestLog: RequestLog,
+): Promise<Refusal | undefined> {
+  const identity = await authenticateCaller(request, service.triggers);
+  if ('refused' in identity) return { problem: 'NotProved', sentence: identity.refused };
+  requestLog.caller = `${identity.name} (${addressOf(request.socket)})`;
+  const callerLimit = service.callerLimiter(identity.name);
+  if (callerLimit === 'taken') return undefined;
+  requestLog.isRepeated = callerLimit === 'still empty';
+  return tooMany(`from ${identity.name}`);
 }
 
 function refusalOf(api: Api | undefined, { problem, sentence }: Refusal): ApiResponse {

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
-import type { ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
+import { createServer as createHttpServer, type Server, type ServerResponse } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import type { Triggers } from '../../worker/config/site.ts';
 import { failure } from '../failure.ts';
 import { addressOf, unusableTokens } from './authenticate-caller.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
@@ -10,7 +11,10 @@ import { handleRequest, type Service } from './handle-request.ts';
 import { defaultLimits, type Limits, networkOf, tokenBuckets } from './limits.ts';
 import { defaultErrorResponse } from './refuse.ts';
 
-export interface ServerOptions extends Omit<Service, 'limits' | 'addressLimiter' | 'callerLimiter'> {
+type Served = Omit<Service, 'triggers' | 'limits' | 'addressLimiter' | 'callerLimiter'>;
+
+export interface ServerOptions extends Served {
+  triggers: Triggers;
   limits?: Partial<Limits>;
   /** How often the certificate files are reloaded. */
   rereadMs?: number;
@@ -26,26 +30,65 @@ export interface TriggerServer {
 export async function startServer(options: ServerOptions): Promise<TriggerServer> {
   const { triggers, log, rereadMs = 10_000 } = options;
   const limits = { ...defaultLimits, ...options.limits };
-  const service: Service = {
-    ...options,
-    limits,
-    addressLimiter: tokenBuckets(limits.address),
-    callerLimiter: tokenBuckets(limits.caller),
-  };
   const certificate = await readCertificate(triggers);
-  const server = createServer({
+  const server = createHttpsServer({
     ...certificate,
+    ...httpOptions(limits),
     // An untrusted certificate does not authenticate, but a client may send one along with a token.
     requestCert: triggers.clientAuthorities !== undefined,
     rejectUnauthorized: false,
     handshakeTimeout: limits.readTimeoutMs,
-    headersTimeout: limits.readTimeoutMs,
-    requestTimeout: 2 * limits.readTimeoutMs,
+  });
+  const stop = serve(server, { ...options, limits });
+  for (const sentence of await unusableTokens(triggers)) log.warn(sentence);
+  const port = await listen(
+    server,
+    triggers.listen,
+    'Choose a different IP:PORT on this machine with `triggers.listen` or --listen.',
+  );
+  const stopReloading = watchCertificate(server, triggers, { used: certificate, everyMs: rereadMs, log });
+  return {
+    port,
+    stop: () => {
+      stopReloading();
+      return stop();
+    },
+  };
+}
+
+/** Plain HTTP for this machine. It knows no callers, so only public APIs answer. */
+export async function startLoopbackServer(served: Served, port: number): Promise<TriggerServer> {
+  const server = createHttpServer(httpOptions(defaultLimits));
+  const triggers = { callers: {}, fromThisHost: false };
+  const stop = serve(server, { ...served, triggers, limits: defaultLimits });
+  return {
+    port: await listen(server, `127.0.0.1:${port}`, 'Choose a different port with --page-port.'),
+    stop,
+  };
+}
+
+function httpOptions({ readTimeoutMs }: Limits) {
+  return {
+    headersTimeout: readTimeoutMs,
+    requestTimeout: 2 * readTimeoutMs,
     connectionsCheckingInterval: 500,
     maxHeaderSize: 16_384,
     // Checked later, to return a descriptive error.
     requireHostHeader: false,
-  });
+  };
+}
+
+/** Returns the function that stops the server. */
+function serve(
+  server: Server,
+  options: Omit<Service, 'addressLimiter' | 'callerLimiter'>,
+): () => Promise<void> {
+  const { limits } = options;
+  const service: Service = {
+    ...options,
+    addressLimiter: tokenBuckets(limits.address),
+    callerLimiter: tokenBuckets(limits.caller),
+  };
   server.maxConnections = limits.connections;
   const connections = trackConnections(server, limits.connectionsPerAddress);
   const inFlight = new Set<ServerResponse>();
@@ -55,29 +98,24 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
     void handleRequest(request, response, service);
   });
   server.on('clientError', handleClientError);
-  for (const sentence of await unusableTokens(triggers)) log.warn(sentence);
-  await listen(server, triggers.listen);
-  const stopReloading = watchCertificate(server, triggers, { used: certificate, everyMs: rereadMs, log });
-  return {
-    port: (server.address() as AddressInfo).port,
-    stop: async () => {
-      stopReloading();
-      const closed = once(server, 'close');
-      server.close();
-      await Promise.all([...inFlight].map((response) => once(response, 'close')));
-      // Connections with incomplete requests would otherwise keep the server alive.
-      for (const socket of connections) socket.destroy();
-      await closed;
-    },
+  return async () => {
+    const closed = once(server, 'close');
+    server.close();
+    await Promise.all([...inFlight].map((response) => once(response, 'close')));
+    // Connections with incomplete requests would otherwise keep the server alive.
+    for (const socket of connections) socket.destroy();
+    await closed;
   };
 }
 
-async function listen(server: Server, address: string): Promise<void> {
+/** Returns the port. */
+async function listen(server: Server, address: string, next: string): Promise<number> {
   const colon = address.lastIndexOf(':');
   const host = address.slice(0, colon).replaceAll(/[[\]]/g, '');
   try {
     server.listen({ host, port: Number(address.slice(colon + 1)) });
     await once(server, 'listening');
+    return (server.address() as AddressInfo).port;
   } catch (error) {
     const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
     // An address in use may become free, such as when an old server exits. A configuration error is permanent.
@@ -85,7 +123,7 @@ async function listen(server: Server, address: string): Promise<void> {
       what: isTaken
         ? `${address} is already in use by another program.`
         : `Cannot listen on ${address}: ${(error as Error).message}.`,
-      next: 'Choose a different IP:PORT on this machine with `triggers.listen` or --listen.',
+      next,
       cause: error,
     });
   }

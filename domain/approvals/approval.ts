@@ -68,6 +68,11 @@ export function rulesChanged(policy: Policy, plan: Plan, gate: ApprovalRequest):
   return `the number of required approvals changed from ${gate.votesNeeded} to ${needed}`;
 }
 
+/** The reason of an approval whose sender gave none. */
+export function defaultReason(digest: string): string {
+  return `read and approved plan ${digest.slice(0, 12)}`;
+}
+
 /** The responses in effect, excluding withdrawals and withdrawn approvals. */
 export function effectiveResponses(gate: ApprovalRequest): RecordedResponse[] {
   return gate.votes.filter((vote) => vote.decision !== 'withdraw' && vote.withdrawnAt === undefined);

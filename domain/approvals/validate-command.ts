@@ -44,6 +44,11 @@ export function mustSign({ approvals }: RunState, intent: Command): boolean {
   return approvals === 'signed' && !(intent.kind === 'resolveStep' && intent.action === 'retry');
 }
 
+/** Like `mustSign`, for any message. An approval request keeps the mode in which it was opened. */
+export function needsSignature(state: RunState, intent: Intent): boolean {
+  return intent.kind === 'vote' ? state.gate?.mode === 'signed' : mustSign(state, intent);
+}
+
 /** Advice for when an abort is no longer possible. */
 function insteadOfAbort({ runbook, cluster, node = cluster }: RunState): string {
   const why = runbookNamed(runbook)?.abortRefusal?.(node);

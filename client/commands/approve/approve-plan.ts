@@ -1,3 +1,4 @@
+import { defaultReason } from '../../../domain/approvals/approval.ts';
 import { riskOf } from '../../../domain/run/plan.ts';
 import { confirmPlan } from '../../approvals/confirm-plan.ts';
 import type { StatementOptions } from '../../approvals/options.ts';
@@ -7,7 +8,6 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { renderDangerousSteps, renderPlanOf } from '../../render/plan.ts';
 import { renderEnd } from '../../render/run-end.ts';
-import { SHORT_DIGEST } from '../../render/view.ts';
 import { requireOpenRun } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
@@ -41,7 +41,7 @@ export async function approvePlan(
   }
   const by = state.approvals === 'signed' ? options.by : claimedName(context, options.by);
   await confirmPlan(context, { cluster, risk: riskOf(plan), digest, quoted: options.digest, by });
-  const reason = options.reason ?? `read and approved plan ${digest.slice(0, SHORT_DIGEST)}`;
+  const reason = options.reason ?? defaultReason(digest);
   const sent = await sendTo(context, { gateway, run, state }, approval, { ...options, reason });
   if (!sent) return exitCodes.done;
   if (!options.wait) {

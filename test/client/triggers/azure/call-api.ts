@@ -41,6 +41,7 @@ export async function callApi(
     method: 'GET',
     path: resourceId,
     query: new URLSearchParams(version === '' ? {} : { 'api-version': version }),
+    headers: {},
     body: undefined,
     base: 'https://cpr.example.com:8443',
     caller: 'portal (10.0.0.5)',

@@ -1,0 +1,111 @@
+import { readFile } from 'node:fs/promises';
+import type { Logger } from '../../worker/logger.ts';
+import { isFailure } from '../failure.ts';
+import { type Api, type ApiResponse, statusOf } from '../triggers/api.ts';
+import { networkOf, tokenBuckets } from '../triggers/limits.ts';
+import { refusalFrom } from '../triggers/refuse.ts';
+import { requireOwnOrigin, securityHeaders } from './browser-rules.ts';
+import { clusterList } from './clusters.ts';
+import { decide } from './decide.ts';
+import { createAccess } from './passkeys/access.ts';
+import { createSessions } from './passkeys/sessions.ts';
+import { enroll, signIn, signOut } from './passkeys/sign-in.ts';
+import { Refusal } from './refusal.ts';
+import { downloadReport, showCluster, showRun } from './runs.ts';
+import { errorView, layout, type View } from './views/layout.ts';
+import { enrollView, signInView } from './views/passkeys.ts';
+import { RUN_REFRESH_MS } from './views/run.ts';
+import type { Answer, PageOptions, Visit } from './visit.ts';
+
+type Handler = (visit: Visit, ...parts: string[]) => Answer | Promise<Answer>;
+type Route = [path: RegExp, handlers: { GET?: Handler; POST?: Handler }];
+
+/** The approval page. Every handler that shows or changes a cluster starts with `admit` or `visibleClusters`. */
+export function approvalPage(options: PageOptions, log: Logger): Api {
+  const { inventory, origin, now } = options;
+  const sessions = createSessions(origin, now);
+  const access = createAccess({
+    inventory,
+    relyingParty: origin.hostname,
+    now,
+    warn: (text) => log.warn(text),
+  });
+  const routes: Route[] = [
+    [/^\/$/, { GET: clusterList() }],
+    [/^\/clusters\/([^/]+)\/?$/, { GET: showCluster }],
+    [/^\/clusters\/([^/]+)\/runs\/([^/]+)$/, { GET: showRun, POST: decide }],
+    [/^\/clusters\/([^/]+)\/runs\/([^/]+)\/report\.md$/, { GET: downloadReport }],
+    [/^\/sign-in$/, { POST: rateLimited(signIn) }],
+    [/^\/sign-out$/, { POST: signOut }],
+    [/^\/enroll$/, { GET: enrollView, POST: enroll }],
+    [/^\/assets\/(page\.css|page\.js|icon\.svg)$/, { GET: asset }],
+  ];
+  return {
+    owns: (path) => /^\/($|(clusters|sign-in|sign-out|enroll|assets)(\/|$))/.test(path),
+    isPublic: true,
+    refuse: (problem, sentence) => ({ status: statusOf[problem], headers: securityHeaders, body: sentence }),
+    async handle(request, { connect }) {
+      const session = sessions.find(request.headers.cookie);
+      const visit: Visit = { ...options, request, connect, sessions, access, session };
+      const response = await route(routes, visit).catch((error: unknown) => refuse(visit, error));
+      const caller = visit.user === undefined ? {} : { caller: `${visit.user} (${request.caller})` };
+      // An open page asks again every few seconds.
+      const isRoutine = request.method !== 'POST' && response.status < 400;
+      const headers = { ...securityHeaders, ...response.headers };
+      return { ...response, headers, log: { ...response.log, ...caller, isRepeated: isRoutine } };
+    },
+  };
+}
+
+async function route(routes: Route[], visit: Visit): Promise<ApiResponse> {
+  const { method, path } = visit.request;
+  requireOwnOrigin(visit.request, visit.origin);
+  const [pattern, { GET, POST } = {}] = routes.find(([each]) => each.test(path)) ?? [];
+  if (!pattern) throw new Refusal(404, 'There is no such page.');
+  const handler = method === 'GET' || method === 'HEAD' ? GET : method === 'POST' ? POST : undefined;
+  if (!handler) throw new Refusal(405, `This address does not accept ${method}.`);
+  const answer = await handler(visit, ...(pattern.exec(path) ?? []).slice(1));
+  return 'status' in answer ? answer : document(200, answer, visit);
+}
+
+function document(status: number, view: View, { session }: Visit): ApiResponse {
+  const headers = { 'content-type': 'text/html; charset=utf-8' };
+  return { status, headers, body: layout(view, session !== undefined).markup };
+}
+
+const titles: Record<number, string> = { 403: 'No access', 404: 'Not found', 503: 'Not available right now' };
+
+/** A document for a person who followed a link, and plain text for the script. */
+function refuse(visit: Visit, error: unknown): ApiResponse {
+  const { status, sentence, because } = explain(error);
+  const log = { refused: sentence, ...(because !== undefined && { because }) };
+  if (visit.request.method === 'POST' || status === 421) return { status, body: sentence, log };
+  if (status === 401) return { ...document(status, signInView(), visit), log };
+  const retryMs = status === 503 ? RUN_REFRESH_MS : undefined;
+  return { ...document(status, errorView(titles[status] ?? 'Refused', sentence, retryMs), visit), log };
+}
+
+function explain(error: unknown): { status: number; sentence: string; because?: string } {
+  if (error instanceof Refusal) return { status: error.status, sentence: error.message };
+  const { problem, sentence, because } = refusalFrom(error);
+  const isUnreadable = isFailure(error, 'RunFailed');
+  return isUnreadable
+    ? { status: 409, sentence: error.message, because }
+    : { status: statusOf[problem], sentence, because };
+}
+
+/** A sign-in reads every allowed-signers file and tries every passkey, for a caller who is not yet known. */
+function rateLimited(handler: Handler): Handler {
+  const take = tokenBuckets({ burst: 40, perSecond: 2 });
+  return (visit) => {
+    if (take(networkOf(visit.request.caller)) === 'taken') return handler(visit);
+    throw new Refusal(429, 'Too many sign-ins from your address. Try again in a few seconds.');
+  };
+}
+
+const assetTypes: Record<string, string> = { css: 'text/css', js: 'text/javascript', svg: 'image/svg+xml' };
+
+async function asset(_visit: Visit, name: string): Promise<ApiResponse> {
+  const headers = { 'content-type': `${assetTypes[name.split('.')[1] ?? '']}; charset=utf-8` };
+  return { status: 200, headers, body: await readFile(new URL(`assets/${name}`, import.meta.url), 'utf8') };
+}

@@ -1,0 +1,94 @@
+import { type ApprovalRequest, effectiveResponses } from '../../../domain/approvals/approval.ts';
+import { sameName } from '../../../domain/approvals/input.ts';
+import { type BlockedStep, isAbortable, type RunState } from '../../../domain/run/run.ts';
+import { sentenceCase } from '../../../domain/text.ts';
+import { describeChoices } from '../../render/steps.ts';
+import { SHORT_DIGEST } from '../../render/view.ts';
+import type { Choice } from '../choices.ts';
+import { type Content, type Html, html } from './html.ts';
+import { formError } from './layout.ts';
+import { signInForm } from './passkeys.ts';
+
+/** Who is looking. Without a sign-in, which is possible only on loopback, `name` is only a suggestion. */
+export interface Decider {
+  name: string;
+  isSignedIn: boolean;
+}
+
+/**
+ * The form for what the run is waiting for. It contains nothing that changes with time, because the script would then
+ * replace it while someone is typing. `data-request` lets the script notice that the question has changed.
+ */
+export function decisionForm(state: RunState, decider: Decider): Content {
+  const { outcome, blocked, gate, phase } = state;
+  if (outcome) return undefined;
+  if (blocked) return question(state, decider, blocked.nonce, resolveFields(state, blocked));
+  if (gate && phase === 'waiting-for-approval')
+    return question(state, decider, gate.nonce, approvalFields(state, gate, decider));
+  if ((phase !== 'acting' && phase !== 'verifying') || !isAbortable(state)) return undefined;
+  const fields = html`<p>${describeChoices(state).abort}</p>
+    ${reasonField('Reason')}${formError}${button('stop', 'Abort the recovery', 'danger')}`;
+  return html`<details id="stop">
+    <summary id="stop-summary">Abort the recovery</summary>
+    ${form(state, decider, state.nonce, fields)}
+  </details>`;
+}
+
+function question(state: RunState, decider: Decider, nonce: string, fields: Html): Html {
+  return html`<section id="decision" data-request="${nonce}" aria-label="Your decision">
+    ${form(state, decider, nonce, fields)}
+  </section>`;
+}
+
+function form({ approvals }: RunState, { name, isSignedIn }: Decider, nonce: string, fields: Html): Html {
+  if (approvals === 'signed' && !isSignedIn) return signInForm();
+  const nameField = html`<label for="by">Your name</label>
+    <input id="by" name="by" value="${name}" required maxlength="200" autocapitalize="none" />`;
+  // Enter in a field presses the first button. That one is disabled, so every decision takes its own button.
+  return html`<form data-action="decide">
+    <button hidden disabled></button>
+    <input type="hidden" name="nonce" value="${nonce}" />
+    ${!isSignedIn && nameField}${fields} ${isSignedIn && html`<p class="quiet">Signed in as ${name}.</p>`}
+  </form>`;
+}
+
+function approvalFields({ cluster }: RunState, gate: ApprovalRequest, { name, isSignedIn }: Decider): Html {
+  const approvers = effectiveResponses(gate).filter(({ decision }) => decision === 'approve');
+  if (isSignedIn && approvers.some(({ by }) => sameName(by, name)))
+    return html`<p>You have approved this plan. Someone else must approve it too.</p>
+      ${reasonField('Reason')}${formError}
+      <div class="row">${button('withdraw', 'Withdraw')}${button('reject', 'Reject', 'danger')}</div>`;
+  const confirmation = html`<label for="cluster">To approve, type <code>${cluster}</code></label>
+    <input
+      id="cluster"
+      name="cluster"
+      autocomplete="off"
+      autocapitalize="none"
+      autocorrect="off"
+      spellcheck="false"
+    />`;
+  return html`${gate.risk !== 'reversible' && confirmation}${reasonField('Reason (required to reject)')}${formError}
+    <div class="row">${button('approve', 'Approve', 'primary')}${button('reject', 'Reject', 'danger')}</div>
+    <p class="quiet">
+      An approval applies only to this plan, <code>${gate.digest.slice(0, SHORT_DIGEST)}</code>.
+    </p>`;
+}
+
+function resolveFields(state: RunState, { choices }: BlockedStep): Html {
+  const descriptions = describeChoices(state);
+  const kinds = { retry: 'primary', skip: '', abort: 'danger' };
+  const buttons = choices.map((choice) => [
+    choice !== 'retry' && html`<p>${descriptions[choice]}</p>`,
+    button(choice, sentenceCase(choice), kinds[choice]),
+  ]);
+  return html`${reasonField('Reason')}${formError}${buttons}`;
+}
+
+function reasonField(label: string): Html {
+  return html`<label for="reason">${label}</label>
+    <input id="reason" name="reason" maxlength="1000" autocomplete="off" />`;
+}
+
+function button(choice: Choice, text: string, kind = ''): Html {
+  return html`<button id="choice-${choice}" name="choice" value="${choice}" class="${kind}">${text}</button>`;
+}

@@ -1,0 +1,61 @@
+import { type Content, type Html, html } from './html.ts';
+
+export interface View {
+  title: string;
+  /** Elements with an ID. On a live page, the script replaces those that have changed. */
+  sections: Content;
+  /** How often the script reloads the sections. */
+  refreshMs?: number | undefined;
+}
+
+export type Tone = 'critical' | 'warning' | 'unknown' | 'healthy' | 'active';
+
+export function badge(tone: Tone, text: string): Html {
+  return html`<span class="badge ${tone}">${text}</span>`;
+}
+
+export function notice(id: string, tone: Tone, content: Content): Html {
+  return html`<section id="${id}" class="card ${tone}">${content}</section>`;
+}
+
+/** Where the script shows why a form was refused. */
+export const formError = html`<p class="error" role="alert"></p>`;
+
+export function errorView(title: string, sentence: string, refreshMs?: number): View {
+  const sections = html`<section id="error">
+    <h1>${title}</h1>
+    <p>${sentence}</p>
+  </section>`;
+  return { title, sections, refreshMs };
+}
+
+export function layout({ title, sections, refreshMs }: View, isSignedIn: boolean): Html {
+  return html`<!doctype html>
+    <html lang="en">
+      <head>
+        <meta charset="utf-8" />
+        <meta name="viewport" content="width=device-width, initial-scale=1" />
+        <meta name="color-scheme" content="light dark" />
+        <title>${title} · cpr</title>
+        <link rel="icon" href="/assets/icon.svg" />
+        <link rel="stylesheet" href="/assets/page.css" />
+        <script type="module" src="/assets/page.js"></script>
+      </head>
+      <body>
+        <header>
+          <nav aria-label="Main">
+            <strong>cpr</strong>
+            <a href="/">Clusters</a>
+            ${isSignedIn && html`<form data-action="sign-out"><button class="link">Sign out</button></form>`}
+          </nav>
+        </header>
+        <noscript
+          ><p class="card warning">Signing in, deciding and live progress need JavaScript.</p></noscript
+        >
+        <p id="trouble" class="card warning" role="alert"></p>
+        <p id="message" class="card healthy" role="status" tabindex="-1"></p>
+        <p id="announcement" class="unseen" role="status"></p>
+        <main data-refresh="${refreshMs}">${sections}</main>
+      </body>
+    </html>`;
+}

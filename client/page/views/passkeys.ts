@@ -1,0 +1,56 @@
+import { type Html, html } from './html.ts';
+import { formError, type View } from './layout.ts';
+
+export function signInForm(): Html {
+  return html`<form data-action="sign-in">
+    ${formError}
+    <button class="primary">Sign in with a passkey</button>
+    <p class="quiet">No passkey yet? <a href="/enroll">Create one</a>.</p>
+  </form>`;
+}
+
+/** Shown at the requested address, so that a link from a notification still leads to its run. */
+export function signInView(): View {
+  const sections = html`<section id="sign-in">
+    <h1>Sign in</h1>
+    <p>Signing in shows your clusters and their recoveries. It approves nothing.</p>
+    ${signInForm()}
+  </section>`;
+  return { title: 'Sign in', sections };
+}
+
+export function enrollView(): View {
+  const sections = html`<section id="enroll">
+    <h1>Create a passkey</h1>
+    <p>The passkey has no access until an administrator adds it to an allowed-signers file.</p>
+    <form data-action="enroll">
+      <label for="name">Your name in the allowed-signers file</label>
+      <input
+        id="name"
+        name="name"
+        required
+        maxlength="320"
+        autocomplete="email"
+        autocapitalize="none"
+        spellcheck="false"
+        placeholder="anna@example.com"
+        aria-describedby="same-name"
+      />
+      <p id="same-name" class="quiet">
+        If you already have a key there, use exactly that name, so that you count as one approver.
+      </p>
+      ${formError}
+      <button class="primary">Create a passkey</button>
+    </form>
+    <form id="enrolled" data-action="copy" hidden>
+      <label for="line">Send this line to your administrator</label>
+      <textarea id="line" name="line" rows="9" readonly></textarea>
+      <p class="quiet">
+        It is a public key, and it is shown only now. Once it is added, <a href="/">sign in</a>.
+      </p>
+      ${formError}
+      <button class="primary">Copy the line</button>
+    </form>
+  </section>`;
+  return { title: 'Create a passkey', sections };
+}

@@ -1,0 +1,30 @@
+import { recoveryWorkflowId } from '../../workflows/messages.ts';
+import { type Api, type ApiDependencies, statusOf } from './api.ts';
+
+/**
+ * `/healthz`, for load balancers and readiness probes. The server is ready if Temporal answers. It needs no worker,
+ * because Temporal queues an alert's health check until there is one.
+ */
+export function healthApi(): Api {
+  // Anyone may ask, so concurrent requests share one call.
+  let probing: Promise<void> | undefined;
+  return {
+    owns: (path) => path === '/healthz',
+    isPublic: true,
+    refuse: (problem, sentence) => ({ status: statusOf[problem], body: `${sentence}\n` }),
+    async handle({ method }, dependencies) {
+      if (method !== 'GET' && method !== 'HEAD')
+        return {
+          status: statusOf.WrongMethod,
+          headers: { allow: 'GET, HEAD' },
+          body: 'Only GET is supported.\n',
+        };
+      await (probing ??= probe(dependencies).finally(() => (probing = undefined)));
+      return { status: 200, body: 'ready\n', log: { isRepeated: true } };
+    },
+  };
+}
+
+async function probe({ connect }: ApiDependencies): Promise<void> {
+  await (await connect()).isOpen(recoveryWorkflowId('healthz'));
+}
