@@ -8,12 +8,9 @@ import { withLock } from '../host/lock.ts';
 import { during, type Progress, silentProgress } from '../host/progress.ts';
 import { resolveTemporalBinary } from './binary.ts';
 import { devServerLockName } from './dev-lock.ts';
-import { isFree } from './ports.ts';
+import { choosePorts, defaultPorts, type RequestedPorts } from './ports.ts';
 import { keepClosedRuns } from './retention.ts';
 import { startTemporalServer } from './server.ts';
-
-/** The default ports of every Temporal client. */
-const defaultPorts = { grpc: 7233, ui: 8233 };
 
 export interface DevOptions {
   inventory: Inventory;
@@ -23,8 +20,7 @@ export interface DevOptions {
   logger: Logger;
   /** Persists runs across restarts. Default: `temporal/dev.db` in the cache. */
   dbFile?: string;
-  /** Default: Temporal's default ports if both are free, otherwise any free ports. */
-  ports?: { grpc: number; ui: number };
+  ports?: RequestedPorts;
   /** Stops the worker, then the server. */
   signal: AbortSignal;
   /** Called once, when runs can be started. */
@@ -65,7 +61,7 @@ export function describeDev({ address, uiUrl, inventory }: DevServerInfo): strin
 async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
   const { inventory, activities, logger, progress, signal, dbFile } = options;
   const binary = await resolveTemporalBinary({ progress, signal });
-  const ports = options.ports ?? (await defaultPortsIfFree());
+  const ports = await choosePorts(options.ports);
   const server = await during(progress, 'Starting Temporal', () =>
     startTemporalServer({ binary, dbFile, durable: true, signal, ...(ports ? { ports } : {}) }),
   );
@@ -90,11 +86,6 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
     await working.catch(() => {});
     await server.stop();
   }
-}
-
-async function defaultPortsIfFree(): Promise<{ grpc: number; ui: number } | undefined> {
-  const free = await Promise.all([isFree(defaultPorts.grpc), isFree(defaultPorts.ui)]);
-  return free.every(Boolean) ? defaultPorts : undefined;
 }
 
 /** Two servers would corrupt the database, so a second server fails immediately and reports the first one's PID. */

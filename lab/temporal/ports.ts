@@ -5,6 +5,29 @@ import { succeeds } from '../host/wait.ts';
 /** The only listen address, because a dev server has no authorization. */
 export const loopback = '127.0.0.1';
 
+/** The default ports of every Temporal client. */
+export const defaultPorts = { grpc: 7233, ui: 8233 };
+
+export interface RequestedPorts {
+  grpc?: number | undefined;
+  ui?: number | undefined;
+}
+
+/**
+ * A requested port is used even if it is taken, so that the server reports the conflict. The others are Temporal's
+ * defaults if those are free. Undefined leaves both to the server, which retries if it loses a free port.
+ */
+export async function choosePorts({ grpc, ui }: RequestedPorts = {}): Promise<
+  typeof defaultPorts | undefined
+> {
+  const usualOrFree = async (usual: number, other: number | undefined) =>
+    usual !== other && (await isFree(usual)) ? usual : ((await freePorts(1))[0] ?? 0);
+  if (grpc !== undefined) return { grpc, ui: ui ?? (await usualOrFree(grpc + 1000, grpc)) };
+  if (ui !== undefined) return { grpc: await usualOrFree(defaultPorts.grpc, ui), ui };
+  const free = await Promise.all([isFree(defaultPorts.grpc), isFree(defaultPorts.ui)]);
+  return free.every(Boolean) ? defaultPorts : undefined;
+}
+
 /** Another process may take a port before the caller binds it, so be prepared to retry. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(Array.from({ length: count }, () => listen(0)));

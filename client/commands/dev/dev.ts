@@ -1,4 +1,6 @@
+import { InvalidArgumentError } from 'commander';
 import type { Declare } from '../../declare-command.ts';
+import type { DevOptions } from './run-dev.ts';
 
 export const declareDev: Declare = (parent) => {
   parent
@@ -7,12 +9,20 @@ export const declareDev: Declare = (parent) => {
     .description(
       'Run a Temporal dev server, its Web UI and a worker for the inventory on this machine until you press Ctrl-C.\n\nNever use this in production: the server has no access control.',
     )
+    .option('--port <port>', 'Port of the Temporal server (default: 7233, or any free port)', parsePort)
+    .option('--ui-port <port>', 'Port of the Web UI (default: --port plus 1000, or any free port)', parsePort)
     .examples(
       ['cpr dev', 'Start the server, then run `cpr diagnose lab` in another terminal'],
       ['cpr --config ./clusters.yaml dev', 'Use a different inventory'],
+      ['cpr dev --port 7300 --ui-port 8300', 'Listen on other ports'],
     )
-    .handle(async (context) => {
+    .handle(async (context, options: DevOptions) => {
       const { dev } = await import('./run-dev.ts');
-      await dev(context);
+      await dev(context, options);
     });
 };
+
+function parsePort(value: string): number {
+  if (/^[1-9]\d*$/.test(value) && Number(value) <= 65_535) return Number(value);
+  throw new InvalidArgumentError('Expected a port from 1 to 65535.');
+}

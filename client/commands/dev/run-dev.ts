@@ -1,17 +1,27 @@
 import { join } from 'node:path';
 import { cacheDir } from '../../../lab/host/cache.ts';
 import { describeDev, runDev } from '../../../lab/temporal/dev.ts';
+import type { RequestedPorts } from '../../../lab/temporal/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
-import { printItem } from '../../terminal/output.ts';
+import { printItem, printNote } from '../../terminal/output.ts';
 import { progressOf } from '../lab/lab-work.ts';
 
+export interface DevOptions {
+  port?: number;
+  uiPort?: number;
+}
+
 /** Runs until Ctrl-C. The worker logs to a file to keep the terminal readable. */
-export async function dev(context: Context): Promise<void> {
+export async function dev(context: Context, options: DevOptions): Promise<void> {
   const { io } = context;
+  const { address: named } = context.options;
+  const ports = requestedPorts(options, named);
+  if (named !== undefined && loopbackPort(named) === undefined)
+    printNote(context, 'Ignoring --address: a dev server listens only on 127.0.0.1. Use --port.');
   const inventory = await requireInventory(context);
   const workerLog = join(cacheDir(io.env), 'temporal', 'worker.log');
   const running = runDev({
@@ -19,6 +29,7 @@ export async function dev(context: Context): Promise<void> {
     activities: createActivities(inventory),
     progress: progressOf(context),
     logger: createLogger({ destination: workerLog }),
+    ports,
     signal: io.signal,
     onReady: (place) => {
       const { address, uiUrl } = place;
@@ -33,4 +44,25 @@ export async function dev(context: Context): Promise<void> {
     if (error.name !== 'Error') throw error;
     throw failure('DevFailed', { what: error.message, where: `worker log ${workerLog}`, cause: error });
   });
+}
+
+/** The global `--address` also sets the port, so that the same option finds the server in other commands. */
+export function requestedPorts({ port, uiPort }: DevOptions, address: string | undefined): RequestedPorts {
+  const grpc = loopbackPort(address) ?? port;
+  if (port !== undefined && port !== grpc)
+    throw failure('BadUsage', {
+      what: '--port and --address name different ports.',
+      next: 'Use only --port.',
+    });
+  if (grpc !== undefined && grpc === uiPort)
+    throw failure('BadUsage', {
+      what: `The server and the Web UI cannot both use port ${grpc}.`,
+      next: 'Choose another --ui-port.',
+    });
+  return { grpc, ui: uiPort };
+}
+
+function loopbackPort(address = ''): number | undefined {
+  const port = Number(/^(?:localhost|127\.0\.0\.1):(\d+)$/.exec(address)?.[1]);
+  return port >= 1 && port <= 65_535 ? port : undefined;
 }
