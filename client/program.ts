@@ -12,6 +12,7 @@ import { declareGather } from './commands/gather/gather.ts';
 import { declareLab } from './commands/lab/lab.ts';
 import { declareNotify } from './commands/notify/notify.ts';
 import { declarePause } from './commands/pause.ts';
+import { declarePractice } from './commands/practice/practice.ts';
 import { declareRecover } from './commands/recover/recover.ts';
 import { declareAbort, declareReject, declareWithdraw } from './commands/reject-withdraw-abort.ts';
 import { declareReport } from './commands/report.ts';
@@ -70,7 +71,7 @@ const groups: [string, Declare[]][] = [
       declareCompletion,
     ],
   ],
-  ['Demo and lab commands:', [declareDemo, declareLab]],
+  ['Demo and lab commands:', [declareDemo, declarePractice, declareLab]],
 ];
 
 export function buildProgram(run: RunHandler): Command {

@@ -10,6 +10,7 @@ import type {
   MasterRenewal,
   RenewalPlanInput,
 } from '../domain/runbooks/control-plane-certificates/parameters.ts';
+import { listOf } from '../domain/text.ts';
 import { approvedNode, change, unchanged } from './actions.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode, type SimulatedPki } from './state.ts';
 
@@ -38,15 +39,20 @@ export function simulatedRenewal(
   };
   /** Applies `effect` once per run to each planned master that `needs` it. */
   const once =
-    (action: string, needs: (master: MasterRenewal) => boolean, effect?: (pki: SimulatedPki) => void) =>
+    (
+      [action, done]: [string, string],
+      needs: (master: MasterRenewal) => boolean,
+      effect?: (pki: SimulatedPki) => void,
+    ) =>
     async (input: RenewalPlanInput) => {
-      let result = unchanged(`Already done: ${action}.`);
-      for (const { node } of input.pins.masters.filter(needs)) {
+      let result = unchanged('Nothing was left to do.');
+      const nodes = input.pins.masters.filter(needs).map(({ node }) => node);
+      for (const node of nodes) {
         const [pki, record] = [pkiOf(input, node), `${input.pins.runId}/${action}`];
         if (pki.done.includes(record)) continue;
         pki.done.push(record);
         effect?.(pki);
-        result = change(cluster, `${action} ${node}`, `Done: ${action}.`);
+        result = change(cluster, `${action} ${node}`, `${done} on ${listOf(nodes)}.`);
       }
       return result;
     };
@@ -60,14 +66,14 @@ export function simulatedRenewal(
         return { name, seen: node.sshReachable ? known(inspected(node, node.pki), source) : silent };
       }),
     }),
-    backUpCertificates: once('back up certificates', () => true),
+    backUpCertificates: once(['back up certificates', 'Backed up the certificates'], () => true),
     renewWithKubeadm: once(
-      'renew certificates',
+      ['renew certificates', 'Renewed the certificates'],
       ({ certificates }) => certificates.length > 0,
       (pki) => Object.assign(pki, { endsMs: nextYear(), isLoaded: false }),
     ),
     renewKubeletCertificates: once(
-      'renew kubelet',
+      ['renew kubelet', 'Renewed the kubelet certificates'],
       ({ kubelet }) => kubelet,
       (pki) => (pki.kubeletEndsMs = nextYear()),
     ),
@@ -81,6 +87,7 @@ export function simulatedRenewal(
       }
       if (pki.isLoaded) return unchanged(`No container on ${node} needed a restart.`);
       pki.isLoaded = true;
+      if (input.pins.mode === 'urgent') cluster.apiReachable = true;
       return change(cluster, `restart control plane ${node}`, `Restarted the control plane on ${node}.`);
     },
 

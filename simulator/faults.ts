@@ -10,7 +10,7 @@ export interface PracticeFault {
   sentence: string;
   /** The runbook that repairs it, if any. */
   runbook?: string;
-  /** It makes no difference which master is named. */
+  /** The fault affects the whole control plane, whichever master is named. */
   onAllMasters?: true;
   inject(cluster: EtcdModel, node: string, now: Date): void;
 }
@@ -72,8 +72,9 @@ export const practiceFaults = {
     inject: onMember({ files: 'key-mismatch' }),
   },
   'etcd-quorum-lost': {
-    sentence: "Two etcd members lost their data; only the master's member remains, without quorum.",
+    sentence: 'Two etcd members lost their data; the third has no quorum, and the API is down.',
     runbook: 'EtcdQuorumRestore',
+    onAllMasters: true,
     inject(cluster, survivor) {
       for (const [name, master] of Object.entries(cluster.model.masters))
         if (name !== survivor) master.data = 'lost';

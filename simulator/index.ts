@@ -52,6 +52,6 @@ function markSimulated(result: unknown): unknown {
     if (key === 'source') return `simulated ${value}`;
     // Changes daily, because `KubeletFollowUp` completes only after it has seen a rotated certificate.
     if (key === 'serial') return `${value}-${new Date().toISOString().slice(0, 10)}`;
-    return key === 'sentence' ? value.replace(/\.?$/, ' (simulated).') : value;
+    return key === 'sentence' ? value.replace(/\.?$/, ' (simulated)$&') : value;
   });
 }

@@ -10,7 +10,7 @@ import { known } from '../domain/cluster/reading.ts';
 import { readOverrideIn } from '../domain/overrides/rules.ts';
 import { onPlatform } from '../domain/platform/index.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
-import { serving } from './etcd/operator.ts';
+import { hasQuorum, serving } from './etcd/operator.ts';
 import { type EtcdModel, hasEtcd } from './etcd/state.ts';
 import {
   apiUnreachable,
@@ -86,6 +86,8 @@ function describeEtcd(observation: Observation, cluster: EtcdModel): void {
   observation.platform.remediators = remediatorsIn(cluster);
   for (const { name, etcd } of observation.masters)
     if (etcd.known && !serving(cluster, name)) etcd.value = { healthy: false, detail: 'connection refused' };
+  for (const { apiServer } of hasQuorum(cluster) ? [] : observation.masters)
+    if (apiServer.known) apiServer.value = { healthy: false, detail: 'HTTP 500: etcd failed' };
   // A member cannot be queried on a master that is unreachable over SSH.
   for (const master of observation.masters) if (master.member) master.member = viewOf(cluster, master.name);
 }

@@ -8,9 +8,10 @@ export const declareDemo: Declare = (parent) => {
     .command('demo')
     .summary('Run a demo recovery on this machine')
     .description(
-      'Run a complete recovery on this machine (Debian or Ubuntu, as root).\n\nThe demo starts a Temporal server and a real three-master control plane, then breaks the kubelet on master-1. cpr diagnoses the fault, asks you to approve the plan, recovers the kubelet and prints the report. The demo then shuts everything down.\n\nWith --platform kubeadm, it installs a single-node cluster with kubeadm, lets its certificates expire, and renews them.',
+      'Run a complete recovery on this machine (Debian or Ubuntu, as root).\n\nThe demo starts a Temporal server and a real three-master control plane, then breaks the kubelet on master-1. cpr diagnoses the fault, asks you to approve the plan, recovers the kubelet and prints the report. The demo then shuts everything down.\n\nWith --platform kubeadm, it installs a single-node cluster with kubeadm, lets its certificates expire, and renews them.\n\nWith --fault, it shows another fault and its runbook. `cpr practice faults` lists them.',
     )
     .option('--simulated', 'Use a simulated control plane (macOS or Linux, no root, about a minute)')
+    .option('--fault <name>', 'Fault to inject and repair (default: kubelet-anonymous)')
     .addOption(
       new Option('--platform <platform>', 'Recover a cluster that kubeadm installs')
         .choices(['kubeadm'])
@@ -23,6 +24,7 @@ export const declareDemo: Declare = (parent) => {
     .examples(
       ['cpr demo', 'Run the demo and approve in the terminal or the browser'],
       ['cpr demo --simulated', 'Use a simulated control plane (also works on macOS)'],
+      ['cpr demo --simulated --fault etcd-address-change', 'Replace an etcd member with EtcdRecovery'],
       ['cpr demo --platform kubeadm', 'Renew the expired certificates of a kubeadm cluster'],
       ['cpr demo --yes --keep', 'Run without prompts and keep everything running'],
     )

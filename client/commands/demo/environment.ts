@@ -10,6 +10,8 @@ import { freePorts } from '../../../lab/temporal/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { createLogger } from '../../../worker/logger.ts';
+import { entryOf, writeDemoInventory } from './inventory.ts';
+import type { Scenario } from './scenario.ts';
 
 /** The demo's control plane, Temporal server and worker. */
 export interface DemoEnvironment extends DemoCluster {
@@ -31,8 +33,8 @@ export interface DemoEnvironmentOptions {
   progress: Progress;
   signal: AbortSignal;
   chooseSource?: ChooseSource;
-  /** Default: the running lab's platform, or `none` for a new lab. */
-  platform?: 'kubeadm' | undefined;
+  /** Default: the fault of a new practice cluster. */
+  scenario?: Scenario;
 }
 
 /** Sets up the environment, runs the demo, and always tears down. A lab that was already running is left running. */
@@ -40,16 +42,17 @@ export async function withLabEnvironment<T>(
   options: DemoEnvironmentOptions,
   runScenario: (stage: DemoEnvironment) => Promise<T>,
 ): Promise<T> {
-  const { progress, signal, chooseSource, platform } = options;
+  const { progress, signal, chooseSource, scenario } = options;
   const wasUp = (await openLab()) !== undefined;
   // Build first: it takes twice as long while the masters are running.
   await resolveTemporalBinary({ progress, signal });
-  // A single master starts in half a minute.
-  const masters = platform && !wasUp ? 1 : undefined;
-  const lab = await labUp({ progress, signal, chooseSource, platform, masters });
+  const lab = await labUp({ progress, signal, chooseSource, ...scenario?.lab });
+  const prepareCluster = async (directory: string) => {
+    const inventory = await writeDemoInventory(directory, lab.name, await entryOf(lab));
+    return { cluster: lab.name, inventory, lab, labWasRunning: wasUp };
+  };
   try {
-    const demoCluster = { cluster: lab.name, inventory: lab.inventory, lab, labWasRunning: wasUp };
-    return await withTemporal(options, async () => demoCluster, runScenario);
+    return await withTemporal(options, prepareCluster, runScenario);
   } finally {
     // Do not pass `signal`: it may already be aborted.
     if (!wasUp) await labDown({ progress });

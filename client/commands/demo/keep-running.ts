@@ -1,27 +1,27 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { sleepUnlessAborted } from '../../../lib/wait.ts';
 import { root } from '../../../worker/version.ts';
 import type { Context } from '../../context.ts';
 import type { DemoEnvironment } from './environment.ts';
-import type { Incident } from './incident.ts';
 import type { Narrator } from './narrator.ts';
-import { STATE_FILE } from './simulated-environment.ts';
+import type { Scenario } from './scenario.ts';
 
 export async function keepRunning(
   context: Context,
   narrator: Narrator,
   stage: DemoEnvironment,
-  { again }: Incident,
+  { fault }: Scenario,
 ): Promise<void> {
   const { cluster, inventory, temporal, lab } = stage;
   narrator.chapter('Running until you press Ctrl-C');
   narrator.say('To continue in another terminal:');
-  const breakAgain = lab ? `cpr lab break ${again}` : `rm ${join(dirname(inventory), STATE_FILE)}`;
+  const breakAgain = lab ? `cpr lab break ${fault}` : `cpr practice break ${cluster} ${fault}`;
   narrator.show(
     [
       `   export PATH=${join(root, 'bin')}:$PATH`,
       `   export TEMPORAL_ADDRESS=${temporal.address} CPR_WEB_UI=${temporal.uiUrl} CPR_CONFIG=${inventory}`,
-      `   ${breakAgain} && cpr diagnose ${cluster}`,
+      `   ${breakAgain}`,
+      `   cpr diagnose ${cluster}`,
       '',
       `   Web UI ${temporal.uiUrl}`,
       ...(lab ? ['   If this process is killed, run `cpr lab down` to remove the lab.'] : []),

@@ -1,6 +1,5 @@
 import type { RunState } from '../../../domain/run/run.ts';
 import { messageOf } from '../../../lab/host/message.ts';
-import { openLab } from '../../../lab/lab.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
@@ -15,24 +14,17 @@ import { isText, printResult } from '../../terminal/output.ts';
 import { chooseSource, type SourceOptions } from '../lab/kubernetes-source.ts';
 import { progressOf, requireLabSupport } from '../lab/lab-work.ts';
 import { type DemoEnvironment, withLabEnvironment } from './environment.ts';
-import {
-  certificatesIncident,
-  type Incident,
-  injectFault,
-  kubeletIncident,
-  showEvidence,
-} from './incident.ts';
+import { injectFault, showEvidence } from './incident.ts';
 import { keepRunning } from './keep-running.ts';
 import { createNarrator, type Narrator } from './narrator.ts';
 import { demoContext, runDemoCommand } from './run-command.ts';
 import { saveReport } from './save-report.ts';
+import { chooseScenario, type Scenario, type ScenarioOptions } from './scenario.ts';
 import { withSimulatedEnvironment } from './simulated-environment.ts';
-import { kubeadmTexts, realTexts, simulatedTexts, type Texts } from './texts.ts';
+import { textsOf } from './texts.ts';
 import { waitForDecision } from './wait-for-decision.ts';
 
-export interface DemoOptions extends SourceOptions {
-  simulated?: boolean;
-  platform?: 'kubeadm';
+export interface DemoOptions extends SourceOptions, ScenarioOptions {
   yes?: boolean;
   keep?: boolean;
 }
@@ -43,7 +35,8 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   const { signal } = io;
   const withEnvironment = options.simulated ? withSimulatedEnvironment : withLabEnvironment;
   if (!options.simulated) requireLabSupport('DemoFailed');
-  const { texts, incident, platform } = await scenarioOf(options);
+  const scenario = await chooseScenario(options);
+  const texts = textsOf(scenario);
   const narrator = createNarrator(context);
   narrator.show(`${texts.title}\n`);
   for (const sentence of texts.introduction) narrator.say(sentence);
@@ -56,10 +49,10 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   const source = chooseSource(io, options);
   try {
     return await withEnvironment(
-      { progress, signal, chooseSource: source, platform },
+      { progress, signal, chooseSource: source, scenario },
       async (environment) => {
-        const code = await runScenario(context, options, narrator, environment, incident);
-        if (options.keep) await keepRunning(context, narrator, environment, incident);
+        const code = await runScenario(context, options, narrator, environment, scenario);
+        if (options.keep) await keepRunning(context, narrator, environment, scenario);
         narrator.chapter('Shutting down');
         narrator.say(
           environment.labWasRunning
@@ -80,19 +73,6 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   }
 }
 
-/** A running kubeadm lab is used like any other running lab, even without `--platform`. */
-async function scenarioOf({ simulated, platform }: DemoOptions): Promise<Scenario> {
-  if (simulated) return { texts: simulatedTexts, incident: kubeletIncident };
-  if ((platform ?? (await openLab())?.platform) !== 'kubeadm')
-    return { texts: realTexts, incident: kubeletIncident };
-  return { texts: kubeadmTexts, incident: certificatesIncident, platform: 'kubeadm' };
-}
-
-interface Scenario extends Pick<DemoOptions, 'platform'> {
-  texts: Texts;
-  incident: Incident;
-}
-
 /** The running demo and its own Temporal connection. */
 interface DemoSession {
   /** Context for the commands that the demo runs. */
@@ -100,7 +80,7 @@ interface DemoSession {
   narrator: Narrator;
   gateway: Gateway;
   cluster: string;
-  incident: Incident;
+  scenario: Scenario;
 }
 
 async function runScenario(
@@ -108,17 +88,17 @@ async function runScenario(
   options: DemoOptions,
   narrator: Narrator,
   environment: DemoEnvironment,
-  incident: Incident,
+  scenario: Scenario,
 ): Promise<ExitCode> {
   const { cluster, temporal } = environment;
   const inner = demoContext(context, environment);
   const gateway = await openGateway({ address: temporal.address, env: inner.io.env });
-  const session: DemoSession = { inner, narrator, gateway, cluster, incident };
+  const session: DemoSession = { inner, narrator, gateway, cluster, scenario };
   try {
-    await injectFault(context, narrator, environment, incident);
+    await injectFault(context, narrator, environment, scenario);
     if (environment.labWasRunning)
       narrator.say(
-        `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${incident.fault} ${incident.node}\`.`,
+        `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${scenario.fault} ${scenario.node}\`.`,
       );
     narrator.chapter('Diagnosis: cpr inspects the cluster without changing it');
     await runExpecting(session, `diagnose ${cluster}`, exitCodes.findings);
@@ -154,6 +134,7 @@ async function obtainApproval(
   const { inner, narrator, gateway, cluster } = session;
   const page = `   ${runPage(gateway.place, run) ?? ''}`;
   narrator.chapter('Approval');
+  await approveAsColleague(session, state);
   if (yes) {
     narrator.say('With --yes, the demo approves the plan automatically. Normally a person reviews it first.');
   } else if (inner.io.interactive) {
@@ -168,8 +149,22 @@ async function obtainApproval(
     );
     narrator.show(page);
   }
-  const digest = state.digest?.slice(0, SHORT_DIGEST);
-  await runExpecting(session, `approve ${cluster} --digest ${digest}`, exitCodes.done);
+  await runExpecting(session, approveCommand(cluster, state), exitCodes.done);
+}
+
+/** One person runs the demo, so it casts the first of two approvals itself. */
+async function approveAsColleague(session: DemoSession, state: RunState): Promise<void> {
+  if ((state.gate?.votesNeeded ?? 1) < 2) return;
+  session.narrator.say('This plan needs the approval of two people. The demo acts as the first one.');
+  await runExpecting(
+    session,
+    `${approveCommand(session.cluster, state)} --by demo-colleague`,
+    exitCodes.done,
+  );
+}
+
+function approveCommand(cluster: string, { digest = '' }: RunState): string {
+  return `approve ${cluster} --digest ${digest.slice(0, SHORT_DIGEST)}`;
 }
 
 async function followRecovery(
@@ -187,7 +182,7 @@ async function followRecovery(
 
 async function showOutcome(
   context: Context,
-  { inner, narrator, gateway, cluster, incident }: DemoSession,
+  { inner, narrator, gateway, cluster, scenario }: DemoSession,
   { lab, workerLog }: DemoEnvironment,
   run: RunRef,
   { outcome }: RunState,
@@ -195,14 +190,14 @@ async function showOutcome(
   if (!outcome) throw failure('DemoFailed', { what: 'The recovery has no outcome.', where: workerLog });
   narrator.chapter(outcome.status === 'healed' ? 'Recovered' : `Recovery finished: ${outcome.status}`);
   narrator.say(outcome.sentence);
-  if (lab) await showEvidence(narrator, lab, incident, 'after');
-  else await runDemoCommand(inner, narrator, `diagnose ${cluster}`);
+  if (!lab || !(await showEvidence(narrator, lab, scenario)))
+    await runDemoCommand(inner, narrator, `diagnose ${cluster}`);
   narrator.chapter('Incident report');
   const { report } = await gateway.result(run);
   const path = await saveReport(report, new Date(context.io.now()));
-  // Show only the summary: the tables would fill three screens.
+  // Show only the summary: the tables would fill three screens. A terminal needs no Markdown escapes.
   const [summary = ''] = report.split('\n## ');
-  narrator.show(summary.trimEnd());
+  narrator.show(summary.replaceAll(/\\(\p{P}|\p{S})/gu, '$1'));
   narrator.say(`Full report with plan, approvals and timeline: ${path}`);
   if (!isText(context)) await printResult(context, { data: { outcome, report: path }, text: () => '' });
   return outcomeExitCode(outcome);

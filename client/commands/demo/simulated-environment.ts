@@ -1,26 +1,22 @@
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { injectFault } from '../../../simulator/practice.ts';
 import { type DemoEnvironment, type DemoEnvironmentOptions, withTemporal } from './environment.ts';
+import { writeDemoInventory } from './inventory.ts';
 
-export const STATE_FILE = 'practice.db';
 const CLUSTER = 'simulated-prod';
-
-const INVENTORY = `clusters:
-  ${CLUSTER}:
-    simulated: ./${STATE_FILE}
-    approvals: open
-`;
 
 /** Runs the demo without a lab: the control plane is simulated in a file, and everything else is real. */
 export function withSimulatedEnvironment<T>(
   options: DemoEnvironmentOptions,
   runScenario: (stage: DemoEnvironment) => Promise<T>,
 ): Promise<T> {
+  const { scenario, signal } = options;
   return withTemporal(
     options,
     async (directory) => {
-      const inventory = join(directory, 'clusters.yaml');
-      await writeFile(inventory, INVENTORY);
+      const path = join(directory, 'practice.db');
+      if (scenario) await injectFault({ path, signal }, scenario.fault, scenario);
+      const inventory = await writeDemoInventory(directory, CLUSTER, { simulated: path, approvals: 'open' });
       return { cluster: CLUSTER, inventory };
     },
     runScenario,

@@ -5,10 +5,12 @@ import type { DemoEnvironment } from '../../../client/commands/demo/environment.
 import { createNarrator } from '../../../client/commands/demo/narrator.ts';
 import { demoContext } from '../../../client/commands/demo/run-command.ts';
 import { saveReport } from '../../../client/commands/demo/save-report.ts';
+import { chooseScenario } from '../../../client/commands/demo/scenario.ts';
 import { waitForDecision } from '../../../client/commands/demo/wait-for-decision.ts';
 import type { Context } from '../../../client/context.ts';
 import type { Gateway } from '../../../client/gateway.ts';
-import { fakeConsole, type FakeConsole } from '../support/console.ts';
+import type { Lab } from '../../../lab/lab.ts';
+import { cpr, fakeConsole, type FakeConsole } from '../support/console.ts';
 import { run, runThrough } from '../support/runs.ts';
 import { acting, waiting } from '../support/states.ts';
 
@@ -57,6 +59,54 @@ describe('the demo', () => {
     assert.match(path, /incident-2026-11-22T030405Z\.md$/);
     assert.equal(await readFile(path, 'utf8'), '# Incident\n');
     await rm(path);
+  });
+});
+
+describe("the demo's lab", () => {
+  const three = ['master-0', 'master-1', 'master-2'];
+  const labFor = async (...[options, running]: [Options, Running?]) => {
+    const { fault, node, lab } = await chooseScenario(options, async () => running);
+    return `${fault} ${node} ${lab?.platform} ${lab?.masters}${lab?.worker ? ' worker' : ''}`;
+  };
+  type Options = Parameters<typeof chooseScenario>[0];
+  type Running = Pick<Lab, 'platform' | 'masters'>;
+
+  it('is the smallest one on which the fault can be repaired', async () => {
+    assert.equal(await labFor({}), 'kubelet-anonymous master-1 none 3');
+    assert.equal(
+      await labFor({ fault: 'cluster-off-for-weeks' }),
+      'cluster-off-for-weeks master-1 none 3 worker',
+    );
+    assert.equal(await labFor({ fault: 'etcd-quorum-lost' }), 'etcd-quorum-lost master-1 main 3');
+    assert.equal(
+      await labFor({ fault: 'certificates-expiring' }),
+      'certificates-expiring master-0 kubeadm 1',
+    );
+    assert.equal(await labFor({ platform: 'kubeadm' }), 'certificates-expired master-0 kubeadm 1');
+    assert.equal(
+      await labFor({ platform: 'kubeadm', fault: 'etcd-data-lost' }),
+      'etcd-data-lost master-1 kubeadm 3',
+    );
+  });
+
+  it('is the running one, unless the fault cannot be repaired on it', async () => {
+    assert.equal(
+      await labFor({}, { platform: 'kubeadm', masters: three }),
+      'certificates-expired master-1 kubeadm 3',
+    );
+    for (const [fault, running, message] of [
+      ['etcd-data-lost', { platform: 'none', masters: three }, /needs a lab with an etcd operator/],
+      ['etcd-data-lost', { platform: 'kubeadm', masters: ['master-0'] }, /needs three masters/],
+      ['certificates-expired', { platform: 'main', masters: three }, /only to the kubeadm lab/],
+    ] as const)
+      await assert.rejects(labFor({ fault }, running), { code: 'BadUsage', message });
+  });
+
+  it('is not started for an unknown fault, or one without a runbook', async () => {
+    assert.match((await cpr('demo --simulated --fault etcd-ful')).err, /mean\s+etcd-full\?/);
+    const { code, out, err } = await cpr('demo --simulated --fault node-off');
+    assert.deepEqual([code, out], [2, '']);
+    assert.match(err, /No runbook repairs node-off/);
   });
 });
 
