@@ -16,8 +16,12 @@ export interface Io {
   /** Undefined if unknown. */
   rows?: number | undefined;
   color: boolean;
-  /** Prompts for a line; undefined at end of input. Only called if `interactive`. */
-  ask(question: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Prompts for a line, or for lines until `isWhole`; undefined at end of input. Only called if `interactive`. */
+  ask(
+    question: string,
+    signal: AbortSignal,
+    isWhole?: (text: string) => boolean,
+  ): Promise<string | undefined>;
   /** The next keypress; undefined at end of input or if `signal` is aborted. Only called if `interactive`. */
   key(signal: AbortSignal): Promise<string | undefined>;
   /** Milliseconds since the epoch. */

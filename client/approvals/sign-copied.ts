@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { defaultReason } from '../../domain/approvals/approval.ts';
 import { fieldsOf, isBlank } from '../../domain/approvals/input.ts';
 import type { Statement } from '../../domain/approvals/signed-fields.ts';
 import { signedFieldNames } from '../../domain/approvals/statement-checks.ts';
@@ -36,15 +37,20 @@ export async function signCopied(
   const copied = parseCopied(await readCopied(context, from), intent.kind);
   requireRecoveryOf(cluster, copied);
   const { plan = '', signature: _, ...fields } = copied;
-  const reason = options.reason ?? fields['reason'] ?? '';
+  const isApproval = intent.kind === 'vote' && intent.decision === 'approve';
+  const reason = options.reason ?? copiedReason(copied, isApproval);
   if (isBlank(reason)) throw refused('has no reason', 'Add --reason. The reason is recorded in the report.');
   const named = options.by ?? (isBlank(fields['by']) ? undefined : fields['by']);
   const by = await signerName(context, { cluster, by: named, key });
   const statement = { ...fields, plan, ...intent, ...issuedNow(context, by, reason, expires) };
   showStatement(context, statement);
-  if (intent.kind === 'vote' && intent.decision === 'approve')
-    await confirmPlan(context, { cluster, risk: undefined, digest: plan, quoted });
+  if (isApproval) await confirmPlan(context, { cluster, risk: undefined, digest: plan, quoted });
   printForPasting(context, { ...statement, signature: await sign(context, statement, key) });
+}
+
+/** As without `--from`, only an approval has a default. */
+function copiedReason({ reason = '', plan = '' }: Statement, isApproval: boolean): string {
+  return isApproval && isBlank(reason) ? defaultReason(plan) : reason;
 }
 
 /** Requires exactly the fields of this kind of statement, each a string without invisible characters. */
@@ -102,9 +108,14 @@ async function readCopied({ io }: Context, from: string): Promise<string> {
       throw failure('BadUsage', { what: `--from: cannot read ${from}: ${error.message}` });
     });
   }
-  if (io.interactive) return (await io.ask('Paste the JSON from the Web UI: ', io.signal)) ?? '';
+  if (io.interactive) return (await io.ask('Paste the JSON from the Web UI: ', io.signal, isWhole)) ?? '';
   const { buffer } = await import('node:stream/consumers');
   return decodeText(await buffer(process.stdin));
+}
+
+/** The page's JSON has a line for each field. Anything else is refused after its first line. */
+function isWhole(pasted: string): boolean {
+  return !pasted.trimStart().startsWith('{') || pasted.trimEnd().endsWith('}');
 }
 
 function quote(value: unknown): string {

@@ -1,4 +1,4 @@
-import { pasteable } from '../../domain/approvals/input.ts';
+import { indented } from '../../domain/approvals/input.ts';
 import type { AuthorFields, Statement } from '../../domain/approvals/signed-fields.ts';
 import { type Intent, statementFor } from '../../domain/approvals/statement.ts';
 import { needsSignature } from '../../domain/approvals/validate-command.ts';
@@ -77,7 +77,7 @@ export function printForPasting(context: Context, statement: Statement): void {
   const { kind = '' } = statement;
   printNote(
     context,
-    `Nothing was sent. In the Web UI, choose Send an Update, with the name\n"${kind}" and this input:`,
+    `Nothing was sent. In the Web UI, choose More Actions, Send an Update and\n"${kind}". Paste this input, submit it, and reload the page:`,
   );
-  context.io.out(`${pasteable(statement)}\n`);
+  context.io.out(`${indented(JSON.stringify(statement))}\n`);
 }

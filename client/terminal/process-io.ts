@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 import type { Io } from '../context.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -35,12 +36,23 @@ export function processIo(): Io {
   };
 }
 
-async function askLine(question: string, signal: AbortSignal): Promise<string | undefined> {
+async function askLine(
+  question: string,
+  signal: AbortSignal,
+  isWhole = (_text: string) => true,
+): Promise<string | undefined> {
   const reader = createInterface({ input: process.stdin, output: process.stderr });
   try {
     reader.on('SIGINT', () => process.emit('SIGINT'));
     const ended = new Promise<undefined>((resolve) => reader.once('close', () => resolve(undefined)));
-    return await Promise.race([reader.question(question, { signal }), ended]);
+    // Pasted lines arrive together, before the first has been looked at.
+    const more: string[] = [];
+    reader.on('line', (line) => more.push(line));
+    const first = await Promise.race([reader.question(question, { signal }), ended]);
+    if (first === undefined || isWhole(first)) return first;
+    while (!isWhole([first, ...more].join('\n')))
+      if (!(await Promise.race([once(reader, 'line', { signal }), ended]))) break;
+    return [first, ...more].join('\n');
   } finally {
     reader.close();
   }

@@ -15,6 +15,11 @@ export function pasteable(payload: Record<string, string>): string {
   return JSON.stringify(payload).replaceAll('`', String.raw`\u0060`);
 }
 
+/** One field per line. The Web UI cuts off long lines, and its update dialog needs a second Submit for other layouts. */
+export function indented(json: string): string {
+  return JSON.stringify(JSON.parse(json), null, 2).replaceAll('`', String.raw`\u0060`);
+}
+
 /** Undefined when it is not a plain object. */
 export function fieldsOf(input: unknown): Record<string, unknown> | undefined {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return undefined;

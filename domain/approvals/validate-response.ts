@@ -21,7 +21,7 @@ import {
 import { statementOf } from './statement.ts';
 
 /**
- * An input template for "Send a Signal" or "Send an Update", with placeholders to fill in. In `signed` mode
+ * An input template for the Web UI, with placeholders for what only the sender can fill in. In `signed` mode
  * these include the signature, which `cpr approve --print` creates.
  */
 export function approvalPayload(
@@ -32,7 +32,7 @@ export function approvalPayload(
   if (gate.mode === 'signed')
     return pasteable({ ...statementOf(gate.subject, own, blanks), signature: signatureBlank });
   const typed = mustTypeCluster(gate, decision) ? { cluster: clusterBlank } : {};
-  return pasteable({ ...own, by: blanks.by, reason: blanks.reason, ...typed });
+  return pasteable({ ...own, reason: 'reviewed the plan', by: blanks.by, ...typed });
 }
 
 const clusterBlank = "<type the cluster's name>";

@@ -120,6 +120,6 @@ export function renderOverride(state: OverrideState): string {
       `The revert has not succeeded yet and is retried indefinitely: ${safe(lastError, 600)}`,
     end && paragraphs(safe(end.sentence, 600), list(end.evidence.map((one) => safe(one, 400)))),
     state.phase === 'watching' &&
-      'To revert now: **Send a Signal** named `released`, with no input. No approval is required.',
+      'To revert now: **More Actions → Send a Signal** named `released`, with no input. No approval is required.',
   );
 }

@@ -2,7 +2,7 @@ import type { PauseState } from '../approvals/pause.ts';
 import { releasePayload } from '../approvals/validate-pause.ts';
 import { block, clock, paragraphs, safe } from './markdown.ts';
 import { refusedMessages, signerText } from './parts.ts';
-import { shellWord } from './waiting.ts';
+import { jsonBlock, menuFor, reloadHint, shellWord } from './waiting.ts';
 
 /** Renders a pause for "Current details" in the Web UI: who paused recoveries, why, and how to resume them. */
 export function renderPausePage(state: PauseState): string {
@@ -26,9 +26,9 @@ const phases: Record<PauseState['phase'], string> = {
 
 function howToResume({ cluster, mode }: PauseState): string {
   const here = [
-    'To resume from this page, choose **Send a Signal** (or **Send an Update**) with the name `release` and this input:',
-    block(releasePayload, 'json'),
-    'Or in a terminal:',
+    `To resume, paste this into ${menuFor('release')} and replace each \`<…>\`:`,
+    jsonBlock(releasePayload),
+    `${reloadHint} Or in a terminal:`,
   ];
   return paragraphs(
     'While recoveries are paused, no run on this cluster starts another change. No run is lost: each waits at its current step and can still be aborted. Terminating or canceling this workflow does not resume recoveries.',

@@ -7,7 +7,7 @@ import { evidenceTable, refusedMessages } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
-import { shellWord, waitingSections } from './waiting.ts';
+import { menuFor, shellWord, waitingSections } from './waiting.ts';
 
 /**
  * Renders a run for "Current details" in the Temporal Web UI: what happened, what it is waiting for, and what to send.
@@ -16,8 +16,9 @@ import { shellWord, waitingSections } from './waiting.ts';
 export function renderDetails(state: RunState): string {
   return joinWithinLimit([
     headline(state),
-    shortPlan(state),
     ...waitingSections(state),
+    overview(state),
+    shortPlan(state),
     evidenceSection(state),
     steps(state),
     plan(state),
@@ -43,10 +44,15 @@ function statusOf({ outcome, phase, paused, actedBefore }: RunState): string {
   return `**${phases[phase]}**; ${before}`;
 }
 
+/** Short, because a phone shows three words of it on a line. */
 function headline(state: RunState): string {
+  return `## ${safe(state.cluster, 80)}: ${statusOf(state)}`;
+}
+
+function overview(state: RunState): string {
   const { outcome } = state;
   return paragraphs(
-    `## ${safe(headingOf(state), 240)}: ${statusOf(state)}`,
+    `### ${safe(headingOf(state), 240)}`,
     briefOf(state) || 'No decision yet.',
     outcome && outcomeText(outcome),
     state.steps.some((step) => step.state === 'running') &&
@@ -60,7 +66,7 @@ function outcomeText({ evidence, reason }: Outcome): string {
   return paragraphs(reason && `Reason: ${code(reason)}`, facts && 'Final observations:', facts);
 }
 
-/** One line per step, shown above the approval instructions so that approvers see the plan without scrolling. */
+/** One line per step. */
 function shortPlan({ phase, plan: proposed }: RunState): string {
   if (phase !== 'waiting-for-approval' || !proposed) return '';
   const { steps: titles } = summaryOf(proposed);
@@ -109,7 +115,7 @@ function abortLine(state: RunState): string {
   const stop = means === undefined ? 'To stop and roll back' : `To stop now, which means that ${means}`;
   if (mustSign(state, { kind: 'abort' }))
     return `${stop}, send a signed abort: ${code(`cpr abort ${shellWord(state.cluster)} --reason '…'`)}.`;
-  return `${stop}, send \`abort\` with ${code(abortPayload)}.`;
+  return `${stop}, paste ${code(abortPayload)} into ${menuFor('abort')}.`;
 }
 
 function stateCell({ state }: StepState): string {

@@ -1,4 +1,5 @@
 import { type ApprovalRequest, missingApprovals } from '../approvals/approval.ts';
+import { indented } from '../approvals/input.ts';
 import { mustSign, payloadFor } from '../approvals/validate-command.ts';
 import { approvalPayload } from '../approvals/validate-response.ts';
 import { changesBeforeReset } from '../run/run-effects.ts';
@@ -28,41 +29,42 @@ function paused({ paused: brake, cluster }: RunState): string {
   );
 }
 
-const submitHint =
-  'If Submit appears to do nothing in the update dialog, click it again: the first click only formats the JSON.';
+/** The only filled button in the Web UI is Request Cancellation, so always name the menu. */
+export function menuFor(message: string): string {
+  return `**More Actions → Send an Update → ${message}**`;
+}
 
-/** One field per line, because the Web UI truncates long lines and they cannot then be copied. */
-function jsonBlock(json: string): string {
-  return block(JSON.stringify(JSON.parse(json), null, 2).replaceAll('`', String.raw`\u0060`), 'json');
+/** The Web UI reads the details once. */
+export const reloadHint = 'Reload this page afterward: it does not update by itself.';
+
+export function jsonBlock(json: string): string {
+  return block(indented(json), 'json');
 }
 
 function gate({ cluster, actedBefore }: RunState, open: ApprovalRequest): string {
   const { id, deadline, votesNeeded, votes } = open;
   const missing = missingApprovals(open);
-  const requirement = `The plan below needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.'}`;
+  const requirement = `The plan needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.'}`;
   const ways = open.mode === 'signed' ? signedInstructions(cluster, open) : openInstructions(cluster, open);
   const given = votes.length > 0 && responsesTable(votes.slice(-6));
-  return paragraphs('### Waiting for approval', requirement, given, ...ways);
+  return paragraphs(...ways, requirement, given);
 }
 
 function openInstructions(cluster: string, open: ApprovalRequest): string[] {
   return [
-    'To approve from this page, choose **Send a Signal** (or **Send an Update**) with the name `vote` and this input. Fill in your name and a reason:',
+    `To approve the plan below, paste this into ${menuFor('vote')} and replace each \`<…>\`:`,
     jsonBlock(approvalPayload(open)),
-    `To reject the plan, use \`"decision":"reject"\`. To withdraw an approval, use \`"decision":"withdraw"\`. ${submitHint}`,
-    'Or in a terminal:',
-    block(`cpr approve ${shellWord(cluster)}`),
+    `${reloadHint} The decision can also be \`reject\` or \`withdraw\`. In a terminal, run ${code(`cpr approve ${shellWord(cluster)}`)}.`,
   ];
 }
 
 function signedInstructions(cluster: string, open: ApprovalRequest): string[] {
-  const name = shellWord(cluster);
+  const approve = `cpr approve ${shellWord(cluster)}`;
   return [
-    'Approvals must be signed. Run one of these commands on a machine that has your key. With `--print`, the signed approval is printed instead of sent:',
-    block(`cpr approve ${name}\ncpr approve ${name} --print`),
-    `Paste the \`--print\` output into **Send an Update** (or **Send a Signal**) with the name \`vote\`. If the machine with your key cannot reach Temporal, save the following JSON to a file there and run \`cpr approve ${name} --print --from <file>\`:`,
+    `Approvals must be signed. Use the approval page if your notification links to one, or run ${code(approve)}.`,
+    `If the machine with your key cannot reach Temporal, run ${code(`${approve} --print --from -`)} there and give it this JSON. Paste its output into ${menuFor('vote')}.`,
     jsonBlock(approvalPayload(open)),
-    `\`cpr reject\` and \`cpr withdraw\` work the same way. ${submitHint}`,
+    `${reloadHint} \`cpr reject\` and \`cpr withdraw\` work the same way.`,
   ];
 }
 
@@ -73,9 +75,9 @@ function blocked(state: RunState, step: BlockedStep): string {
     `${code(step.errorType)}: ${safe(step.error, 800)}`,
     safe(step.advice, 800),
     step.skipMeans !== undefined && `${code('skip')} means: ${safe(step.skipMeans, 600)}`,
-    `Your options are ${choices}. To decide from this page, choose **Send a Signal** (or **Send an Update**) with the name \`resolveStep\` and this input:`,
+    `Your options are ${choices}. To decide, paste this into ${menuFor('resolveStep')} and replace each \`<…>\`:`,
     jsonBlock(payloadFor(state, { kind: 'resolveStep', action: 'retry' })),
-    [...signedChoices(state, step), submitHint].join(' '),
+    [reloadHint, ...signedChoices(state, step)].join(' '),
     'Or in a terminal:',
     block(
       step.choices

@@ -35,7 +35,7 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
     const { recovery, page, nonce } = await waitingRun();
     const seen = await page.metadata();
     await page.screenshot('1-waiting');
-    for (const text of ['waiting for approval', 'Send a Signal', nonce, 'point of no return']) {
+    for (const text of ['waiting for approval', 'More Actions', nonce, 'point of no return']) {
       assert.ok(seen.includes(text), `the page shows "${text}":\n${seen}`);
     }
 

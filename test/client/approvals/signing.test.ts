@@ -185,6 +185,15 @@ describe('cpr approve --print', () => {
     await assertSignedBy(JSON.parse(out) as object);
   });
 
+  it('--from gives an approval the default reason, and prints one field per line', async () => {
+    const { out, err } = await fromPage(
+      { ...copied(), reason: '<why>' },
+      { answers: ['lab'] },
+      'approve lab --print',
+    );
+    assert.match(out, new RegExp(`^  "reason": "read and approved plan ${digest12}",$`, 'm'), err);
+  });
+
   it('--from signs JSON copied from the Web UI, without Temporal', async () => {
     const { code, out, err } = await fromPage(copied(), { answers: ['lab'] });
     assert.equal(code, 0, err);

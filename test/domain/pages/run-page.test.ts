@@ -24,8 +24,8 @@ test('a waiting run shows the fault, the plan, the digest, the deadline and both
     state.digest ?? '',
     'by 16:00:00 UTC on 2026-11-22',
     'cpr approve lab',
-    'Send a Signal',
-    'click it again: the first click only formats the JSON',
+    'More Actions → Send an Update → vote',
+    'Reload this page',
     '**point of no return**',
     'names are not verified',
     ...state.steps.map(({ id }) => `\`${id}\``),
@@ -49,6 +49,15 @@ test('the JSON shown by a waiting run is a valid approval', () => {
   assert.ok(
     'counts' in validateResponse(pastedFrom(renderDetails(state)), state.gate, secondsAfter(observedAt, 10)),
   );
+});
+
+test('the approval comes first, and leaves only the name to fill in, and the cluster if a step is irreversible', () => {
+  const state = waitingRun();
+  const blanksOf = (risk: 'reversible' | 'irreversible') => {
+    const [, , third = ''] = renderDetails({ ...state, gate: { ...state.gate!, risk } }).split('\n\n');
+    return [...third.matchAll(/"(\w+)": "</g)].map(([, field]) => field);
+  };
+  assert.deepEqual([blanksOf('reversible'), blanksOf('irreversible')], [['by'], ['by', 'cluster']]);
 });
 
 test('the JSON shown by a blocked run is a valid decision', () => {
@@ -76,7 +85,7 @@ test('past the point of no return a blocked run offers no abort', () => {
 test('a finished run asks for no input', () => {
   const page = renderDetails(recoveredRun());
   assert.match(page, /^## .*: recovered/);
-  assert.ok(!page.includes('Send a Signal') && !page.includes('cpr approve'));
+  assert.ok(!page.includes('More Actions') && !page.includes('cpr approve'));
 });
 
 test('the page of a refused run shows the refusal name and what to do instead', () => {
@@ -154,7 +163,7 @@ test('a signed approval request explains how to sign, shows each approver’s ke
     'cpr withdraw',
   ])
     assert.ok(page.includes(wanted), wanted);
-  assert.ok(!page.includes('Fill in your name and a reason:'), 'no unsigned input is offered');
+  assert.ok(!page.includes('To approve the plan below'), 'no unsigned input is offered');
 });
 
 test('a new approval request shows the plan diff, which cannot break the page', () => {
@@ -174,7 +183,7 @@ test('a new approval request shows the plan diff, which cannot break the page', 
   );
   assert.ok(page.includes('more lines in the report'));
   assert.ok(new TextEncoder().encode(page).length < 14_700);
-  assert.ok(/### Waiting for approval[^]*### Changes since/.test(page));
+  assert.ok(/```json[^]*### Changes since/.test(page));
 });
 
 test('a blocked step explains what skipping means and which decisions must be signed', () => {
