@@ -72,7 +72,7 @@ export interface FidoDetails {
   clientData?: string;
 }
 
-/** Undefined for other keys. Call this only for signatures that ssh-keygen has accepted. */
+/** Undefined for other keys. These are only claims until ssh-keygen has accepted the signature. */
 export function fidoDetailsOf(armored: string): FidoDetails | undefined {
   // Like ssh-keygen, read up to the first footer, and ignore line breaks.
   const [, base64 = ''] =

@@ -3,6 +3,7 @@ import type { SignatureRefusal } from '../../domain/approvals/refusals.ts';
 import type { SignatureVerdict } from '../../domain/approvals/signed-fields.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { excerpt } from '../../domain/text.ts';
+import { fidoDetailsOf } from '../../lib/ssh-signature.ts';
 import type { Approvers } from '../connections/cluster.ts';
 import type { VerifyStatementInput } from '../contract.ts';
 import { hasEntries, linesForPrincipal, readProtectedFile } from './allowed-signers.ts';
@@ -121,7 +122,7 @@ async function verifySigner(
     );
   }
   const anyKey = await verifyAnyKey(signed);
-  if (!anyKey.yes) return badSignature(signatureFault(anyKey.why));
+  if (!anyKey.yes) return badSignature(signatureFault(anyKey.why, signature));
   if (verification.why.includes('Key is revoked')) {
     return refused('RevokedKey', `The key ${anyKey.key} is revoked: sign with a different key.`);
   }
@@ -153,11 +154,12 @@ function wrongSigner(key: string, owners: string[], by: string): string {
   return `The key ${key} belongs to ${names.join(', ')}, not to ${excerpt(by, 80)}: ${advice}.`;
 }
 
-function signatureFault(why: string): string {
+function signatureFault(why: string, signature: string): string {
   if (why.includes('namespace does not match')) {
     return 'The signature has the wrong namespace: sign with `-n control-plane-recovery`.';
   }
-  if (why.includes('incorrect signature')) {
+  // For a passkey that signed other fields, ssh-keygen reports an invalid format.
+  if (why.includes('incorrect signature') || fidoDetailsOf(signature)?.clientData !== undefined) {
     return 'The signature does not match these fields: a field was changed after signing or was not signed.';
   }
   return '"signature" is corrupt: copy all of it, from BEGIN to END.';

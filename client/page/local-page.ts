@@ -1,5 +1,6 @@
 import type { Inventory } from '../../worker/config/inventory.ts';
 import type { Logger } from '../../worker/logger.ts';
+import { failure } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
 import { openGateway } from '../temporal/gateway.ts';
 import type { Api } from '../triggers/api.ts';
@@ -14,7 +15,7 @@ export interface LocalPage extends AsyncDisposable {
 
 export interface LocalPageOptions {
   inventory: Inventory;
-  /** The dev server. The page connects at its first request, so this may be known later. */
+  /** The dev server, once it has started. */
   temporal: Promise<{ address: string; uiUrl: string }>;
   /** 0 chooses a free port. */
   port: number;
@@ -29,9 +30,12 @@ export interface LocalPageOptions {
 export async function startLocalPage(options: LocalPageOptions): Promise<LocalPage> {
   const { inventory, temporal, port, env, log } = options;
   let gateway: Promise<Gateway> | undefined;
+  let server: Awaited<typeof temporal> | undefined;
+  void temporal.then((started) => (server = started));
+  // Waiting for a server that fails to start would keep the page from stopping.
   const open = async () => {
-    const { address, uiUrl } = await temporal;
-    return openGateway({ address, env: { ...env, CPR_WEB_UI: uiUrl } });
+    if (!server) throw failure('TemporalUnreachable', { what: 'The dev server is still starting.' });
+    return openGateway({ address: server.address, env: { ...env, CPR_WEB_UI: server.uiUrl } });
   };
   const connect = () =>
     (gateway ??= open().catch((error: unknown) => {
@@ -40,8 +44,8 @@ export async function startLocalPage(options: LocalPageOptions): Promise<LocalPa
     }));
   // The page needs its own address, which is known only once the server listens.
   const apis: Api[] = [];
-  const server = await startLoopbackServer({ apis, clusters: inventory.clusters, connect, log }, port);
-  const url = `http://localhost:${server.port}`;
+  const http = await startLoopbackServer({ apis, clusters: inventory.clusters, connect, log }, port);
+  const url = `http://localhost:${http.port}`;
   const page = approvalPage(
     { inventory, origin: new URL(url), localUser: hostUser(env), now: Date.now },
     log,
@@ -52,7 +56,7 @@ export async function startLocalPage(options: LocalPageOptions): Promise<LocalPa
     url,
     async [Symbol.asyncDispose]() {
       delete process.env['CPR_APPROVAL_PAGE'];
-      await server.stop();
+      await http.stop();
       await (await gateway?.catch(() => undefined))?.close();
     },
   };

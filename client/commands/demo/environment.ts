@@ -10,12 +10,14 @@ import { freePorts } from '../../../lab/temporal/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { createLogger } from '../../../worker/logger.ts';
+import { startLocalPage } from '../../page/local-page.ts';
 import { entryOf, writeDemoInventory } from './inventory.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The demo's control plane, Temporal server and worker. */
 export interface DemoEnvironment extends DemoCluster {
   temporal: DevServerInfo;
+  approvalPage: string;
   workerLog: string;
 }
 
@@ -72,14 +74,17 @@ export async function withTemporal<T>(
   const workerLog = join(parent, 'worker.log');
   const demoCluster = await prepareCluster(directory);
   const inventory = await loadInventory(demoCluster.inventory);
-  const [grpc = 0, ui = 0] = await freePorts(2);
   const ended = new AbortController();
   const ready = Promise.withResolvers<DevServerInfo>();
+  const logger = createLogger({ destination: workerLog });
+  const served = { inventory, temporal: ready.promise, port: 0, env: process.env, log: logger };
+  await using page = await startLocalPage(served);
+  const [grpc = 0, ui = 0] = await freePorts(2);
   const running = runDev({
     inventory,
     activities: createActivities(inventory),
     progress,
-    logger: createLogger({ destination: workerLog }),
+    logger,
     dbFile: join(directory, 'temporal.db'),
     // Avoid the default ports: the user's own worker might connect to them.
     ports: { grpc, ui },
@@ -93,7 +98,10 @@ export async function withTemporal<T>(
   workerExited.catch(() => {});
   try {
     const temporal = await Promise.race([ready.promise, workerExited]);
-    return await Promise.race([runScenario({ ...demoCluster, temporal, workerLog }), workerExited]);
+    return await Promise.race([
+      runScenario({ ...demoCluster, temporal, approvalPage: page.url, workerLog }),
+      workerExited,
+    ]);
   } finally {
     ended.abort();
     await running.catch(() => {});

@@ -12,7 +12,7 @@ export async function keepRunning(
   stage: DemoEnvironment,
   { fault }: Scenario,
 ): Promise<void> {
-  const { cluster, inventory, temporal, lab } = stage;
+  const { cluster, inventory, temporal, approvalPage, lab } = stage;
   narrator.chapter('Running until you press Ctrl-C');
   narrator.say('To continue in another terminal:');
   const breakAgain = lab ? `cpr lab break ${fault}` : `cpr practice break ${cluster} ${fault}`;
@@ -23,7 +23,8 @@ export async function keepRunning(
       `   ${breakAgain}`,
       `   cpr diagnose ${cluster}`,
       '',
-      `   Web UI ${temporal.uiUrl}`,
+      `   Approval page    ${approvalPage}`,
+      `   Temporal Web UI  ${temporal.uiUrl}`,
       ...(lab ? ['   If this process is killed, run `cpr lab down` to remove the lab.'] : []),
     ].join('\n'),
   );

@@ -1,3 +1,4 @@
+import { approvalLink } from '../../../domain/pages/run-link.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { messageOf } from '../../../lab/host/message.ts';
 import type { Context } from '../../context.ts';
@@ -79,6 +80,7 @@ interface DemoSession {
   inner: Context;
   narrator: Narrator;
   gateway: Gateway;
+  approvalPage: string;
   cluster: string;
   scenario: Scenario;
 }
@@ -90,10 +92,10 @@ async function runScenario(
   environment: DemoEnvironment,
   scenario: Scenario,
 ): Promise<ExitCode> {
-  const { cluster, temporal } = environment;
+  const { cluster, temporal, approvalPage } = environment;
   const inner = demoContext(context, environment);
   const gateway = await openGateway({ address: temporal.address, env: inner.io.env });
-  const session: DemoSession = { inner, narrator, gateway, cluster, scenario };
+  const session: DemoSession = { inner, narrator, gateway, approvalPage, cluster, scenario };
   try {
     await injectFault(context, narrator, environment, scenario);
     if (environment.labWasRunning)
@@ -131,8 +133,8 @@ async function obtainApproval(
   run: RunRef,
   state: RunState,
 ): Promise<void> {
-  const { inner, narrator, gateway, cluster } = session;
-  const page = `   ${runPage(gateway.place, run) ?? ''}`;
+  const { inner, narrator, gateway, cluster, approvalPage } = session;
+  const page = `   ${approvalLink(approvalPage, { cluster })}\nOr in the Temporal Web UI:\n   ${runPage(gateway.place, run) ?? ''}`;
   narrator.chapter('Approval');
   await approveAsColleague(session, state);
   if (yes) {

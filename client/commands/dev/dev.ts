@@ -7,10 +7,11 @@ export const declareDev: Declare = (parent) => {
     .command('dev')
     .summary('Run a local Temporal server and worker')
     .description(
-      'Run a Temporal dev server, its Web UI and a worker for the inventory on this machine until you press Ctrl-C.\n\nNever use this in production: the server has no access control.',
+      'Run a Temporal dev server, its Web UI, a worker and the approval page for the inventory on this machine until you press Ctrl-C.\n\nNever use this in production: the server and the page have no access control.',
     )
     .option('--port <port>', 'Port of the Temporal server (default: 7233, or any free port)', parsePort)
     .option('--ui-port <port>', 'Port of the Web UI (default: --port plus 1000, or any free port)', parsePort)
+    .option('--page-port <port>', 'Port of the approval page (default: 8234, or any free port)', parsePort)
     .examples(
       ['cpr dev', 'Start the server, then run `cpr diagnose lab` in another terminal'],
       ['cpr --config ./clusters.yaml dev', 'Use a different inventory'],

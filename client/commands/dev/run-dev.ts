@@ -1,19 +1,24 @@
 import { join } from 'node:path';
 import { cacheDir } from '../../../lab/host/cache.ts';
-import { describeDev, runDev } from '../../../lab/temporal/dev.ts';
-import type { RequestedPorts } from '../../../lab/temporal/ports.ts';
+import { describeDev, type DevServerInfo, runDev } from '../../../lab/temporal/dev.ts';
+import { isFree, type RequestedPorts } from '../../../lab/temporal/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
+import { startLocalPage } from '../../page/local-page.ts';
 import { printItem, printNote } from '../../terminal/output.ts';
 import { progressOf } from '../lab/lab-work.ts';
 
 export interface DevOptions {
   port?: number;
   uiPort?: number;
+  pagePort?: number;
 }
+
+/** Next to the Web UI's default port. */
+const DEFAULT_PAGE_PORT = 8234;
 
 /** Runs until Ctrl-C. The worker logs to a file to keep the terminal readable. */
 export async function dev(context: Context, options: DevOptions): Promise<void> {
@@ -24,19 +29,33 @@ export async function dev(context: Context, options: DevOptions): Promise<void> 
     printNote(context, 'Ignoring --address: a dev server listens only on 127.0.0.1. Use --port.');
   const inventory = await requireInventory(context);
   const workerLog = join(cacheDir(io.env), 'temporal', 'worker.log');
+  const logger = createLogger({ destination: workerLog });
+  const ready = Promise.withResolvers<DevServerInfo>();
+  const port = options.pagePort ?? (await defaultPagePort(ports));
+  await using page = await startLocalPage({
+    inventory,
+    temporal: ready.promise,
+    port,
+    env: io.env,
+    log: logger,
+  });
   const running = runDev({
     inventory,
     activities: createActivities(inventory),
     progress: progressOf(context),
-    logger: createLogger({ destination: workerLog }),
+    logger,
     ports,
     signal: io.signal,
     onReady: (place) => {
+      ready.resolve(place);
       const { address, uiUrl } = place;
       // Used for the links in notifications.
       process.env['CPR_WEB_UI'] ??= uiUrl;
-      const data = { address, webUi: uiUrl, inventory: inventory.file, workerLog };
-      void printItem(context, { data, text: () => `${describeDev(place)}\nWorker log ${workerLog}` });
+      const data = { address, webUi: uiUrl, approvalPage: page.url, inventory: inventory.file, workerLog };
+      void printItem(context, {
+        data,
+        text: () => `Approvals  ${page.url}\n${describeDev(place)}\nWorker log ${workerLog}`,
+      });
     },
   });
   await running.catch((error: Error) => {
@@ -60,6 +79,11 @@ export function requestedPorts({ port, uiPort }: DevOptions, address: string | u
       next: 'Choose another --ui-port.',
     });
   return { grpc, ui: uiPort };
+}
+
+/** 0 is any free port. A server on ports of its own choice must not take a default one. */
+async function defaultPagePort({ grpc, ui }: RequestedPorts): Promise<number> {
+  return grpc === undefined && ui === undefined && (await isFree(DEFAULT_PAGE_PORT)) ? DEFAULT_PAGE_PORT : 0;
 }
 
 function loopbackPort(address = ''): number | undefined {

@@ -1,5 +1,9 @@
 import { join } from 'node:path';
-import { chromium, type Locator, type Page } from 'playwright-core';
+import { type Browser as Chromium, chromium, type Locator, type Page } from 'playwright-core';
+import { terminalProgress } from '../../../lab/host/progress.ts';
+import { ensureCommands, thisMachine } from '../../../lab/host/requirements.ts';
+import { mustRun } from '../../../lab/host/run.ts';
+import { BROWSER } from '../../../scripts/test/tiers.ts';
 
 /** Drives a run's page in the Temporal Web UI with a real browser. */
 export interface RunPage {
@@ -27,9 +31,21 @@ const flags = [
   '--disable-sync',
 ];
 
+const machine = thisMachine();
+
+/** The `skip` option for tests that need a browser. */
+export const withoutChromium =
+  !(machine.has(BROWSER.command) || (machine.has('apt-get') && machine.uid === 0)) && 'install chromium';
+
+export async function launchChromium(moreFlags: string[] = []): Promise<Chromium> {
+  await ensureCommands([BROWSER], terminalProgress());
+  const { stdout } = await mustRun(['sh', '-c', `command -v ${BROWSER.command}`]);
+  return chromium.launch({ executablePath: stdout.trim(), args: [...flags, ...moreFlags] });
+}
+
 /** `uiUrl` is the URL that the dev server reports. Screenshots are written to `screenshots`. */
 export async function launchBrowser(uiUrl: string, screenshots: string): Promise<Browser> {
-  const chrome = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+  const chrome = await launchChromium();
   return {
     openRun: async (workflowId, runId) => {
       // The page stays blank without the run ID.
