@@ -93,6 +93,8 @@ export interface DetailedObservations {
 export interface DetailedObservationInput {
   cluster: string;
   node?: string;
+  /** KubeletRestart: the hangs that the run's previous observation found, by node. */
+  hangs?: Record<string, string>;
 }
 
 export interface VerifyInput extends RunRef, PriorFaults {

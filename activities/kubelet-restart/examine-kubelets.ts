@@ -1,4 +1,5 @@
 import type {
+  Hangs,
   InspectedKubelet,
   InspectedNode,
   KubeletsInspection,
@@ -27,7 +28,7 @@ const MAX_WORKERS = 8;
 export async function examineKubelets(
   registry: ClusterRegistry,
   access: ClusterAccess,
-  { node }: DetailedObservationInput,
+  { node, hangs = {} }: DetailedObservationInput,
 ): Promise<KubeletsInspection> {
   const masters = Object.keys(access.cluster.masters);
   const nodes = await readingOf(readNodes(access, node), 'GET nodes');
@@ -54,7 +55,10 @@ export async function examineKubelets(
       isMaster: masters.includes(name),
       cordoned: object?.spec?.unschedulable === true,
       ready: object ? parseNode(object).ready : 'Unknown',
-      kubelet: await readingOf(examine(registry, access, name, object), `ssh ${name}: examine-kubelet.sh`),
+      kubelet: await readingOf(
+        examine(registry, access, { node: name, object, hangs }),
+        `ssh ${name}: examine-kubelet.sh`,
+      ),
     };
   });
   const examined = await Promise.all(inspections);
@@ -74,8 +78,7 @@ function readNodes(access: ClusterAccess, node: string | undefined): Promise<Nod
 async function examine(
   registry: ClusterRegistry,
   access: ClusterAccess,
-  node: string,
-  object: NodeObject | undefined,
+  { node, object, hangs }: { node: string; object: NodeObject | undefined; hangs: Hangs },
 ): Promise<InspectedKubelet> {
   const { cluster } = access;
   let nodeAccess = access;
@@ -84,7 +87,8 @@ async function examine(
     nodeAccess = withWorkers(registry, access, { [node]: { address: workerAddress(cluster, object) } });
   }
   const run = { node, runId: 'observe' };
-  const { values } = await runScript(nodeAccess, run, 'examine-kubelet.sh', [], {
+  const args = Object.hasOwn(hangs, node) ? [hangs[node]!] : [];
+  const { values } = await runScript(nodeAccess, run, 'examine-kubelet.sh', args, {
     timeoutMs: SCRIPT_TIMEOUT_MS,
   });
   try {

@@ -13,6 +13,7 @@ export function parseExamined(values: Values, node: string): InspectedKubelet {
   const unit = requireValue(values, 'unit');
   const nodeTime = time(requireValue(values, 'nodeTime'), 'nodeTime');
   const fault = certificateFault(parseClientCertificate(values), node, nodeTime);
+  const { hang = '' } = values;
   return {
     nodeTime,
     unit: { ...parseUnit(unit), loadState: verbatim(/^LoadState=(.*)$/m.exec(unit)?.[1] ?? '', 40) },
@@ -21,6 +22,7 @@ export function parseExamined(values: Values, node: string): InspectedKubelet {
       unit: verbatim(requireValue(values, 'runtime.unit'), 40),
       state: oneOf(runtimeStates, requireValue(values, 'runtime.state'), 'the container runtime'),
     },
+    ...(/^[\w:/,-]{1,200}$/.test(hang) && { hang }),
     ...parseProcess(values),
     api: parseApi(values),
     ...(fault === undefined ? {} : { certificateFault: fault }),

@@ -19,8 +19,8 @@ export const keepKubeletTraces: Activity<'keepKubeletTraces'> = async (access, r
   return { changed, sentence, directory };
 };
 
-export const restartRuntime: Activity<'restartRuntime'> = async (access, { attempt, ...run }) => {
-  const args = [String(attempt), await checkOtherMasters(access, run.node)];
+export const restartRuntime: Activity<'restartRuntime'> = async (access, { attempt, hang = '', ...run }) => {
+  const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
   reportWaiting([`the container runtime on ${run.node} is not responding yet`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
@@ -34,9 +34,9 @@ export const restartRuntime: Activity<'restartRuntime'> = async (access, { attem
 
 export const restartStalledKubelet: Activity<'restartStalledKubelet'> = async (
   access,
-  { attempt, ...run },
+  { attempt, hang = '', ...run },
 ) => {
-  const args = [String(attempt), await checkOtherMasters(access, run.node)];
+  const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
   reportWaiting([`the kubelet on ${run.node} has not started yet`]);
   const { changed, values } = await runScript(access, run, 'restart-stalled-kubelet.sh', args, {
     timeoutMs: RESTART_MS,

@@ -1,4 +1,5 @@
-# examine-kubelet.sh NODE: checks why the kubelet is unresponsive or cannot reach the API. Read-only, takes no lock.
+# examine-kubelet.sh NODE [HANG]: checks why the kubelet is unresponsive or cannot reach the API. HANG is the `hang` that
+# the previous call reported. Read-only, takes no lock.
 # uses: container credentials ask-api ask-together kubelet-certificates kubelet-credentials kubelet-stalled
 node=$1
 expect_node "$node"
@@ -14,12 +15,13 @@ if [ -n "$runtime_unit" ] && is_stopped; then
     stopped=stopped
     [ "${is[LoadState]}" != masked ] || stopped="$runtime_unit.service is masked, so it was disabled on purpose"
 fi
-look_twice
+look_twice "${2:-}"
 own_name
 say unit "$unit"
 say healthz "$kubelet"
 say runtime.unit "$runtime_unit"
 say runtime.state "${stopped:-$runtime}"
+say hang "$hang"
 say stuckIn "$stuck"
 
 # The process state, the wait channels of its threads, and the end of its journal.

@@ -1,5 +1,6 @@
-# restart-runtime.sh NODE ATTEMPT OTHERS: restarts a hung container runtime or starts a stopped one, at most once per
+# restart-runtime.sh NODE ATTEMPT OTHERS [HANG]: restarts a hung container runtime or starts a stopped one, at most once per
 # ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. Refuses if containers would be killed.
+# HANG is from examine-kubelet.sh.
 # uses: container credentials ask-api kubelet-stalled
 node=$1 attempt=$2 others=$3
 expect_node "$node"
@@ -32,7 +33,7 @@ fi
 look_at_unit "$runtime_unit"
 [ "${is[LoadState]}" != masked ] || precondition "$runtime_unit.service is masked: it was disabled on purpose"
 if ! is_stopped; then
-    look_twice
+    look_twice "${4:-}"
     look_at_unit "$runtime_unit"
     case $runtime in
     answers) say changed no; end ok ;;

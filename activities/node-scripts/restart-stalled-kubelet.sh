@@ -1,5 +1,5 @@
-# restart-stalled-kubelet.sh NODE ATTEMPT OTHERS: starts a stopped kubelet or restarts a hung one, at most once per
-# ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now.
+# restart-stalled-kubelet.sh NODE ATTEMPT OTHERS [HANG]: starts a stopped kubelet or restarts a hung one, at most once per
+# ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. HANG is from examine-kubelet.sh.
 # The InvocationID is recorded first. A different one means that the kubelet has been started since.
 # uses: container credentials ask-api kubelet-stalled
 node=$1 attempt=$2 others=$3
@@ -49,7 +49,7 @@ fi
 if [ $ended = yes ] || is_stopped; then hangs=no
 else
     hangs=yes
-    look_twice
+    look_twice "${4:-}"
     # The kubelet was restarted manually, or recovered with its runtime.
     if [ "$kubelet" = answers ]; then
         say changed no

@@ -73,24 +73,53 @@ stuck_threads() { # PID
 }
 
 # Sets kubelet and runtime to their states, and stuck to the stacks of hung kubelet threads. An unresponsive component
-# is rechecked after ten seconds, to rule out high load and brief disk waits.
-look_twice() {
-    local pid before first_kubelet first_runtime
-    stuck=''
+# is rechecked after ten seconds, to rule out high load and brief disk waits. If both probes time out, sets hang to
+# TIME:PROCESSES. Given a recent EARLIER hang of the same processes, one more timeout confirms it.
+look_twice() { # [EARLIER]
+    local earlier=${1:-} pid before first_kubelet first_runtime first_hung hung now
+    stuck='' hang=''
     look_at_unit kubelet
     pid=${is[MainPID]:-0}
     ask_both
     if [ "$runtime" = answers ] && { [ "$kubelet" = answers ] || is_stopped; }; then return 0; fi
     first_kubelet=$kubelet first_runtime=$runtime
     before=$(stuck_threads "$pid")
+    find_hung
+    first_hung=$hung
+    # Only a second sample tells a thread that is stuck from one that is waiting briefly.
+    if [ -z "$before" ] && [[ $earlier =~ ^([1-9][0-9]{0,11}):(.+)$ ]] && [ "${BASH_REMATCH[2]}" = "$hung" ] &&
+        ((now >= BASH_REMATCH[1] && now - BASH_REMATCH[1] <= 180)); then
+        hang=$now:$hung
+        return 0
+    fi
     sleep 10
     look_at_unit kubelet
     ask_both
+    find_hung
+    if [ -n "$hung" ] && [ "$hung" = "$first_hung" ]; then hang=$now:$hung; fi
     if [ "$first_kubelet" = answers ]; then kubelet=answers; fi
     if [ "$first_runtime" = answers ]; then runtime=answers; fi
     # A different PID or failure mode means that the kubelet is still starting.
     if [ "$kubelet" != answers ] && [ "$first_kubelet ${is[MainPID]:-0}" != "$kubelet $pid" ]; then kubelet='it has only just started'; fi
     stuck=$(comm -12 <(sort <<<"$before") <(stuck_threads "$pid" | sort) | cut -d' ' -f2- | sort -u)
+}
+# Sets now, and hung to the processes that just timed out. It is empty if a probe failed in any other way.
+find_hung() {
+    local id
+    hung=''
+    printf -v now '%(%s)T' -1
+    case $kubelet:$runtime in silent:answers | answers:silent | silent:silent) ;; *) return 0 ;; esac
+    if [ "$kubelet" = silent ]; then
+        id=$(process_of kubelet) || return 0
+        hung=$id
+    fi
+    if [ "$runtime" = silent ]; then
+        id=$(find_runtime && process_of "$runtime_unit") || { hung=''; return 0; }
+        hung+=${hung:+,}$id
+    fi
+}
+process_of() { # UNIT; call in a subshell, because it overwrites is
+    [ -n "$1" ] && look_at_unit "$1" && [ -n "${is[InvocationID]:-}" ] && echo "$1/${is[InvocationID]}/${is[MainPID]:-0}"
 }
 ask_both() {
     ask_runtime >"$work/runtime" &

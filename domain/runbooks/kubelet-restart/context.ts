@@ -26,6 +26,9 @@ export type KubeletRestartPlan = Plan<'KubeletRestart', KubeletRestartParameters
 export type KubeletRestartContext = StepContext<
   KubeletRestartPlan,
   KubeletRestartActivities & Pick<KubeletActivities, 'concludeRun'>
->;
+> & {
+  /** The hang that the last observation found on the plan's node, if any. */
+  hang: string | undefined;
+};
 
 export type KubeletRestartStep = Step<KubeletRestartPlanInput, KubeletRestartContext>;

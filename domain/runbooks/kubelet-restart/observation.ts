@@ -30,6 +30,11 @@ export interface InspectedKubelet {
   healthz: 'answers' | 'refused' | 'silent';
   /** The container runtime, probed the same way, and its unit name: `crio`, `containerd`. */
   runtime: { unit: string; state: 'answers' | 'silent' | 'stopped' };
+  /**
+   * Which processes were unresponsive, and when. The node scripts take it back: if it is recent and the same processes
+   * time out again, they do not wait ten seconds for another probe.
+   */
+  hang?: string;
   /** Absent if the kubelet is not running. `stuckIn`: where its threads in uninterruptible sleep (state D) wait. */
   process?: { state: string; threads: number; stuckIn: string[] };
   /** Whether the API server authenticates the kubelet's certificate as this node, checked from the node. */
@@ -42,4 +47,15 @@ export interface InspectedKubelet {
   disk: { path: string; freeBytes: number; writable: boolean };
   /** Diagnostics collected before any restart: the journal's last lines and what the threads wait on. No secrets. */
   traces: string[];
+}
+
+/** `InspectedKubelet.hang`, by node. */
+export type Hangs = Record<string, string>;
+
+export function hangsIn({ nodes }: KubeletsInspection): Hangs {
+  return Object.fromEntries(
+    nodes.flatMap(({ name, kubelet }) =>
+      kubelet.known && kubelet.value.hang ? [[name, kubelet.value.hang]] : [],
+    ),
+  );
 }

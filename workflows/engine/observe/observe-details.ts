@@ -1,6 +1,5 @@
 import type { ActivityOptions } from '@temporalio/workflow';
 import type { DetailedObservationInput } from '../../../activities/contract.ts';
-import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import type { Runbook } from '../../../domain/run/runbook.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';
 
@@ -11,13 +10,13 @@ type ObservationStub = {
 /** Runs the runbook's detailed observation, if it has one, and returns it as part of the decision input. */
 export async function observeDetails(
   { detailActivity, name }: Runbook,
-  { cluster, node }: Pick<RecoveryRequest, 'cluster' | 'node'>,
+  { cluster, node, hangs }: DetailedObservationInput,
   timeouts: ActivityOptions = {},
 ): Promise<{ closer?: unknown }> {
   if (detailActivity === undefined) return {};
   // The proxy has a property for every activity name.
   const activities = clusterActivities(cluster).observe as unknown as Record<string, ObservationStub>;
-  const input = { cluster, ...(node === undefined ? {} : { node }) };
+  const input = { cluster, ...(node === undefined ? {} : { node }), ...(hangs && { hangs }) };
   const label = labelled(`Inspect ${node ?? cluster} for ${name}`);
   return { closer: await activities[detailActivity]!.executeWithOptions({ ...label, ...timeouts }, [input]) };
 }

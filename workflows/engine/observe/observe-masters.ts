@@ -1,3 +1,4 @@
+import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import type { Runbook } from '../../../domain/run/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../../temporal/activities.ts';
@@ -5,7 +6,10 @@ import { now, reportApiRoute, type Run, setPolicy } from '../run.ts';
 import { observeDetails } from './observe-details.ts';
 
 /** The standard observation (every master, its kubelet and the platform), plus the runbook's detailed one, if any. */
-export function observeMasters(runbook: Runbook): (run: Run) => Promise<Verdict> {
+export function observeMasters(
+  runbook: Runbook,
+  details = (request: RecoveryRequest) => observeDetails(runbook, request),
+): (run: Run) => Promise<Verdict> {
   return async (run) => {
     const { request, runId } = run;
     const { cluster } = request;
@@ -13,7 +17,7 @@ export function observeMasters(runbook: Runbook): (run: Run) => Promise<Verdict>
     const [{ policy, scripts }, observation, closer] = await Promise.all([
       readPolicyOf(cluster),
       observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [{ cluster }]),
-      observeDetails(runbook, request),
+      details(request),
     ]);
     setPolicy(run, policy);
     reportApiRoute(run, observation.api);

@@ -1,5 +1,5 @@
 import { runRefOf } from '../../kubelet-auth-recovery/steps/backup.ts';
-import type { KubeletRestartStep } from '../context.ts';
+import type { KubeletRestartContext, KubeletRestartStep } from '../context.ts';
 
 const undo = 'not needed: a restart stops no containers and is safe to repeat';
 
@@ -25,8 +25,7 @@ export const restartRuntime: KubeletRestartStep = {
     };
   },
   script: 'restart-runtime.sh',
-  run: (context) =>
-    context.activities.restartRuntime({ ...runRefOf(context), attempt: context.attempt }, timeouts),
+  run: (context) => context.activities.restartRuntime(inputOf(context), timeouts),
 };
 
 export const restart: KubeletRestartStep = {
@@ -52,6 +51,9 @@ export const restart: KubeletRestartStep = {
     skipMeans: 'the kubelet is left unchanged, unless it was restarted manually',
   }),
   script: 'restart-stalled-kubelet.sh',
-  run: (context) =>
-    context.activities.restartStalledKubelet({ ...runRefOf(context), attempt: context.attempt }, timeouts),
+  run: (context) => context.activities.restartStalledKubelet(inputOf(context), timeouts),
 };
+
+function inputOf(context: KubeletRestartContext) {
+  return { ...runRefOf(context), attempt: context.attempt, hang: context.hang };
+}

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { KubeletsInspection } from '../../../../domain/runbooks/kubelet-restart/observation.ts';
+import { knownValue } from '../../../../simulator/observations/etcd.ts';
 import { nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
 import { clusterWithWorkers } from '../../../support/stalls.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
@@ -8,7 +10,18 @@ import { recordHistory } from '../../support/record-history.ts';
 import { untilApprovalRequest, untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
-const names = ['hung', 'worker', 'runtime', 'gone', 'refused', 'again', 'aborted', 'alike', 'by-hand'];
+const names = [
+  'hung',
+  'worker',
+  'runtime',
+  'gone',
+  'refused',
+  'again',
+  'aborted',
+  'alike',
+  'by-hand',
+  'known',
+];
 
 describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
@@ -33,6 +46,28 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual(cluster.effects, ['keep traces master-1', 'restart master-1']);
     assert.deepEqual(codesOf(await checkHealth(recoveries, 'hung')), []);
     await recordHistory(run, 'restart-healed');
+  });
+
+  it("hands each observation's hang to the next one, and to the restart", async () => {
+    const simulator = broken('known', 'master-1', { hangs: 'kubelet' });
+    simulator.intercept('examineKubelets', async (perform, call) => {
+      const inspection = (await perform()) as KubeletsInspection;
+      knownValue(inspection.nodes[1]!.kubelet).hang = `${call}:kubelet`;
+      return inspection;
+    });
+    const run = await restart('known');
+    await untilApprovalRequest(run);
+    await approve(run);
+    await untilFinished(run);
+    const inputs = ((await run.fetchHistory()).events ?? []).flatMap((event) => {
+      const data = event.activityTaskScheduledEventAttributes?.input?.payloads?.[0]?.data;
+      const { hangs, hang } = JSON.parse(data ? Buffer.from(data).toString() : '{}') as Record<
+        string,
+        unknown
+      >;
+      return [hangs ?? hang].filter(Boolean);
+    });
+    assert.deepEqual(inputs, [{}, { 'master-1': '1:kubelet' }, '2:kubelet']);
   });
 
   it('is proposed by the health check for an unresponsive worker node', async () => {
