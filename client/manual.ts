@@ -70,7 +70,27 @@ function rowsOf(page: string, text: string): Topic[] {
 export function findTopics(manual: readonly Topic[], wanted: string): Topic[] {
   const named = (name: string) => manual.filter((topic) => sameKey(topic, name));
   const found = ['', 'cpr ', 'a '].map((before) => named(`${before}${wanted}`));
-  return found.find(({ length }) => length > 0) ?? manual.filter((topic) => definesStoredName(topic, wanted));
+  const stored = manual.filter((topic) => definesStoredName(topic, wanted));
+  return [...found, stored].find(({ length }) => length > 0) ?? rowsAbout(manual, wanted);
+}
+
+/** Codes, step IDs, faults and inventory keys are defined in tables. Returns each table's header and matching rows. */
+function rowsAbout(manual: readonly Topic[], wanted: string): Topic[] {
+  const name = wanted.toLowerCase();
+  const defines = (row: string) => {
+    const [, first = '', second = ''] = row.toLowerCase().split('|');
+    return first.includes(`\`${name}\``) || [first, second].some((cell) => cell.trim() === name);
+  };
+  return manual.flatMap(({ isPage, name: title, page, text }) =>
+    (isPage ? (text.match(/^(?:\|.*\n)+/gm) ?? []) : []).flatMap((table) => {
+      const [header = '', rule = '', ...rows] = table.trimEnd().split('\n');
+      const matching = rows.filter(defines);
+      const more = `See \`cpr explain ${title}\`.`;
+      return matching.length === 0
+        ? []
+        : { name: wanted, page, text: [header, rule, ...matching, '', more].join('\n') };
+    }),
+  );
 }
 
 /** JSON output and signals use names such as `gate`, which one table explains. */

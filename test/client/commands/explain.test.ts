@@ -4,8 +4,13 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { findTopics, linkFrom, readManual } from '../../../client/manual.ts';
 import { approvalRefusals, commandRefusals, signatureRefusals } from '../../../domain/approvals/refusals.ts';
+import { kubeletClassNames } from '../../../domain/cluster/kubelet/classification/classes.ts';
 import { findingCodes } from '../../../domain/diagnosis/finding.ts';
 import { activityErrorTypes } from '../../../domain/run/error-types.ts';
+import { recoveries, runbooks } from '../../../domain/runbooks/index.ts';
+import { kubeletStrategies } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import { faultsOf } from '../../../lab/faults/index.ts';
+import { practiceFaults } from '../../../simulator/faults.ts';
 import { refusalReasons } from '../../support/refusals.ts';
 import { cpr } from '../support/console.ts';
 import { allCommands } from '../support/tree.ts';
@@ -22,6 +27,10 @@ describe('cpr explain', () => {
       ...approvalRefusals,
       ...signatureRefusals,
       ...commandRefusals,
+      ...Object.keys({ ...kubeletClassNames, ...kubeletStrategies, ...practiceFaults }),
+      ...faultsOf().map(({ name }) => name),
+      ...runbooks.map(({ name }) => name),
+      ...recoveries.flatMap(({ steps }) => steps.map(({ id }) => id)),
       ...allCommands().flatMap(({ path }) => (path === '' ? [] : [path])),
     ];
     assert.deepEqual(
@@ -41,6 +50,16 @@ describe('cpr explain', () => {
   it('explains the names that only JSON output and signals use', async () => {
     for (const name of ['gate', 'vote', 'brake', 'rung'])
       assert.match((await cpr(`explain ${name}`)).out, /^Stored names /, name);
+  });
+
+  it('explains a code with its row of a table, and lists the runbooks', async () => {
+    assert.match((await cpr('explain R2b')).out, /new bootstrap token[^]*cpr explain KubeletAuthRecovery/);
+    const { out } = await cpr('explain C5');
+    assert.match(out, /bootstrap credential rejected/);
+    assert.doesNotMatch(out, /C4/);
+    const { out: listed } = await cpr('explain runbooks');
+    for (const { name } of runbooks) assert.ok(listed.includes(name), name);
+    assert.match((await cpr('explain practice')).out, /^Practice\n/);
   });
 
   it('matches case-insensitively, and shows both a finding and a refusal with the same name', async () => {
