@@ -14,6 +14,7 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
   timeoutError: (missing: string, result: Result) => Error,
   { soakMs, timeoutMs, pollMs, signal }: WaitOptions,
 ): Promise<Result> {
+  const began = Date.now();
   let stableSince: number | undefined;
   let isStable = false;
   const result = await poll(checkOnce, {
@@ -25,12 +26,25 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
     },
     onWait: (unmet) => reportUnmet(unmet, soakMs),
     timeoutMs,
-    everyMs: pollMs,
+    everyMs: () =>
+      delayBeforeCheck({ pollMs, soakMs }, Date.now() - began, stableSince && Date.now() - stableSince),
     signal,
   });
   if (!isStable) throw timeoutError(describeUnmet(result, soakMs), result);
   reportWaiting([]);
   return result;
+}
+
+/** At most `pollMs`. Shorter at first, because most waits are brief, and at the end of the soak time. */
+export function delayBeforeCheck(
+  { pollMs, soakMs }: Pick<WaitOptions, 'pollMs' | 'soakMs'>,
+  waitedMs: number,
+  stableMs: number | undefined,
+): number {
+  return Math.min(
+    pollMs,
+    stableMs === undefined ? Math.max(250, waitedMs / 4) : Math.max(0, soakMs - stableMs),
+  );
 }
 
 export function describeUnmet({ missing }: { missing: string[] }, soakMs: number): string {

@@ -25,7 +25,7 @@ export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Pr
 
 interface Schedule {
   /** The delay between the end of one attempt and the start of the next. */
-  everyMs: number;
+  everyMs: number | (() => number);
   /** Checked after each attempt, so there is always at least one, and none is interrupted. */
   timeoutMs?: number;
   maxTries?: number;
@@ -48,7 +48,7 @@ export async function poll<T>(check: () => T | Promise<T>, options: PollOptions<
     const result = await check();
     if (until(result) || tries >= maxTries || performance.now() >= deadline) return result;
     onWait?.(result);
-    await sleep(everyMs, signal);
+    await sleep(typeof everyMs === 'number' ? everyMs : everyMs(), signal);
   }
 }
 

@@ -15,8 +15,8 @@ import { maxInUseBytes, measureObjects, type MemberMeasurement, pickMemberToMeas
 import { callMember, measureIdleMembers } from './members.ts';
 import { isFragmented, isOverQuota } from './space.ts';
 
-/** Longer than the script waits for two compactions. */
-const COMPACT_MS = 840_000;
+/** Longer than the script waits for two compactions and the other members. */
+const COMPACT_MS = 870_000;
 /** Any write frees a few pages, so smaller changes are ignored. */
 const NEGLIGIBLE_BYTES = 1024 ** 2;
 /** The other members compact in the background, 1,000 revisions at a time. A longer pause means they are done. */
@@ -33,7 +33,9 @@ export async function compactEtcd(access: ClusterAccess, pins: EtcdSpaceParamete
   const { node } = pins.executor;
   reportWaiting([`etcd on ${node} is compacting`]);
   const values = await callMember(access, pins, node, ['compact-etcd.sh'], COMPACT_MS);
-  const after = await waitForCompaction(access, pins, before);
+  const after = await (values['finished'] === 'all'
+    ? measureIdleMembers(access, pins)
+    : waitForCompaction(access, pins, before));
   const changed = values['changed'] === 'yes';
   const revision = values['revision'] ?? '';
   const done = changed ? 'was compacted' : 'was already compacted';
@@ -46,6 +48,7 @@ function hasEnoughSpace(member: MemberMeasurement): boolean {
   return member.noSpaceAlarms === 0 && !isOverQuota(member) && !isFilledBy(member.inUseBytes, member);
 }
 
+/** For members that did not confirm the end of their compaction to the script. */
 async function waitForCompaction(
   access: ClusterAccess,
   pins: EtcdSpaceParameters,

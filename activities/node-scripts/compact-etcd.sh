@@ -23,6 +23,24 @@ for up_to in $((revision - 1)) "$revision"; do
     grep -q 'required revision has been compacted' "$work/reply" ||
         end_with unknown "etcd did not confirm the compaction: $(last_error "$work/reply")"
 done
+# A repeated physical compaction changes nothing, and returns only when the member that receives it has finished. If
+# one cannot be asked or takes longer, the caller watches the members' sizes instead.
+others_finished() {
+    local url urls asking=() one all=yes
+    urls=$(awk -v own="$own" '/^"ID" : / { other = ($3 "" != own ""); if (other) url[++count] = "none" }
+        other && /^"ClientURL" : / && url[count] == "none" { gsub(/"/, "", $3); url[count] = $3 }
+        END { for (i = 1; i <= count; i++) print url[i] }' "$work/members")
+    # A loopback address would reach this member again.
+    if grep -qE '^none$|//(localhost|127\.|0\.0\.0\.0|\[::1?\])' <<<"$urls"; then return 1; fi
+    for url in $urls; do
+        { endpoints=$url in_member 17 etcdctl --command-timeout=15s compaction "$revision" --physical 2>&1 || :; } |
+            grep -c 'required revision has been compacted' >/dev/null &
+        asking+=($!)
+    done 3>&- 4>&-
+    for one in "${asking[@]}"; do wait "$one" || all=no; done
+    [ $all = yes ]
+}
+if others_finished; then say finished all; fi
 say changed $changed
 say revision "$revision"
 end ok

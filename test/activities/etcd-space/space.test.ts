@@ -21,7 +21,7 @@ function mastersThatRan(masters: FakeMasters, command: string): string[] {
   );
 }
 
-// The suites run concurrently because compaction waits five seconds for the members to settle.
+// The suites run concurrently because compaction may wait five seconds for the members to settle.
 describe('reclaiming etcd space', { concurrency: true }, () => {
   describe('compaction', { concurrency }, () => {
     it('runs once, on the executor, at the current revision', async (t) => {
@@ -33,6 +33,35 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       const second = await compactEtcd(access, pins);
       assert.equal(second.changed, false);
     });
+
+    // Each master is measured once before and once after, or repeatedly until its size has settled.
+    for (const [what, file, text, isConfirmed] of [
+      ['ends once the other members confirm that they have finished', 'client-host', '10.0.0.1', true],
+      ['watches the sizes if another member does not confirm', 'peers-silent', '', false],
+      [
+        'watches the sizes if a client URL would reach the executor itself',
+        'client-host',
+        '127.0.0.1',
+        false,
+      ],
+    ] as const)
+      it(what, async (t) => {
+        const { masters, access } = fullEtcd(t);
+        masters.of('master-0').write(`fake/${file}`, text);
+        await compactEtcd(access, pins);
+        const measurements =
+          masters
+            .of('master-1')
+            .read('fake/arguments')
+            .match(/\/metrics$/gm) ?? [];
+        assert.equal(measurements.length === 2, isConfirmed);
+        const others =
+          masters
+            .of('master-0')
+            .read('fake/compacted-through')
+            .match(/10\.0\.0\.1/g) ?? [];
+        assert.equal(others.length, text === '127.0.0.1' ? 0 : 2);
+      });
   });
 
   describe('compaction after etcd has recovered since approval', { concurrency }, () => {
