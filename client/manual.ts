@@ -79,7 +79,11 @@ function rowsAbout(manual: readonly Topic[], wanted: string): Topic[] {
   const name = wanted.toLowerCase();
   const defines = (row: string) => {
     const [, first = '', second = ''] = row.toLowerCase().split('|');
-    return first.includes(`\`${name}\``) || [first, second].some((cell) => cell.trim() === name);
+    const codes = first.split('`').filter((_, index) => index % 2 === 1);
+    // An inventory key may be written with more or fewer of its parents.
+    const isSame = (code: string) =>
+      `.${code}`.endsWith(`.${name}`) || (code.includes('.') && name.endsWith(`.${code}`));
+    return codes.some(isSame) || [first, second].some((cell) => cell.trim() === name);
   };
   return manual.flatMap(({ isPage, name: title, page, text }) =>
     (isPage ? (text.match(/^(?:\|.*\n)+/gm) ?? []) : []).flatMap((table) => {

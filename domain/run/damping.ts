@@ -45,7 +45,7 @@ export function dampingReason(
     if (!wasDeclined(run, proposal.digest)) continue;
     // The plan was approved and only the cluster's state blocked it, so propose it again as soon as that changes.
     if (run.status === 'refused' && run.approved === true) return undefined;
-    const what = run.status === 'failed' ? 'ended without a result' : `was ${run.status}`;
+    const what = run.status === 'failed' ? 'ended without a result' : ended(run.status);
     return `The same recovery ${what} at ${run.closedAt}. It will not be proposed again before ${new Date(until).toISOString()} unless its evidence changes.`;
   }
   return undefined;
@@ -65,8 +65,12 @@ export function dampingReasonBeforePlan(
   if (!last || !userDeclinedStatuses.includes(last.status)) return undefined;
   const until = Date.parse(last.closedAt) + policy.dampingMs;
   if (Date.parse(now) >= until) return undefined;
-  const what = last.status === 'failed' ? 'was terminated' : `was ${last.status}`;
+  const what = last.status === 'failed' ? 'was terminated' : ended(last.status);
   return `The last ${runbook} ${what} at ${last.closedAt}, and it is not yet known whether a new plan would differ. An alert will not start it again before ${new Date(until).toISOString()}; a scheduled check will as soon as the plan differs.`;
+}
+
+function ended(status: ClosedRecovery['status']): string {
+  return status === 'expired' ? 'expired without approval' : `was ${status}`;
 }
 
 const undecided: ClosedRecovery['status'][] = ['dry-run', 'superseded'];

@@ -67,7 +67,7 @@ const incidents: Incident[] = [
   [
     'a single node is low on disk space, and operators follow',
     'DiskFull',
-    /reports DiskPressure.*Effects the operator image-registry is degraded/,
+    /reports DiskPressure.*Effects The operator image-registry is degraded/,
     ({ nodes, operators }) => {
       nodes[0]!.status.conditions.push(condition('DiskPressure', 'True'));
       operators.set('image-registry', [condition('Available', 'False', 15, 'no replicas')]);
@@ -165,7 +165,7 @@ const incidents: Incident[] = [
   [
     'certificates expired, and nothing writes a status',
     'ControlPlaneCertificateInvalid',
-    /aggregator-client expired 21 days ago\. .*no master has reported for 46 days/,
+    /aggregator-client expired 21 days ago\. .*No master has reported for 46 days/,
     ({ nodes, list }) => {
       for (const { status } of nodes) status.conditions[0].lastHeartbeatTime = ago(46 * DAY);
       const annotations = {

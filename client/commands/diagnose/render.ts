@@ -92,7 +92,9 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
 }
 
 function joinAsSentence(parts: readonly string[], between: string): string {
-  return parts.length === 0 ? '' : `${parts.join(between)}.`;
+  const text = parts.length === 0 ? '' : `${parts.join(between)}.`;
+  // Any other first word may be the name of a node or a component.
+  return text.replace(/^(?=(the|an?|no|nothing|all|one|disk) )\w/, (letter) => letter.toUpperCase());
 }
 
 /** The most severe fault, unless `cpr recover` must fix another fault first. */

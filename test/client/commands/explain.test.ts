@@ -28,6 +28,8 @@ describe('cpr explain', () => {
       ...signatureRefusals,
       ...commandRefusals,
       ...Object.keys({ ...kubeletClassNames, ...kubeletStrategies, ...practiceFaults }),
+      'policy.etcd.seenFor',
+      'gateDeadline',
       ...faultsOf().map(({ name }) => name),
       ...runbooks.map(({ name }) => name),
       ...recoveries.flatMap(({ steps }) => steps.map(({ id }) => id)),
