@@ -80,10 +80,9 @@ function rowsAbout(manual: readonly Topic[], wanted: string): Topic[] {
   const defines = (row: string) => {
     const [, first = '', second = ''] = row.toLowerCase().split('|');
     const codes = first.split('`').filter((_, index) => index % 2 === 1);
-    // An inventory key may be written with more or fewer of its parents.
-    const isSame = (code: string) =>
-      `.${code}`.endsWith(`.${name}`) || (code.includes('.') && name.endsWith(`.${code}`));
-    return codes.some(isSame) || [first, second].some((cell) => cell.trim() === name);
+    return (
+      codes.some((code) => isSameName(code, name)) || [first, second].some((cell) => cell.trim() === name)
+    );
   };
   return manual.flatMap(({ isPage, name: title, page, text }) =>
     (isPage ? (text.match(/^(?:\|.*\n)+/gm) ?? []) : []).flatMap((table) => {
@@ -95,6 +94,11 @@ function rowsAbout(manual: readonly Topic[], wanted: string): Topic[] {
         : { name: wanted, page, text: [header, rule, ...matching, '', more].join('\n') };
     }),
   );
+}
+
+/** An inventory key may be written with more or fewer of its parents. */
+function isSameName(code: string, name: string): boolean {
+  return `.${code}`.endsWith(`.${name}`) || (code.includes('.') && name.endsWith(`.${code}`));
 }
 
 /** JSON output and signals use names such as `gate`, which one table explains. */
