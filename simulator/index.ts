@@ -34,7 +34,7 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
         return activitiesOn(cluster)[name](input as never);
       };
       try {
-        return markSimulated(await onCluster(file, signal, work));
+        return markSimulated(await onCluster(file, signal, work), observationDelayMs + waitMs);
       } finally {
         // After the file is unlocked, so that concurrent calls time out together.
         if (waitMs > 0) await sleep(waitMs, signal);
@@ -45,9 +45,9 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
 }
 
 /** Marks every result as simulated, since the readers of a report may not know where it comes from. */
-function markSimulated(result: unknown): unknown {
+function markSimulated(result: unknown, milliseconds: number): unknown {
   return JSON.parse(JSON.stringify(result), (key, value: unknown) => {
-    if (key === 'cost') return { apiCalls: 0, bytes: 0, milliseconds: observationDelayMs };
+    if (key === 'cost') return { apiCalls: 0, bytes: 0, milliseconds };
     if (typeof value !== 'string') return value;
     if (key === 'source') return `simulated ${value}`;
     // Changes daily, because `KubeletFollowUp` completes only after it has seen a rotated certificate.

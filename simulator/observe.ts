@@ -63,8 +63,10 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
 }
 
 function hideUnreachable(observation: Observation, { nodes, timesOut }: SimulatedCluster): void {
-  for (const [name, { sshReachable }] of Object.entries(nodes))
-    if (!sshReachable) unreachableBySsh(observation, name, timesOut && 'Connection timed out');
+  for (const [name, { sshReachable, kubeletActive }] of Object.entries(nodes)) {
+    const error = kubeletActive ? 'Connection refused' : 'No route to host';
+    if (!sshReachable) unreachableBySsh(observation, name, timesOut ? 'Connection timed out' : error);
+  }
 }
 
 function describeWorkers({ workers }: Observation, cluster: SimulatedCluster): void {

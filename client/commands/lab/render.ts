@@ -63,17 +63,19 @@ export function renderLabStatus(status: LabStatus): string {
   return `The lab is ${state}.\n\n${nodes}${operators && `\n${operators}`}${next && `\n${next}`}`;
 }
 
+export function renderFaultList(faults: readonly { name: string; sentence: string }[]): string {
+  const width = Math.max(...faults.map(({ name }) => name.length)) + 2;
+  const rows = faults.map(({ name, sentence }) =>
+    wrap(sentence, ' '.repeat(width), undefined, name.padEnd(width)),
+  );
+  return [`${'FAULT'.padEnd(width)}DESCRIPTION`, ...rows].join('\n');
+}
+
 export function renderFaults(
   faults: readonly { name: string; sentence: string; symptom: string; heal: string }[],
   wide: boolean,
 ): string {
-  if (!wide) {
-    const width = Math.max(...faults.map(({ name }) => name.length)) + 2;
-    const rows = faults.map(({ name, sentence }) =>
-      wrap(sentence, ' '.repeat(width), undefined, name.padEnd(width)),
-    );
-    return [`${'FAULT'.padEnd(width)}DESCRIPTION`, ...rows].join('\n');
-  }
+  if (!wide) return renderFaultList(faults);
   return faults
     .map(({ name, sentence, symptom, heal }) =>
       [

@@ -17,18 +17,19 @@ import { failure } from '../../failure.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { knownNames, nearNames } from '../../render/known-names.ts';
-import { table, wrapKeepingCode } from '../../render/text.ts';
+import { wrapKeepingCode } from '../../render/text.ts';
 import { printResult } from '../../terminal/output.ts';
+import { renderFaultList } from '../lab/render.ts';
 
 const faults: Record<string, PracticeFault> = practiceFaults;
 
 export async function listFaults(context: Context): Promise<void> {
   const data = Object.entries(faults).map(([name, { runbook, sentence }]) => ({ name, runbook, sentence }));
-  const rows = data.map(({ name, runbook, sentence }) => [
+  const rows = data.map(({ name, runbook, sentence }) => ({
     name,
-    `${sentence} ${runbook ? `Runbook: ${runbook}.` : 'No runbook repairs it.'}`,
-  ]);
-  await printResult(context, { data: { faults: data }, text: () => table(['FAULT', 'DESCRIPTION'], rows) });
+    sentence: `${sentence} ${runbook ? `Runbook: ${runbook}.` : 'No runbook repairs it.'}`,
+  }));
+  await printResult(context, { data: { faults: data }, text: () => renderFaultList(rows) });
 }
 
 export async function breakCluster(
