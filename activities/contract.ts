@@ -7,7 +7,6 @@ import type { Observation } from '../domain/cluster/observation.ts';
 import type { Reading } from '../domain/cluster/reading.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { NotifierKind, RunNotification } from '../domain/notifications/notification.ts';
 import type { NodeRef, RunRef } from '../domain/run/activities.ts';
 import type { ClosedRecovery } from '../domain/run/damping.ts';
 import type { EtcdPolicy } from '../domain/run/etcd-policy.ts';
@@ -32,6 +31,7 @@ import type { NodeCertificateActivities } from '../domain/runbooks/node-certific
 import type { PendingCertificates } from '../domain/runbooks/node-certificates/observation.ts';
 import type { AccessActivities } from './access/contract.ts';
 import type { EtcdActivities } from './etcd/contract.ts';
+import type { IncidentActivities, NotifyActivities } from './notify/contract.ts';
 import type { OverrideActivities } from './overrides/contract.ts';
 
 /**
@@ -157,7 +157,7 @@ export type RunbookDecisions = Record<`decide${string}`, (question: never) => Pr
  * Cluster state that is stored in Temporal: whether recoveries are paused, and earlier recoveries, so that a plan that
  * was rejected at 1 a.m. is not proposed again at 1:05.
  */
-export interface RunHistoryActivities {
+export interface RunHistoryActivities extends IncidentActivities {
   /** `watchdog`: ID of the workflow that reverts the cluster's temporary override. */
   recoveryHistory(input: { workflowId: string; watchdog: string }): Promise<RecoveryHistory>;
   /** Waits up to `forMs` for the run to finish. If Temporal does not respond, the run does not count as finished. */
@@ -190,16 +190,6 @@ export interface VerifyStatementInput {
   /** All fields of the statement except the signature. */
   statement: Record<string, string>;
   signature: string;
-}
-
-/** Runs on the cluster's queue, because webhook secrets are stored with the cluster's credentials. */
-export interface NotifyActivities {
-  /** Calls one notifier from the inventory. `sent` is false if the run has finished or this kind skips the event. */
-  notify(input: {
-    cluster: string;
-    name: string;
-    notice: RunNotification;
-  }): Promise<{ kind: NotifierKind; sent: boolean }>;
 }
 
 /** Runs on the cluster's queue: each worker stores the reports for its own clusters. */

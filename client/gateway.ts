@@ -31,8 +31,8 @@ export interface Gateway {
    * for one, independently of the caller.
    */
   requestHealthCheck(cluster: string, calledBy: string): Promise<{ started: boolean }>;
-  /** Notifies an open run of resolved alerts. */
-  notifyAlertsResolved(run: RunRef, alerts: string[]): Promise<void>;
+  /** Tells the cluster's open run and its incident, if any, that these alerts are resolved. */
+  notifyAlertsResolved(cluster: string, alerts: string[]): Promise<void>;
   /** The latest recovery of a cluster, open or closed; undefined if there is none within retention. */
   newestRun(cluster: string): Promise<RunSummary | undefined>;
   /** The recovery with this run ID; undefined if there is none within retention. */
@@ -47,7 +47,7 @@ export interface Gateway {
   retainedWorkflowIds(): Promise<Set<string> | undefined>;
   /** The state of an open run; needs a worker. */
   state(run: RunRef): Promise<RunState>;
-  /** The result of a closed run; needs no worker. */
+  /** The result of a closed run; needs a worker only if the run was terminated. */
   result(run: RunRef): Promise<RecoveryResult>;
   /** The interim report of an open run; needs a worker. */
   report(run: RunRef): Promise<string>;

@@ -12,7 +12,7 @@ import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { checkSimulated } from '../simulator/access.ts';
 import { createSimulatedActivities } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
-import { approvalPagesOf } from './config/site.ts';
+import { approvalPageOf, approvalPagesOf } from './config/site.ts';
 
 /** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory): Activities {
@@ -25,6 +25,7 @@ export function createActivities(inventory: Inventory): Activities {
     ...createNotifyActivities({
       notifiers: inventory.notify ?? {},
       webUi: () => inventory.temporal?.webUi ?? process.env['CPR_WEB_UI'],
+      approvalPage: () => approvalPageOf(inventory),
     }),
     ...createAccessActivities({
       inventory: lookup,

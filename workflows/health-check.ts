@@ -15,6 +15,7 @@ import { readBrake } from './engine/execute/hold.ts';
 import { sinceIn } from './health-check/last-check.ts';
 import { observeMembers, sightingToStore } from './health-check/observe-members.ts';
 import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
+import { reportToIncident } from './health-check/report.ts';
 import { listenForTriggers, recheckAfterDebounce } from './health-check/triggers.ts';
 import { clusterQueue, type HealthCheckInput, type HealthCheckResult } from './messages.ts';
 import { decisions, labelled, observeBriefly, runHistory } from './temporal/activities.ts';
@@ -32,6 +33,7 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   const result = await check(request);
   countHealthCheck(result);
   Object.assign(result, sinceIn(result));
+  await reportToIncident(request, result);
   const brake = await readBrake(cluster);
   if (brake.state !== 'off') result.paused = pausedBy(brake, result.at);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
@@ -151,7 +153,7 @@ function clusterUnreachable(cluster: string, why: string): Finding {
 }
 
 function readInput(input: unknown): HealthCheckInput {
-  const { cluster, propose, calledBy, withinMs } = fieldsOf(input) ?? {};
+  const { cluster, propose, calledBy, withinMs, forIncident } = fieldsOf(input) ?? {};
   const by = textOf(calledBy).slice(0, 200);
   if (typeof cluster === 'string' && cluster.trim() !== '' && typeof propose === 'boolean')
     return {
@@ -159,6 +161,7 @@ function readInput(input: unknown): HealthCheckInput {
       propose,
       ...(by === '' ? {} : { calledBy: by }),
       ...(typeof withinMs === 'number' && withinMs > 0 && { withinMs }),
+      ...(forIncident === true && { forIncident }),
     };
   throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
 }

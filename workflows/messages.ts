@@ -6,6 +6,7 @@ import type { Sighting } from '../domain/cluster/etcd/sighting.ts';
 import type { ObservationCost } from '../domain/cluster/observation.ts';
 import type { Check, HealthVerdict } from '../domain/diagnosis/checks.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
+import type { IncidentState, IncidentUpdate } from '../domain/incidents/incident.ts';
 import type { NotifierKind, RunNotification } from '../domain/notifications/notification.ts';
 import type { OverrideState } from '../domain/overrides/state.ts';
 import type {
@@ -116,6 +117,8 @@ export interface HealthCheckInput {
   calledBy?: string;
   /** Return a partial result after this time. */
   withinMs?: number;
+  /** Started by the cluster's `Incident` workflow, which wants the result. */
+  forIncident?: true;
 }
 
 /** Sent to a triggered `HealthCheck` when another trigger arrives, possibly for a fault it has not observed yet. */
@@ -141,7 +144,26 @@ export interface HealthCheckResult {
   backups?: LatestBackups;
   /** Recoveries of the cluster are paused: a run would request approval but make no changes. */
   paused?: RecoveryPause;
+  /** The cluster's `Incident` workflow is open, so the next scheduled check reports to it even if it finds nothing. */
+  incident?: true;
   cost: ObservationCost;
+}
+
+/** Input of the `Incident` workflow. `state` is passed on when it continues as new. */
+export interface IncidentInput {
+  cluster: string;
+  state?: IncidentState;
+}
+
+export const incidentSignal = defineSignal<[IncidentUpdate]>('update');
+
+export interface TerminationWatchInput {
+  cluster: string;
+  /** The recovery's first Temporal run ID. */
+  firstRun: string;
+  /** Notifier names from the inventory. */
+  names: string[];
+  keepReport?: true;
 }
 
 /** Input of the `Notification` workflow. */

@@ -1,9 +1,9 @@
-import { ApplicationFailure, log, proxyActivities, sleep } from '@temporalio/workflow';
-import type { NotifyActivities } from '../activities/contract.ts';
+import { ApplicationFailure, log, patched, proxyActivities, sleep } from '@temporalio/workflow';
+import type { NotifyActivities } from '../activities/notify/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import type { RunNotification } from '../domain/notifications/notification.ts';
-import { clusterQueue, type Delivery, type NotificationInput } from './messages.ts';
-import { labelled, readPolicyOf } from './temporal/activities.ts';
+import { clusterQueue, type Delivery, type NotificationInput, runbookQueue } from './messages.ts';
+import { incidents, labelled, readPolicyOf } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';
 
 const dayMs = 24 * 3_600_000;
@@ -20,12 +20,25 @@ export async function Notification(input: NotificationInput): Promise<Delivery[]
   const { notice, names, goodForMs = dayMs, mayOvertake } = readInput(input);
   const notify = notifierOf(notice, Math.min(goodForMs, dayMs));
   const all = names ?? (await namesOf(notice.cluster));
-  const deliveries = await Promise.all(all.map(mayOvertake ? (name) => resolveTwice(name, notify) : notify));
+  const sending = Promise.all(all.map(mayOvertake ? (name) => resolveTwice(name, notify) : notify));
+  if (all.length > 0) await tellIncident(notice);
+  const deliveries = await sending;
   const failed = deliveries.filter(({ state }) => state === 'failed');
   // `cpr notify --test` reads the result.
   if (failed.length === 0 || notice.event === 'test') return deliveries;
   const sentence = failed.map(({ name, because }) => `Could not notify ${name}: ${because}`).join('; ');
   throw ApplicationFailure.nonRetryable(sentence, 'NotDelivered');
+}
+
+/** The cluster's `Incident` workflow then does not report the run's fault again, and resolves its last alert. */
+async function tellIncident(notice: RunNotification): Promise<void> {
+  const { run, event, cluster } = notice;
+  if (!run || event === 'alerts-resolved' || !patched('tell-incident')) return;
+  await incidents.reportNotice
+    .executeWithOptions(labelled('Update the incident'), [{ notice, taskQueue: runbookQueue }])
+    .catch((error: unknown) =>
+      log.warn(`Could not update the incident: ${describeFailure(error).message}`, { cluster }),
+    );
 }
 
 type Notify = (name: string) => Promise<Delivery>;
@@ -47,8 +60,12 @@ function notifierOf(notice: RunNotification, goodForMs: number): Notify {
   return async (name) => {
     try {
       const label = labelled(`Notify ${name}`);
-      const { kind, sent } = await notify.executeWithOptions(label, [{ cluster, name, notice }]);
-      return { name, kind, state: sent ? 'arrived' : 'not-needed' };
+      let result = await notify.executeWithOptions(label, [{ cluster, name, notice }]);
+      if (result.turnInMs !== undefined) {
+        await sleep(result.turnInMs, { summary: `Waiting for the rate limit of ${name}` });
+        result = await notify.executeWithOptions(label, [{ cluster, name, notice, hasTurn: true }]);
+      }
+      return { name, kind: result.kind, state: result.sent ? 'arrived' : 'not-needed' };
     } catch (error) {
       const because = describeFailure(error).message;
       log.warn(`Could not notify ${name}: ${because}`, { cluster, event });

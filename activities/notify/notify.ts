@@ -1,13 +1,13 @@
 import { ApplicationFailure, Context } from '@temporalio/activity';
-import type { Message, RunNotification } from '../../domain/notifications/notification.ts';
-import { payloadBuilders } from '../../domain/notifications/payloads/payloads.ts';
-import { runLink } from '../../domain/pages/run-link.ts';
-import { nodeRunId, type Phase } from '../../domain/run/run.ts';
-import type { NotifyActivities } from '../contract.ts';
+import type { Message, NotifierKind, RunNotification } from '../../domain/notifications/notification.ts';
+import { payloadBuilders, receives } from '../../domain/notifications/payloads/payloads.ts';
+import { approvalLink, runLink } from '../../domain/pages/run-link.ts';
 import { failure } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
-import { describeRun, hasEnded, nodeRunIdOf } from '../temporal/executions.ts';
+import type { NotifyActivities } from './contract.ts';
 import type { Notifier } from './notifier.ts';
+import { hasCleared, hasStoppedWaiting } from './outdated.ts';
+import { createPacer } from './pace.ts';
 import { post, type PostResponse } from './post.ts';
 import { destinationOf, withoutSecret } from './secret.ts';
 
@@ -15,6 +15,8 @@ export interface NotifyOptions {
   notifiers: Record<string, Notifier>;
   /** Base URL of the Web UI, or undefined if unknown. Called for each notification. */
   webUi: () => string | undefined;
+  /** The same for the approval page. */
+  approvalPage?: () => string | undefined;
   limitMs?: number;
   env?: NodeJS.ProcessEnv;
 }
@@ -23,8 +25,9 @@ const defaultTimeoutMs = 10_000;
 
 export function createNotifyActivities(options: NotifyOptions): NotifyActivities {
   const { notifiers } = options;
+  const reserveTurn = createPacer();
   return {
-    notify: ({ name, notice }) =>
+    notify: ({ name, notice, hasTurn }) =>
       heartbeating(async (signal) => {
         const notifier = Object.hasOwn(notifiers, name) ? notifiers[name] : undefined;
         if (!notifier)
@@ -33,54 +36,63 @@ export function createNotifyActivities(options: NotifyOptions): NotifyActivities
             `this worker's inventory has no ${name} under notify: add it and restart the worker`,
           );
         const { kind } = notifier;
-        if (await isOutdated(notice)) return { kind, sent: false };
-        const sent = await deliver(notifier, toMessage(notice, options), signal, options);
-        return { kind, sent };
+        if (!receives(kind, notice) || (await hasStoppedWaiting(notice))) return { kind, sent: false };
+        // An outage can affect every cluster at once. Runs are fewer, and must not queue behind those findings.
+        const turnInMs = notice.finding && !hasTurn && attempt() === 1 ? reserveTurn(name, kind) : 0;
+        if (turnInMs > 0) return { kind, sent: false, turnInMs };
+        const send = (message: Message) => deliver(notifier, message, signal, options);
+        return { kind, sent: await sendUnlessCleared(toMessage(notice, options), kind, send) };
       }),
   };
 }
 
-/** The phase that a run stays in while the notification is still relevant. */
-const phases: Partial<Record<RunNotification['event'], Phase>> = {
-  'approval-needed': 'waiting-for-approval',
-  'decision-needed': 'blocked',
-};
-
-/** Whether the run has stopped waiting, in which case a late notification would page someone needlessly. */
-async function isOutdated({ event, run }: RunNotification): Promise<boolean> {
-  if (event === 'ended' || !run) return false;
-  // If Temporal does not respond, an extra notification is better than none.
-  const newest = await describeRun(run.workflowId).catch(() => undefined);
-  if (!newest) return false;
-  // After a reset, the recovery continues and counts as the same run.
-  if (hasEnded(newest) || nodeRunIdOf(newest) !== nodeRunId(run.firstRun)) return true;
-  const [phase] = newest.searchAttributes['RunbookPhase'] ?? [];
-  return phase !== undefined && phase !== (phases[event] ?? phase);
+function attempt(): number {
+  return Context.current().info.attempt;
 }
 
-function toMessage(notice: RunNotification, { webUi }: NotifyOptions): Message {
-  const base = webUi();
-  if (base === undefined || !notice.run) return notice;
+/** A trigger that reaches PagerDuty after its resolution would leave the alert open, so it is resolved again. */
+async function sendUnlessCleared(
+  message: Message,
+  kind: NotifierKind,
+  send: (message: Message) => Promise<void>,
+): Promise<boolean> {
+  const wasCleared = await hasCleared(message, kind);
+  if (!wasCleared) await send(message);
+  const { trigger, resolve = [] } = message.alerts ?? {};
+  if (kind === 'pagerduty' && trigger !== undefined && (wasCleared || (await hasCleared(message, kind))))
+    await send({ ...message, alerts: { resolve: [trigger, ...resolve] } });
+  return !wasCleared;
+}
+
+function toMessage(notice: RunNotification, { webUi, approvalPage }: NotifyOptions): Message {
+  const { cluster, run } = notice;
+  const [base, origin] = [webUi(), approvalPage?.()];
   const { workflowNamespace: namespace = 'default' } = Context.current().info;
-  return { ...notice, page: runLink({ webUi: base, namespace }, notice.run) };
+  return {
+    ...notice,
+    ...(base !== undefined && run && { page: runLink({ webUi: base, namespace }, run) }),
+    ...(origin !== undefined && { approvalPage: approvalLink(origin, { cluster, runId: run?.runId }) }),
+  };
 }
 
-/** Returns false if this kind of notifier skips the event. */
 async function deliver(
   notifier: Notifier,
   message: Message,
   signal: AbortSignal,
   { limitMs = defaultTimeoutMs, env }: NotifyOptions,
-): Promise<boolean> {
+): Promise<void> {
   const destination = await destinationOf(notifier);
-  const body = payloadBuilders[notifier.kind](message, destination.secret);
-  if (!body) return false;
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(limitMs)]);
-  const response = await post(destination.url, body, limit, env).catch((error: unknown) => {
-    throw failure('NotifierUnreachable', describeNetworkError(error, limitMs));
-  });
-  if (response.status >= 200 && response.status < 300) return true;
-  throw refusal({ ...response, responseBody: withoutSecret(response.responseBody, destination) }, notifier);
+  for (const body of payloadBuilders[notifier.kind](message, destination.secret)) {
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(limitMs)]);
+    const response = await post(destination.url, body, limit, env).catch((error: unknown) => {
+      throw failure('NotifierUnreachable', describeNetworkError(error, limitMs));
+    });
+    if (response.status < 200 || response.status >= 300)
+      throw refusal(
+        { ...response, responseBody: withoutSecret(response.responseBody, destination) },
+        notifier,
+      );
+  }
 }
 
 /** Uses only the error code, because the message contains the host and sometimes the entire URL. */

@@ -3,6 +3,7 @@ import { getClient } from '@temporalio/activity';
 import { type ArchivedReport, archivePath } from '../../domain/run/archived-report.ts';
 import { replaceFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
+import { readTerminated } from '../../lib/terminated-run.ts';
 import type { ReportActivities } from '../contract.ts';
 import { failure, isFailure, messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
@@ -42,6 +43,8 @@ type RunResult = Pick<ArchivedReport, 'outcome' | 'state' | 'report'>;
 /** Waits for the run to finish. The result is fetched here because a report may exceed the activity input limit. */
 async function resultOf(workflow: string, run: string): Promise<RunResult> {
   const handle = getClient().workflow.getHandle(workflow, run, { followRuns: false });
+  if ((await handle.describe()).status.name === 'TERMINATED')
+    return await readTerminated(getClient(), { workflowId: workflow, runId: run });
   const { outcome, state, report } = (await handle.result()) as RunResult;
   return { outcome, state, report };
 }

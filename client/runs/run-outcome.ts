@@ -26,6 +26,8 @@ export function outcomeExitCode({ status, owed }: Outcome): ExitCode {
     case 'aborted':
     case 'superseded':
       return exitCodes.usage;
+    case 'terminated':
+      return exitCodes.error;
     case 'expired':
       return exitCodes.timedOut;
   }

@@ -1,10 +1,12 @@
+import { incidentWorkflowId } from '../../domain/incidents/incident.ts';
 import {
   alertsResolvedSignal,
   calledAgainSignal,
   type HealthCheckInput,
+  incidentSignal,
+  recoveryWorkflowId,
   triggeredCheckId,
 } from '../../workflows/messages.ts';
-import type { RunRef } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { hasName, translated } from './errors.ts';
 import { withinDeadline } from './messaging.ts';
@@ -46,13 +48,22 @@ async function startCheck(session: Session, cluster: string, calledBy: string): 
   return runId !== undefined;
 }
 
-export async function notifyAlertsResolved(session: Session, run: RunRef, alerts: string[]): Promise<void> {
-  const attempt = { place: session.place, cluster: run.cluster, doing: `signal ${run.workflowId}` };
-  const handle = session.client.workflow.getHandle(run.workflowId, run.runId);
-  await translated(attempt, () =>
-    // A run that has just finished does not need the signal.
-    withinDeadline(session, () => handle.signal(alertsResolvedSignal, alerts)).catch((error: unknown) => {
+/** The open recovery and the open incident both recheck the cluster. Neither has to exist. */
+export async function notifyAlertsResolved(
+  session: Session,
+  cluster: string,
+  alerts: string[],
+): Promise<void> {
+  const { workflow } = session.client;
+  const attempt = { place: session.place, cluster, doing: `report the resolved alerts of ${cluster}` };
+  const ifOpen = (signal: () => Promise<void>) =>
+    withinDeadline(session, signal).catch((error: unknown) => {
       if (!hasName(error, 'WorkflowNotFoundError')) throw error;
-    }),
+    });
+  await translated(attempt, () =>
+    Promise.all([
+      ifOpen(() => workflow.getHandle(recoveryWorkflowId(cluster)).signal(alertsResolvedSignal, alerts)),
+      ifOpen(() => workflow.getHandle(incidentWorkflowId(cluster)).signal(incidentSignal, { recheck: true })),
+    ]),
   );
 }

@@ -37,7 +37,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       return startRecovery(session, request, runbook);
     },
     requestHealthCheck: (cluster, calledBy) => requestHealthCheck(session, cluster, calledBy),
-    notifyAlertsResolved: (run, alerts) => notifyAlertsResolved(session, run, alerts),
+    notifyAlertsResolved: (cluster, alerts) => notifyAlertsResolved(session, cluster, alerts),
     newestRun: (cluster) => findRun(session, cluster),
     runWithId: (cluster, runId) => runWithId(session, cluster, runId),
     recentRuns: (cluster) => listRuns(session, { cluster, limit: 20 }),

@@ -4,6 +4,7 @@ import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
 import type { ApprovalResponse } from '../../domain/approvals/approval.ts';
 import type { RunState } from '../../domain/run/run.ts';
+import { readTerminated } from '../../lib/terminated-run.ts';
 import {
   type ApprovalResult,
   type RecoveryResult,
@@ -11,6 +12,7 @@ import {
   stateQuery,
   voteUpdate,
 } from '../../workflows/messages.ts';
+import { failure } from '../failure.ts';
 import type { RunRef, RunSummary } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { hasName, translate, translated } from './errors.ts';
@@ -62,13 +64,16 @@ export function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: str
 
 export async function stateOf(session: Session, run: RunRef): Promise<RunState> {
   const state = await queryRun(session, run, stateQuery, 'query the state of');
-  const running = state.steps.find((step) => step.state === 'running');
-  if (!running) return state;
+  if (state.outcome) return state;
   // Best effort: the state is useful without these details.
-  const waitingFor = await withinDeadline(session, () => handleOf(session, run).describe())
-    .then(waitingIn)
-    .catch(() => []);
-  if (waitingFor.length > 0) running.waitingFor = waitingFor;
+  const described = await withinDeadline(session, () => handleOf(session, run).describe()).catch(
+    () => undefined,
+  );
+  // A terminated run still answers queries, as if it were open.
+  if (described?.status.name === 'TERMINATED') return (await resultOf(session, run)).state;
+  const running = state.steps.find((step) => step.state === 'running');
+  const waitingFor = running && described ? waitingIn(described) : [];
+  if (running && waitingFor.length > 0) running.waitingFor = waitingFor;
   return state;
 }
 
@@ -87,7 +92,24 @@ export function resultOf(session: Session, run: RunRef): Promise<RecoveryResult>
     cluster: run.cluster,
     doing: `read the result of ${run.workflowId}`,
   };
-  return translated(attempt, () => handleOf(session, run).result());
+  return translated(attempt, () =>
+    handleOf(session, run)
+      .result()
+      .catch((error: Error) => {
+        if (!error.cause || !hasName(error.cause, 'TerminatedFailure')) throw error;
+        return terminatedResult(session, run);
+      }),
+  );
+}
+
+function terminatedResult({ client }: Session, run: RunRef): Promise<RecoveryResult> {
+  return readTerminated(client, run).catch((cause: unknown) => {
+    throw failure('RunFailed', {
+      what: `${run.workflowId} was terminated in Temporal, and no worker could read its state.`,
+      next: `Run \`cpr diagnose ${run.cluster}\` to see the cluster's state and any leftovers. If no worker is running, start one and try again.`,
+      cause,
+    });
+  });
 }
 
 export function send<Answer, Sent>(

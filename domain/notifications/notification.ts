@@ -5,14 +5,19 @@ export const notifierKinds = ['slack', 'teams', 'pagerduty', 'json'] as const;
 
 export type NotifierKind = (typeof notifierKinds)[number];
 
-/** Events that trigger a notification. `paused`: the run has been paused for a long time. */
-export type NotificationEvent = 'approval-needed' | 'decision-needed' | 'paused' | 'ended';
+/** The events of a run. `paused`: it has been paused for a long time. `alerts-resolved` goes only to PagerDuty. */
+export type NotificationEvent =
+  | 'approval-needed'
+  | 'decision-needed'
+  | 'paused'
+  | 'alerts-resolved'
+  | 'ended';
 
-/** A service-independent notification about a run. Contains no secrets, approval payloads or recipient addresses. */
+/** A service-independent notification about a run or a finding. Contains no secrets, approval payloads or recipient addresses. */
 export interface RunNotification {
   /** The ID of the sending workflow. It is the same on every retry, so receivers can deduplicate. */
   id: string;
-  event: NotificationEvent | 'test';
+  event: NotificationEvent | 'finding' | 'cleared' | 'test';
   /** Repeats an earlier notification that still applies. */
   reminder?: true;
   /** ISO 8601. */
@@ -25,13 +30,18 @@ export interface RunNotification {
   until?: string;
   /** The command to run next. */
   command?: string;
-  /** The run is waiting for a person, or it ended with the fault unresolved and no one chose that outcome. */
+  /** A run is waiting for a person, or a fault remains and no one chose to leave it. */
   needsSomebody: boolean;
   run?: NotifiedRun;
+  /** `since`: when it was first found. */
+  finding?: { code: string; node?: string; since: string };
+  /** The keys of the PagerDuty alerts to open and to close. */
+  alerts?: { trigger?: string; resolve?: string[] };
 }
 
-interface NotifiedRun {
+export interface NotifiedRun {
   runbook: string;
+  node?: string;
   workflowId: string;
   runId: string;
   /** Unchanged by a Reset. */
@@ -40,8 +50,18 @@ interface NotifiedRun {
   status?: OutcomeStatus;
 }
 
-/** A notification plus the URL of the run's page, if the Web UI address is known. */
-export type Message = RunNotification & { page?: string };
+/** A notification plus its links, if their addresses are known. `page` is the run in the Web UI. */
+export type Message = RunNotification & { page?: string; approvalPage?: string };
+
+/** The most useful link is first. */
+export function linksOf({ event, run, page, approvalPage }: Message): { url: string; title: string }[] {
+  const open = run ? 'Open the run' : 'Open the cluster';
+  if (approvalPage === undefined) return page === undefined ? [] : [{ url: page, title: open }];
+  return [
+    { url: approvalPage, title: event === 'approval-needed' ? 'Review the plan' : open },
+    ...(page === undefined ? [] : [{ url: page, title: 'Temporal Web UI' }]),
+  ];
+}
 
 /** The ID of the workflow that sends a notification. The timestamp keeps it unique, even after a Reset. */
 export function notificationId(cluster: string, run: string, event: string, at: string): string {

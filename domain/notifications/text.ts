@@ -1,12 +1,18 @@
-import { missingApprovals } from '../approvals/approval.ts';
+import { effectiveResponses, missingApprovals } from '../approvals/approval.ts';
 import { plain } from '../pages/markdown.ts';
 import { commandOf } from '../pages/next-steps.ts';
-import { doneOf, endOf } from '../pages/run-summary.ts';
+import { approvedBy, doneOf, endOf } from '../pages/run-summary.ts';
 import { summaryOf } from '../pages/summaries.ts';
 import { shellWord } from '../pages/waiting.ts';
+import { mayHaveMadeChanges } from '../run/run-effects.ts';
 import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks/index.ts';
-import { type NotificationEvent, notificationId, type RunNotification } from './notification.ts';
+import {
+  type NotificationEvent,
+  notificationId,
+  type NotifiedRun,
+  type RunNotification,
+} from './notification.ts';
 
 type NotificationText = Pick<RunNotification, 'sentence' | 'details' | 'until' | 'command' | 'needsSomebody'>;
 
@@ -23,7 +29,7 @@ export function notificationFor(
   state: RunState,
   { event, reminder, at, runId }: EventDetails,
 ): RunNotification {
-  const { cluster, runbook, workflow, firstRun, outcome } = state;
+  const { cluster, runbook, node, workflow, firstRun, outcome } = state;
   return {
     id: notificationId(cluster, nodeRunId(firstRun), event, at),
     event,
@@ -33,11 +39,27 @@ export function notificationFor(
     ...textOrFallback(state, event, reminder),
     run: {
       runbook,
+      ...(node !== undefined && { node }),
       workflowId: workflow,
       runId,
       firstRun,
       ...(outcome && { status: outcome.status }),
     },
+  };
+}
+
+/** For a terminated run whose state cannot be read, so it may have changed anything. */
+export function terminatedUnread(cluster: string, run: NotifiedRun, at: string): RunNotification {
+  return {
+    id: notificationId(cluster, nodeRunId(run.firstRun), 'ended', at),
+    event: 'ended',
+    at,
+    cluster,
+    sentence: `The recovery of ${cluster} was terminated in Temporal.`,
+    details: ['Its state could not be read. Its history in the Web UI shows which steps it ran.'],
+    command: `cpr diagnose ${shellWord(cluster)}`,
+    needsSomebody: true,
+    run: { ...run, status: 'terminated' },
   };
 }
 
@@ -67,17 +89,24 @@ const textBuilders: Record<NotificationEvent, (state: RunState, reminder: boolea
   'approval-needed': approvalNeeded,
   'decision-needed': decisionNeeded,
   paused,
+  'alerts-resolved': ({ cluster }) => ({
+    sentence: `The recovery of ${cluster} is no longer waiting.`,
+    details: [],
+    needsSomebody: false,
+  }),
   ended,
 };
 
 function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boolean): NotificationText {
   const missing = gate ? missingApprovals(gate) : 1;
   const { problem, plan: planned, impact } = plan ? summaryOf(plan) : { problem: '', plan: '', impact: '' };
-  const wait = `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for ${missing === 1 ? 'an approval' : `${missing} approvals`}`;
+  const approvers = (gate ? effectiveResponses(gate) : []).map(({ by }) => plain(by, 80));
+  const wait = `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for ${approvalsText(missing, approvers.length > 0)}`;
   return {
     sentence: `${wait}: ${afterColon(problem)}`,
     details: [
       drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not apply to this plan.',
+      approvers.length > 0 ? `Approved so far by ${approvers.join(', ')}.` : '',
       planned && `Plan: ${planned}`,
       impact,
     ],
@@ -85,6 +114,11 @@ function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boo
     command: `cpr approve ${shellWord(cluster)}`,
     needsSomebody: true,
   };
+}
+
+function approvalsText(missing: number, isMore: boolean): string {
+  if (missing === 1) return isMore ? 'one more approval' : 'an approval';
+  return `${missing} ${isMore ? 'more ' : ''}approvals`;
 }
 
 function decisionNeeded(state: RunState, reminder: boolean): NotificationText {
@@ -132,17 +166,26 @@ function ended(state: RunState): NotificationText {
   if (!outcome) return { sentence: `The recovery of ${cluster} ended.`, details: [], needsSomebody: false };
   const { status, owed, handOver } = outcome;
   const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
-  const done = status === 'healed' ? doneOf(state) : undefined;
   return {
     sentence: `${openingOf(state, outcome)}: ${afterColon(rest)}`,
-    details: [done ? `Done: ${done}` : '', owed?.what ?? '', handOver ?? ''],
+    details: [...workOf(state, status), owed?.what ?? '', handOver ?? ''],
     command: status === 'expired' ? commandOf(state) : `cpr report ${shellWord(cluster)}`,
     needsSomebody: isUnresolved(state, outcome),
   };
 }
 
-/** The fault remains, and no person chose to end the run that way. */
-function isUnresolved({ runbook }: RunState, { status, reason }: Outcome): boolean {
+/** A terminated run's readers did not necessarily see it start, so they also learn who approved it. */
+function workOf(state: RunState, status: OutcomeStatus): string[] {
+  const isCutOff = status === 'terminated' && mayHaveMadeChanges(state);
+  const done = (status === 'healed' || isCutOff) && doneOf(state);
+  const approved = isCutOff && approvedBy(state);
+  return [approved ? `Approved by ${approved}` : '', done ? `Done: ${done}` : ''];
+}
+
+/** The fault remains and no person chose to end the run that way, or the run was cut off between changes. */
+function isUnresolved(state: RunState, { status, reason }: Outcome): boolean {
+  const { runbook } = state;
+  if (status === 'terminated') return mayHaveMadeChanges(state);
   return status === 'expired' || (status === 'refused' && reason !== runbookNamed(runbook)?.healthyRefusal);
 }
 
@@ -151,12 +194,12 @@ function statusCommand({ cluster }: RunState): string {
 }
 
 /** Lowercases the first word for use after a colon: "The plan" becomes "the plan". Names are unchanged. */
-function afterColon(sentence: string): string {
+export function afterColon(sentence: string): string {
   return sentence.replace(/^(The|An?|Every) /, (article) => article.toLowerCase());
 }
 
 /** Reduces text from a cluster or a user to single lines that fit every service's limits. */
-function truncate({ sentence, details, ...rest }: NotificationText): NotificationText {
+export function truncate({ sentence, details, ...rest }: NotificationText): NotificationText {
   return {
     ...rest,
     sentence: plain(sentence, 500),

@@ -22,6 +22,7 @@ const endings: Record<OutcomeStatus, string> = {
   resolved: 'Resolved without this run',
   aborted: 'Aborted',
   superseded: 'Superseded by another run',
+  terminated: 'Terminated',
   'dry-run': 'Planned only (dry run)',
 };
 
@@ -117,7 +118,7 @@ export function endOf(state: RunState): string {
     : outcome.sentence.replace(describeRemainingChanges(state), '').trim();
 }
 
-function approvedBy({ outcome, gate }: RunState): string | undefined {
+export function approvedBy({ outcome, gate }: RunState): string | undefined {
   const votes = outcome?.votes ?? gate?.votes ?? [];
   const counted = votes.filter((vote) => vote.decision === 'approve' && vote.withdrawnAt === undefined);
   return counted.length === 0 ? undefined : `${counted.map(approverText).join(', ')} UTC.`;

@@ -160,6 +160,8 @@ export type OutcomeStatus =
   | 'resolved'
   | 'aborted'
   | 'superseded'
+  /** Terminated in Temporal. The run cannot record this itself; see `asTerminated`. */
+  | 'terminated'
   | 'dry-run';
 
 /** How a run ended. */

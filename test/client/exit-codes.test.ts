@@ -73,6 +73,7 @@ describe('exit codes', () => {
     rejected: 2,
     aborted: 2,
     superseded: 2,
+    terminated: 1,
     expired: 7,
   };
   for (const [status, code] of Object.entries(outcomes)) {

@@ -105,6 +105,6 @@ async function configFor({ cpr, tokenFile, certificateFile, defaultReceiver }: A
   const webhook = defaultReceiver === undefined ? {} : { webhook_configs: [{ url: defaultReceiver }] };
   return {
     route: { ...route, group_wait: '0s', group_interval: '1s' },
-    receivers: receivers.map((one) => (one.name === 'Default' ? { ...one, ...webhook } : one)),
+    receivers: receivers.map((one) => (one.name === 'Default' ? Object.assign(one, webhook) : one)),
   };
 }

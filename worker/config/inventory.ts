@@ -176,8 +176,10 @@ function toBackups(
   };
 }
 
-function toPolicy({ approvals, policy, notify }: WrittenCluster, site: Site): Policy {
-  const notifiers = notify ?? Object.keys(site.notify ?? {});
+function toPolicy({ approvals, policy, notify, simulated }: WrittenCluster, site: Site): Policy {
+  // A rehearsal must not wake anyone unless that is asked for.
+  const isDefault = (name: string) => simulated === undefined || site.notify?.[name]?.kind !== 'pagerduty';
+  const notifiers = notify ?? Object.keys(site.notify ?? {}).filter(isDefault);
   return {
     approvals: approvals ?? 'none',
     gateDeadlineMs: policy.gateDeadline,

@@ -8,16 +8,20 @@ import { now, type Run } from './run.ts';
 export async function copyReport({ policy, state: { cluster } }: Run): Promise<void> {
   if (!policy.keepReports) return;
   const { workflowId: workflow, runId: run } = workflowInfo();
-  const input: ReportCopyInput = { cluster, workflow, run };
   let isOver = false;
-  void startDetached('ReportCopy', `report/${cluster}/${now()}`, input, [
-    `ReportCopy ${cluster}`,
-    `Archives the report of ${workflow} on its worker's host.`,
-  ])
+  void startReportCopy({ cluster, workflow, run })
     .catch((error: unknown) =>
       log.warn(`Could not archive the report: ${describeFailure(error).message}`, { cluster }),
     )
     .finally(() => (isOver = true));
   // After a reset, Temporal may never confirm the start, and the run would hold the cluster's lock indefinitely.
   await condition(() => isOver, '30s');
+}
+
+export function startReportCopy(input: ReportCopyInput): Promise<unknown> {
+  const { cluster, workflow } = input;
+  return startDetached('ReportCopy', `report/${cluster}/${now()}`, input, [
+    `ReportCopy ${cluster}`,
+    `Archives the report of ${workflow} on its worker's host.`,
+  ]);
 }

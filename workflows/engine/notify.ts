@@ -1,7 +1,15 @@
-import { allHandlersFinished, type ChildWorkflowHandle, condition, workflowInfo } from '@temporalio/workflow';
+import {
+  allHandlersFinished,
+  type ChildWorkflowHandle,
+  condition,
+  patched,
+  workflowInfo,
+} from '@temporalio/workflow';
+import { alertsFor } from '../../domain/notifications/alerts.ts';
 import type { NotificationEvent } from '../../domain/notifications/notification.ts';
 import { notificationFor } from '../../domain/notifications/text.ts';
 import { safe } from '../../domain/pages/markdown.ts';
+import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { NotificationInput } from '../messages.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import { throttledInterval } from '../temporal/history-limits.ts';
@@ -11,37 +19,57 @@ import { logEvent, now, type Run } from './run.ts';
 /** A worker may need this long to start, or to detect a slow service. */
 const minValidityMs = 60_000;
 
-/**
- * Notifies the configured notifiers in a separate workflow, without blocking the run. Until the run ends, each message
- * expires when the next reminder is due, so that a stale one is never delivered late.
- */
+/** Notifies the configured notifiers in a separate workflow, without blocking the run. */
 export function sendNotification(run: Run, event: NotificationEvent, reminder = false): void {
-  const { notify: names = [], remindEveryMs } = run.policy;
-  if (names.length === 0) return;
-  const { notifications } = run;
-  const notice = notificationFor(run.state, { event, reminder, at: now(), runId: workflowInfo().runId });
-  const input: NotificationInput = { notice, names };
-  if (event !== 'ended') input.goodForMs = Math.max(throttledInterval(remindEveryMs), minValidityMs);
-  else if (notifications.inFlight > 0) input.mayOvertake = true;
-  notifications.isAny = true;
-  notifications.starting += 1;
-  notifications.inFlight += 1;
-  void trackDelivery(
-    run,
-    startDetached('Notification', notice.id, input, [
-      `Notify ${names.join(', ')}`,
-      safe(notice.sentence, 600),
-    ]),
-  );
+  const { notify: names = [] } = run.policy;
+  if (names.length > 0) send(run, event, reminder, { names });
+}
+
+/** Resolves the alert of the wait that has just ended, so that the next wait pages again. */
+export function notifyWaitOver(run: Run): void {
+  if (run.notifications.alerts.isOpen && patched('resolve-after-wait'))
+    sendNotification(run, 'alerts-resolved');
 }
 
 /** A CLI user sees the outcome directly, so a CLI run notifies only if it sent an earlier notification. */
 export async function notifyEnd(run: Run): Promise<void> {
-  if (run.notifications.isAny || run.request.origin !== 'cli') sendNotification(run, 'ended');
+  if (run.notifications.isAny || run.request.origin !== 'cli') {
+    // If no observation succeeded, the run has no policy, and the notification looks up its own targets.
+    if (run.policy === defaultPolicy && patched('notify-without-policy')) send(run, 'ended', false, {});
+    else sendNotification(run, 'ended');
+  }
   // Closing before the child starts would drop the notification. After a reset, Temporal may never confirm the start.
   const isAccepted = () => run.notifications.starting === 0;
   if (!isAccepted()) await condition(isAccepted, '30s');
   await condition(allHandlersFinished);
+}
+
+export function startNotification(input: NotificationInput): ReturnType<typeof startDetached> {
+  const { notice, names = [notice.cluster] } = input;
+  return startDetached('Notification', notice.id, input, [
+    `Notify ${names.join(', ')}`,
+    safe(notice.sentence, 600),
+  ]);
+}
+
+/** A message about a wait expires when the next reminder is due, so that a stale one is never delivered late. */
+function send(
+  run: Run,
+  event: NotificationEvent,
+  reminder: boolean,
+  to: Pick<NotificationInput, 'names'>,
+): void {
+  const { notifications, policy } = run;
+  const notice = notificationFor(run.state, { event, reminder, at: now(), runId: workflowInfo().runId });
+  notice.alerts = alertsFor(notice, notifications.alerts);
+  const input: NotificationInput = { notice, ...to };
+  if (event === 'ended') Object.assign(input, notifications.inFlight > 0 && { mayOvertake: true });
+  else if (notice.needsSomebody)
+    input.goodForMs = Math.max(throttledInterval(policy.remindEveryMs), minValidityMs);
+  notifications.isAny = true;
+  notifications.starting += 1;
+  notifications.inFlight += 1;
+  void trackDelivery(run, startNotification(input));
 }
 
 async function trackDelivery(

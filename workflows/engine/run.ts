@@ -3,6 +3,7 @@ import { log, setCurrentDetails, upsertSearchAttributes, uuid4, workflowInfo } f
 import { missingApprovals, type RecordedResponse } from '../../domain/approvals/approval.ts';
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
+import type { RunAlerts } from '../../domain/notifications/alerts.ts';
 import { renderDetails } from '../../domain/pages/run-page.ts';
 import { defaultPolicy, type Policy } from '../../domain/run/policy.ts';
 import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
@@ -43,6 +44,8 @@ export interface Run {
   votes: RecordedResponse[];
   verifications: Verifications;
   notifications: NotificationTracker;
+  /** Its `TerminationWatch` has been started. */
+  isWatched?: true;
   /** The randomness seed at the last check. A different seed indicates a reset. */
   seed: string;
   attributes: Partial<Record<SearchAttributeName, string>>;
@@ -73,6 +76,7 @@ export interface NotificationTracker {
   starting: number;
   /** Not yet delivered to all notifiers. */
   inFlight: number;
+  alerts: RunAlerts;
 }
 
 /** A run's outcome without the approvals and the end time. */
@@ -90,7 +94,7 @@ export function openRun(runbook: string, request: RecoveryRequest): Run {
     kept: new Map(),
     votes: [],
     verifications: noVerifications(),
-    notifications: { isAny: false, starting: 0, inFlight: 0 },
+    notifications: { isAny: false, starting: 0, inFlight: 0, alerts: { count: 0, isOpen: false } },
     seed: randomnessSeed(),
     attributes: {},
     state: {

@@ -1,4 +1,4 @@
-import { ApplicationFailure } from '@temporalio/workflow';
+import { ApplicationFailure, patched } from '@temporalio/workflow';
 import {
   type ApprovalRequest,
   type ApprovalResponse,
@@ -9,6 +9,7 @@ import {
 } from '../../domain/approvals/approval.ts';
 import { sameName } from '../../domain/approvals/input.ts';
 import type { VerifiedSigner } from '../../domain/approvals/signed-fields.ts';
+import { sendNotification } from '../engine/notify.ts';
 import { logEvent, now, type Run } from '../engine/run.ts';
 import type { ApprovalResult } from '../messages.ts';
 
@@ -29,6 +30,8 @@ export function recordResponse(run: Run, vote: ApprovalResponse, proof?: Verifie
     run,
     `${formatSender(vote.by, proof)} ${verb} ${gate.id}: ${vote.reason} (${have} of ${need} approvals)`,
   );
+  const isIncomplete = vote.decision === 'approve' && have < need && run.notifications.isAny;
+  if (isIncomplete && patched('notify-partial-approval')) sendNotification(run, 'approval-needed');
   return { have, need, sentence: describeEffect(gate, vote.decision) };
 }
 

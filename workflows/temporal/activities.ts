@@ -14,6 +14,7 @@ import type {
   RunHistoryActivities,
 } from '../../activities/contract.ts';
 import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
+import type { IncidentActivities } from '../../activities/notify/contract.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
@@ -120,6 +121,10 @@ export function readBrakeOf(workflowId: string): Promise<PauseReading> {
     { workflowId },
   ]);
 }
+
+export const incidents = proxyActivities<IncidentActivities>(decide);
+/** Local, because these are one or two calls to Temporal in every check of an unhealthy cluster. */
+export const incidentReports = proxyLocalActivities<IncidentActivities>(readHistory);
 
 /** Waits while recoveries are paused. If the worker is killed, another one continues the wait. */
 export const pauseWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitBrake'>>({

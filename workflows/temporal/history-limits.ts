@@ -8,6 +8,9 @@ export function throttledInterval(everyMs: number): number {
   return intervalForHistory(everyMs, workflowInfo());
 }
 
+/** When a workflow that mostly sleeps continues as new. In a large fleet it is not cached, so each task replays it. */
+export const shortHistoryLength = 200;
+
 const dayMs = 24 * 60 * 60_000;
 const maxHistoryEvents = 51_200;
 const maxHistoryBytes = 50e6;

@@ -14,7 +14,7 @@ export interface EnteredPhase {
 }
 
 /** A record, so that the compiler catches a missing outcome. */
-const outcomes: Record<OutcomeStatus, true> = {
+const outcomes: Record<Exclude<OutcomeStatus, 'terminated'>, true> = {
   healed: true,
   owed: true,
   refused: true,

@@ -1,6 +1,8 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import { severityOf } from '../../../domain/diagnosis/since.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
 import type { RunState } from '../../../domain/run/run.ts';
+import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { currentActivity } from '../../render/new-events.ts';
@@ -83,12 +85,21 @@ function paint(health: StatusRow['health'], style: Style): string {
   return colors[health](health);
 }
 
+function whyNoRecovery({
+  cluster,
+  findings,
+  notProposed,
+}: NonNullable<StatusRow['look']>): string | undefined {
+  if (severityOf({ findings }) === 'healthy' || chooseRunbook(findings)) return notProposed;
+  return `no runbook applies. \`cpr diagnose ${cluster}\` shows what to do.`;
+}
+
 function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, view: View): string[] {
   const details = [run ? describeRun(cluster, run, state, view) : '', pausedBy(brake)];
   if (look?.backups?.newest !== undefined) details.push(describeBackups(look.backups, view.now));
   if (schedule?.paused) details.push(`Health checks paused: ${schedule.note}`);
-  if (view.wide && look?.notProposed)
-    details.push(`No recovery proposed: ${withLocalTimes(look.notProposed, view.now)}`);
+  const why = view.wide && look && whyNoRecovery(look);
+  if (why) details.push(`No recovery proposed: ${withLocalTimes(why, view.now)}`);
   if (view.wide && !schedule) details.push(`No scheduled check: \`cpr schedule set ${cluster}\``);
   return details.filter((detail) => detail !== '');
 }

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { shortListOf } from '../../../domain/text.ts';
-import type { Gateway } from '../../gateway.ts';
 import type { Api, ApiDependencies, ApiRequest, ApiResponse, Problem } from '../api.ts';
 import { defaultErrorResponse, firstValidationError } from '../refuse.ts';
 import { matchAlerts } from './match-alerts.ts';
@@ -47,7 +46,7 @@ async function receive(
   const results = await Promise.all(
     [...called].map(async ([cluster, { firing, resolved }]) => {
       const gateway = await connect();
-      if (resolved.length > 0) await notifyOpenRun(gateway, cluster, resolved);
+      if (resolved.length > 0) await gateway.notifyAlertsResolved(cluster, resolved);
       if (firing.length === 0) return `${shortListOf(resolved)} on ${cluster}: resolved`;
       const { started } = await gateway.requestHealthCheck(cluster, caller);
       return `${shortListOf(firing)} on ${cluster}: ${started ? 'health check started' : 'the running health check will recheck the cluster'}`;
@@ -59,9 +58,4 @@ async function receive(
   ];
   const sentence = `${sentences.slice(0, 20).join('. ') || 'The request contained no alerts'}.`;
   return { status: 200, body: { sentence, clusters: [...called.keys()], ignored: ignored.length } };
-}
-
-async function notifyOpenRun(gateway: Gateway, cluster: string, alerts: string[]): Promise<void> {
-  const run = await gateway.newestRun(cluster);
-  if (run?.status === 'RUNNING') await gateway.notifyAlertsResolved(run, alerts);
 }

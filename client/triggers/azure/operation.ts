@@ -78,7 +78,8 @@ async function errorOf(
     const { outcome } = await gateway.result(run);
     if (succeeded.includes(outcome.status)) return undefined;
     const { reason = outcome.status, sentence, handOver = adviceOf(outcome.status) } = outcome;
-    return { code: reason, message: handOver === undefined ? sentence : `${sentence} ${handOver}`, target };
+    const code = outcome.status === 'terminated' ? 'InternalServerError' : reason;
+    return { code, message: handOver === undefined ? sentence : `${sentence} ${handOver}`, target };
   } catch (error) {
     // Temporal is not responding, which implies nothing about the run.
     if (run.status === 'COMPLETED') throw error;

@@ -17,7 +17,8 @@ export async function describeRecovery(
   try {
     if (run.status !== 'RUNNING') {
       const { outcome } = await gateway.result(run);
-      return { ...summary, status: outcome.status, sentence: outcome.sentence };
+      const status = outcome.status === 'terminated' ? summary.status : outcome.status;
+      return { ...summary, status, sentence: outcome.sentence };
     }
     const state = await gateway.state(run);
     return { ...summary, sentence: sentenceOf(state), ...waitOf(run.cluster, state) };

@@ -1,19 +1,34 @@
-import type { Message } from '../notification.ts';
+import { firstAlertOf } from '../alerts.ts';
+import { linksOf, type Message, type RunNotification } from '../notification.ts';
 
 const maxSummaryLength = 1_024;
 const maxKeyLength = 255;
 
-/**
- * A PagerDuty Events API v2 event; `key` is the integration key. All notifications of a run share one alert, which is
- * resolved when the run ends. If the fault remains, this returns undefined so that the alert stays open.
- */
-export function forPagerDuty(message: Message, key: string): object | undefined {
-  const { event, id, at, cluster, sentence, details, until, command, needsSomebody, run, page } = message;
-  const alert = { routing_key: key, dedup_key: `cpr/${cluster}/${run?.firstRun ?? id}`.slice(-maxKeyLength) };
-  if (event === 'ended') return needsSomebody ? undefined : { ...alert, event_action: 'resolve' };
+/** PagerDuty Events API v2 events; `key` is the integration key. The trigger is first, because it is more urgent. */
+export function forPagerDuty(message: Message, key: string): object[] {
+  const { trigger, resolve = [] } = alertsOf(message);
+  const event = (action: string, alert: string) => ({
+    routing_key: key,
+    dedup_key: alert.slice(-maxKeyLength),
+    event_action: action,
+  });
+  return [
+    ...(trigger === undefined ? [] : [{ ...event('trigger', trigger), ...contentOf(message) }]),
+    ...resolve.map((alert) => event('resolve', alert)),
+  ];
+}
+
+/** A test has no `alerts`, and neither has a notification from an older version, which used one alert per run. */
+function alertsOf(message: Message): NonNullable<RunNotification['alerts']> {
+  const { alerts, event, needsSomebody } = message;
+  const alert = firstAlertOf(message);
+  return alerts ?? (event === 'ended' && !needsSomebody ? { resolve: [alert] } : { trigger: alert });
+}
+
+function contentOf(message: Message): object {
+  const { event, at, cluster, sentence, details, until, command } = message;
+  const links = linksOf(message).map(({ url, title }) => ({ href: url, text: title }));
   return {
-    ...alert,
-    event_action: 'trigger',
     payload: {
       summary: sentence.slice(0, maxSummaryLength),
       source: cluster,
@@ -23,6 +38,6 @@ export function forPagerDuty(message: Message, key: string): object | undefined 
       custom_details: { details: details.join('\n'), until, command },
     },
     client: 'cpr',
-    ...(page === undefined ? {} : { client_url: page, links: [{ href: page, text: 'Open the run' }] }),
+    ...(links[0] && { client_url: links[0].href, links }),
   };
 }

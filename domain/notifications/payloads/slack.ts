@@ -1,15 +1,16 @@
-import type { Message } from '../notification.ts';
+import { linksOf, type Message } from '../notification.ts';
 import { formatUtc } from '../text.ts';
 
 /**
  * A Slack incoming webhook payload. Text from a cluster or a user is sent as plain text, because formatting could turn
  * a name into a link or a channel-wide mention.
  */
-export function forSlack({ sentence, details, until, command, page }: Message): object {
+export function forSlack(message: Message): object {
+  const { sentence, details, until, command } = message;
   const rest = [
     ...(until === undefined ? [] : [`Until ${localTime(until)}`]),
     ...(command === undefined ? [] : [`\`\`\`${escaped(command)}\`\`\``]),
-    ...(page === undefined ? [] : [`<${escaped(page)}|Open the run>`]),
+    ...linksOf(message).map(({ url, title }) => `<${escaped(url)}|${title}>`),
   ];
   return {
     // Used for mobile notifications and screen readers.

@@ -1,11 +1,13 @@
-import type { Message } from '../notification.ts';
+import { linksOf, type Message } from '../notification.ts';
 import { formatUtc } from '../text.ts';
 
 /**
  * An Adaptive Card for the Teams workflow "When a Teams webhook request is received". It uses TextRun elements, which
  * are shown verbatim, because a TextBlock would interpret Markdown.
  */
-export function forTeams({ sentence, details, until, command, page }: Message): object {
+export function forTeams(message: Message): object {
+  const { sentence, details, until, command } = message;
+  const actions = linksOf(message).map(({ url, title }) => ({ type: 'Action.OpenUrl', title, url }));
   const content = {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
     type: 'AdaptiveCard',
@@ -18,9 +20,7 @@ export function forTeams({ sentence, details, until, command, page }: Message): 
       ...(until === undefined ? [] : [line(`Until ${formatUtc(until)}`)]),
       ...(command === undefined ? [] : [line(command, { fontType: 'Monospace' })]),
     ],
-    ...(page === undefined
-      ? {}
-      : { actions: [{ type: 'Action.OpenUrl', title: 'Open the run', url: page }] }),
+    ...(actions.length > 0 && { actions }),
     msteams: { width: 'Full' },
   };
   const contentType = 'application/vnd.microsoft.card.adaptive';

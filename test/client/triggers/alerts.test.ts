@@ -5,7 +5,6 @@ import { failure } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import { alertsApi } from '../../../client/triggers/alerts/alerts-api.ts';
 import { recoveriesApi } from '../../../client/triggers/recoveries/recoveries-api.ts';
-import { run } from '../support/runs.ts';
 import { serve } from './support/serve.ts';
 
 /** A payload recorded from Alertmanager 0.25. */
@@ -24,8 +23,7 @@ async function listen(t: TestContext, more: Partial<Gateway> = {}) {
   const resolved: [cluster: string, alerts: string[]][] = [];
   const gateway: Partial<Gateway> = {
     requestHealthCheck: async (...called) => ({ started: checks.push(called) === 1 }),
-    newestRun: async (cluster) => ({ ...run, cluster }),
-    notifyAlertsResolved: async ({ cluster }, alerts) => void resolved.push([cluster, alerts]),
+    notifyAlertsResolved: async (cluster, alerts) => void resolved.push([cluster, alerts]),
     ...more,
   };
   const served = await serve(t, { apis: [alertsApi, recoveriesApi], gateway, clusters });

@@ -30,7 +30,7 @@ it('docs/notifications.md shows the JSON as it is sent', () => {
   const [, shown = ''] = /```json\n([^`]*)```/.exec(page) ?? [];
   assert.deepEqual(
     JSON.parse(shown),
-    JSON.parse(JSON.stringify(payloadBuilders.json(messageFor(waitingRun(), 'approval-needed'), ''))),
+    JSON.parse(JSON.stringify(payloadBuilders.json(messageFor(waitingRun(), 'approval-needed'), '')[0])),
   );
 });
 
@@ -42,7 +42,7 @@ it('docs/notifications.md explains exactly the fields of the JSON', () => {
   const sent = [messageFor(waitingRun(), 'approval-needed'), messageFor(recoveredRun(), 'ended')].flatMap(
     (message) =>
       Object.keys(
-        JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, ''))) as object,
+        JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, '')[0])) as object,
       ),
   );
   assert.deepEqual(new Set(explained), new Set(sent));

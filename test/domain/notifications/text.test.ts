@@ -135,7 +135,7 @@ interface Sent {
 }
 
 function sentTo(kind: NotifierKind, message: Message): Sent {
-  return payloadBuilders[kind](message, 'R0UTINGKEY') as Sent;
+  return payloadBuilders[kind](message, 'R0UTINGKEY')[0] as Sent;
 }
 
 describe('the notification payloads', () => {
@@ -165,7 +165,7 @@ describe('the notification payloads', () => {
     assert.deepEqual(card.content.actions, [{ type: 'Action.OpenUrl', title: 'Open the run', url: page }]);
   });
 
-  it('PagerDuty gets one alert per run, triggered when action is required and resolved afterwards', () => {
+  it('PagerDuty gets one alert per run for notifications of the previous release, which name no alerts', () => {
     const opened = sentTo('pagerduty', waiting);
     const reminded = sentTo('pagerduty', notificationOf(blockedRun(), 'decision-needed', true));
     const closed = sentTo('pagerduty', notificationOf(recoveredRun(), 'ended'));
@@ -181,7 +181,15 @@ describe('the notification payloads', () => {
   });
 
   it('PagerDuty keeps the alert open if the plan was not approved in time', () => {
-    assert.equal(payloadBuilders.pagerduty(ended('expired'), 'R0UTINGKEY'), undefined);
+    assert.equal(sentTo('pagerduty', ended('expired'))['event_action'], 'trigger');
+  });
+
+  it('every service links to the approval page first', () => {
+    const approvalPage = 'https://cpr.example.net/clusters/lab/runs/run-2';
+    for (const kind of ['slack', 'teams', 'pagerduty'] as const) {
+      const links = JSON.stringify(sentTo(kind, { ...waiting, approvalPage })).match(/https:[^"|]+/g);
+      assert.deepEqual([...new Set(links)], [approvalPage, page]);
+    }
   });
 
   it('a generic webhook gets flat fields and an ID for deduplication', () => {

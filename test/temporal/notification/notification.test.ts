@@ -182,7 +182,7 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     isDown = false;
     const { client } = recoveries.temporal;
     const query = `WorkflowId STARTS_WITH 'notification/passed/' AND ExecutionStatus = 'Completed'`;
-    await until(async () => (await client.workflow.count(query)).count === 2);
+    await until(async () => (await client.workflow.count(query)).count === 3);
     const late = got.slice(tried).map(({ body }) => body['event']);
     assert.deepEqual(new Set(late), new Set(['decision-needed']));
   });

@@ -1,6 +1,2 @@
-import { awaitBrake, readBrake } from '../../../activities/temporal/pause.ts';
-import { recoveryHistory } from '../../../activities/temporal/recovery-history.ts';
-import { awaitRunOver } from '../../../activities/temporal/run-over.ts';
-
-/** Activities that read only from Temporal. Simulated clusters use the real implementations. */
-export const temporalActivities = { recoveryHistory, awaitRunOver, readBrake, awaitBrake };
+/** Activities that need only Temporal. Simulated clusters use the real implementations. */
+export { runHistoryActivities as temporalActivities } from '../../../activities/temporal/activities.ts';

@@ -98,12 +98,11 @@ describe('A health check triggered by an alert', { concurrency: 4, timeout: 540_
     const recovery = latestRun(recoveries, 'over');
     await untilApprovalRequest(recovery);
     Object.assign(cluster.nodes, healthyCluster('over').nodes);
-    const run = await gateway().newestRun('over');
-    await gateway().notifyAlertsResolved(run!, ['KubeNodeNotReady', 'KubeNodeNotReady']);
+    await gateway().notifyAlertsResolved('over', ['KubeNodeNotReady', 'KubeNodeNotReady']);
     const { outcome, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'resolved');
     assert.match(report, /Monitoring reports that .*KubeNodeNotReady.* is resolved/);
-    await gateway().notifyAlertsResolved(run!, ['too late']);
+    await gateway().notifyAlertsResolved('over', ['too late']);
   });
 
   it('starts a run that rechecks only once for repeated alertsResolved signals, whatever their payload', async () => {

@@ -13,7 +13,7 @@ import type { Proceed } from '../../../domain/run/verdict.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
 import type { Planner } from '../definition.ts';
 import { end, expired, type Next, stopped } from '../endings.ts';
-import { sendNotification } from '../notify.ts';
+import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { evaluateUnpaused } from '../observe/evaluate.ts';
 import { handleReset, wasReset } from '../reset.ts';
 import { enterPhase, logEvent, now, type Run } from '../run.ts';
@@ -44,6 +44,7 @@ export async function awaitApproval(
     const answer = await awaitResponse(planner, run, proposal, gate);
     if (answer.next === 'end') return answer;
     if (answer.next === 'ask') return invalidateApprovals(run, gate, proposal, answer.proposal);
+    notifyWaitOver(run);
     // The plan may be hours old, so confirm that it still applies.
     enterPhase(run, 'deciding', 'Approved: rechecking the cluster before the first action');
     const seen = await evaluateUnpaused(planner, run);

@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../domain/run/plan.ts';
 import { type BlockedStep, isAbortable, type ResolveAction } from '../../../domain/run/run.ts';
 import type { Failure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
-import { sendNotification } from '../notify.ts';
+import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { enterPhase, logEvent, now, type Run } from '../run.ts';
 import { mustStop } from '../stop.ts';
 
@@ -73,6 +73,7 @@ async function wait(run: Run, block: Block): Promise<Decision | undefined> {
     sendNotification(run, 'decision-needed', true);
   }
   delete run.state.blocked;
+  notifyWaitOver(run);
   return decisionOf(run);
 }
 

@@ -5,7 +5,7 @@ import { unless } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
 import { hasApproval } from '../approval/approval.ts';
-import { sendNotification } from '../notify.ts';
+import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { logEvent, now, type Run } from '../run.ts';
 import { isAborted } from '../stop.ts';
 
@@ -35,6 +35,7 @@ async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
     reading = (await nextReading(run, reading, isNotNeeded)) ?? reading;
   }
   delete run.state.paused;
+  notifyWaitOver(run);
   if (reading.state === 'off') logEvent(run, 'Recoveries were resumed: continuing');
   else logEvent(run, isAborted(run) ? 'Aborted while paused' : 'The plan is no longer approved');
   return reading.state === 'off' ? 'released' : 'not-needed';

@@ -16,6 +16,7 @@ import {
 import { holdWhilePaused } from '../execute/hold.ts';
 import { type Ending, logEvent, type Run } from '../run.ts';
 import { isAborted } from '../stop.ts';
+import { watchTermination } from '../watch-termination.ts';
 
 /** A `wait` condition clears within minutes or not at all, and each observation grows the history. */
 const defaultPace: Pace = { everyMs: 10_000, atMostMs: 10 * 60_000 };
@@ -45,6 +46,7 @@ export async function evaluate(planner: Planner, run: Run): Promise<AskOrEnd> {
     if ('ending' in seen) return end(seen.ending);
     const { verdict } = seen;
     run.state.verdict = verdict;
+    if (verdict.kind !== 'refuse') watchTermination(run);
     if (verdict.kind === 'proceed') return { next: 'ask', proposal: verdict };
     if (verdict.kind === 'refuse' && !mayBeTransient(planner, run, verdict, waiting))
       return end(endingFor(planner, run, verdict, waiting.hasSeenFault));

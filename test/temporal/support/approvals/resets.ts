@@ -12,7 +12,7 @@ export const lastTask: Point = (tasks) => tasks.at(-1);
 
 /** Resets a run like `temporal workflow reset`: the server redelivers signals and updates. */
 export async function reset(
-  { temporal: { client } }: Recoveries,
+  { temporal: { client } }: Pick<Recoveries, 'temporal'>,
   run: Pick<Recovery, 'workflowId' | 'firstExecutionRunId' | 'fetchHistory'>,
   pick: Point,
 ): Promise<Recovery> {

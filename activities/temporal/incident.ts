@@ -1,0 +1,52 @@
+import { getClient } from '@temporalio/activity';
+import type { WorkflowExecutionDescription } from '@temporalio/client';
+import { type CheckSummary, fingerprintOf } from '../../domain/incidents/check-summary.ts';
+import {
+  type IncidentMemo,
+  type IncidentUpdate,
+  incidentWorkflowId,
+} from '../../domain/incidents/incident.ts';
+import { recoveryWorkflowId } from '../../domain/run/run.ts';
+import type { IncidentActivities } from '../notify/contract.ts';
+import { describeRun, hasEnded, nodeRunIdOf } from './executions.ts';
+
+export async function readIncident(
+  cluster: string,
+): Promise<{ isOpen: boolean; memo: Partial<IncidentMemo> } | undefined> {
+  const described = await describeRun(incidentWorkflowId(cluster));
+  return described && { isOpen: !hasEnded(described), memo: described.memo ?? {} };
+}
+
+export const reportCheck: IncidentActivities['reportCheck'] = async ({ cluster, check, taskQueue }) => {
+  const incident = await readIncident(cluster);
+  const { fingerprint, since } = incident?.isOpen ? incident.memo : {};
+  if (!incident?.isOpen && check.faults.length === 0) return undefined;
+  const run = runDuring(check, await describeRun(recoveryWorkflowId(cluster)));
+  const complete = { ...check, ...(run && { run }) };
+  if (check.source !== 'schedule' || fingerprint !== fingerprintOf(complete))
+    await send(cluster, taskQueue, { check: complete });
+  return since ? { since } : {};
+};
+
+export const reportNotice: IncidentActivities['reportNotice'] = async ({ notice, taskQueue }) => {
+  const { cluster, needsSomebody } = notice;
+  if (needsSomebody || (await readIncident(cluster))?.isOpen) await send(cluster, taskQueue, { notice });
+};
+
+function runDuring({ at }: CheckSummary, run: WorkflowExecutionDescription | undefined): CheckSummary['run'] {
+  if (!run || (run.closeTime && run.closeTime.toISOString() < at)) return undefined;
+  const { RunbookPhase: [phase] = [], IncidentState: [state] = [] } = run.searchAttributes;
+  const changing = state !== 'paused' && ['acting', 'verifying', 'closed'].includes(String(phase));
+  return { id: nodeRunIdOf(run), runbook: run.type, changing };
+}
+
+async function send(cluster: string, taskQueue: string, update: IncidentUpdate): Promise<void> {
+  await getClient().workflow.signalWithStart('Incident', {
+    workflowId: incidentWorkflowId(cluster),
+    taskQueue,
+    args: [{ cluster }],
+    signal: 'update',
+    signalArgs: [update],
+    staticSummary: `Report the critical findings of ${cluster}`,
+  });
+}

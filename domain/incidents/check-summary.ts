@@ -1,0 +1,107 @@
+import { isCause, isCausedBy } from '../diagnosis/causes.ts';
+import type { HealthVerdict } from '../diagnosis/checks.ts';
+import { type Finding, headlineOf } from '../diagnosis/finding.ts';
+import { plain } from '../pages/markdown.ts';
+import { chooseRunbook } from '../runbooks/choose-runbook.ts';
+
+/** A root cause that is critical or has a critical effect. */
+export interface Fault {
+  code: string;
+  node?: string;
+  headline: string;
+  /** The runbook that repairs it. */
+  runbook?: string;
+}
+
+/** What the `Incident` workflow needs to know about a health check. */
+export interface CheckSummary {
+  /** When the check started, by Temporal's clock. */
+  at: string;
+  /** `recheck`: started by the `Incident` workflow. */
+  source: 'schedule' | 'trigger' | 'recheck';
+  faults: (Fault & { details: string[] })[];
+  /** The keys of the faults and of their critical effects. */
+  critical: string[];
+  /** The runbooks that repair a finding of any severity. */
+  runbooks: string[];
+  /** `worker`: the observation itself failed. `evidence`: too little could be read for a verdict. */
+  missing?: 'worker' | 'cluster' | 'api' | 'evidence';
+  unreachableNodes: string[];
+  /** The open recovery. `changing`: it may have been changing the cluster during the check. */
+  run?: { id: string; runbook: string; changing: boolean };
+}
+
+interface CheckResult {
+  findings: Finding[];
+  verdict?: HealthVerdict['verdict'];
+  notProposed?: string;
+  cost: { milliseconds: number };
+}
+
+export function summarizeCheck(
+  result: CheckResult,
+  at: string,
+  source: CheckSummary['source'],
+): CheckSummary {
+  const { findings } = result;
+  const critical = findings.filter(({ severity }) => severity === 'critical');
+  const causes = findings.filter(
+    (one) => isCause(one) && critical.some((other) => other === one || isCausedBy(other, one)),
+  );
+  const missing = missingIn(result);
+  return {
+    at,
+    source,
+    faults: causes.map((finding) => faultOf(finding, result)),
+    critical: [...new Set([...causes, ...critical].map(keyOf))],
+    runbooks: [...new Set(findings.flatMap(({ remedy }) => ('runbook' in remedy ? remedy.runbook : [])))],
+    ...(missing && { missing }),
+    unreachableNodes: findings.flatMap(({ code, node }) => (code === 'NodeUnreachable' && node) || []),
+  };
+}
+
+/** Identifies a finding from one check to the next. Its text may change, for example with a restart count. */
+export function keyOf({ code, node }: Pick<Fault, 'code' | 'node'>): string {
+  return node === undefined ? code : `${code}/${node}`;
+}
+
+/** Equal for two checks if the second has nothing new to report. */
+export function fingerprintOf(check: CheckSummary): string {
+  const { at: _, faults, ...rest } = check;
+  return JSON.stringify([faults.map(keyOf), rest]);
+}
+
+/** Whether the check would have found this fault. If not, its absence does not mean that it has cleared. */
+export function couldSee({ missing, unreachableNodes }: CheckSummary, { code, node }: Fault): boolean {
+  if (missing === 'worker' || missing === 'cluster') return false;
+  if (code === 'ClusterUnreachable') return true;
+  if (missing !== undefined) return false;
+  return code === 'NodeUnreachable' || node === undefined || !unreachableNodes.includes(node);
+}
+
+function missingIn({ findings, verdict, cost }: CheckResult): CheckSummary['missing'] {
+  const has = (wanted: Finding['code']) => findings.some(({ code }) => code === wanted);
+  if (has('ClusterUnreachable')) return 'cluster';
+  // A failed observation is reported as ApiUnreachable, at no cost.
+  if (has('ApiUnreachable')) return cost.milliseconds === 0 && findings.length === 1 ? 'worker' : 'api';
+  return verdict === 'inconclusive' ? 'evidence' : undefined;
+}
+
+function faultOf(finding: Finding, result: CheckResult): CheckSummary['faults'][number] {
+  const { code, node, sentence, errors = [], remedy } = finding;
+  const details = [sentence, errors[0]?.fact ?? '', whyNoRecovery(finding, result)];
+  return {
+    code,
+    ...(node !== undefined && { node }),
+    headline: missingIn(result) === 'worker' ? 'its health check fails' : plain(headlineOf(finding), 300),
+    ...('runbook' in remedy && { runbook: remedy.runbook }),
+    details: details.map((detail) => plain(detail, 600)),
+  };
+}
+
+function whyNoRecovery({ remedy }: Finding, { findings, notProposed }: CheckResult): string {
+  if (!('runbook' in remedy)) return 'No runbook repairs this fault.';
+  if (notProposed !== undefined && chooseRunbook(findings)?.runbook.name === remedy.runbook)
+    return `${remedy.runbook} was not started: ${notProposed}`;
+  return `${remedy.runbook} repairs this fault, but has no plan for it yet.`;
+}

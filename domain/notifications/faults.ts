@@ -1,0 +1,69 @@
+import { type Fault, keyOf } from '../incidents/check-summary.ts';
+import { flappingMs, type TrackedFault } from '../incidents/incident.ts';
+import { shellWord } from '../pages/waiting.ts';
+import { formatDuration } from '../text.ts';
+import { notificationId, type RunNotification } from './notification.ts';
+import { afterColon, formatUtc, truncate } from './text.ts';
+
+/** The notifications about critical findings. */
+
+export function faultFound(
+  cluster: string,
+  fault: TrackedFault,
+  details: string[],
+  at: string,
+): RunNotification {
+  const hold = formatDuration(flappingMs, { pad: false });
+  const flapping = `This fault cleared and came back. It is reported as cleared once it has been absent for ${hold}.`;
+  return {
+    ...about(cluster, fault, 'finding', at),
+    ...truncate({
+      sentence: `${cluster} has a critical fault: ${afterColon(fault.headline)}.`,
+      details: [...details, fault.flapping ? flapping : ''],
+      command: `cpr diagnose ${shellWord(cluster)}`,
+      needsSomebody: true,
+    }),
+    alerts: { trigger: alertOf(cluster, fault) },
+  };
+}
+
+/** Names the fault and its start, because the first notification is dropped if it is still undelivered. */
+export function faultCleared(
+  cluster: string,
+  fault: TrackedFault,
+  remaining: Fault[],
+  at: string,
+): RunNotification {
+  const others = remaining.map(({ headline }) => headline).join('; ');
+  return {
+    ...about(cluster, fault, 'cleared', at),
+    ...truncate({
+      sentence: `A critical fault of ${cluster} has cleared. It was: ${afterColon(fault.headline)}.`,
+      details: [
+        `It was first found at ${formatUtc(fault.since)}.`,
+        others === '' ? 'No critical fault remains.' : `Still critical: ${others}.`,
+      ],
+      needsSomebody: false,
+    }),
+    alerts: { resolve: fault.reported === 'directly' ? [alertOf(cluster, fault)] : [] },
+  };
+}
+
+/** Resolves the alerts that finished runs left open. */
+export function alertsResolved(cluster: string, resolve: string[], at: string): RunNotification {
+  const event = 'alerts-resolved';
+  const sentence = `The alerts of earlier recoveries of ${cluster} are resolved.`;
+  const id = notificationId(cluster, 'incident', event, at);
+  return { id, event, at, cluster, sentence, details: [], needsSomebody: false, alerts: { resolve } };
+}
+
+/** A fault that comes back gets a new alert, so that a late message about the old one cannot resolve it. */
+export function alertOf(cluster: string, fault: TrackedFault): string {
+  return `cpr/${cluster}/${keyOf(fault)}/${fault.since}`;
+}
+
+function about(cluster: string, fault: TrackedFault, event: 'finding' | 'cleared', at: string) {
+  const { code, node, since } = fault;
+  const finding = { code, ...(node !== undefined && { node }), since };
+  return { id: notificationId(cluster, keyOf(fault), event, at), event, at, cluster, finding };
+}

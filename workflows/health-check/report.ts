@@ -1,0 +1,67 @@
+import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
+import { isCancellation, log, patched, workflowInfo } from '@temporalio/workflow';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { severityOf, unhealthySince } from '../../domain/diagnosis/since.ts';
+import { type CheckSummary, summarizeCheck } from '../../domain/incidents/check-summary.ts';
+import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
+import { incidentReports, labelled } from '../temporal/activities.ts';
+import { describeFailure } from '../temporal/failures.ts';
+
+type Source = CheckSummary['source'];
+
+const scheduledBy = defineSearchAttributeKey('TemporalScheduledById', SearchAttributeType.KEYWORD);
+
+/**
+ * Passes the result to the cluster's `Incident` workflow, and completes it with what that knows. A scheduled check
+ * does nothing here if neither it nor the previous one had anything to report.
+ */
+export async function reportToIncident(request: HealthCheckInput, result: HealthCheckResult): Promise<void> {
+  const source = sourceOf(request);
+  if (!source || !mayHaveNews(request, result, source) || !patched('report-to-incident')) return;
+  const { cluster } = request;
+  const { runStartTime, taskQueue } = workflowInfo();
+  const severity = severityOf(result);
+  // If the report fails, the next check repeats it.
+  result.incident = true;
+  try {
+    const check = summarizeCheck(result, runStartTime.toISOString(), source);
+    const incident = await incidentReports.reportCheck.executeWithOptions(labelled('Report the findings'), [
+      { cluster, check, taskQueue },
+    ]);
+    if (!incident) delete result.incident;
+    if (severity === 'critical') keepEarliest(result, incident?.since);
+    if (isFirst(source) && severity !== 'healthy') keepEarliest(result, await sinceRequestedCheck(result));
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    log.warn(`Could not report the findings of ${cluster}: ${describeFailure(error).message}`, { cluster });
+  }
+}
+
+function mayHaveNews({ calledBy }: HealthCheckInput, result: HealthCheckResult, source: Source): boolean {
+  if (severityOf(result) === 'critical' || calledBy !== undefined || source === 'recheck') return true;
+  return isFirst(source) || fieldsOf(workflowInfo().lastResult)?.incident === true;
+}
+
+function isFirst(source: Source): boolean {
+  return source === 'schedule' && workflowInfo().lastResult === undefined;
+}
+
+/** Undefined for `cpr diagnose`, whose user reads the result. */
+function sourceOf({ propose, forIncident }: HealthCheckInput): Source | undefined {
+  if (forIncident) return 'recheck';
+  if (!propose) return undefined;
+  return workflowInfo().typedSearchAttributes.get(scheduledBy) === undefined ? 'trigger' : 'schedule';
+}
+
+/** A new schedule has no previous result, but an alert or a user may have found the problem earlier. */
+async function sinceRequestedCheck(result: HealthCheckResult): Promise<string | undefined> {
+  const label = labelled('Read the previous check');
+  const before = await incidentReports.readRequestedCheck.executeWithOptions(label, [
+    { cluster: result.cluster },
+  ]);
+  return before && unhealthySince(result, before);
+}
+
+function keepEarliest(result: HealthCheckResult, since: string | undefined): void {
+  if (since !== undefined && since < (result.since ?? result.at)) result.since = since;
+}
