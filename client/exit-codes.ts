@@ -19,6 +19,6 @@ export const exitCodeMeanings: Record<ExitCode, string> = {
   3: 'findings, or a recovery that requires follow-up',
   4: 'authentication or authorization failed',
   5: 'refused for safety',
-  6: 'waiting for approval, or for a decision about a blocked step',
+  6: 'waiting for approval, a decision about a blocked step, or a resume',
   7: 'timed out',
 };

@@ -59,8 +59,8 @@ export interface Gateway {
   supersede(run: RunRef, request: AbortRequest): Promise<string>;
   /** Sends a test notification to each of the cluster's targets and waits for the results. */
   testNotifiers(cluster: string, options: WaitOptions & { by: string }): Promise<Delivery[]>;
-  /** The latest notifications with failed deliveries. Needs no worker. */
-  undelivered(cluster: string): Promise<Undelivered[]>;
+  /** The latest failed delivery of each target, for one cluster or for all. Needs no worker. */
+  undelivered(cluster?: string): Promise<Undelivered[]>;
   /** Starts a backup, or joins the one that this started earlier, and waits for it. `signal` ends only the waiting. */
   backUp(
     cluster: string,
@@ -135,8 +135,11 @@ export interface ClusterChecks {
 export interface Undelivered {
   /** ISO 8601. */
   at: string;
-  /** Which targets failed, and why. */
+  /** Which target failed, and why. */
   sentence: string;
+  cluster: string;
+  target: string;
+  retrying: boolean;
 }
 
 export interface StartedRun extends RunRef {

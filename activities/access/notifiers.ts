@@ -21,7 +21,7 @@ async function faultOf(name: string, notifier: Notifier | undefined): Promise<Ch
     await destinationOf(notifier);
     return undefined;
   } catch (error) {
-    const remedy = 'Fix the file on the worker, then send a test message with `cpr notify --test`.';
+    const remedy = 'Fix the file on the worker, then send a test message with `cpr notify <cluster> --test`.';
     return wrong(`notifier/${name}`, `${name} cannot be notified: ${messageOf(error)}`, remedy);
   }
 }

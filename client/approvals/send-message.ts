@@ -8,7 +8,10 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { failure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
 import { requireKnown } from '../inventory/require-known.ts';
+import { renderPauseStatus } from '../render/pause.ts';
+import { joinNonEmpty } from '../render/text.ts';
 import { requireOpenRun } from '../runs/find-run.ts';
+import { viewOf } from '../runs/run-view.ts';
 import { printResult } from '../terminal/output.ts';
 import type { StatementOptions } from './options.ts';
 import { buildStatement, printForPasting } from './statement.ts';
@@ -73,7 +76,17 @@ export async function sendTo<Sent>(
     return false;
   }
   const answer = await send(gateway, run, statement as Statement & Sent);
-  const text = () => (typeof answer === 'string' ? answer : answer.sentence);
-  await printResult(context, { data: { [name]: statement, answer }, text });
+  const brake = await pauseThatDelays(gateway, run, intent);
+  const paused = brake ? renderPauseStatus(run.cluster, brake, viewOf(context)) : '';
+  const text = () => joinNonEmpty([typeof answer === 'string' ? answer : answer.sentence, paused], '\n\n');
+  await printResult(context, { data: { [name]: statement, answer, ...(brake && { brake }) }, text });
   return true;
+}
+
+/** A pause delays steps and rollbacks, but not the end of a run. Best effort, because the message was accepted. */
+async function pauseThatDelays(gateway: Gateway, { cluster }: RunRef, intent: Intent) {
+  if (intent.kind === 'supersede' || (intent.kind === 'vote' && intent.decision !== 'approve'))
+    return undefined;
+  const brake = await gateway.brake.read(cluster).catch(() => undefined);
+  return brake?.state === 'off' ? undefined : brake;
 }

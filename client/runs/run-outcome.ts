@@ -6,8 +6,9 @@ export function runExitCode(state: RunState): ExitCode {
   return waitsForPerson(state) ? exitCodes.waiting : exitCodes.done;
 }
 
-export function waitsForPerson({ phase }: RunState): boolean {
-  return phase === 'waiting-for-approval' || phase === 'blocked';
+export function waitsForPerson({ phase, paused }: RunState): boolean {
+  // An assumed pause clears by itself.
+  return phase === 'waiting-for-approval' || phase === 'blocked' || (paused !== undefined && !paused.assumed);
 }
 
 export function outcomeExitCode({ status, owed }: Outcome): ExitCode {

@@ -114,7 +114,14 @@ function innermost(error: unknown): { message: string; type?: string } {
 
 function refusedByRun(cause: unknown, error: unknown): Error {
   const { message, type } = innermost(cause);
-  return failure('RefusedByRun', { what: message, reason: type, cause: error });
+  return failure('RefusedByRun', { ...refusalText(message), reason: type, cause: error });
+}
+
+/** A run puts a hint before its reason, for the Web UI. Hints on what to paste or how to sign do not apply to `cpr`. */
+function refusalText(message: string): { what: string; next?: string } {
+  const [, hint, what] = /^(.*)\n([^]+)$/.exec(message) ?? [];
+  if (hint === undefined || what === undefined) return { what: message };
+  return /^Expected \{|^Run "cpr .* to sign /.test(hint) ? { what } : { what, next: hint };
 }
 
 function runFailed(cause: unknown, { cluster, place, doing }: Attempt, error: unknown): Error {

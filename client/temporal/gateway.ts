@@ -7,12 +7,13 @@ import { doctorGateway } from './doctor.ts';
 import { diagnose, gather } from './health-checks.ts';
 import { latestCheckResult, listChecks } from './latest-checks.ts';
 import { listRuns, retainedWorkflowIds } from './list-runs.ts';
-import { testNotifiers, undelivered } from './notifications.ts';
+import { testNotifiers } from './notifications.ts';
 import { pauseGateway } from './pauses.ts';
 import { findRun, isOpen, queryRun, resultOf, runWithId, send, stateOf, vote } from './recoveries.ts';
 import { backups, healthChecks, scheduleGateway } from './schedules.ts';
 import { searchAttributeGateway } from './search-attributes.ts';
 import { startRecovery } from './start-recovery.ts';
+import { undelivered } from './undelivered.ts';
 import { requireWorkers, workerWait } from './workers.ts';
 
 export async function openGateway(options: ConnectOptions): Promise<Gateway> {

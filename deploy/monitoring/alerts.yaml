@@ -78,7 +78,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Notifications are not being delivered ({{ $labels.task_queue }})'
-          description: 'Recoveries may be waiting unnoticed. To find the failing notifier and the cause, run: cpr notify --test'
+          description: 'Recoveries may be waiting unnoticed. To find the failing target and the cause, run: cpr doctor'
 
       - alert: CprOwnTokenEnding
         expr: max by (cluster) (cpr_findings{code="OwnTokenEnding"}) > 0

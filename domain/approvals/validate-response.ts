@@ -6,6 +6,7 @@ import {
   effectiveResponses,
   fullSentence,
   isFull,
+  missingApprovals,
 } from './approval.ts';
 import { fieldsOf, isBlank, pasteable, sameName, textOf, type Validation } from './input.ts';
 import type { ApprovalRefusal } from './refusals.ts';
@@ -141,13 +142,18 @@ function lateRefusal(fields: Record<string, unknown>, gate: ApprovalRequest): Re
     (cast) => cast.decision === 'approve' && sameName(cast.by, vote.by),
   );
   if (vote.decision === 'approve' && hasApproved)
-    return ['DuplicateVote', `${excerpt(vote.by)} has already approved this plan.`];
+    return ['DuplicateVote', `${excerpt(vote.by)} has already approved this plan. ${othersNeeded(gate)}`];
   if (vote.decision === 'approve' && isFull(gate)) return ['TooManyVotes', fullSentence(gate)];
   if (vote.decision !== 'withdraw' || hasApproved) return undefined;
   return [
     'NothingToWithdraw',
     `Approval request ${gate.id} has no approval by ${excerpt(vote.by)} to withdraw.`,
   ];
+}
+
+function othersNeeded(gate: ApprovalRequest): string {
+  const missing = missingApprovals(gate);
+  return `${missing === 1 ? 'One more person' : `${missing} more people`} must approve it.`;
 }
 
 /** Ignores the signature, because one statement can have several valid signatures and encodings. */

@@ -106,13 +106,10 @@ function mustWait(fault: TrackedFault, { run, missing }: CheckSummary, now: stri
 
 /** Without a schedule, nothing else would notice that a fault has cleared. Returns whether a check is due now. */
 function planRecheck(state: IncidentState, now: string, targets: string[] | undefined): boolean {
-  if (!isOpen(state) || targets?.length === 0) {
-    delete state.recheckAt;
-    return false;
-  }
-  const isDue = state.recheckAt !== undefined && state.recheckAt <= now;
-  if (isDue) state.recheckAt = after(now, recheckMs);
-  state.recheckAt ??= after(now, recheckInterval(state));
+  const isDue = isOpen(state) && state.recheckAt !== undefined && state.recheckAt <= now;
+  if (!isOpen(state) || targets?.length === 0) delete state.recheckAt;
+  else if (isDue) state.recheckAt = after(now, recheckMs);
+  else state.recheckAt ??= after(now, recheckInterval(state));
   return isDue;
 }
 

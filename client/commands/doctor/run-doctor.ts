@@ -5,6 +5,7 @@ import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { checkCapacity } from './check-capacity.ts';
 import { checkCluster } from './check-cluster.ts';
+import { checkDeliveries } from './check-deliveries.ts';
 import { checkInventory, checkServer } from './check-site.ts';
 import { type Group, renderSummary } from './render.ts';
 import { createScreen } from './screen.ts';
@@ -35,6 +36,8 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
         order = clusters;
         const capacity = named === undefined ? await checkCapacity(gateway, clusters, workers) : [];
         if (capacity.length > 0) add({ title: 'Capacity', checks: capacity });
+        const failed = await checkDeliveries(gateway, named, context.io.now());
+        if (failed.length > 0) add({ title: 'Notifications', checks: failed });
         const isFleet = clusters.length > MAX_UNABRIDGED && context.options.output !== 'wide';
         const waiting = new Set(clusters);
         screen.wait(waiting);

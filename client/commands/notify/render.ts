@@ -3,7 +3,7 @@ import type { Delivery } from '../../../workflows/messages.ts';
 import type { KnownNotifier } from '../../context.ts';
 import type { Undelivered } from '../../gateway.ts';
 import { type Style, wrap } from '../../render/text.ts';
-import { formatTime } from '../../render/time.ts';
+import { renderUndelivered } from '../../render/undelivered.ts';
 
 const kinds: Record<NotifierKind, string> = {
   slack: 'Slack',
@@ -30,10 +30,7 @@ export function renderNotifiers(
     ...(failed === undefined
       ? ['', 'Delivery status is unknown: cannot query Temporal.', 'Run `cpr doctor` to find out why.']
       : []),
-    ...(failed?.length ? ['', 'Recent delivery failures:'] : []),
-    ...(failed ?? []).map(({ at, sentence }) =>
-      wrap(sentence, '    ', undefined, `  ${formatTime(at, now)}  `),
-    ),
+    ...(failed?.length ? ['', renderUndelivered(failed, now)] : []),
     '',
     `To send a test notification: \`cpr notify ${cluster} --test\``,
   ].join('\n');

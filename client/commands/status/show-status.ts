@@ -8,6 +8,7 @@ import { renderPauseStatus } from '../../render/pause.ts';
 import { renderRun } from '../../render/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
 import { joinNonEmpty } from '../../render/text.ts';
+import { recentFailures, renderUndelivered } from '../../render/undelivered.ts';
 import { noRecovery, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
@@ -20,13 +21,14 @@ import { renderFleet } from './render.ts';
 
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
   const gateway = await connectFor(context, cluster);
-  const [brake, checked, run] = await Promise.all([
+  const [brake, checked, run, failed] = await Promise.all([
     gateway.brake.read(cluster),
     latestCheck(gateway, cluster),
     gateway.newestRun(cluster),
+    failedDeliveries(context, gateway, cluster),
   ]);
   const backups = checked.look?.backups?.newest === undefined ? undefined : checked.look.backups;
-  if (!run) return statusWithoutRun(context, gateway, { cluster, brake, ...checked }, backups);
+  if (!run) return statusWithoutRun(context, gateway, { cluster, brake, ...checked }, backups, failed);
   const backedUp = backups ? `${describeBackups(backups, context.io.now())}.` : '';
   const paused = renderPauseStatus(cluster, brake, viewOf(context));
   const state = await stateOf(gateway, run).catch((error: unknown) => {
@@ -37,15 +39,34 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   });
   const view = viewOf(context, gateway, run);
   await printResult(context, {
-    data: { workflowId: run.workflowId, runId: run.runId, page: view.page, brake, state, backups },
+    data: {
+      workflowId: run.workflowId,
+      runId: run.runId,
+      page: view.page,
+      brake,
+      state,
+      backups,
+      ...failed.data,
+    },
     text: () =>
       joinNonEmpty(
-        [renderRun(state, view), state.paused ? '' : paused, state.outcome ? backedUp : ''],
+        [renderRun(state, view), state.paused ? '' : paused, state.outcome ? backedUp : '', failed.text],
         '\n\n',
       ),
   });
   // The outcome of a finished recovery does not affect the exit code.
-  return state.outcome ? exitCodes.done : runExitCode(state);
+  if (state.outcome) return exitCodes.done;
+  // The run notices a pause only before its next step.
+  return brake.state === 'on' ? exitCodes.waiting : runExitCode(state);
+}
+
+/** Best effort, like `latestCheck`. */
+async function failedDeliveries({ io }: Context, gateway: Gateway, cluster?: string) {
+  const undelivered = recentFailures(await gateway.undelivered(cluster).catch(() => []), io.now());
+  return {
+    data: undelivered.length > 0 ? { undelivered } : {},
+    text: renderUndelivered(undelivered, io.now()),
+  };
 }
 
 /** Best effort: the recovery is shown even if the health checks cannot be read. */
@@ -66,6 +87,7 @@ async function statusWithoutRun(
   gateway: Gateway,
   status: ClusterStatus,
   backups: LatestBackups | undefined,
+  failed: Awaited<ReturnType<typeof failedDeliveries>>,
 ): Promise<ExitCode> {
   const { cluster, brake, look, schedule } = status;
   // Without an inventory, the name may be mistyped.
@@ -74,8 +96,9 @@ async function statusWithoutRun(
   const view = viewOf(context);
   const row = { ...status, ...healthOf(status, view.now) };
   await printResult(context, {
-    data: { ...row, backups },
-    text: () => joinNonEmpty([renderCluster(row, view), renderPauseStatus(cluster, brake, view)], '\n\n'),
+    data: { ...row, backups, ...failed.data },
+    text: () =>
+      joinNonEmpty([renderCluster(row, view), renderPauseStatus(cluster, brake, view), failed.text], '\n\n'),
   });
   return exitCodes.done;
 }
@@ -83,12 +106,17 @@ async function statusWithoutRun(
 export async function statusOfAll(context: Context): Promise<void> {
   const inventory = await context.inventory();
   const gateway = await context.connect();
+  const reading = failedDeliveries(context, gateway);
   const { clusters, missing } = await showWaiting(context, 'Reading cluster status from Temporal', () =>
     readFleet(gateway, [...(inventory?.masters.keys() ?? [])]),
   );
   const view = viewOf(context);
   const rows = clusters.map((one) => Object.assign(one, healthOf(one, view.now))).sort(byUrgency);
-  await printResult(context, { data: { clusters: rows, missing }, text: () => renderFleet(rows, view) });
+  const failed = await reading;
+  await printResult(context, {
+    data: { clusters: rows, missing, ...failed.data },
+    text: () => joinNonEmpty([renderFleet(rows, view), failed.text], '\n\n'),
+  });
   if (rows.every(({ run, look, schedule }) => !run && !look && !schedule))
     printNote(
       context,

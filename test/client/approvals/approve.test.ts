@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { cpr } from '../support/console.ts';
+import { cpr, unusedGateway } from '../support/console.ts';
 import { acceptingRun } from '../support/runs.ts';
-import { approvalRequest, digest, waiting } from '../support/states.ts';
+import { acting, activePause, approvalRequest, digest, waiting } from '../support/states.ts';
 
 describe('cpr approve', () => {
   it('shows each irreversible step in full, and approves once the cluster name is typed', async () => {
@@ -36,6 +36,19 @@ describe('cpr approve', () => {
         expires: '2026-11-22T03:15:00.000Z',
       },
     ]);
+  });
+
+  it('says that recoveries are paused, and `cpr status` then exits with 6', async () => {
+    const brake = {
+      ...unusedGateway().brake,
+      read: async () => ({ state: 'on', brake: activePause }) as const,
+    };
+    const { out } = await cpr(`approve lab --digest ${digest}`, {
+      ...acceptingRun(waiting()).gateway,
+      brake,
+    });
+    assert.match(out, /Approved[^]*Paused by [^]*cpr resume lab/);
+    assert.equal((await cpr('status lab', { ...acceptingRun(acting()).gateway, brake })).code, 6);
   });
 
   for (const answer of ['', 'y', 'yes', 'prod-eu-1', 'LAB']) {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CommandFailure } from '../../../client/failure.ts';
+import { CommandFailure, failureFrom } from '../../../client/failure.ts';
+import { translate } from '../../../client/temporal/errors.ts';
+import { howToSign } from '../../../domain/approvals/statement-checks.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { fakeTemporal } from '../support/fake-temporal.ts';
 import { run } from '../support/runs.ts';
@@ -146,6 +148,25 @@ describe('the Temporal gateway', () => {
     const ids = temporal.calls['update']!.map(([, options]) => (options as { updateId: string }).updateId);
     assert.equal(ids[0], ids[1]);
     assert.notEqual(ids[0], ids[2]);
+  });
+
+  it('puts the reason for a refusal first, and drops hints that are meant for the Web UI', () => {
+    const textOf = (message: string) => {
+      const attempt = { place: { address: '', namespace: '' }, cluster: 'lab', doing: '' };
+      const { what, next } = failureFrom(translate(updateFailed(message, 'Any'), attempt)).text;
+      return [what, next];
+    };
+    const subject = {
+      kind: 'vote',
+      cluster: 'lab',
+      workflow: '',
+      firstRun: '',
+      plan: '',
+      nonce: '',
+    } as const;
+    assert.deepEqual(textOf(`${howToSign(subject)}\nAlready approved.`), ['Already approved.', undefined]);
+    assert.deepEqual(textOf('Expected {"gate":"plan-1"}\nToo long.'), ['Too long.', undefined]);
+    assert.deepEqual(textOf('Abort it instead.\nIt has started.'), ['It has started.', 'Abort it instead.']);
   });
 
   const errors: [what: string, error: Error, code: string, exitCode: number][] = [

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { renderNotifiers } from '../../../client/commands/notify/render.ts';
+import { faultFound } from '../../../domain/notifications/faults.ts';
 import {
   type Message,
   type NotificationEvent,
@@ -18,6 +19,14 @@ const page = readFileSync(new URL('../../../docs/notifications.md', import.meta.
 const cluster = 'prod-eu-1';
 const workflow = `recovery/${cluster}`;
 const at = secondsAfter(observedAt, 2);
+
+const fault = {
+  code: 'NodeUnreachable',
+  node: 'master-1',
+  headline: 'master-1 is down or unreachable',
+  since: at,
+};
+const found = faultFound(cluster, fault, ['No runbook repairs this fault.'], at);
 
 function messageFor(run: RunState, event: NotificationEvent): Message {
   const state = { ...run, cluster, workflow };
@@ -39,11 +48,14 @@ it('docs/notifications.md explains exactly the fields of the JSON', () => {
   const explained = [...table.matchAll(/^\| (.*?) \|/gm)].flatMap(([, names = '']) =>
     [...names.matchAll(/`(\w+)`/g)].map(([, name]) => name),
   );
-  const sent = [messageFor(waitingRun(), 'approval-needed'), messageFor(recoveredRun(), 'ended')].flatMap(
-    (message) =>
-      Object.keys(
-        JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, '')[0])) as object,
-      ),
+  const sent = [
+    messageFor(waitingRun(), 'approval-needed'),
+    messageFor(recoveredRun(), 'ended'),
+    { ...found, approvalPage: '' },
+  ].flatMap((message) =>
+    Object.keys(
+      JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, '')[0])) as object,
+    ),
   );
   assert.deepEqual(new Set(explained), new Set(sent));
 });
@@ -53,12 +65,21 @@ it('docs/notifications.md shows the messages verbatim and has a row for each kin
   for (const { sentence, details, command = '', until } of [
     messageFor(waitingRun(), 'approval-needed'),
     messageFor(blockedRun(), 'decision-needed'),
+    found,
   ]) {
     const lines = [sentence, ...details, command, ...(until === undefined ? [] : [formatUtc(until)])];
     for (const line of lines) assert.ok(text.includes(line), line);
   }
   const rows = [...page.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name);
-  for (const name of [...notifierKinds, 'approval-needed', 'decision-needed', 'paused', 'ended'])
+  for (const name of [
+    ...notifierKinds,
+    'finding',
+    'cleared',
+    'approval-needed',
+    'decision-needed',
+    'paused',
+    'ended',
+  ])
     assert.ok(rows.includes(name), name);
 });
 
@@ -70,7 +91,7 @@ it('docs/notifications.md shows the output of cpr notify', () => {
   ];
   const sentence =
     'Could not notify ops: the service returned HTTP 404: no_service; check the contents of /etc/cpr/notify/ops, or replace them with a new webhook URL or key';
-  const failed = [{ at: '2026-11-22T11:50:00Z', sentence }];
+  const failed = [{ at: '2026-11-22T11:50:00Z', sentence, cluster, target: 'ops', retrying: false }];
   const screen = renderNotifiers(cluster, notifiers, failed, Date.parse(observedAt));
   assert.ok(page.includes(`\n${screen}\n`), `docs/notifications.md does not show:\n${screen}`);
 });

@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import type { Notifier } from '../../../activities/notify/notifier.ts';
 import { createNotifyActivities } from '../../../activities/notify/notify.ts';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
+import { faultFound } from '../../../domain/notifications/faults.ts';
 import { runbookQueue } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import {
@@ -30,7 +31,20 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
   const directory = mkdtempSync(join(tmpdir(), 'cpr-told-'));
   const receivers: Record<string, Receiver> = {};
   const recoveries = serveClusters(
-    ['told', 'watched', 'unwatched', 'alerted', 'tested', 'held', 'reset', 'passed', 'raced'],
+    [
+      'told',
+      'watched',
+      'unwatched',
+      'alerted',
+      'tested',
+      'held',
+      'reset',
+      'passed',
+      'raced',
+      'stuck',
+      'unseen',
+      'paced',
+    ],
     {
       ...createNotifyActivities({ notifiers, webUi: () => webUi, env: {} }),
     },
@@ -205,6 +219,52 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     await until(() => got.length === 3);
     const actions = got.map(({ body }) => body['event_action']);
     assert.deepEqual(actions, ['trigger', 'resolve', 'resolve']);
+  });
+
+  it('show each failure at once, while another target is still being retried', async () => {
+    const { cluster } = recoveries.host(brokenCluster('stuck', { notify: ['down', 'gone', 'ops'] }));
+    const recovery = await recoveries.start(cluster);
+    const { client, server } = recoveries.temporal;
+    const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
+    await until(async () => (await gateway.undelivered('stuck')).length === 2);
+    const shown = (await gateway.undelivered('stuck')).map(
+      ({ sentence, retrying }) => `${retrying} ${sentence}`,
+    );
+    assert.match(shown.toSorted().join('\n'), /^false .* gone: .*HTTP 404.*\ntrue .* down: .*HTTP 503$/);
+    assert.ok((await gateway.undelivered()).some(({ target }) => target === 'down'));
+    await abort(recovery);
+  });
+
+  it('are notified of a run that could not observe the cluster at all', async () => {
+    const simulator = recoveries.host(brokenCluster('unseen', { notify: ['ops'] }));
+    simulator.fail('observeControlPlane', 'UnknownCluster');
+    await recoveries.start(simulator.cluster, { origin: 'trigger' });
+    await until(() => events('unseen').length > 0);
+    const [{ status, needsSomebody } = {}] = receivedFor('unseen');
+    assert.deepEqual([status, needsSomebody], ['refused', true]);
+  });
+
+  it('get a burst of findings in turns, each once', async () => {
+    await add('chat', respondWith(200), 'slack');
+    const { client } = recoveries.temporal;
+    const sending = ['a', 'b', 'c'].map(async (node) => {
+      const notice = faultFound(
+        'paced',
+        { code: 'NodeUnreachable', node, headline: node, since: '' },
+        [],
+        '',
+      );
+      const args = [{ notice, names: ['chat'] }];
+      const handle = await client.workflow.start('Notification', {
+        workflowId: notice.id,
+        taskQueue: runbookQueue,
+        args,
+      });
+      return (await handle.result()) as unknown;
+    });
+    for (const result of await Promise.all(sending))
+      assert.deepEqual(result, [{ name: 'chat', kind: 'slack', state: 'arrived' }]);
+    assert.equal(receivers['chat']?.got.length, 3);
   });
 
   it('receive nothing if the workflow is started with invalid input', async () => {

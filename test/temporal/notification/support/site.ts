@@ -17,7 +17,7 @@ import { startTestTemporal, type TestTemporal } from '../../support/temporal.ts'
  * For the enclosing `describe`: real workers and activities for practice clusters, which notify a JSON webhook and
  * PagerDuty. `clusters` has the inventory settings of each, by its name without `simulated-`.
  */
-export function practiceSite(clusters: Record<string, object>) {
+export function practiceSite(clusters: Record<string, object>, globalKeys: object = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-notify-'));
   const config = join(directory, 'clusters.yaml');
   let temporal: TestTemporal;
@@ -53,7 +53,10 @@ export function practiceSite(clusters: Record<string, object>) {
     const notify = { hook: { json: './hook' }, pager: { pagerduty: './pager', address: pager.address } };
     const reports = { directory: './reports', git: false };
     // JSON is valid YAML.
-    writeFileSync(config, JSON.stringify({ notify, reports, clusters: Object.fromEntries(entries) }));
+    writeFileSync(
+      config,
+      JSON.stringify({ ...globalKeys, notify, reports, clusters: Object.fromEntries(entries) }),
+    );
     await start();
   });
   after(async () => {

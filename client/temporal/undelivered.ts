@@ -1,0 +1,73 @@
+import type { WorkflowExecutionInfo } from '@temporalio/client';
+import { defaultPayloadConverter } from '@temporalio/common';
+import pLimit from 'p-limit';
+import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
+import { notificationIdPrefix } from '../../domain/notifications/notification.ts';
+import type { Undelivered } from '../gateway.ts';
+import type { Session } from './connect.ts';
+import { translated } from './errors.ts';
+import { withinDeadline } from './messaging.ts';
+
+/** Each notification takes up to two calls to read. */
+const MAX_READ = 30;
+const CONCURRENCY = 8;
+
+/**
+ * The latest failure of each target, newest first. It is read from the histories of the notifications, because a
+ * workflow stays open for as long as any of its targets is being retried.
+ */
+export function undelivered(session: Session, cluster?: string): Promise<Undelivered[]> {
+  const { client, place } = session;
+  const prefix = cluster === undefined ? 'notification/' : notificationIdPrefix(cluster);
+  const query = `WorkflowType = 'Notification' AND ExecutionStatus IN ('Running', 'Failed') AND WorkflowId STARTS_WITH '${prefix.replaceAll("'", "''")}'`;
+  return translated({ place, cluster: cluster ?? '', doing: 'list the notifications' }, () =>
+    withinDeadline(session, async () => {
+      const listed: WorkflowExecutionInfo[] = [];
+      for await (const info of client.workflow.list({ query, pageSize: MAX_READ }))
+        if (listed.push(info) === MAX_READ) break;
+      const found = await pLimit(CONCURRENCY).map(listed, (info) => failuresIn(session, info));
+      const newestFirst = found.flat().toSorted((one, other) => other.at.localeCompare(one.at));
+      return [...Map.groupBy(newestFirst, ({ target }) => target).values()].flatMap(
+        ([latest]) => latest ?? [],
+      );
+    }),
+  );
+}
+
+async function failuresIn({ client }: Session, info: WorkflowExecutionInfo): Promise<Undelivered[]> {
+  const handle = client.workflow.getHandle(info.workflowId, info.runId);
+  // Described first, so that an activity that fails in between is found in the history.
+  const pending = info.status.name === 'RUNNING' ? (await handle.describe()).raw.pendingActivities : [];
+  const events = (await handle.fetchHistory()).events ?? [];
+  return events.flatMap(({ eventId, activityTaskScheduledEventAttributes: scheduled }) => {
+    const [payload] = scheduled?.input?.payloads ?? [];
+    if (scheduled?.activityType?.name !== 'notify' || !payload) return [];
+    const { name, cluster } = fieldsOf(defaultPayloadConverter.fromPayload(payload)) ?? {};
+    const target = textOf(name);
+    const final = finalFailureOf(events, String(eventId));
+    const retried = pending?.find(({ activityId }) => activityId === scheduled.activityId);
+    const { failure, time } = final ?? {
+      failure: retried?.lastFailure,
+      time: retried?.lastAttemptCompleteTime,
+    };
+    if (!failure) return [];
+    return {
+      at: (time ? new Date(Number(time.seconds) * 1000) : info.startTime).toISOString(),
+      sentence: `Could not notify ${target}: ${failure.cause?.message ?? failure.message}`,
+      cluster: textOf(cluster),
+      target,
+      retrying: final === undefined,
+    };
+  });
+}
+
+type History = Awaited<ReturnType<ReturnType<Session['client']['workflow']['getHandle']>['fetchHistory']>>;
+
+function finalFailureOf(events: NonNullable<History['events']>, scheduledEventId: string) {
+  for (const event of events) {
+    const end = event.activityTaskFailedEventAttributes ?? event.activityTaskTimedOutEventAttributes;
+    if (end && String(end.scheduledEventId) === scheduledEventId)
+      return { failure: end.failure, time: event.eventTime };
+  }
+  return undefined;
+}

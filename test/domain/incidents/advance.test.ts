@@ -1,0 +1,253 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import * as fc from 'fast-check';
+import type { Finding, FindingCode } from '../../../domain/diagnosis/finding.ts';
+import { advanceIncident, type IncidentStep } from '../../../domain/incidents/advance.ts';
+import { type CheckSummary, summarizeCheck } from '../../../domain/incidents/check-summary.ts';
+import { type IncidentUpdate, newIncident } from '../../../domain/incidents/incident.ts';
+import type { RunNotification } from '../../../domain/notifications/notification.ts';
+import type { OutcomeStatus } from '../../../domain/run/run.ts';
+import { observedAt, secondsAfter } from '../../support/observations.ts';
+
+function finding(code: FindingCode, node?: string, more: Partial<Finding> = {}): Finding {
+  const common = { severity: 'critical', sentence: `${code}.`, evidence: [], remedy: { page: '' } };
+  return { code, ...(node && { node }), ...common, ...more } as Finding;
+}
+
+const dead = finding('NodeUnreachable', 'master-1');
+const otherDead = finding('NodeUnreachable', 'master-2');
+const cutOff = finding('ClusterUnreachable');
+const runbook = 'KubeletAuthRecovery';
+const lost = finding('KubeletClientCredentialLost', 'master-1', { remedy: { runbook, target: 'master-1' } });
+const open = { run: { id: 'r1', runbook, changing: false } };
+
+/** Drives an incident as its workflow does, on a clock that the test advances. */
+function incident() {
+  let seconds = 0;
+  const now = () => secondsAfter(observedAt, seconds);
+  const sent: RunNotification[] = [];
+  let last: IncidentStep | undefined;
+  const self = {
+    targets: ['ops'] as string[] | undefined,
+    rechecks: 0,
+    sent,
+    events: () =>
+      sent.map(({ event, finding: about }) => `${event} ${about?.node ?? about?.code ?? ''}`.trim()),
+    isOpen: () => last?.wakeAt !== undefined,
+    step(...updates: IncidentUpdate[]) {
+      const state = last?.wakeAt ? last.state : newIncident('lab', now());
+      last = advanceIncident({ state, updates, now: now(), ...(self.targets && { targets: self.targets }) });
+      sent.push(...last.notices);
+      self.rechecks += Number(last.recheck);
+    },
+    wait(minutes: number) {
+      const end = seconds + minutes * 60;
+      while (last?.wakeAt && last.wakeAt <= secondsAfter(observedAt, end)) {
+        seconds = (Date.parse(last.wakeAt) - Date.parse(observedAt)) / 1000;
+        self.step();
+      }
+      seconds = end;
+    },
+    check(findings: Finding[], more: Partial<CheckSummary> = {}) {
+      seconds += 1;
+      const result = { findings, cost: { milliseconds: 5 } };
+      self.step({ check: { ...summarizeCheck(result, now(), 'schedule'), ...more } });
+    },
+    notice(status?: OutcomeStatus, firstRun = 'r1', needsSomebody = !status || status === 'expired') {
+      seconds += 1;
+      const run = {
+        runbook,
+        node: 'master-1',
+        workflowId: '',
+        runId: '',
+        firstRun,
+        ...(status && { status }),
+      };
+      const alerts = needsSomebody ? { trigger: firstRun } : { resolve: [firstRun] };
+      const text = { id: '', cluster: 'lab', sentence: '', details: [], needsSomebody };
+      self.step({ notice: { ...text, event: status ? 'ended' : 'approval-needed', at: now(), run, alerts } });
+    },
+  };
+  return self;
+}
+
+describe('an incident', () => {
+  it('reports each fault once, and each again when it clears', () => {
+    const lab = incident();
+    for (const findings of [[dead], [dead], [dead, otherDead], [otherDead], [], []]) lab.check(findings);
+    assert.deepEqual(lab.events(), [
+      'finding master-1',
+      'finding master-2',
+      'cleared master-1',
+      'cleared master-2',
+    ]);
+    assert.match(lab.sent[2]?.details[1] ?? '', /^Still critical: master-2 is down/);
+    lab.wait(31);
+    assert.equal(lab.isOpen(), false);
+  });
+
+  it('reports the cause instead of its effects, even if only the effects are critical', () => {
+    const lab = incident();
+    const effect = finding('ApiUnreachable', undefined, { cause: { code: 'ClusterUnreachable' } });
+    lab.check([{ ...cutOff, severity: 'warning' }, effect, { ...dead, severity: 'warning' }]);
+    assert.deepEqual(lab.events(), ['finding ClusterUnreachable']);
+  });
+
+  const blind: [string, Finding[], Partial<CheckSummary>][] = [
+    ['the cluster is unreachable', [cutOff], {}],
+    ['the API is unreachable', [finding('ApiUnreachable')], {}],
+    ['its node cannot be inspected', [{ ...dead, severity: 'warning' }], {}],
+    ['the check is inconclusive', [], { missing: 'evidence' }],
+    ['it has become an effect', [otherDead, { ...lost, cause: { code: dead.code, node: 'master-2' } }], {}],
+    ['an older check arrives late', [], { at: observedAt }],
+  ];
+  for (const [why, findings, more] of blind) {
+    it(`does not clear a fault because ${why}`, () => {
+      const lab = incident();
+      lab.check([lost]);
+      lab.check(findings, more);
+      lab.check([lost]);
+      const events = lab.sent.filter((one) => one.finding?.code === lost.code).map(({ event }) => event);
+      assert.deepEqual(events, ['finding']);
+    });
+  }
+
+  it('reports a flapping fault twice, and clears it after it has been absent for 30 minutes', () => {
+    const lab = incident();
+    for (let round = 0; round < 40; round++) {
+      lab.check(round % 2 === 0 ? [dead] : []);
+      lab.wait(5);
+    }
+    assert.deepEqual(lab.events(), ['finding master-1', 'cleared master-1', 'finding master-1']);
+    lab.wait(25);
+    assert.equal(lab.events()[3], 'cleared master-1');
+  });
+
+  it('alternates between found and cleared, at a bounded rate, whatever the checks find', () => {
+    const checks = fc.array(fc.tuple(fc.subarray([dead, otherDead, cutOff]), fc.nat(40)), { maxLength: 40 });
+    const property = fc.property(checks, (sequence) => {
+      const lab = incident();
+      for (const [findings, minutes] of [...sequence, [[], 31] as [Finding[], number]]) {
+        lab.check(findings);
+        lab.wait(minutes);
+      }
+      for (const messages of Map.groupBy(lab.sent, ({ finding: about }) => about?.node).values()) {
+        assert.equal(messages.length % 2, 0);
+        for (const [index, { at, alerts }] of messages.entries()) {
+          if (index % 2 === 1) assert.deepEqual(alerts, { resolve: [messages[index - 1]?.alerts?.trigger] });
+          const later = messages[index + 3];
+          assert.ok(!later || later.at >= secondsAfter(at, 30 * 60));
+        }
+      }
+    });
+    fc.assert(property, { seed: 29, numRuns: 60 });
+  });
+
+  it('reports a failed health check only if a second one fails too', () => {
+    const failed = [finding('ApiUnreachable')];
+    const [restarted, broken] = [incident(), incident()];
+    for (const lab of [restarted, broken]) {
+      lab.check(failed, { missing: 'worker' });
+      lab.wait(1);
+      assert.deepEqual([lab.rechecks, lab.events()], [1, []]);
+    }
+    restarted.check([], { source: 'recheck' });
+    broken.check(failed, { source: 'recheck', missing: 'worker' });
+    assert.deepEqual([restarted.events(), broken.events()], [[], ['finding ApiUnreachable']]);
+  });
+
+  it('reports to a target that is added later, but not from a check made while no worker responded', () => {
+    const lab = incident();
+    lab.targets = [];
+    lab.check([dead]);
+    lab.targets = undefined;
+    lab.check([dead]);
+    lab.targets = ['ops'];
+    lab.step();
+    assert.deepEqual(lab.events(), []);
+    lab.check([dead]);
+    assert.deepEqual(lab.events(), ['finding master-1']);
+  });
+
+  it('rechecks every five minutes without a schedule, hourly with one, and gives up after a week', () => {
+    const [alerted, scheduled] = [incident(), incident()];
+    alerted.check([dead], { source: 'trigger' });
+    scheduled.check([dead]);
+    for (const lab of [alerted, scheduled]) lab.wait(60);
+    assert.deepEqual([alerted.rechecks, scheduled.rechecks], [12, 1]);
+    alerted.wait(7 * 24 * 60);
+    assert.equal(alerted.isOpen(), false);
+  });
+});
+
+describe('an incident with a recovery', () => {
+  it('leaves the fault to the run, whether its notification or the check comes first', () => {
+    for (const isNoticeFirst of [true, false]) {
+      const lab = incident();
+      if (isNoticeFirst) lab.notice();
+      lab.check([lost], open);
+      if (!isNoticeFirst) lab.notice();
+      lab.wait(10);
+      lab.notice('healed');
+      lab.check([]);
+      assert.deepEqual([lab.events(), lab.isOpen()], [[], false]);
+    }
+  });
+
+  it('reports the fault if the run has not requested approval after two minutes', () => {
+    const lab = incident();
+    lab.check([lost], open);
+    lab.wait(2);
+    assert.deepEqual(lab.events(), ['finding master-1']);
+  });
+
+  it('reports faults that the run does not repair, including the same fault on another node', () => {
+    const lab = incident();
+    lab.notice();
+    lab.check([lost, { ...lost, node: 'master-0' }, otherDead], open);
+    lab.wait(2);
+    assert.deepEqual(lab.events(), ['finding master-2', 'finding master-0']);
+  });
+
+  it('holds back what appears during the steps, and reports what remains after them', () => {
+    const lab = incident();
+    lab.notice();
+    lab.check([dead, otherDead], { run: { ...open.run, changing: true } });
+    lab.notice('healed');
+    assert.deepEqual([lab.events(), lab.rechecks], [[], 1]);
+    lab.check([otherDead], { source: 'recheck' });
+    assert.deepEqual(lab.events(), ['finding master-2']);
+  });
+
+  it('does not repeat a fault whose plan was rejected, but says when it clears', () => {
+    const lab = incident();
+    lab.notice();
+    lab.check([lost], open);
+    lab.notice('rejected');
+    lab.check([lost]);
+    lab.check([]);
+    assert.deepEqual(lab.events(), ['cleared master-1']);
+  });
+
+  it('resolves the alert of an expired plan when a later run recovers the cluster', () => {
+    const lab = incident();
+    lab.notice('expired');
+    lab.check([lost]);
+    lab.notice(undefined, 'r2');
+    lab.notice('healed', 'r2');
+    assert.deepEqual(
+      lab.sent.map(({ alerts }) => alerts),
+      [{ resolve: ['r1'] }],
+    );
+  });
+
+  it('resolves the alert of a run that disappeared without a last notification', () => {
+    const lab = incident();
+    lab.notice();
+    lab.check([], { source: 'recheck' });
+    assert.deepEqual(
+      lab.sent.map(({ alerts }) => alerts),
+      [{ resolve: ['r1'] }],
+    );
+  });
+});
