@@ -73,7 +73,12 @@ function document(status: number, view: View, { session }: Visit): ApiResponse {
   return { status, headers, body: layout(view, session !== undefined).markup };
 }
 
-const titles: Record<number, string> = { 403: 'No access', 404: 'Not found', 503: 'Not available right now' };
+const titles: Record<number, string> = {
+  403: 'No access',
+  404: 'Not found',
+  409: 'This run cannot be shown',
+  503: 'Not available right now',
+};
 
 /** A document for a person who followed a link, and plain text for the script. */
 function refuse(visit: Visit, error: unknown): ApiResponse {

@@ -21,6 +21,7 @@ export const CHECKS: readonly Check[] = [
   { name: 'Lint', argv: ['oxlint', '--deny-warnings', '.'] },
   { name: 'ShellCheck', argv: [process.execPath, 'scripts/shellcheck.ts'], leftOut: noShellCheck },
   { name: 'Types', argv: ['tsc', '-p', '.'] },
+  { name: 'Types of the browser script', argv: ['tsc', '-p', 'client/page/assets'] },
   { name: 'Unused files, exports and dependencies', argv: ['knip', '--no-progress'] },
 ];
 

@@ -28,7 +28,7 @@ const root = join(import.meta.dirname, '../..');
 export const BROWSER: HostCommand = {
   command: 'chromium',
   package: 'chromium',
-  why: 'for the tests of the Web UI',
+  why: 'for the tests of the approval page and the Web UI',
 };
 
 /** Only the package's user and programs are used, not its default cluster. */

@@ -18,7 +18,7 @@ const actions = {
   async decide(fields, form) {
     const { sentence } = await postSigned(location.pathname, fields);
     form.reset();
-    await refresh();
+    await refresh({ hasAnswered: true });
     if (main.dataset.refresh) byId('message').textContent = sentence;
     byId('message').focus();
     scrollTo(0, 0);
@@ -47,13 +47,10 @@ document.addEventListener('submit', (event) => {
   event.preventDefault();
   if (form.ariaBusy === 'true') return;
   const error = form.querySelector('.error') ?? byId('trouble');
-  error.textContent = '';
+  error.textContent = byId('trouble').textContent = '';
   form.ariaBusy = 'true';
   action(Object.fromEntries(new FormData(form, event.submitter)), form)
-    .catch((/** @type {Error} */ { message }) => {
-      // The form is gone if the run moved on in the meantime.
-      (error.isConnected ? error : byId('trouble')).textContent = message;
-    })
+    .catch((/** @type {Error} */ { message }) => (error.textContent = message))
     .finally(() => (form.ariaBusy = 'false'));
 });
 
@@ -125,29 +122,32 @@ function load() {
   return new Promise((resolve) => request.addEventListener('loadend', () => resolve(request)));
 }
 
-async function refresh() {
+async function refresh({ hasAnswered = false } = {}) {
   const thisLoad = ++newestLoad;
   const { status, responseXML: page } = await load();
   if (thisLoad !== newestLoad) return;
   const next = page?.querySelector('main');
-  if (!page || !next || status >= 500) {
-    const why = page?.querySelector('#error p')?.textContent ?? 'The server is not responding.';
-    return warn(`Not updated since ${updatedAt.toLocaleTimeString()}. ${why}`);
-  }
-  update(page, next);
+  if (!page || !next || status >= 500) return warnOutdated(page);
+  if (hasAnswered) return update(page, next);
+  // A form that is being sent stays, so that it can show the answer.
+  if (main.querySelector('[aria-busy="true"]')) return;
+  if (!asksSomethingElse(next)) return update(page, next);
+  // Never put a new question under a finger that is about to answer the old one.
+  main.dataset.refresh = '';
+  for (const button of main.querySelectorAll('button')) button.disabled = true;
+  warn('The run is now waiting for a different decision. Reload the page to review it.');
+}
+
+/** @param {HTMLElement} next */
+function asksSomethingElse(next) {
+  const [asked, asking] = [main, next].map((each) =>
+    each.querySelector('#decision')?.getAttribute('data-request'),
+  );
+  return Boolean(asked && asking && asked !== asking);
 }
 
 /** @param {Document} page @param {HTMLElement} next */
 function update(page, next) {
-  // Never put a new question under a finger that is about to answer the old one.
-  const [asked, asking] = [main, next].map((each) =>
-    each.querySelector('#decision')?.getAttribute('data-request'),
-  );
-  if (asked && asking && asked !== asking) {
-    main.dataset.refresh = '';
-    for (const button of main.querySelectorAll('button')) button.disabled = true;
-    return warn('The run is now waiting for a different decision. Reload the page to review it.');
-  }
   if (hasWarned) byId('trouble').textContent = '';
   hasWarned = false;
   updatedAt = new Date();
@@ -158,6 +158,12 @@ function update(page, next) {
   }
   main.dataset.refresh = next.dataset.refresh;
   show([...next.children]);
+}
+
+/** @param {Document | null} errorPage */
+function warnOutdated(errorPage) {
+  const why = errorPage?.querySelector('#error p')?.textContent ?? 'The server is not responding.';
+  warn(`Not updated since ${updatedAt.toISOString().slice(11, 19)} UTC. ${why}`);
 }
 
 /** @param {string} text */
@@ -175,7 +181,12 @@ function show(sections) {
     if (!same) sent.set(section, section.outerHTML);
     return same ?? section;
   });
-  for (const shown of Array.from(main.children)) if (!wanted.includes(shown)) shown.remove();
+  for (const gone of [...main.children].filter((shown) => !wanted.includes(shown))) {
+    // Someone whose decision was refused must still learn why.
+    const refusal = gone.querySelector('.error')?.textContent;
+    if (refusal) byId('trouble').textContent = refusal;
+    gone.remove();
+  }
   for (const [index, section] of wanted.entries())
     if (main.children[index] !== section) main.insertBefore(section, main.children[index] ?? null);
   for (const id of unfolded) document.getElementById(id)?.setAttribute('open', '');

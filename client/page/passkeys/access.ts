@@ -3,6 +3,7 @@ import pLimit from 'p-limit';
 import type { Passkey } from '../../../lib/ssh-signature.ts';
 import type { Inventory } from '../../../worker/config/inventory.ts';
 import { isAccepted, type PasskeyList, readPasskeys } from '../../../worker/storage/passkeys.ts';
+import { Refusal } from '../refusal.ts';
 import { expiring } from './expiring.ts';
 import type { Session } from './sessions.ts';
 
@@ -51,7 +52,12 @@ export function createAccess({ inventory, relyingParty, now, warn }: AccessOptio
         .update(revoked ?? '')
         .digest('hex');
       if (!verdicts.get(key)) verdicts.set(key, isAccepted(listed, revoked, proof));
-      if (await verdicts.get(key)) return listed.name;
+      const verdict = verdicts.get(key)?.catch((error: Error) => {
+        verdicts.delete(key);
+        warn(`Cannot check a passkey with ssh-keygen: ${error.message}`);
+        throw new Refusal(503, 'The server cannot run ssh-keygen to check your passkey. Its log says why.');
+      });
+      if (await verdict) return listed.name;
     }
     return undefined;
   }

@@ -3,7 +3,7 @@ import { clock, plain } from '../../../domain/pages/markdown.ts';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
 import { needsPerson, type StatusRow, worstFirst } from '../../commands/status/health.ts';
 import { plural } from '../../render/text.ts';
-import { formatRelative } from '../../render/time.ts';
+import { formatRelative, withLocalTimes } from '../../render/time.ts';
 import { type Content, type Html, html } from './html.ts';
 import { badge, notice, type View } from './layout.ts';
 import { statusBadge } from './status.ts';
@@ -31,7 +31,10 @@ export function clustersView({ rows, isIncomplete, at }: ClusterList, query: URL
   const found = rows.filter(({ cluster, headline }) =>
     `${cluster} ${headline}`.toLowerCase().includes(q.toLowerCase()),
   );
-  const shown = found.filter(filters.get(show) ?? (() => true));
+  const shown = found
+    .filter(filters.get(show) ?? (() => true))
+    // The link to prod-1 must not bury it under prod-10 to prod-199.
+    .sort((one, other) => Number(other.cluster === q) - Number(one.cluster === q));
   const pages = Math.max(1, Math.ceil(shown.length / PAGE_SIZE));
   const page = Math.min(pages, Math.max(1, Math.trunc(Number(query.get('page'))) || 1));
   const items = shown.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE).map((row) => item(row, at));
@@ -104,8 +107,8 @@ function item(row: StatusRow, now: number): Html {
       <h2>${cluster}</h2>
       ${badge(health, health)}
     </div>
-    ${headline !== '' && html`<p>${plain(headline)}</p>`}
-    ${reason !== undefined && html`<p class="quiet">No recovery proposed: ${plain(reason)}</p>`}
+    ${headline !== '' && html`<p>${plain(withLocalTimes(headline, now))}</p>`}
+    ${reason !== undefined && html`<p class="quiet">No recovery proposed: ${plain(withLocalTimes(reason, now))}</p>`}
     ${facts.length > 0 && html`<p class="quiet">${facts.join(' · ')}</p>`} ${runLine(row)}
   </li>`;
 }

@@ -27,7 +27,7 @@ export function decisionForm(state: RunState, decider: Decider): Content {
     return question(state, decider, gate.nonce, approvalFields(state, gate, decider));
   if ((phase !== 'acting' && phase !== 'verifying') || !isAbortable(state)) return undefined;
   const fields = html`<p>${describeChoices(state).abort}</p>
-    ${reasonField('Reason')}${formError}${button('stop', 'Abort the recovery', 'danger')}`;
+    ${reasonField()}${formError}${button('stop', 'Abort the recovery', 'danger')}`;
   return html`<details id="stop">
     <summary id="stop-summary">Abort the recovery</summary>
     ${form(state, decider, state.nonce, fields)}
@@ -56,7 +56,7 @@ function approvalFields({ cluster }: RunState, gate: ApprovalRequest, { name, is
   const approvers = effectiveResponses(gate).filter(({ decision }) => decision === 'approve');
   if (isSignedIn && approvers.some(({ by }) => sameName(by, name)))
     return html`<p>You have approved this plan. Someone else must approve it too.</p>
-      ${reasonField('Reason')}${formError}
+      ${reasonField()}${formError}
       <div class="row">${button('withdraw', 'Withdraw')}${button('reject', 'Reject', 'danger')}</div>`;
   const confirmation = html`<label for="cluster">To approve, type <code>${cluster}</code></label>
     <input
@@ -81,10 +81,10 @@ function resolveFields(state: RunState, { choices }: BlockedStep): Html {
     choice !== 'retry' && html`<p>${descriptions[choice]}</p>`,
     button(choice, sentenceCase(choice), kinds[choice]),
   ]);
-  return html`${reasonField('Reason')}${formError}${buttons}`;
+  return html`${reasonField()}${formError}${buttons}`;
 }
 
-function reasonField(label: string): Html {
+function reasonField(label = 'Reason (required)'): Html {
   return html`<label for="reason">${label}</label>
     <input id="reason" name="reason" maxlength="1000" autocomplete="off" />`;
 }

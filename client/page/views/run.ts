@@ -3,7 +3,7 @@ import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import { formatUtc } from '../../../domain/notifications/text.ts';
 import { clock, paragraphs, safe } from '../../../domain/pages/markdown.ts';
 import { driftBlock, evidenceTable, pausedText } from '../../../domain/pages/parts.ts';
-import { planNotes, planTable } from '../../../domain/pages/plan-text.ts';
+import { planNotes, planTable, shortHashes } from '../../../domain/pages/plan-text.ts';
 import { briefOf, endingOf } from '../../../domain/pages/run-summary.ts';
 import { summaryOf, titleOf } from '../../../domain/pages/summaries.ts';
 import { changesBeforeReset } from '../../../domain/run/run-effects.ts';
@@ -117,7 +117,7 @@ function changedPlan({ drifts, actedBefore }: RunState): Content {
     drift &&
       notice('changed', 'warning', [
         html`<h2>The plan has changed</h2>
-          <p>Earlier approvals no longer count: ${drift.why}</p>`,
+          <p>Earlier approvals no longer count: ${shortHashes(drift.why)}</p>`,
         folded('differences', 'Differences', markdown(driftBlock(drift))),
       ]),
   ];

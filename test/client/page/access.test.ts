@@ -6,6 +6,7 @@ import { portalToken } from '../triggers/support/serve.ts';
 import { anna, bob, origin, runPath, servePage, textOf } from './serve-page.ts';
 
 const approval = { choice: 'approve', nonce: waiting().gate?.nonce, by: 'someone' };
+const line = (options: string) => `anna@example.com ${options} ${anna.publicKey}\n`;
 const pages = ['/', '/clusters/lab', runPath, `${runPath}/report.md`, '/clusters/staging', '/clusters/none'];
 
 describe('The approval page of cpr serve', () => {
@@ -71,7 +72,6 @@ describe('The approval page of cpr serve', () => {
     assert.match(await refusal(late), /expired/);
   });
 
-  const line = (options: string) => `anna@example.com ${options} ${anna.publicKey}\n`;
   const changes: [string, file: string, text: string, mode?: number][] = [
     ['revoked', 'revoked', `${anna.publicKey}\n`],
     ['removed', 'approvers', `bob@example.com ${bob.publicKey}\n`],

@@ -111,8 +111,8 @@ describe('A decision on the approval page', () => {
   });
 
   it("shows the run's refusal", async (t) => {
-    const vote = () => Promise.reject(failure('RefusedByRun', { what: 'The key is revoked.' }));
-    const { post } = await servePage(t, { localUser: 'oncall', gateway: { vote } });
+    const gateway = { vote: () => Promise.reject(failure('RefusedByRun', { what: 'The key is revoked.' })) };
+    const { post } = await servePage(t, { localUser: 'oncall', gateway });
     const { status, body } = await post(runPath, { ...approval, by: 'oncall' });
     assert.deepEqual([status, body], [409, 'The key is revoked.']);
   });

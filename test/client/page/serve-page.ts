@@ -11,7 +11,7 @@ import { now, startedAt, waiting } from '../support/states.ts';
 import { serve } from '../triggers/support/serve.ts';
 
 export const origin = 'https://cpr.example.com';
-export const runId = '5b0c7d1e-0000-4000-8000-0000000000ff';
+const runId = '5b0c7d1e-0000-4000-8000-0000000000ff';
 export const runPath = `/clusters/lab/runs/${runId}`;
 export const [anna, bob] = [softwarePasskey(origin), softwarePasskey(origin)];
 

@@ -63,10 +63,10 @@ describe('The view of a run', () => {
   });
 
   it('says so and keeps trying while no worker responds, without naming hosts', async (t) => {
-    const state = () => Promise.reject(failure('NoWorker', { what: 'No worker at temporal.internal.' }));
-    const { status, body } = await (
-      await servePage(t, { localUser: 'oncall', gateway: { state } })
-    ).get(runPath);
+    const gateway = {
+      state: () => Promise.reject(failure('NoWorker', { what: 'No worker at temporal.internal.' })),
+    };
+    const { status, body } = await (await servePage(t, { localUser: 'oncall', gateway })).get(runPath);
     assert.equal(status, 503);
     assert.match(body, /data-refresh="2000".*worker is responding/s);
     assert.doesNotMatch(body, /temporal\.internal/);
@@ -107,6 +107,15 @@ describe('The list of 1,000 clusters', () => {
     for (const page of ['0', '-1', 'x', '1.5']) assert.deepEqual(shown(`page=${page}`), shown(''));
     assert.match(textOf(list('')), /1000 in all 120 critical 880 healthy/);
     assert.doesNotMatch(list('q="><b>'), /<b>/);
+  });
+
+  it('shows the cluster with exactly the searched name first', () => {
+    const similar = [...rows, { ...rows[999]!, cluster: 'prod-0' }];
+    const { markup } = layout(
+      clustersView({ rows: similar, isIncomplete: false, at: now }, new URLSearchParams('q=prod-0')),
+      true,
+    );
+    assert.equal(/<h2>(.*?)<\/h2>/.exec(markup)?.[1], 'prod-0');
   });
 
   it('can be searched and filtered, and its links keep both', () => {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type Browser as Chromium, chromium, type Locator, type Page } from 'playwright-core';
+import { indented } from '../../../domain/approvals/input.ts';
 import { terminalProgress } from '../../../lab/host/progress.ts';
 import { ensureCommands, thisMachine } from '../../../lab/host/requirements.ts';
 import { mustRun } from '../../../lab/host/run.ts';
@@ -133,21 +134,15 @@ async function choose(dialog: Locator, kind: 'signal' | 'update', handler: strin
 async function fillPayload(page: Page, payload: unknown): Promise<void> {
   const editor = page.locator('dialog[open] [role=textbox][data-language=json]');
   await editor.click();
-  await editor.fill(JSON.stringify(payload));
+  await editor.fill(indented(JSON.stringify(payload)));
 }
 
-/**
- * The first click while the JSON editor has focus only reformats the text, so a second click is needed. Clicking
- * elsewhere in the dialog does not help, because that closes it.
- */
+/** One click is enough only for JSON that is indented as the editor would: otherwise the first reformats it. */
 async function submit(dialog: Locator): Promise<void> {
-  const button = dialog.locator('button[type=submit]');
-  const sent = dialog.page().waitForRequest((request) => /\/(signal|update)\//.test(request.url()));
-  sent.catch(() => {});
-  await button.click();
-  const firstRequest = await Promise.race([sent, dialog.page().waitForTimeout(1000)]);
-  if (!firstRequest) await button.click();
-  await sent;
+  await Promise.all([
+    dialog.page().waitForRequest((request) => /\/(signal|update)\//.test(request.url())),
+    dialog.locator('button[type=submit]').click(),
+  ]);
 }
 
 /** The dialog closes if the update is accepted. Otherwise it stays open and shows the reason. */
