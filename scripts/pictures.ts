@@ -6,12 +6,12 @@ import { withSimulatedEnvironment } from '../client/commands/demo/simulated-envi
 import { SHORT_DIGEST } from '../client/render/view.ts';
 import { openGateway } from '../client/temporal/gateway.ts';
 import { processIo } from '../client/terminal/process-io.ts';
+import { approvalLink } from '../domain/pages/run-link.ts';
 import { terminalProgress } from '../lab/host/progress.ts';
-import { ensureCommands } from '../lab/host/requirements.ts';
 import { launchBrowser } from '../test/lab/support/browser.ts';
-import { BROWSER } from './test/tiers.ts';
+import { photographPhone } from './phone-picture.ts';
 
-/** Uses the practice cluster to regenerate the README's terminal session and screenshot of a run awaiting approval. */
+/** Uses the practice cluster to regenerate the README's terminal session and the screenshots in docs/pictures. */
 const root = join(import.meta.dirname, '..');
 const pictures = join(root, 'docs', 'pictures');
 const readme = join(root, 'README.md');
@@ -19,7 +19,6 @@ const [begin, end] = ['<!-- session: npm run pictures -->\n', '<!-- end of sessi
 
 const progress = terminalProgress();
 const io = processIo();
-await ensureCommands([BROWSER], progress, io.signal);
 await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) => {
   const { cluster } = stage;
   const transcripts = [
@@ -27,10 +26,13 @@ await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) =>
     await transcriptOf(stage, `recover ${cluster}`),
   ];
   const digest = await screenshotPlan(stage);
-  const approved = await transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`);
+  const link = approvalLink(stage.approvalPage, { cluster });
+  const approved = await photographPhone({ link, cluster, path: join(pictures, 'phone.png') }, () =>
+    transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`),
+  );
   await writeSession([...transcripts, approved].join('\n'));
 });
-progress.say(`Wrote ${pictures}/run.png and the session in README.md.`);
+progress.say(`Wrote the pictures in ${pictures} and the session in README.md.`);
 
 /** Returns a command and its output on an 80-column terminal. */
 async function transcriptOf({ temporal, inventory }: DemoEnvironment, line: string): Promise<string> {

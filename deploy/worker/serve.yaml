@@ -26,7 +26,8 @@ spec:
           ports:
             - { name: https, containerPort: 8443 }
           readinessProbe:
-            tcpSocket: { port: https }
+            httpGet: { path: /healthz, port: https, scheme: HTTPS }
+            timeoutSeconds: 5
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -52,5 +53,8 @@ metadata:
   name: cpr-serve
 spec:
   selector: { app: cpr-serve }
+  # A sign-in to the approval page is known only to the replica that accepted it.
+  sessionAffinity: ClientIP
+  sessionAffinityConfig: { clientIP: { timeoutSeconds: 43200 } }
   ports:
     - { name: https, port: 443, targetPort: https }

@@ -1,7 +1,2 @@
 /** The approval page reads the allowed-signers files with the worker's code, so that both accept the same keys. */
-export {
-  isAccepted,
-  type ListedPasskey,
-  type PasskeyList,
-  readPasskeys,
-} from '../../activities/approve/passkey-owners.ts';
+export { isAccepted, type PasskeyList, readPasskeys } from '../../activities/approve/passkey-owners.ts';
