@@ -11,11 +11,10 @@ import { terminalProgress } from '../lab/host/progress.ts';
 import { launchBrowser } from '../test/lab/support/browser.ts';
 import { photographPhone } from './phone-picture.ts';
 
-/** Uses the practice cluster to regenerate the README's terminal session and the screenshots in docs/pictures. */
+/** Uses the practice cluster to regenerate the README's terminal sessions and the screenshots in docs/pictures. */
 const root = join(import.meta.dirname, '..');
 const pictures = join(root, 'docs', 'pictures');
 const readme = join(root, 'README.md');
-const [begin, end] = ['<!-- session: npm run pictures -->\n', '<!-- end of session -->'];
 
 const progress = terminalProgress();
 const io = processIo();
@@ -30,9 +29,12 @@ await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) =>
   const approved = await photographPhone({ link, cluster, path: join(pictures, 'phone.png') }, () =>
     transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`),
   );
-  await writeSession([...transcripts, approved].join('\n'));
+  await writeSession('session', [...transcripts, approved]);
+  await transcriptOf(stage, `practice break ${cluster} etcd-address-change`);
+  const [etcdPlan = ''] = (await transcriptOf(stage, `recover ${cluster}`)).split('\nWaiting for');
+  await writeSession('etcd session', [etcdPlan]);
 });
-progress.say(`Wrote the pictures in ${pictures} and the session in README.md.`);
+progress.say(`Wrote the pictures in ${pictures} and the sessions in README.md.`);
 
 /** Returns a command and its output on an 80-column terminal. */
 async function transcriptOf({ temporal, inventory }: DemoEnvironment, line: string): Promise<string> {
@@ -62,7 +64,9 @@ async function screenshotPlan({ temporal, cluster }: DemoEnvironment): Promise<s
   }
 }
 
-async function writeSession(session: string): Promise<void> {
+async function writeSession(name: string, transcripts: string[]): Promise<void> {
+  const [begin, end] = [`<!-- ${name}: npm run pictures -->\n`, `<!-- end of ${name} -->`];
+  const session = transcripts.join('\n');
   const [before, rest] = (await readFile(readme, 'utf8')).split(begin);
   const [, after] = rest?.split(end) ?? [];
   if (after === undefined) throw new Error('README.md is missing the session markers.');

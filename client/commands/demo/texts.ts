@@ -39,7 +39,7 @@ export function textsOf({ fault, lab }: Scenario): Texts {
     introduction: [
       `${cluster} ${METHOD}`,
       ...waits,
-      `The demo takes ${waits.length > 0 ? 'about ten' : 'a few'} minutes. The first run takes longer because it downloads and builds its dependencies. ${STOP}`,
+      `The demo takes ${waits.length > 0 ? 'ten or more' : 'a few'} minutes. The first run takes longer because it downloads and builds its dependencies. ${STOP}`,
     ],
     opening: 'Starting a control plane and a Temporal server',
     ending: 'Removing the worker, Temporal and the lab. Build artifacts stay in the cache for the next run.',
