@@ -68,13 +68,16 @@ async function runbookWorker(options: WorkersOptions, version: string, decide: o
     activityTaskPollerBehavior: { type: 'simple-maximum', maximum: RUNBOOK_POLLS },
     activities: decide,
     interceptors: { activity: [guardPayloads()] },
-    maxCachedWorkflows: 50,
+    // A run that is not cached is replayed for every query, and `cpr status` queries all open recoveries.
+    maxCachedWorkflows: 200,
     // By default, runs share a V8 context. If the SDK interrupts a task there (after 5 s, on a very busy machine), the
     // next run to wake up continues its unfinished work: histories then fail to replay, and a query can crash the
-    // worker. Separate contexts cost 1.5 to 4 MB per cached run. If the SDK removes this setting, check that
+    // worker. Separate contexts cost 1 to 4 MB per cached run. If the SDK removes this setting, check that
     // test/temporal/worker/worker.test.ts still passes (the unfinished workflow task test); if it does not, set
     // `debugMode: true`, which never interrupts a task.
     reuseV8Context: false,
+    // With separate contexts, the default is two. Workflow code only decides, and each thread takes over 100 MB.
+    workflowThreadPoolSize: 1,
     // How long a run cached by a killed worker waits before another worker takes it. The SDK's default is 10 s.
     stickyQueueScheduleToStartTimeout: '3s',
   });

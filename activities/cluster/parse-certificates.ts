@@ -2,12 +2,20 @@ import 'reflect-metadata';
 import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension, X509Certificate } from '@peculiar/x509';
 import type { CertificateFacts } from '../../domain/cluster/observation.ts';
 import type { AlternativeNames } from '../../domain/runbooks/node-certificates/predicate.ts';
+import { memoize } from '../../lib/memoize.ts';
 import { redact, verbatim } from '../redact.ts';
 
 const subjectAlternativeName = '2.5.29.17';
 
 /** Undefined if the text is not a certificate. */
 export function readCertificate(pem: string): CertificateFacts | undefined {
+  return structuredClone(parsedCertificate(pem));
+}
+
+/** Every health check sees the same certificates again. */
+const parsedCertificate = memoize(parseCertificate, 20_000);
+
+function parseCertificate(pem: string): CertificateFacts | undefined {
   try {
     const certificate = new X509Certificate(pem);
     return {

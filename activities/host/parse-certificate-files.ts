@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { ControlPlaneCertificate } from '../../domain/cluster/host.ts';
 import { signerOf } from '../../domain/cluster/kubeadm-certificates.ts';
+import { memoize } from '../../lib/memoize.ts';
 import { redact } from '../redact.ts';
 
 /** Each entry is a line `file PATH`, on kubeadm a line `role ROLE MODIFIED key|nokey`, and a certificate. */
@@ -12,11 +13,13 @@ export function parseCertificateFiles(text: string): ControlPlaneCertificate[] {
       const [name = '', ...lines] = entry.split('\n');
       const [, role, seconds, key] =
         /^role ([a-z.-]{1,40}) (\d{1,11}) (key|nokey)$/.exec(lines[0] ?? '') ?? [];
-      return { name, role, seconds, key, parsed: parsePem(lines.join('\n')) };
+      const pem = lines.join('\n');
+      return { name, role, seconds, key, pem, parsed: role === undefined ? undefined : parsePem(pem) };
     });
-  return files.map(({ name, role, seconds, parsed }) => {
+  return files.map(({ name, role, seconds, pem, parsed }) => {
     const certificate: ControlPlaneCertificate = { name: redact(name, 300) };
-    if (parsed) certificate.validity = validityOf(parsed);
+    const validity = validityOf(pem);
+    if (validity) certificate.validity = { ...validity };
     if (role === undefined) return certificate;
     const signer = files.find((one) => one.role === (signerOf[role] ?? (role === 'kubelet' ? 'ca' : role)));
     // A CA may be an intermediate, so it counts as its own signer.
@@ -37,6 +40,10 @@ export function parsePem(text: string): X509Certificate | undefined {
   }
 }
 
-function validityOf({ validFromDate, validToDate }: X509Certificate) {
-  return { notBefore: validFromDate.toISOString(), notAfter: validToDate.toISOString() };
-}
+/** Every health check sees the same certificates again, about 50 for each cluster. */
+const validityOf = memoize((pem) => {
+  const parsed = parsePem(pem);
+  return (
+    parsed && { notBefore: parsed.validFromDate.toISOString(), notAfter: parsed.validToDate.toISOString() }
+  );
+}, 100_000);
