@@ -5,7 +5,13 @@ import type { Check } from '../domain/check.ts';
 import type { AbortRequest, RecoveryRequest, ResolveStep, RunState } from '../domain/run/run.ts';
 import type { GatheredObservation } from '../must-gather/gathered-observation.ts';
 import type { CheckRef } from '../worker/temporal/scheduled-checks.ts';
-import type { ApprovalResult, Delivery, HealthCheckResult, RecoveryResult } from '../workflows/messages.ts';
+import type {
+  ApprovalResult,
+  Delivery,
+  HealthCheckResult,
+  HealthyCheck,
+  RecoveryResult,
+} from '../workflows/messages.ts';
 
 /**
  * The Temporal operations that commands use, implemented in `temporal/gateway.ts`. Commands do not import the SDK, so
@@ -22,6 +28,8 @@ export interface Gateway {
   ): Promise<GatheredObservation>;
   /** Health checks by cluster, in a few calls regardless of fleet size. Needs no worker. */
   checks(): Promise<Map<string, ClusterChecks>>;
+  /** Of the latest `count` health checks, the scheduled ones that found no fault, by run ID. Needs no worker. */
+  healthyChecks(count: number): Promise<Map<string, HealthyCheck>>;
   /** The latest health check result; undefined if there is none within retention. Needs no worker. */
   latestCheckResult(checks: ClusterChecks): Promise<HealthCheckResult | undefined>;
   /** Starts a recovery or joins the open one. Throws `AnotherRecoveryOpen` if its runbook or node differs. */
@@ -130,6 +138,8 @@ export interface ClusterChecks {
   lastAt?: string;
   /** The latest completed check that was started by `cpr diagnose` or by an alert. */
   diagnosed?: CheckRef;
+  /** When that check ended. ISO 8601. */
+  diagnosedAt?: string;
 }
 
 export interface Undelivered {

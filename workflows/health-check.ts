@@ -13,6 +13,7 @@ import { recoveryWorkflowId } from '../domain/run/run.ts';
 import { chooseRunbook } from '../domain/runbooks/choose-runbook.ts';
 import { readBrake } from './engine/execute/hold.ts';
 import { sinceIn } from './health-check/last-check.ts';
+import { markIfHealthy } from './health-check/mark-healthy.ts';
 import { observeMembers, sightingToStore } from './health-check/observe-members.ts';
 import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
 import { reportToIncident } from './health-check/report.ts';
@@ -36,6 +37,7 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   await reportToIncident(request, result);
   const brake = await readBrake(cluster);
   if (brake.state !== 'off') result.paused = pausedBy(brake, result.at);
+  markIfHealthy(result);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
   return triggers.again && !result.recovery ? recheckAfterDebounce(request) : result;
 }

@@ -166,6 +166,10 @@ export interface TerminationWatchInput {
   keepReport?: true;
 }
 
+/** The memo of a scheduled check that found no fault. */
+export const healthyMemo = 'healthy';
+export type HealthyCheck = Pick<HealthCheckResult, 'cluster' | 'at' | 'cost' | 'backups'>;
+
 /** Input of the `Notification` workflow. */
 export interface NotificationInput {
   notice: RunNotification;

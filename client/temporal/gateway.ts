@@ -5,7 +5,7 @@ import { backUp } from './backups.ts';
 import { connect, type ConnectOptions, type Session } from './connect.ts';
 import { doctorGateway } from './doctor.ts';
 import { diagnose, gather } from './health-checks.ts';
-import { latestCheckResult, listChecks } from './latest-checks.ts';
+import { healthyChecks, latestCheckResult, listChecks } from './latest-checks.ts';
 import { listRuns, retainedWorkflowIds } from './list-runs.ts';
 import { testNotifiers } from './notifications.ts';
 import { pauseGateway } from './pauses.ts';
@@ -32,6 +32,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       return gather(session, cluster, options);
     },
     checks: () => listChecks(session),
+    healthyChecks: (count) => healthyChecks(session, count),
     latestCheckResult: (checks) => latestCheckResult(session, checks),
     async startRecovery(request, runbook) {
       await requireWorkers(session, request.cluster, forWorkers);

@@ -1,3 +1,4 @@
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { unhealthySince } from '../../domain/diagnosis/since.ts';
 import {
   type CheckRef,
@@ -5,7 +6,12 @@ import {
   PAGE,
   readCheckResult,
 } from '../../worker/temporal/scheduled-checks.ts';
-import { type HealthCheckResult, triggeredCheckId } from '../../workflows/messages.ts';
+import {
+  type HealthCheckResult,
+  type HealthyCheck,
+  healthyMemo,
+  triggeredCheckId,
+} from '../../workflows/messages.ts';
 import type { ClusterChecks } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
@@ -17,24 +23,48 @@ export async function listChecks(session: Session): Promise<Map<string, ClusterC
     withinDeadline(session, () => Promise.all([listScheduledChecks(session.client), listDiagnoses(session)])),
   );
   const clusters = new Map<string, ClusterChecks>(schedules);
-  for (const [cluster, diagnosed] of diagnoses) {
-    clusters.set(cluster, { scheduled: [], ...clusters.get(cluster), diagnosed });
+  for (const [cluster, diagnosis] of diagnoses) {
+    clusters.set(cluster, { scheduled: [], ...clusters.get(cluster), ...diagnosis });
   }
   return clusters;
 }
 
+type Diagnosis = Pick<ClusterChecks, 'diagnosed' | 'diagnosedAt'>;
+
 /** Each cluster's latest check that was requested by a user or an alert, among the latest thousand. */
-async function listDiagnoses({ client }: Session): Promise<Map<string, CheckRef>> {
+async function listDiagnoses({ client }: Session): Promise<Map<string, Diagnosis>> {
   const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${triggeredCheckId('')}')`;
-  const newest = new Map<string, CheckRef>();
+  const newest = new Map<string, Diagnosis>();
   let listed = 0;
-  for await (const { workflowId, runId } of client.workflow.list({ query, pageSize: PAGE })) {
+  for await (const { workflowId, runId, closeTime } of client.workflow.list({ query, pageSize: PAGE })) {
     const [, diagnosed, called] = /^diagnose\/(.+)\/[^/]+$|^alert\/(.+)$/.exec(workflowId) ?? [];
     const cluster = diagnosed ?? called;
-    if (cluster !== undefined && !newest.has(cluster)) newest.set(cluster, { workflowId, runId });
+    if (cluster !== undefined && !newest.has(cluster))
+      newest.set(cluster, {
+        diagnosed: { workflowId, runId },
+        ...(closeTime && { diagnosedAt: closeTime.toISOString() }),
+      });
     if (++listed === PAGE) break;
   }
   return newest;
+}
+
+export function healthyChecks(session: Session, count: number): Promise<Map<string, HealthyCheck>> {
+  const { client, place } = session;
+  const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed'`;
+  const list = async () => {
+    const healthy = new Map<string, HealthyCheck>();
+    let listed = 0;
+    for await (const { runId, memo } of client.workflow.list({ query, pageSize: Math.min(count, PAGE) })) {
+      const check: unknown = memo?.[healthyMemo];
+      if (typeof fieldsOf(check)?.['at'] === 'string') healthy.set(runId, check as HealthyCheck);
+      if (++listed === count) break;
+    }
+    return healthy;
+  };
+  return translated({ place, cluster: '', doing: 'list the health checks' }, () =>
+    withinDeadline(session, list),
+  );
 }
 
 export async function latestCheckResult(

@@ -1,5 +1,5 @@
 import pLimit from 'p-limit';
-import { sleepUnlessAborted } from '../../lib/wait.ts';
+import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
 import { clusterQueue, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
@@ -32,7 +32,9 @@ export async function requireWorkers(
 ): Promise<void> {
   const until = performance.now() + forMs;
   for (;;) {
-    const missing = await unservedQueues(session, cluster);
+    const asking = unservedQueues(session, cluster);
+    const missing = await (signal ? untilAborted(asking, signal) : asking);
+    if (!missing) throw cancelled();
     if (missing.length === 0) return;
     if (performance.now() >= until) throw noWorker(session, cluster, missing);
     await sleepUnlessAborted(everyMs, signal);
@@ -61,6 +63,11 @@ export async function queueOf(session: Session, cluster: string): Promise<TaskQu
 
 /** The queues of many clusters, each described once. */
 export async function queuesOf(session: Session, clusters: readonly string[]): Promise<TaskQueue[]> {
+  // A worker of an earlier release cannot answer the question below, so a small site avoids it.
+  if (clusters.length <= CONCURRENT_CALLS) {
+    const own = await Promise.all(clusters.map((one) => describeQueue(session, clusterQueue(one), [one])));
+    if (own.every(({ workers }) => workers?.length !== 0)) return own;
+  }
   // If no worker can tell, the checks of each cluster report why.
   const shared =
     (await listWorkers(session))?.length === 0 ? {} : await sharedQueues(session).catch(() => ({}));

@@ -9,6 +9,9 @@ import { openRuns } from './replay-open-runs.ts';
 
 /** A third of the time that a health check waits for its activity. */
 const SEARCH_EVERY_MS = 20_000;
+/** After this many searches, a rolling restart has normally finished, and the search slows down. */
+const QUICK_SEARCHES = 30;
+const SLOW_SEARCH_EVERY_MS = 300_000;
 
 /**
  * An activity stays on the queue that it was scheduled on, even across retries. After a cluster has moved to a shared
@@ -25,7 +28,7 @@ export async function serveFormerQueues(
   const sharing = served.map((name) => inventory.clusters[name]!).filter(({ taskQueue }) => taskQueue);
   const former = new Map(sharing.map((cluster) => [clusterQueue(cluster.name), cluster]));
   const started: RunningWorkers[] = [];
-  while (former.size > 0 && !signal.aborted) {
+  for (let searches = 1; former.size > 0 && !signal.aborted; searches++) {
     try {
       for await (const queue of awaitedQueues(client, signal)) {
         const cluster = former.get(queue);
@@ -37,10 +40,10 @@ export async function serveFormerQueues(
     } catch (error) {
       if (!signal.aborted) logger.warn({ error }, 'could not search for activities on former task queues');
     }
-    await sleepUnlessAborted(SEARCH_EVERY_MS, signal);
+    await sleepUnlessAborted(searches < QUICK_SEARCHES ? SEARCH_EVERY_MS : SLOW_SEARCH_EVERY_MS, signal);
   }
   if (started.length > 0 && !signal.aborted) await once(signal, 'abort');
-  await Promise.all(started.map((workers) => workers.stop()));
+  await Promise.allSettled(started.map((workers) => workers.stop()));
 }
 
 function withOwnQueue(options: WorkersOptions, shared: ClusterConfig): WorkersOptions {

@@ -1,7 +1,12 @@
 import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { brakeWorkflowId, type HealthCheckResult, recoveryWorkflowId } from '../../../workflows/messages.ts';
+import {
+  brakeWorkflowId,
+  type HealthCheckResult,
+  type HealthyCheck,
+  recoveryWorkflowId,
+} from '../../../workflows/messages.ts';
 import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
 import { createPartialReader, type PartialReader } from './partial-reader.ts';
@@ -26,52 +31,78 @@ export interface Fleet {
 
 const CLUSTER_CONCURRENCY = 16;
 const TIMEOUT_MS = 20_000;
-/** Asking about each cluster is never stale, but takes two more calls for each. */
+/** Asking about each cluster is never stale, but takes three calls for each. */
 const MAX_ASKED_ONE_BY_ONE = 50;
 
 /**
- * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster,
- * regardless of how many health checks have run.
+ * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster at
+ * most, regardless of how many health checks have run. `brief`: a healthy cluster of a large fleet needs neither the
+ * details of its check nor its closed recovery, and then takes no call.
  */
-export async function readFleet(gateway: Gateway, known: readonly string[]): Promise<Fleet> {
+export async function readFleet(
+  gateway: Gateway,
+  known: readonly string[],
+  { brief = false } = {},
+): Promise<Fleet> {
   const reader = createPartialReader(TIMEOUT_MS);
-  const [open = [], checks = new Map<string, ClusterChecks>()] = await Promise.all([
+  const listing = Promise.all([
     reader.attempt(() => gateway.openRuns()),
     reader.attempt(() => gateway.checks()),
   ]);
+  const size = known.length > 0 ? known.length : ((await listing)[1]?.size ?? 0);
+  const isLarge = size > MAX_ASKED_ONE_BY_ONE;
+  const [[open, checks = new Map<string, ClusterChecks>()], ids, healthy] = await Promise.all([
+    listing,
+    // These two only save calls, so the result is complete without them.
+    isLarge ? gateway.retainedWorkflowIds().catch(() => undefined) : undefined,
+    isLarge && brief ? gateway.healthyChecks(size).catch(() => undefined) : undefined,
+  ]);
+  const openRuns = new Map(open?.map((run) => [run.cluster, run]));
   const scheduled = [...checks].flatMap(([cluster, { schedule }]) => (schedule ? [cluster] : []));
-  const names = new Set([...known, ...open.map((run) => run.cluster), ...scheduled]);
-  const ids =
-    names.size > MAX_ASKED_ONE_BY_ONE ? await gateway.retainedWorkflowIds().catch(() => {}) : undefined;
-  const openRuns = new Map(open.map((run) => [run.cluster, run]));
-  const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) =>
-    readCluster(gateway, reader, cluster, {
-      open: openRuns.get(cluster),
-      checks: checks.get(cluster),
-      mayExist: (workflowId) => ids?.has(workflowId) ?? true,
-    }),
-  );
+  const names = new Set([...known, ...openRuns.keys(), ...scheduled]);
+  const mayExist = (workflowId: string) => ids?.has(workflowId) ?? true;
+  const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) => {
+    const listed = { open: openRuns.get(cluster), checks: checks.get(cluster) };
+    const passed = open && latestIfHealthy(listed.checks, healthy);
+    return readCluster(gateway, reader, cluster, {
+      ...listed,
+      passed,
+      mayBePaused: mayExist(brakeWorkflowId(cluster)),
+      needsLastRun: !passed && mayExist(recoveryWorkflowId(cluster)),
+    });
+  });
   return { clusters, missing: reader.missing() };
+}
+
+function latestIfHealthy(
+  checks: ClusterChecks | undefined,
+  healthy: Map<string, HealthyCheck> | undefined,
+): HealthCheckResult | undefined {
+  const check = healthy?.get(checks?.scheduled[0]?.runId ?? '');
+  if (!check || Date.parse(checks?.diagnosedAt ?? '') >= Date.parse(check.at)) return undefined;
+  return { ...check, healthy: true, findings: [] };
 }
 
 /** What the lists of the whole fleet say about a cluster. */
 interface Listed {
   open: RunSummary | undefined;
   checks: ClusterChecks | undefined;
-  mayExist: (workflowId: string) => boolean;
+  /** The latest check, if it is known to have found no fault. */
+  passed: HealthCheckResult | undefined;
+  mayBePaused: boolean;
+  needsLastRun: boolean;
 }
 
 async function readCluster(
   gateway: Gateway,
   reader: PartialReader,
   cluster: string,
-  { open, checks, mayExist }: Listed,
+  { open, checks, passed, mayBePaused, needsLastRun }: Listed,
 ): Promise<ClusterStatus> {
-  const [brake = unread, run, look] = await Promise.all([
-    mayExist(brakeWorkflowId(cluster)) ? reader.attempt(() => gateway.brake.read(cluster)) : neverPaused,
-    open ??
-      (mayExist(recoveryWorkflowId(cluster)) ? reader.attempt(() => gateway.newestRun(cluster)) : undefined),
-    checks && reader.attempt(() => gateway.latestCheckResult(checks)),
+  const [brake, run, look] = await Promise.all([
+    mayBePaused ? readPause(gateway, reader, cluster) : neverPaused,
+    open ?? (needsLastRun ? reader.attempt(() => gateway.newestRun(cluster)) : undefined),
+    passed ?? (checks && reader.attempt(() => gateway.latestCheckResult(checks))),
   ]);
   // Without a worker the run's details are unavailable; its status line reports that.
   const state = run && (await stateOf(gateway, run).catch(() => undefined));
@@ -83,6 +114,10 @@ async function readCluster(
     ...(look ? { look } : {}),
     ...(checks?.schedule ? { schedule: checks.schedule } : {}),
   };
+}
+
+async function readPause(gateway: Gateway, reader: PartialReader, cluster: string): Promise<PauseReading> {
+  return (await reader.attempt(() => gateway.brake.read(cluster))) ?? unread;
 }
 
 const neverPaused: PauseReading = { state: 'off' };

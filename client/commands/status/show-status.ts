@@ -21,14 +21,17 @@ import { renderFleet } from './render.ts';
 
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
   const gateway = await connectFor(context, cluster);
+  const checking = latestCheck(gateway, cluster);
   const [brake, checked, run, failed] = await Promise.all([
     gateway.brake.read(cluster),
-    latestCheck(gateway, cluster),
+    // A recovery is shown even if the health checks cannot be read.
+    checking.catch(() => undefined),
     gateway.newestRun(cluster),
     failedDeliveries(context, gateway, cluster),
   ]);
-  const backups = checked.look?.backups?.newest === undefined ? undefined : checked.look.backups;
-  if (!run) return statusWithoutRun(context, gateway, { cluster, brake, ...checked }, backups, failed);
+  const backups = checked?.look?.backups?.newest === undefined ? undefined : checked.look.backups;
+  if (!run)
+    return statusWithoutRun(context, gateway, { cluster, brake, ...(await checking) }, backups, failed);
   const backedUp = backups ? `${describeBackups(backups, context.io.now())}.` : '';
   const paused = renderPauseStatus(cluster, brake, viewOf(context));
   const state = await stateOf(gateway, run).catch((error: unknown) => {
@@ -60,7 +63,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   return brake.state === 'on' ? exitCodes.waiting : runExitCode(state);
 }
 
-/** Best effort, like `latestCheck`. */
+/** Best effort: the status is shown even if these cannot be read. */
 async function failedDeliveries({ io }: Context, gateway: Gateway, cluster?: string) {
   const undelivered = recentFailures(await gateway.undelivered(cluster).catch(() => []), io.now());
   return {
@@ -69,16 +72,12 @@ async function failedDeliveries({ io }: Context, gateway: Gateway, cluster?: str
   };
 }
 
-/** Best effort: the recovery is shown even if the health checks cannot be read. */
 async function latestCheck(
   gateway: Gateway,
   cluster: string,
 ): Promise<Pick<ClusterStatus, 'look' | 'schedule'>> {
-  const checks = await gateway.checks().then(
-    (all) => all.get(cluster),
-    () => undefined,
-  );
-  const look = checks && (await gateway.latestCheckResult(checks).catch(() => undefined));
+  const checks = (await gateway.checks()).get(cluster);
+  const look = checks && (await gateway.latestCheckResult(checks));
   return { ...(look && { look }), ...(checks?.schedule && { schedule: checks.schedule }) };
 }
 
@@ -100,6 +99,7 @@ async function statusWithoutRun(
     text: () =>
       joinNonEmpty([renderCluster(row, view), renderPauseStatus(cluster, brake, view), failed.text], '\n\n'),
   });
+  if (!look && !schedule) noteNothingFound(context, gateway);
   return exitCodes.done;
 }
 
@@ -108,7 +108,7 @@ export async function statusOfAll(context: Context): Promise<void> {
   const gateway = await context.connect();
   const reading = failedDeliveries(context, gateway);
   const { clusters, missing } = await showWaiting(context, 'Reading cluster status from Temporal', () =>
-    readFleet(gateway, [...(inventory?.masters.keys() ?? [])]),
+    readFleet(gateway, [...(inventory?.masters.keys() ?? [])], { brief: context.options.output === 'text' }),
   );
   const view = viewOf(context);
   const rows = clusters.map((one) => Object.assign(one, healthOf(one, view.now))).sort(byUrgency);
@@ -117,10 +117,13 @@ export async function statusOfAll(context: Context): Promise<void> {
     data: { clusters: rows, missing, ...failed.data },
     text: () => joinNonEmpty([renderFleet(rows, view), failed.text], '\n\n'),
   });
-  if (rows.every(({ run, look, schedule }) => !run && !look && !schedule))
-    printNote(
-      context,
-      `Nothing found in ${describeTarget(gateway.place)}.\nUse --profile to select a different server.`,
-    );
+  if (rows.every(({ run, look, schedule }) => !run && !look && !schedule)) noteNothingFound(context, gateway);
   for (const why of missing) printNote(context, `Results are incomplete: ${why}`);
+}
+
+function noteNothingFound(context: Context, { place }: Gateway): void {
+  printNote(
+    context,
+    `Nothing found in ${describeTarget(place)}.\nUse --profile to select a different server.`,
+  );
 }

@@ -19,7 +19,7 @@ const fleet = inventoryOf(names);
 function scheduled(clusters: string[], schedule = everyFive): Map<string, ClusterChecks> {
   const lastAt = ago(2).toISOString();
   return new Map(
-    clusters.map((name) => [name, { schedule, lastAt, scheduled: [{ workflowId: name, runId: '' }] }]),
+    clusters.map((name) => [name, { schedule, lastAt, scheduled: [{ workflowId: name, runId: name }] }]),
   );
 }
 
@@ -53,6 +53,27 @@ describe('cpr status of a fleet', () => {
     calls.length = 0;
     t.assert.snapshot((await cpr('status', gateway, fleet)).out, { serializers: [String] });
     assert.deepEqual(calls, ['pause prod-0500', 'run prod-0600']);
+  });
+
+  it('reads no result that the list of healthy checks has, unless a diagnosis is newer', async () => {
+    const read: string[] = [];
+    const checks = scheduled(names);
+    checks.get('prod-0700')!.diagnosedAt = ago(1).toISOString();
+    checks.get('prod-0701')!.diagnosedAt = ago(3).toISOString();
+    const passed = { ...healthCheck(), at: ago(2).toISOString() };
+    const listing: Partial<Gateway> = {
+      ...gateway,
+      checks: async () => checks,
+      healthyChecks: async () => new Map(names.slice(100).map((name) => [name, passed])),
+      latestCheckResult: (of) => {
+        read.push(of.scheduled[0]!.runId);
+        return gateway.latestCheckResult!(of);
+      },
+    };
+    assert.equal((await cpr('status', listing, fleet)).out, (await cpr('status', gateway, fleet)).out);
+    assert.deepEqual(read, [...names.slice(0, 100), 'prod-0700']);
+    await cpr('status -o json', listing, fleet);
+    assert.equal(read.length, 101 + 1000);
   });
 
   it('lists every cluster with -o wide', async () => {

@@ -100,6 +100,7 @@ export function unusedGateway(): Gateway {
     gather: unexpected('gather'),
     checks: async () => new Map(),
     latestCheckResult: unexpected('latestCheckResult'),
+    healthyChecks: async () => new Map(),
     recentRuns: async () => [],
     startRecovery: unexpected('startRecovery'),
     requestHealthCheck: unexpected('requestHealthCheck'),

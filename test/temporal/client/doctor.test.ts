@@ -73,6 +73,8 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
       ':updates': 'good',
       ':searchAttributes': 'good',
       ':workers': 'good',
+      ':polls': 'good',
+      ':checkRate': 'good',
       'dead:worker': 'good',
       'dead:node/master-0': 'wrong',
       'dead:api': 'wrong',

@@ -4,6 +4,7 @@ import { NativeConnection } from '@temporalio/worker';
 import type { Activities } from '../../../activities/contract.ts';
 import { failure } from '../../../activities/failure.ts';
 import type { StatusRow } from '../../../client/commands/status/health.ts';
+import { healthyChecks } from '../../../client/temporal/latest-checks.ts';
 import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
@@ -67,6 +68,13 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     await cpr('schedule set fleet-well --every 1h');
     await triggerCheck('fleet-well');
     await until(async () => (await statusOf('fleet-well'))?.health === 'healthy');
+    const session = { client: recoveries.temporal.client, place: { address: '', namespace: 'default' } };
+    const listed = async () => [...(await healthyChecks(session, 100)).values()];
+    await until(async () => (await listed()).length > 0);
+    assert.deepEqual(
+      (await listed()).map((check) => check.cluster),
+      ['fleet-well'],
+    );
     nodeIn(cluster, 'master-2').etcdHealthy = false;
     await cpr('diagnose fleet-well');
     await until(async () => (await statusOf('fleet-well'))?.health !== 'healthy');

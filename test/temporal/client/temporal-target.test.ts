@@ -45,9 +45,9 @@ describe('the Temporal server in use', { timeout: 300_000 }, () => {
   }
 
   it('comes from the inventory, for both commands and the worker', async () => {
-    const { code, err } = await cpr('status simulated-a');
-    assert.equal(code, 1);
-    assert.match(err, /No recovery of simulated-a found in Temporal/);
+    const { code, out, err } = await cpr('status simulated-a');
+    assert.equal(code, 0);
+    assert.match(out, /^simulated-a: unknown \(no health check found\)/);
     assert.ok(err.includes(`namespace default at ${temporal.server.address}`), err);
     const { connection, address } = await connectToTemporal({
       env,

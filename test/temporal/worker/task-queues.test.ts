@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { retainedWorkflowIds } from '../../../client/temporal/list-runs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
@@ -97,6 +98,11 @@ describe('A worker whose clusters were moved to a shared task queue', { timeout:
     );
     assert.match((await cpr('runs simulated-8')).out, /^No recoveries found/);
     assert.match((await cpr('runs --runbook EtcdSpace')).out, /^No recoveries found/);
+    const session = { client: temporal.client, place: { address: '', namespace: 'default' } };
+    assert.deepEqual(
+      await retainedWorkflowIds(session),
+      new Set(['recovery/simulated-7', 'recovery/simulated-9']),
+    );
     await waiting.terminate();
     await until(async () => /terminated +KubeletAuthRecovery$/m.test((await cpr('runs simulated-9')).out));
     assert.doesNotMatch((await cpr('runs --open')).out, /simulated-9/);
