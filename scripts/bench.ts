@@ -228,6 +228,7 @@ function printChecks({ looks, bare, apiCalls, bytes, findings }: CheckRates): vo
   console.log('');
   row('', 'per second', 'CPU time, ms');
   row('health check by one worker', looks.perSecond.toFixed(1), looks.processorMs.toFixed(0));
+  row('  of which the fake ssh processes', '', looks.childrenMs.toFixed(0));
   row(`its ${apiCalls} API calls without the worker`, bare.perSecond.toFixed(1), bare.processorMs.toFixed(0));
   const ratios = [bare.perSecond / looks.perSecond, looks.processorMs / bare.processorMs];
   row('ratio', ...(ratios.map((ratio) => ratio.toFixed(1)) as [string, string]));

@@ -15,6 +15,8 @@ export interface Rate {
   perSecond: number;
   /** CPU milliseconds per operation; NaN except on Linux. */
   processorMs: number;
+  /** The part of that which the fake `ssh` processes used. */
+  childrenMs: number;
 }
 
 export interface CheckRates {
@@ -81,17 +83,28 @@ interface Round<T> {
   done: T[];
   ms: number;
   processorMs: number;
+  childrenMs: number;
 }
 
 async function timed<T>(pid: number | undefined, work: () => Promise<T[]>): Promise<Round<T>> {
   const [startedAt, before] = [performance.now(), await cpuTime(pid)];
   const done = await work();
-  return { done, ms: performance.now() - startedAt, processorMs: (await cpuTime(pid)) - before };
+  const after = await cpuTime(pid);
+  return {
+    done,
+    ms: performance.now() - startedAt,
+    processorMs: after.own + after.children - before.own - before.children,
+    childrenMs: after.children - before.children,
+  };
 }
 
 function rateOf(rounds: Round<unknown>[], count: number): Rate {
-  const sum = (of: 'ms' | 'processorMs') => rounds.reduce((all, round) => all + round[of], 0);
-  return { perSecond: (count / sum('ms')) * 1000, processorMs: sum('processorMs') / count };
+  const sum = (of: 'ms' | 'processorMs' | 'childrenMs') => rounds.reduce((all, round) => all + round[of], 0);
+  return {
+    perSecond: (count / sum('ms')) * 1000,
+    processorMs: sum('processorMs') / count,
+    childrenMs: sum('childrenMs') / count,
+  };
 }
 
 /** Makes the same calls concurrently with Node's HTTPS client. */
@@ -111,9 +124,25 @@ function bareObservation({ url, ca }: Api, calls: readonly Call[]) {
   };
 }
 
-/** CPU milliseconds, including exited children. See proc(5), fields 14 to 17, in hundredths of a second. */
-async function cpuTime(pid: number | undefined): Promise<number> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * 10, stat === '' ? NaN : 0);
+/**
+ * CPU milliseconds of a process, and of its exited children. See proc(5), fields 14 to 17, in hundredths of a second.
+ * A child that keeps running counts as part of the worker.
+ */
+async function cpuTime(pid: number | undefined): Promise<{ own: number; children: number }> {
+  const running =
+    pid === process.pid ? [] : ((await readProc(`${pid}/task/${pid}/children`)).match(/\d+/g) ?? []);
+  const stats = await Promise.all([pid, ...running].map((each) => readProc(`${each}/stat`)));
+  const ticks = stats.map((stat) =>
+    stat
+      .slice(stat.lastIndexOf(')') + 2)
+      .split(' ')
+      .map(Number),
+  );
+  const sum = (first: number) =>
+    ticks.reduce((all, fields) => all + (fields[first]! + fields[first + 1]!) * 10, 0);
+  return { own: sum(11), children: sum(13) };
+}
+
+function readProc(file: string): Promise<string> {
+  return readFile(`/proc/${file}`, 'utf8').catch(() => '');
 }

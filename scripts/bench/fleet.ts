@@ -3,7 +3,7 @@ import type { StatusRow } from '../../client/commands/status/health.ts';
 import { formatDuration } from '../../domain/text.ts';
 import { poll, sleep } from '../../lib/wait.ts';
 import { type Environment, megabytesOf, openEnvironment, practiceFleet } from './fleet/environment.ts';
-import { checksBetween, countMissed, misreported } from './fleet/judge.ts';
+import { checksBetween, misreported, missedChecks } from './fleet/judge.ts';
 
 const INTERVALS = 3;
 
@@ -29,6 +29,8 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
   const [, scheduleMs] = await timed(() =>
     environment.cpr('schedule', 'set', '--all', '--every', `${everyMs / 1000}s`),
   );
+  // A new schedule begins when the server first runs it, which is a moment after it was created.
+  await sleep(10_000, signal);
   const from = Math.ceil(Date.now() / 1000) * 1000;
   const loads: number[] = [];
   for (let interval = 1; interval <= INTERVALS; interval++) {
@@ -53,7 +55,7 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
   const status = JSON.parse(await environment.cpr('status', '-o', 'json')) as Status;
   const [, recoveryMs] = await timed(() => approve(environment, status.clusters, clusters[0]!.name));
   const lines = workers.flatMap((worker) => worker.lines);
-  const missed = countMissed(clusters, checks, INTERVALS);
+  const missed = await missedChecks(client, clusters, checks, INTERVALS);
   const pollerErrors = lines.filter((line) =>
     /poller limit|ResourceExhausted/i.test(JSON.stringify(line)),
   ).length;
@@ -62,7 +64,7 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
     clusters: count,
     faulty: clusters.filter(({ fault }) => fault).length,
     checks: checks.length,
-    missed,
+    missed: missed.length,
     pollerErrors,
     messages: messages.length,
     milliseconds: {
@@ -79,7 +81,7 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
     loads,
     warnings: [...new Set(lines.filter(({ level }) => level !== 'info').map(({ msg }) => msg))],
     problems: [
-      ...(missed > 0 ? [`${missed} checks were missed`] : []),
+      ...missed.map((sentence) => `missed a check of ${sentence}`),
       ...(pollerErrors > 0 ? [`${pollerErrors} poller errors were logged`] : []),
       ...wrong.map((sentence) => `wrong messages for ${sentence}`),
       ...status.missing.map((why) => `cpr status was incomplete: ${why}`),

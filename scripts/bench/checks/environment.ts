@@ -7,6 +7,7 @@ import { Client, Connection } from '@temporalio/client';
 import { stringify } from 'yaml';
 import { startTemporalServer } from '../../../lab/temporal/server.ts';
 import { type HealthCheckResult, healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
+import { workerFlags } from '../worker-flags.ts';
 import type { Call } from './api.ts';
 import { hostScriptOutput, kubeletScriptOutput, masters } from './fake-cluster.ts';
 
@@ -24,11 +25,11 @@ export async function openEnvironment(binary: string) {
   const connection = await Connection.connect({ address: temporal.address });
   opened.defer(() => connection.close());
   const inventory = await writeClusters(directory, api);
-  const worker = fork(join(import.meta.dirname, 'worker.ts'), [
-    temporal.address,
-    inventory,
-    join(directory, 'ssh.sh'),
-  ]);
+  const worker = fork(
+    join(import.meta.dirname, 'worker.ts'),
+    [temporal.address, inventory, join(directory, 'ssh.sh')],
+    { execArgv: workerFlags },
+  );
   opened.defer(() => killChild(worker));
   await nextMessage(worker);
   const client = new Client({ connection });

@@ -9,6 +9,7 @@ import { healCluster, injectFault } from '../../../simulator/practice.ts';
 import { startReceiver } from '../../../test/support/receiver.ts';
 import { spawnWorker, type WorkerProcess } from '../../../test/temporal/support/worker-process.ts';
 import { workflowBundle } from '../../../worker/bundle.ts';
+import { workerFlags } from '../worker-flags.ts';
 
 const main = join(import.meta.dirname, '../../../client/main.ts');
 
@@ -50,7 +51,10 @@ export async function openEnvironment(binary: string, clusters: PracticeCluster[
     client: new Client({ connection }),
     receiver,
     startWorker: async () =>
-      kept.adopt(await spawnWorker({ entry: main, args: ['worker'], env }), (worker) => worker.kill()),
+      kept.adopt(
+        await spawnWorker({ entry: main, args: ['worker'], nodeFlags: workerFlags, env }),
+        (worker) => worker.kill(),
+      ),
     /** Returns the output of a command that exits with 0. */
     async cpr(...args: string[]): Promise<string> {
       const { code, stdout, stderr } = await runProcess([process.execPath, main, ...args], { env, signal });

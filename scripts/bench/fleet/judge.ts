@@ -30,19 +30,24 @@ export async function checksBetween(client: Client, from: number, until: number)
   return checks;
 }
 
-export function countMissed(
+/** One entry for each missed check: its cluster, and what Temporal's schedule says about it. */
+export async function missedChecks(
+  client: Client,
   clusters: PracticeCluster[],
   checks: ScheduledCheck[],
   intervals: number,
-): number {
-  const completed = Map.groupBy(
-    checks.filter(({ isCompleted }) => isCompleted),
-    ({ cluster }) => cluster,
-  );
-  return clusters.reduce(
-    (sum, { name }) => sum + Math.max(0, intervals - (completed.get(name)?.length ?? 0)),
-    0,
-  );
+): Promise<string[]> {
+  const byCluster = Map.groupBy(checks, ({ cluster }) => cluster);
+  const missed: string[] = [];
+  for (const { name } of clusters) {
+    const started = byCluster.get(name) ?? [];
+    const count = intervals - started.filter(({ isCompleted }) => isCompleted).length;
+    if (count <= 0) continue;
+    const { info } = await client.schedule.getHandle(healthCheckScheduleId(name)).describe();
+    const why = `${started.length} started, ${info.numActionsSkippedOverlap} overlapped, ${info.numActionsMissedCatchupWindow} too late`;
+    missed.push(...Array.from({ length: count }, () => `${name} (${why})`));
+  }
+  return missed;
 }
 
 /** A faulty cluster must get exactly one message, and a healthy one none. Returns the clusters for which that fails. */

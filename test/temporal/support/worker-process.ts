@@ -27,6 +27,7 @@ export interface SpawnWorkerOptions {
   /** A `.ts` file. Defaults to the real worker. */
   entry?: string;
   args?: string[];
+  nodeFlags?: string[];
   env?: NodeJS.ProcessEnv;
 }
 
@@ -40,8 +41,13 @@ export async function spawnWorker(options: SpawnWorkerOptions): Promise<WorkerPr
 }
 
 /** Starts a worker without waiting, for tests of startup failures. */
-export function launch({ entry = productEntry, args = [], env = {} }: SpawnWorkerOptions): WorkerProcess {
-  const child = spawn(process.execPath, [entry, ...args], {
+export function launch({
+  entry = productEntry,
+  args = [],
+  nodeFlags = [],
+  env = {},
+}: SpawnWorkerOptions): WorkerProcess {
+  const child = spawn(process.execPath, [...nodeFlags, entry, ...args], {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
