@@ -8,7 +8,9 @@ import {
   type IncidentState,
   type IncidentUpdate,
   isRepairedBy,
+  resolveRuns,
   type TrackedFault,
+  type TrackedRun,
 } from './incident.ts';
 
 export interface IncidentQuestion {
@@ -67,6 +69,7 @@ function clear(state: IncidentState, now: string): RunNotification[] {
   state.faults = state.faults.filter((fault) => !gone.includes(fault));
   // An open recovery reports the end of its own fault.
   const cleared = gone.filter((fault) => fault.reported === 'directly' || !openRunFor(state, fault));
+  resolveRuns(state, (run) => leftOpen(run, gone) && !leftOpen(run, state.faults));
   const alerts = state.toResolve.splice(0);
   state.resolved.push(
     ...cleared.map((fault) => ({ alert: alertOf(cluster, fault), key: keyOf(fault), at: now })),
@@ -83,7 +86,7 @@ function report(state: IncidentState, now: string): RunNotification[] {
   return state.faults.flatMap((fault) => {
     const found = check?.faults.find((one) => keyOf(one) === keyOf(fault));
     if (!check || !found || fault.reported) return [];
-    if (openRunFor(state, fault) ?? state.runs.find((run) => run.ended && isRepairedBy(run, fault))) {
+    if (openRunFor(state, fault) ?? state.runs.find((run) => leftOpen(run, [fault]))) {
       fault.reported = 'by-run';
       return [];
     }
@@ -95,6 +98,11 @@ function report(state: IncidentState, now: string): RunNotification[] {
 
 function openRunFor({ runs, check }: IncidentState, fault: TrackedFault) {
   return runs.find((run) => !run.ended && run.id === check?.run?.id && isRepairedBy(run, fault));
+}
+
+/** Whether the run has ended, and its alert is about one of these faults. */
+function leftOpen(run: TrackedRun, faults: TrackedFault[]): boolean {
+  return faults.some((fault) => isRepairedBy(run, fault) && fault.since <= (run.checkedAt ?? ''));
 }
 
 function mustWait(fault: TrackedFault, { run, missing }: CheckSummary, now: string): boolean {

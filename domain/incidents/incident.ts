@@ -39,6 +39,8 @@ export interface TrackedRun {
   alerts: string[];
   /** It ended, and the fault remained. */
   ended?: true;
+  /** The first check after its end. The run has said nothing about a fault that is found later. */
+  checkedAt?: string;
 }
 
 export type IncidentUpdate = { check: CheckSummary } | { notice: RunNotification } | { recheck: true };
@@ -87,6 +89,7 @@ function applyCheck(state: IncidentState, check: CheckSummary, now: string): voi
     const flapping = state.resolved.some(({ key }) => key === keyOf(fault));
     state.faults.push({ ...fault, since: check.at, ...(flapping && { flapping }) });
   }
+  for (const run of state.runs) if (run.ended) run.checkedAt ??= check.at;
   resolveRuns(state, (run) => (run.ended ? isRepaired(run, check) : hasVanished(run, check)));
 }
 
@@ -140,7 +143,7 @@ function applyEnd(
   if (at > state.asOf) state.asOf = at;
 }
 
-function resolveRuns(state: IncidentState, isOver: (run: TrackedRun) => boolean): void {
+export function resolveRuns(state: IncidentState, isOver: (run: TrackedRun) => boolean): void {
   state.toResolve.push(...state.runs.filter(isOver).flatMap(({ alerts }) => alerts));
   state.runs = state.runs.filter((run) => !isOver(run));
 }

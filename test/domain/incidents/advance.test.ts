@@ -241,6 +241,22 @@ describe('an incident with a recovery', () => {
     );
   });
 
+  it('resolves that alert when its fault clears, although another fault remains', () => {
+    const lab = incident();
+    lab.notice('expired');
+    lab.check([lost, otherDead]);
+    lab.check([otherDead]);
+    assert.deepEqual(lab.events(), ['finding master-2', 'cleared master-1', 'alerts-resolved']);
+  });
+
+  it('reports a fault that appears after a refusal, although the same runbook repairs it', () => {
+    const lab = incident();
+    lab.notice('refused', 'r1', true);
+    lab.check([otherDead]);
+    lab.check([otherDead, lost]);
+    assert.deepEqual(lab.events(), ['finding master-2', 'finding master-1']);
+  });
+
   it('resolves the alert of a run that disappeared without a last notification', () => {
     const lab = incident();
     lab.notice();
