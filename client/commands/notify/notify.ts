@@ -5,7 +5,7 @@ export const declareNotify: Declare = (parent) => {
     .command('notify')
     .summary('List or test notification targets')
     .description(
-      'List the targets that are notified when a cluster has a critical finding, and when its recovery needs approval, is blocked or finishes. Also show failed deliveries, including those that are still being retried.\n\nWith --test, the worker sends each target a test notification in the same way as a real one.',
+      'List the targets that are notified of critical findings and recoveries, and any failed deliveries.\n\nWith --test, the worker sends each target a test notification in the same way as a real one.',
     )
     .argument('<cluster>', 'Cluster name from the inventory')
     .option('--test', 'Send a test notification and wait for delivery')
