@@ -85,7 +85,7 @@ function translateCode(error: unknown, attempt: Attempt): Error {
 }
 
 /** Whether a limit of the server rejected the call. A run with too many unanswered queries has the same code. */
-export function isThrottled(error: unknown): boolean {
+function isThrottled(error: unknown): boolean {
   const isServerLimit = /rate limit|rps limit|max qps|poller limit|overloaded/i.test(
     innermost(error).message,
   );

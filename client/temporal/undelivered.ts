@@ -1,4 +1,4 @@
-import type { WorkflowExecutionInfo } from '@temporalio/client';
+import type { WorkflowExecutionInfo, WorkflowHandle } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
 import pLimit from 'p-limit';
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
@@ -39,13 +39,9 @@ async function failuresIn({ client }: Session, info: WorkflowExecutionInfo): Pro
   // Described first, so that an activity that fails in between is found in the history.
   const pending = info.status.name === 'RUNNING' ? (await handle.describe()).raw.pendingActivities : [];
   const events = (await handle.fetchHistory()).events ?? [];
-  return events.flatMap(({ eventId, activityTaskScheduledEventAttributes: scheduled }) => {
-    const [payload] = scheduled?.input?.payloads ?? [];
-    if (scheduled?.activityType?.name !== 'notify' || !payload) return [];
-    const { name, cluster } = fieldsOf(defaultPayloadConverter.fromPayload(payload)) ?? {};
-    const target = textOf(name);
-    const final = finalFailureOf(events, String(eventId));
-    const retried = pending?.find(({ activityId }) => activityId === scheduled.activityId);
+  return deliveriesIn(events).flatMap(({ eventId, activityId, cluster, target }) => {
+    const final = finalFailureOf(events, eventId);
+    const retried = pending?.find((activity) => activity.activityId === activityId);
     const { failure, time } = final ?? {
       failure: retried?.lastFailure,
       time: retried?.lastAttemptCompleteTime,
@@ -54,16 +50,26 @@ async function failuresIn({ client }: Session, info: WorkflowExecutionInfo): Pro
     return {
       at: (time ? new Date(Number(time.seconds) * 1000) : info.startTime).toISOString(),
       sentence: `Could not notify ${target}: ${failure.cause?.message ?? failure.message}`,
-      cluster: textOf(cluster),
+      cluster,
       target,
       retrying: final === undefined,
     };
   });
 }
 
-type History = Awaited<ReturnType<ReturnType<Session['client']['workflow']['getHandle']>['fetchHistory']>>;
+type Events = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>;
 
-function finalFailureOf(events: NonNullable<History['events']>, scheduledEventId: string) {
+function deliveriesIn(events: Events) {
+  return events.flatMap(({ eventId, activityTaskScheduledEventAttributes: scheduled }) => {
+    const [payload] = scheduled?.input?.payloads ?? [];
+    if (scheduled?.activityType?.name !== 'notify' || !payload) return [];
+    const { name, cluster } = fieldsOf(defaultPayloadConverter.fromPayload(payload)) ?? {};
+    const { activityId } = scheduled;
+    return { eventId: String(eventId), activityId, cluster: textOf(cluster), target: textOf(name) };
+  });
+}
+
+function finalFailureOf(events: Events, scheduledEventId: string) {
   for (const event of events) {
     const end = event.activityTaskFailedEventAttributes ?? event.activityTaskTimedOutEventAttributes;
     if (end && String(end.scheduledEventId) === scheduledEventId)

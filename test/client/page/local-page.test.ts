@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pino } from 'pino';
 import { startLocalPage } from '../../../client/page/local-page.ts';
+import type { Inventory } from '../../../worker/config/inventory.ts';
 import { approvalPagesOf } from '../../../worker/config/site.ts';
 
 test('the page of cpr dev is known to the worker while it runs, and stops even if Temporal never starts', async () => {
-  const inventory = { file: 'clusters.yaml', clusters: {} };
+  const inventory: Inventory = { file: 'clusters.yaml', clusters: {} };
   const options = {
     inventory,
     temporal: new Promise<never>(() => {}),

@@ -16,6 +16,12 @@ const request: RecoveryRequest = {
 };
 const vote = { gate: 'plan-1', nonce: 'n', decision: 'approve', by: 'anna', reason: 'read it' } as const;
 
+function refusalText(message: string) {
+  const attempt = { place: { address: '', namespace: '' }, cluster: 'lab', doing: '' };
+  const { what, next } = failureFrom(translate(updateFailed(message, 'Any'), attempt)).text;
+  return [what, next];
+}
+
 describe('the Temporal gateway', () => {
   it('starts a recovery with the workflow ID that locks the cluster, and with a summary for the Web UI', async () => {
     const temporal = fakeTemporal();
@@ -151,11 +157,6 @@ describe('the Temporal gateway', () => {
   });
 
   it('puts the reason for a refusal first, and drops hints that are meant for the Web UI', () => {
-    const textOf = (message: string) => {
-      const attempt = { place: { address: '', namespace: '' }, cluster: 'lab', doing: '' };
-      const { what, next } = failureFrom(translate(updateFailed(message, 'Any'), attempt)).text;
-      return [what, next];
-    };
     const subject = {
       kind: 'vote',
       cluster: 'lab',
@@ -164,9 +165,15 @@ describe('the Temporal gateway', () => {
       plan: '',
       nonce: '',
     } as const;
-    assert.deepEqual(textOf(`${howToSign(subject)}\nAlready approved.`), ['Already approved.', undefined]);
-    assert.deepEqual(textOf('Expected {"gate":"plan-1"}\nToo long.'), ['Too long.', undefined]);
-    assert.deepEqual(textOf('Abort it instead.\nIt has started.'), ['It has started.', 'Abort it instead.']);
+    assert.deepEqual(refusalText(`${howToSign(subject)}\nAlready approved.`), [
+      'Already approved.',
+      undefined,
+    ]);
+    assert.deepEqual(refusalText('Expected {"gate":"plan-1"}\nToo long.'), ['Too long.', undefined]);
+    assert.deepEqual(refusalText('Abort it instead.\nIt has started.'), [
+      'It has started.',
+      'Abort it instead.',
+    ]);
   });
 
   const errors: [what: string, error: Error, code: string, exitCode: number][] = [

@@ -42,8 +42,12 @@ function incident() {
     },
     wait(minutes: number) {
       const end = seconds + minutes * 60;
-      while (last?.wakeAt && last.wakeAt <= secondsAfter(observedAt, end)) {
-        seconds = (Date.parse(last.wakeAt) - Date.parse(observedAt)) / 1000;
+      for (
+        let wakeAt = last?.wakeAt;
+        wakeAt && wakeAt <= secondsAfter(observedAt, end);
+        wakeAt = last?.wakeAt
+      ) {
+        seconds = (Date.parse(wakeAt) - Date.parse(observedAt)) / 1000;
         self.step();
       }
       seconds = end;
@@ -123,7 +127,7 @@ describe('an incident', () => {
     assert.equal(lab.events()[3], 'cleared master-1');
   });
 
-  it('alternates between found and cleared, at a bounded rate, whatever the checks find', () => {
+  it('alternates between found and cleared, at a bounded rate, whatever the checks find', async () => {
     const checks = fc.array(fc.tuple(fc.subarray([dead, otherDead, cutOff]), fc.nat(40)), { maxLength: 40 });
     const property = fc.property(checks, (sequence) => {
       const lab = incident();
@@ -140,7 +144,7 @@ describe('an incident', () => {
         }
       }
     });
-    fc.assert(property, { seed: 29, numRuns: 60 });
+    await fc.assert(property, { seed: 29, numRuns: 60 });
   });
 
   it('reports a failed health check only if a second one fails too', () => {
