@@ -5,18 +5,26 @@ import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts'
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
 import { parseDuration } from '../worker/config/duration.ts';
-import { type ArchiveCost, measureArchives } from './bench/archive.ts';
+import { measureArchives } from './bench/archive.ts';
 import { backupTable, measureBackups } from './bench/backup.ts';
-import { type CheckRates, measureChecks } from './bench/checks.ts';
-import { type DiagnosisCost, measureDiagnosis } from './bench/diagnosis.ts';
-import type { Share } from './bench/etcd-shares.ts';
-import { type EtcdTimes, measureEtcd } from './bench/etcd.ts';
+import { measureChecks } from './bench/checks.ts';
+import { measureDiagnosis } from './bench/diagnosis.ts';
+import { measureEtcd } from './bench/etcd.ts';
 import { fleetTable, measureFleet } from './bench/fleet.ts';
 import { incidents } from './bench/incidents.ts';
 import { kubeadmIncidents } from './bench/kubeadm-incidents.ts';
-import { type KubeletTimes, measureKubelet } from './bench/kubelet.ts';
-import { measureQuorum, type QuorumTimes } from './bench/quorum.ts';
-import { measureResume, type ResumeTimes } from './bench/resume.ts';
+import { measureKubelet } from './bench/kubelet.ts';
+import {
+  printArchives,
+  printChecks,
+  printDiagnosis,
+  printEtcd,
+  printKubelet,
+  printQuorum,
+  printRunbook,
+} from './bench/print.ts';
+import { measureQuorum } from './bench/quorum.ts';
+import { measureResume } from './bench/resume.ts';
 import { measureRunbook } from './bench/runbook.ts';
 import { measureStart } from './bench/start.ts';
 
@@ -92,11 +100,14 @@ const progress = terminalProgress();
 const log = (text: string) => progress.say(text);
 const signal = abortOnInterrupt(() => log('Stopping and cleaning up.'));
 if (positionals[0] === 'archive') {
-  printArchives(await measureArchives({ say: log, signal }));
+  printArchives(values.output, await measureArchives({ say: log, signal }));
   process.exit(0);
 }
 if (positionals[0] === 'checks') {
-  printChecks(await measureChecks(await resolveTemporalBinary({ progress, signal }), { say: log, signal }));
+  printChecks(
+    values.output,
+    await measureChecks(await resolveTemporalBinary({ progress, signal }), { say: log, signal }),
+  );
   process.exit(0);
 }
 if (positionals[0] === 'fleet') {
@@ -123,7 +134,7 @@ try {
   const onKubeadm = kubeadmIncidents[positionals[0] ?? ''];
   if (onKubeadm) {
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 3 });
-    printRunbook(await measureRunbook(onKubeadm, lab, log));
+    printRunbook(values.output, await measureRunbook(onKubeadm, lab, log));
   } else if (positionals[0] === 'backup') {
     const rows = await measureBackups(
       await labUp({ progress, signal, platform: 'kubeadm', masters: 1 }),
@@ -132,159 +143,17 @@ try {
     console.log(values.output === 'json' ? JSON.stringify(rows, null, 2) : `\n${backupTable(rows)}`);
   } else if (incident) {
     const lab = await labUp({ progress, signal, worker: true });
-    printRunbook(await measureRunbook(incident, lab, log));
+    printRunbook(values.output, await measureRunbook(incident, lab, log));
   } else if (positionals[0] === 'etcd')
-    printEtcd(await measureEtcd(await labUp({ progress, signal, platform: 'main' }), log));
+    printEtcd(values.output, await measureEtcd(await labUp({ progress, signal, platform: 'main' }), log));
   else if (positionals[0] === 'quorum')
-    printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), log));
+    printQuorum(values.output, await measureQuorum(await labUp({ progress, signal, platform: 'main' }), log));
   else if (positionals[0] === 'diagnosis')
-    printDiagnosis(await measureDiagnosis(await labUp({ progress, signal }), log));
+    printDiagnosis(values.output, await measureDiagnosis(await labUp({ progress, signal }), log));
   else {
     await labUp({ progress, signal });
-    print(await measureResume(log), await measureKubelet(log));
+    printKubelet(values.output, await measureResume(log), await measureKubelet(log));
   }
 } finally {
   if (!ranBefore) await labDown({ progress });
-}
-
-function print({ look, ...times }: ResumeTimes, kubelet: KubeletTimes): void {
-  const rows = [
-    ['one observation of three masters', look],
-    ['approval to next action (incl. one observation)', times.voteToAct],
-    ['kill -9 to the next attempt, same host', times.sameHost],
-    ['kill -9 to the next attempt, another host', times.anotherHost],
-    ['diagnosis, from command to output', kubelet.diagnosis],
-    ['three commands in a script: to Ready', kubelet.bareReady],
-    ['three commands in a script: to the last pod', kubelet.bareLastPod],
-    ['approval to Ready', kubelet.ready],
-    ['approval to the last mirror pod', kubelet.lastPod],
-    ['approval to recovered, finalized and verified', kubelet.healed],
-    ...kubelet.steps.map(([id, ms]) => [`  of which ${id}`, ms] as const),
-  ] as const;
-  if (values.output === 'json') {
-    const { steps, ...phases } = kubelet;
-    const milliseconds = { look, ...times, ...phases, steps: Object.fromEntries(steps) };
-    console.log(JSON.stringify({ milliseconds }, null, 2));
-    return;
-  }
-  console.log(`\n${'phase'.padEnd(48)}${'seconds'.padStart(8)}${'observations'.padStart(14)}`);
-  for (const [what, ms] of rows) {
-    const ratio = Number.isNaN(ms) ? '-' : (ms / look).toFixed(2);
-    console.log(`${what.padEnd(48)}${secondsOf(ms)}${ratio.padStart(14)}`);
-  }
-}
-
-function printRunbook(shares: readonly Share[]): void {
-  // Excludes the soak time, which is idle.
-  const { others, own, bare = 0 } = total(shares);
-  const ratio = (others + own) / bare;
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ milliseconds: { phases: shares }, ratio }, null, 2));
-    return;
-  }
-  printShares(shares);
-  console.log(`The run took ${ratio.toFixed(1)} times as long as the script.`);
-}
-
-function printEtcd({ shares, look, lookAtDead }: EtcdTimes): void {
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ milliseconds: { look, lookAtDead, phases: shares } }, null, 2));
-    return;
-  }
-  printShares(shares);
-  console.log(`${'one observation, all healthy'.padEnd(32)}${secondsOf(look)}`);
-  console.log(`${'slowest, one member down'.padEnd(32)}${secondsOf(lookAtDead)}`);
-}
-
-function printQuorum(steps: QuorumTimes): void {
-  const toApi = steps.slice(0, steps.findIndex(({ step }) => step === 'api') + 1);
-  const sum = (of: 'run' | 'bare') => toApi.reduce((all, step) => all + (step[of] ?? 0), 0);
-  const ratio = sum('run') / sum('bare');
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ milliseconds: { steps }, ratio }, null, 2));
-    return;
-  }
-  row('seconds', 'run', 'bare');
-  for (const { step, run, bare } of steps) row(step, secondsOf(run), secondsOf(bare));
-  row('from the snapshot to the API', secondsOf(sum('run')), secondsOf(sum('bare')));
-  console.log(`Up to that point, the run took ${ratio.toFixed(1)} times as long as the script.`);
-}
-
-function printShares(shares: readonly Share[]): void {
-  console.log(
-    `\n${'seconds'.padEnd(32)}${['run', 'others', 'own', 'bare'].map((head) => head.padStart(8)).join('')}`,
-  );
-  for (const share of [...shares, total(shares)]) {
-    const { phase, run, others, own, bare } = share;
-    console.log(`${phase.padEnd(32)}${[run, others, own, bare].map(secondsOf).join('')}`);
-  }
-}
-
-function printChecks({ looks, bare, apiCalls, bytes, findings }: CheckRates): void {
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ looks, bare, apiCalls, bytes, findings }, null, 2));
-    return;
-  }
-  console.log('');
-  row('', 'per second', 'CPU time, ms');
-  row('health check by one worker', looks.perSecond.toFixed(1), looks.processorMs.toFixed(0));
-  row('  of which the fake ssh processes', '', looks.childrenMs.toFixed(0));
-  row(`its ${apiCalls} API calls without the worker`, bare.perSecond.toFixed(1), bare.processorMs.toFixed(0));
-  const ratios = [bare.perSecond / looks.perSecond, looks.processorMs / bare.processorMs];
-  row('ratio', ...(ratios.map((ratio) => ratio.toFixed(1)) as [string, string]));
-  console.log(`
-${(bytes / 1000).toFixed(0)} kB per check.${findings.length === 0 ? '' : ` Excludes checks that found ${findings.join(', ')}.`}
-Real: the worker and its activities, the Temporal dev server, TLS, one process per node script. All share this machine.
-Fake: the clusters. One process serves all API servers, and a canned response replaces ssh and the nodes.`);
-}
-
-function printDiagnosis(costs: DiagnosisCost[]): void {
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ diagnoses: costs }, null, 2));
-    return;
-  }
-  const rows = costs.map(({ state, commandMs, observationMs, apiCalls, load }) => [
-    state,
-    secondsOf(commandMs),
-    secondsOf(observationMs),
-    (commandMs / costs[0]!.commandMs).toFixed(1),
-    String(apiCalls),
-    load.toFixed(0),
-  ]);
-  for (const [state = '', ...cells] of [
-    ['', 'command, s', 'observing, s', 'ratio', 'API calls', 'load'],
-    ...rows,
-  ])
-    console.log(state.padEnd(18) + cells.map((cell) => cell.padStart(13)).join(''));
-}
-
-function printArchives(costs: ArchiveCost[]): void {
-  if (values.output === 'json') {
-    console.log(JSON.stringify({ archives: costs }, null, 2));
-    return;
-  }
-  const rows = costs.map(({ megabytes, peakMegabytes, milliseconds, processorMs, ratio }) => [
-    megabytes.toFixed(0),
-    peakMegabytes.toFixed(0),
-    secondsOf(milliseconds),
-    secondsOf(processorMs),
-    ratio.toFixed(2),
-  ]);
-  for (const cells of [['size, MB', 'peak RSS, MB', 'seconds', 'CPU seconds', 'CPU per byte'], ...rows])
-    console.log(cells.map((cell) => cell.padStart(14)).join(''));
-}
-
-function row(what: string, one: string, other: string): void {
-  console.log(`${what.padEnd(48)}${one.padStart(10)}${other.padStart(16)}`);
-}
-
-function total(shares: readonly Share[]): Share {
-  const sum = (of: 'run' | 'others' | 'own' | 'bare') =>
-    shares.reduce((all, share) => all + (share[of] ?? 0), 0);
-  return { phase: 'total', run: sum('run'), others: sum('others'), own: sum('own'), bare: sum('bare') };
-}
-
-function secondsOf(ms: number | undefined): string {
-  if (ms === undefined) return ''.padStart(8);
-  return (Number.isNaN(ms) ? '-' : (ms / 1000).toFixed(2)).padStart(8);
 }
