@@ -54,27 +54,25 @@ function checksOf({ spec, state, info }: ScheduleSummary): ScheduledChecks {
   };
 }
 
-type HistoryRequest = Parameters<Client['workflowService']['getWorkflowExecutionHistory']>[0];
-/** `temporal.api.enums.v1.HistoryEventFilterType`; we do not depend on its package. */
-// oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- there is no name to import
-const closeEvent = 2 as NonNullable<HistoryRequest['historyEventFilterType']>;
 const grpcNotFound = 5;
 
-/** Reads only the close event. Returns undefined if the check is still running, failed, or is past retention. */
+/**
+ * Returns undefined if the check is still running, failed, or is past retention. Reads the history from its end,
+ * because a request for only the close event waits until the check has finished.
+ */
 export async function readCheckResult(
   { workflowService }: Pick<Client, 'workflowService'>,
   namespace: string,
   execution: CheckRef,
 ): Promise<HealthCheckResult | undefined> {
-  const request = { namespace, execution, historyEventFilterType: closeEvent };
   const response = await workflowService
-    .getWorkflowExecutionHistory(request)
+    .getWorkflowExecutionHistoryReverse({ namespace, execution, maximumPageSize: 1 })
     .catch((error: { code?: number }) => {
       if (error.code === grpcNotFound) return undefined;
       throw error;
     });
   const [payload] =
-    response?.history?.events?.at(-1)?.workflowExecutionCompletedEventAttributes?.result?.payloads ?? [];
+    response?.history?.events?.[0]?.workflowExecutionCompletedEventAttributes?.result?.payloads ?? [];
   return payload ? parseCheckResult(defaultPayloadConverter.fromPayload(payload)) : undefined;
 }
 

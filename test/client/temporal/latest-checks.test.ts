@@ -10,7 +10,7 @@ function temporalWith(results: Record<string, unknown>) {
   const requested: string[] = [];
   const session = sessionWith({
     workflowService: {
-      getWorkflowExecutionHistory: async ({ execution }: { execution: { runId: string } }) => {
+      getWorkflowExecutionHistoryReverse: async ({ execution }: { execution: { runId: string } }) => {
         const { runId } = execution;
         requested.push(runId);
         if (runId === 'deleted') throw Object.assign(new Error('not found'), { code: 5 });

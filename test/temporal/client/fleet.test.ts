@@ -4,7 +4,7 @@ import { NativeConnection } from '@temporalio/worker';
 import type { Activities } from '../../../activities/contract.ts';
 import { failure } from '../../../activities/failure.ts';
 import type { StatusRow } from '../../../client/commands/status/health.ts';
-import { healthyChecks } from '../../../client/temporal/latest-checks.ts';
+import { healthyChecks, listChecks } from '../../../client/temporal/latest-checks.ts';
 import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
@@ -19,6 +19,7 @@ const names = [
   'fleet-well',
   'fleet-shared',
   'fleet-busy',
+  'fleet-slow',
   'fleet-a',
   'fleet-b',
   'fleet-c',
@@ -81,6 +82,23 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     nodeIn(cluster, 'master-2').etcdHealthy = true;
     await triggerCheck('fleet-well');
     await until(async () => (await statusOf('fleet-well'))?.health === 'healthy');
+  });
+
+  it('shows the previous result instead of waiting for a running check', async () => {
+    const simulator = recoveries.host(healthyCluster('fleet-slow'));
+    await cpr('schedule set fleet-slow --every 1h');
+    await triggerCheck('fleet-slow');
+    await until(async () => (await statusOf('fleet-slow'))?.health === 'healthy');
+    const shown = Promise.withResolvers<void>();
+    simulator.intercept('observeControlPlane', (perform) => shown.promise.then(perform));
+    try {
+      await triggerCheck('fleet-slow');
+      const session = { client: recoveries.temporal.client, place: { address: '', namespace: 'default' } };
+      await until(async () => (await listChecks(session)).get('fleet-slow')?.scheduled.length === 2);
+      assert.equal((await statusOf('fleet-slow'))?.health, 'healthy');
+    } finally {
+      shown.resolve();
+    }
   });
 
   it('shares the checks of one cluster among workers', async () => {
