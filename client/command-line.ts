@@ -1,5 +1,5 @@
 import { type Command, CommanderError } from 'commander';
-import type { Context, GlobalOptions, Io } from './context.ts';
+import type { Context, GlobalOptions, Io, KnownClusters } from './context.ts';
 import type { RunHandler } from './declare-command.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 import { type CommandFailure, failure, failureFrom } from './failure.ts';
@@ -65,6 +65,7 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
   };
   const { connect = openGateway, ...others } = overrides;
   let gateway: Promise<Gateway> | undefined;
+  let inventory: KnownClusters | undefined;
   const context: Context = {
     io,
     options,
@@ -76,9 +77,10 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
         gateway = undefined;
         throw error;
       })),
+    // A large inventory takes a while to parse, and some commands ask for it once for each cluster.
     inventory: async () => {
       const { readKnownClusters } = await import('./inventory/known-clusters.ts');
-      return readKnownClusters({ io, options });
+      return (inventory ??= await readKnownClusters({ io, options }));
     },
     ...others,
   };
