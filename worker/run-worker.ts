@@ -68,8 +68,7 @@ async function runbookWorker(options: WorkersOptions, version: string, decide: o
     activityTaskPollerBehavior: { type: 'simple-maximum', maximum: RUNBOOK_POLLS },
     activities: decide,
     interceptors: { activity: [guardPayloads()] },
-    // A run that is not cached is replayed for every query, and `cpr status` queries all open recoveries.
-    maxCachedWorkflows: 200,
+    maxCachedWorkflows: 50,
     // By default, runs share a V8 context. If the SDK interrupts a task there (after 5 s, on a very busy machine), the
     // next run to wake up continues its unfinished work: histories then fail to replay, and a query can crash the
     // worker. Separate contexts cost 1 to 4 MB per cached run. If the SDK removes this setting, check that
