@@ -29,6 +29,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
     terminated: {},
     reset: {},
     diagnosed: {},
+    lasting: {},
   });
   const handle = (workflowId: string) => site.temporal.client.workflow.getHandle(workflowId) as Recovery;
 
@@ -70,6 +71,24 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       );
       assert.equal(await mentionsIt(await cluster.scheduledCheck()), false);
       assert.equal(await site.gateway().isOpen(`incident/${cluster.name}`), false);
+    });
+
+    it('a lasting fault is not reported again when its workflow continues as new', async () => {
+      const cluster = site.cluster('lasting');
+      await injectFault(cluster.file, 'node-off');
+      await cluster.alert();
+      await cluster.expectEvents('finding NodeUnreachable');
+      const incident = handle(`incident/${cluster.name}`);
+      const { runId } = await incident.describe();
+      await until(async () => {
+        await incident.signal('update', { recheck: true });
+        return (await incident.describe()).runId !== runId;
+      });
+      await cluster.alert();
+      await healCluster(cluster.file);
+      await cluster.alert();
+      await cluster.expectEvents('finding NodeUnreachable', 'cleared NodeUnreachable');
+      await cluster.expectAlerts('finding resolved');
     });
 
     it('a repairable fault without `approvals` is reported with the reason, and clears without a schedule', async () => {
