@@ -28,7 +28,7 @@ export async function Incident(input: IncidentInput): Promise<void> {
   const { cluster } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string')
     throw badRequest('This workflow is started only by health checks and recoveries');
-  const updates: IncidentUpdate[] = [];
+  const updates = input.updates ?? [];
   setHandler(incidentSignal, (update) => void (fieldsOf(update) && updates.push(update)), {
     description: 'Check the cluster again now: {"recheck":true}',
   });
@@ -38,12 +38,12 @@ export async function Incident(input: IncidentInput): Promise<void> {
     const step = await advance(state, updates.splice(0), targets);
     await carryOut(step, targets ?? []);
     ({ state } = step);
-    if (updates.length > 0) continue;
-    if (step.wakeAt === undefined) return;
+    if (step.wakeAt === undefined && updates.length === 0) return;
     const { historyLength, memo = {} } = workflowInfo();
     if (historyLength > shortHistoryLength)
-      await makeContinueAsNewFunc<typeof Incident>({ memo })({ cluster, state });
-    await condition(() => updates.length > 0, Math.max(1, Date.parse(step.wakeAt) - Date.now()));
+      await makeContinueAsNewFunc<typeof Incident>({ memo })({ cluster, state, updates });
+    if (step.wakeAt !== undefined && updates.length === 0)
+      await condition(() => updates.length > 0, Math.max(1, Date.parse(step.wakeAt) - Date.now()));
   }
 }
 

@@ -149,10 +149,11 @@ export interface HealthCheckResult {
   cost: ObservationCost;
 }
 
-/** Input of the `Incident` workflow. `state` is passed on when it continues as new. */
+/** Input of the `Incident` workflow. `state` and pending `updates` are passed on when it continues as new. */
 export interface IncidentInput {
   cluster: string;
   state?: IncidentState;
+  updates?: IncidentUpdate[];
 }
 
 export const incidentSignal = defineSignal<[IncidentUpdate]>('update');
