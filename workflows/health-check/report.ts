@@ -29,7 +29,9 @@ export async function reportToIncident(request: HealthCheckInput, result: Health
       { cluster, check, taskQueue },
     ]);
     if (!incident) delete result.incident;
-    if (severity === 'critical') keepEarliest(result, incident?.since);
+    // A time that came from the previous check already includes this, and must not shift.
+    const isNew = (result.since ?? result.at) === result.at;
+    if (severity === 'critical' && isNew) keepEarliest(result, incident?.since);
     if (isFirst(source) && severity !== 'healthy') keepEarliest(result, await sinceRequestedCheck(result));
   } catch (error) {
     if (isCancellation(error)) throw error;
