@@ -13,7 +13,6 @@ import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { createGauges } from '../../../worker/metrics/gauges.ts';
 import {
-  clusterQueue,
   type HealthCheckResult,
   healthCheckScheduleId,
   recoveryWorkflowId,
@@ -188,7 +187,7 @@ test('the schedule follows the inventory, and its backups appear in the metrics'
         connection: temporal.client.connection,
         namespace: 'default',
         version: 'test',
-        queues: [clusterQueue(cluster)],
+        clusters: [cluster],
       };
       const scrape = createGauges();
       const samples = ['backup', 'backup_tested'].map(

@@ -28,8 +28,8 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
       ssh: { config: './ssh_config' },
       masters: { 'master-0': { address: '127.0.0.1' } },
     };
-    const practice = { simulated: './practice.db', approvals: 'open' };
-    const clusters = { dead, 'simulated-a': practice, 'simulated-b': practice };
+    const [a, b] = ['./a.db', './b.db'].map((simulated) => ({ simulated, approvals: 'open' }));
+    const clusters = { dead, 'simulated-a': a, 'simulated-b': b };
     writeFileSync(
       config,
       JSON.stringify({
