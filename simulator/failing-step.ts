@@ -12,7 +12,7 @@ export async function failIfRequested(cluster: SimulatedCluster): Promise<void> 
   const { steps } = await getClient().workflow.getHandle(run.workflowId, run.runId).query<RunState>('state');
   if (!isDue(failingStep, steps)) return;
   if (--failingStep.times === 0) delete cluster.failingStep;
-  throw failure('NodeScriptFailed', 'simulated failure, as requested with `cpr practice fail`');
+  throw failure('NodeScriptFailed', 'simulated failure, as requested with "cpr practice fail"');
 }
 
 /** Later steps count too: the named one may be over, or may only start a workflow and never reach the cluster. */
