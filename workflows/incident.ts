@@ -39,12 +39,15 @@ export async function Incident(input: IncidentInput): Promise<void> {
     await carryOut(step, targets ?? []);
     ({ state } = step);
     if (step.wakeAt === undefined && updates.length === 0) return;
-    const { historyLength, memo = {} } = workflowInfo();
-    if (historyLength > shortHistoryLength)
-      await makeContinueAsNewFunc<typeof Incident>({ memo })({ cluster, state, updates });
+    await continueAsNewIfLong({ cluster, state, updates });
     if (step.wakeAt !== undefined && updates.length === 0)
       await condition(() => updates.length > 0, Math.max(1, Date.parse(step.wakeAt) - Date.now()));
   }
+}
+
+async function continueAsNewIfLong(input: IncidentInput): Promise<void> {
+  const { historyLength, memo = {} } = workflowInfo();
+  if (historyLength > shortHistoryLength) await makeContinueAsNewFunc<typeof Incident>({ memo })(input);
 }
 
 async function targetsOf(cluster: string): Promise<string[] | undefined> {

@@ -20,7 +20,6 @@ export async function reportToIncident(request: HealthCheckInput, result: Health
   if (!source || !mayHaveNews(request, result, source) || !patched('report-to-incident')) return;
   const { cluster } = request;
   const { runStartTime, taskQueue } = workflowInfo();
-  const severity = severityOf(result);
   // If the report fails, the next check repeats it.
   result.incident = true;
   try {
@@ -29,10 +28,7 @@ export async function reportToIncident(request: HealthCheckInput, result: Health
       { cluster, check, taskQueue },
     ]);
     if (!incident) delete result.incident;
-    // A time that came from the previous check already includes this, and must not shift.
-    const isNew = (result.since ?? result.at) === result.at;
-    if (severity === 'critical' && isNew) keepEarliest(result, incident?.since);
-    if (isFirst(source) && severity !== 'healthy') keepEarliest(result, await sinceRequestedCheck(result));
+    await backdate(result, source, incident?.since);
   } catch (error) {
     if (isCancellation(error)) throw error;
     log.warn(`Could not report the findings of ${cluster}: ${describeFailure(error).message}`, { cluster });
@@ -53,6 +49,15 @@ function sourceOf({ propose, forIncident }: HealthCheckInput): Source | undefine
   if (forIncident) return 'recheck';
   if (!propose) return undefined;
   return workflowInfo().typedSearchAttributes.get(scheduledBy) === undefined ? 'trigger' : 'schedule';
+}
+
+/** Moves `since` back to when any check first found the problem. */
+async function backdate(result: HealthCheckResult, source: Source, incidentSince?: string): Promise<void> {
+  const severity = severityOf(result);
+  // A time that came from the previous check already includes the incident's, and must not shift.
+  const isNew = (result.since ?? result.at) === result.at;
+  if (severity === 'critical' && isNew) keepEarliest(result, incidentSince);
+  if (isFirst(source) && severity !== 'healthy') keepEarliest(result, await sinceRequestedCheck(result));
 }
 
 /** A new schedule has no previous result, but an alert or a user may have found the problem earlier. */
