@@ -1,4 +1,5 @@
 import type { CommandResult } from '../../lib/command-limits.ts';
+import { runInForkServer } from '../../lib/fork-server/client.ts';
 import { type ProcessOptions, runProcess } from '../../lib/process.ts';
 
 /** An activity must always limit the duration and the output of a command. */
@@ -8,6 +9,8 @@ export interface CommandLimits extends Pick<
 > {
   timeoutMs: number;
   stdoutBytes: number;
+  /** The command changes nothing and streams nothing, so it can be started in a cheaper way. */
+  readOnly?: boolean;
 }
 
 export const STDERR_LENGTH = 8 * 1024;
@@ -22,7 +25,8 @@ export function runBounded(
   limits: CommandLimits,
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();
-  return runProcess(argv, { ...limits, input, stderrLength: STDERR_LENGTH });
+  const run = limits.readOnly ? runInForkServer : runProcess;
+  return run(argv, { ...limits, input, stderrLength: STDERR_LENGTH });
 }
 
 export function lastLine(text: string): string {

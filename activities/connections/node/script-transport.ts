@@ -16,6 +16,8 @@ const runIdPattern = /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/;
 const START_TIMEOUT_MS = 10_000;
 const SCRIPT_TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_BYTES = 8 * 1024 * 1024;
+/** Every health check runs these on every master. */
+const healthCheckScripts = new Set<NodeScriptCall['script']>(['observe-kubelet.sh', 'observe-host.sh']);
 
 /**
  * Runs a script in a root shell on a master and returns its output. Exit code 255 means no connection or a lost one.
@@ -36,7 +38,7 @@ export function createScriptTransport(
   function send(
     call: NodeScriptCall,
     marker: Marker,
-    output: Pick<CommandLimits, 'stdoutBytes' | 'take'>,
+    output: Pick<CommandLimits, 'stdoutBytes' | 'take' | 'readOnly'>,
   ): Promise<CommandResult> {
     const text = scriptText(approvedCode(call), {
       ...marker,
@@ -61,7 +63,8 @@ export function createScriptTransport(
   return {
     async run(call) {
       const marker = markerFor(cluster, call);
-      const end = await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES });
+      const readOnly = healthCheckScripts.has(call.script);
+      const end = await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES, readOnly });
       return valuesOrThrow(end, marker, call.node, by);
     },
     async stream(call) {
