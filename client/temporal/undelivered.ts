@@ -19,12 +19,17 @@ const CONCURRENCY = 8;
 export function undelivered(session: Session, cluster?: string): Promise<Undelivered[]> {
   const { client, place } = session;
   const prefix = cluster === undefined ? 'notification/' : notificationIdPrefix(cluster);
-  const query = `WorkflowType = 'Notification' AND ExecutionStatus IN ('Running', 'Failed') AND WorkflowId STARTS_WITH '${prefix.replaceAll("'", "''")}'`;
+  const query = `WorkflowType = 'Notification' AND WorkflowId STARTS_WITH '${prefix.replaceAll("'", "''")}'`;
+  const list = async (status: string) => {
+    const listed: WorkflowExecutionInfo[] = [];
+    const options = { query: `${query} AND ExecutionStatus = '${status}'`, pageSize: MAX_READ };
+    for await (const info of client.workflow.list(options)) if (listed.push(info) === MAX_READ) break;
+    return listed;
+  };
   return translated({ place, cluster: cluster ?? '', doing: 'list the notifications' }, () =>
     withinDeadline(session, async () => {
-      const listed: WorkflowExecutionInfo[] = [];
-      for await (const info of client.workflow.list({ query, pageSize: MAX_READ }))
-        if (listed.push(info) === MAX_READ) break;
+      // Temporal lists open workflows first, so in one list a slow target's backlog would hide all that have failed.
+      const listed = (await Promise.all(['Running', 'Failed'].map(list))).flat();
       const found = await pLimit(CONCURRENCY).map(listed, (info) => failuresIn(session, info));
       const newestFirst = found.flat().toSorted((one, other) => other.at.localeCompare(one.at));
       return [...Map.groupBy(newestFirst, ({ target }) => target).values()].flatMap(
