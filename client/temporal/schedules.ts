@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ScheduleDescription, ScheduleHandle, ScheduleOptions } from '@temporalio/client';
 import { backupScheduleId } from '../../domain/backups/backup.ts';
+import { nameOf } from '../../domain/diagnosis/finding.ts';
 import { poll } from '../../lib/wait.ts';
 import { readCheckResult } from '../../worker/temporal/scheduled-checks.ts';
 import {
@@ -110,7 +111,7 @@ async function lastResult(
   if (!checkResult) return undefined;
   const { findings, recovery, notProposed } = checkResult;
   return {
-    findings: findings.map(({ code, node }) => (node === undefined ? code : `${code} on ${node}`)),
+    findings: findings.map(nameOf),
     ...(recovery ? { recovery: recovery.sentence } : {}),
     ...(notProposed === undefined ? {} : { notProposed }),
   };

@@ -79,3 +79,8 @@ export function headlineOf({ code, severity, node = '', sentence, headline: own 
   const template = typeof headline === 'string' ? headline : headline[severity === 'critical' ? 0 : 1];
   return template.replace('NODE', () => node);
 }
+
+/** `NodeUnreachable on master-1`. */
+export function nameOf({ code, node }: Finding): string {
+  return node === undefined ? code : `${code} on ${node}`;
+}

@@ -1,8 +1,8 @@
 import { type Check, good, warning } from '../../../domain/check.ts';
 import { DEFAULT_POLL_LIMIT, pollsFor, RUNBOOK_POLLS } from '../../../worker/temporal/pollers.ts';
-import type { ClusterChecks, Gateway, RunningWorker, TaskQueue } from '../../gateway.ts';
+import type { ClusterChecks, TaskQueue } from '../../gateway.ts';
 import { plural } from '../../render/text.ts';
-import { checkFromError } from './check-site.ts';
+import type { FleetListing } from './fleet-listing.ts';
 
 /** The share of a limit at which there is still time to act. */
 const WARN_AT = 0.8;
@@ -10,19 +10,9 @@ const WARN_AT = 0.8;
 /** Half of what a worker on two cores was measured to run: see docs/performance.md. */
 const CHECKS_PER_SECOND_AND_WORKER = 4;
 
-/** Compares the whole fleet with the limits of Temporal and of the workers. Empty if no worker is known to be running. */
-export async function checkCapacity(
-  gateway: Gateway,
-  clusters: readonly string[],
-  workers: readonly RunningWorker[] | undefined,
-): Promise<Check[]> {
-  if (!workers?.length) return [];
-  try {
-    const [queues, checks] = await Promise.all([gateway.doctor.queuesOf(clusters), gateway.checks()]);
-    return [checkPolls(queues, workers.length), checkRate([...checks.values()], workers.length)];
-  } catch (error) {
-    return [checkFromError('capacity', error)];
-  }
+/** Compares the whole fleet with the limits of Temporal and of the workers. */
+export function checkCapacity({ queues, checks }: FleetListing, workers: number): Check[] {
+  return [checkPolls(queues, workers), checkRate([...checks.values()], workers)];
 }
 
 function checkPolls(queues: readonly TaskQueue[], workers: number): Check {

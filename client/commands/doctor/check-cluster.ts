@@ -1,24 +1,33 @@
 import { type Check, good, warning, wrong } from '../../../domain/check.ts';
+import { nameOf } from '../../../domain/diagnosis/finding.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { isFailure } from '../../failure.ts';
 import type { Gateway, RunningWorker, ScheduleView } from '../../gateway.ts';
 import { checkFromError } from './check-site.ts';
+import type { FleetListing } from './fleet-listing.ts';
 
 /** Longer than the worker needs to check a completely unreachable cluster. */
 const TIMEOUT_MS = 45_000;
 const MISSED_CHECKS = 3;
 
+/** What was read once for all clusters. Whatever is missing from `listing` is asked for. */
+interface Site {
+  /** The workers that run workflows. */
+  workers: RunningWorker[] | undefined;
+  listing: FleetListing | undefined;
+}
+
 export async function checkCluster(
   context: Context,
   gateway: Gateway,
   cluster: string,
-  workflowWorkers: RunningWorker[] | undefined,
+  site: Site,
 ): Promise<Check[]> {
   const [schedule, backups, access] = await Promise.all([
-    checkSchedule(context, gateway, cluster),
+    checkSchedule(context, gateway, cluster, site),
     checkBackupSchedule(context, gateway, cluster),
-    checkWorker(context, gateway, cluster, workflowWorkers),
+    checkWorker(context, gateway, cluster, site),
   ]);
   return [...access, schedule, ...backups];
 }
@@ -27,10 +36,10 @@ async function checkWorker(
   { io }: Context,
   { doctor }: Gateway,
   cluster: string,
-  workflowWorkers: RunningWorker[] | undefined,
+  { workers: workflowWorkers, listing }: Site,
 ): Promise<Check[]> {
   try {
-    const workers = await doctor.workersOf(cluster);
+    const workers = listedWorkers(listing, cluster) ?? (await doctor.workersOf(cluster));
     if (workers?.length === 0) {
       const remedy = `Run \`cpr worker\` on a host that can reach ${cluster}, with an inventory that lists the cluster. The remaining checks need a worker.`;
       return [wrong('worker', 'No worker serves this cluster', remedy)];
@@ -45,9 +54,22 @@ async function checkWorker(
   }
 }
 
-async function checkSchedule({ io }: Context, gateway: Gateway, cluster: string): Promise<Check> {
+function listedWorkers(listing: FleetListing | undefined, cluster: string): RunningWorker[] | undefined {
+  return listing?.queues.find(({ clusters, workers }) => workers?.length && clusters.includes(cluster))
+    ?.workers;
+}
+
+async function checkSchedule(
+  { io }: Context,
+  gateway: Gateway,
+  cluster: string,
+  { listing }: Site,
+): Promise<Check> {
   try {
-    return evaluateSchedule(await gateway.schedule.show(cluster), io.now());
+    const listed = listing && (await checkListedSchedule(gateway, cluster, listing));
+    if (listed) return listed;
+    const { recent, said, ...schedule } = await gateway.schedule.show(cluster);
+    return evaluateSchedule({ ...schedule, lastAt: recent.at(-1)?.at, findings: said?.findings }, io.now());
   } catch (error) {
     if (!isFailure(error, 'NoSchedule')) return checkFromError('schedule', error);
     const remedy = `Run \`cpr schedule set ${cluster} --every 5m\` to detect faults and prepare plans automatically.`;
@@ -55,26 +77,43 @@ async function checkSchedule({ io }: Context, gateway: Gateway, cluster: string)
   }
 }
 
+async function checkListedSchedule(
+  gateway: Gateway,
+  cluster: string,
+  { checks, at }: FleetListing,
+): Promise<Check | undefined> {
+  const { schedule, scheduled = [], lastAt } = checks.get(cluster) ?? {};
+  if (!schedule) return undefined;
+  const result = await gateway.latestCheckResult({ scheduled: scheduled.slice(0, 1) });
+  return evaluateSchedule({ cluster, ...schedule, lastAt, findings: result?.findings.map(nameOf) }, at);
+}
+
+interface ScheduleFacts extends Pick<ScheduleView, 'cluster' | 'everyMs' | 'paused' | 'note'> {
+  lastAt: string | undefined;
+  /** Undefined if the last check has no result. */
+  findings: string[] | undefined;
+}
+
 function evaluateSchedule(
-  { cluster, everyMs, paused, note, recent, said }: ScheduleView,
+  { cluster, everyMs, paused, note, lastAt, findings }: ScheduleFacts,
   now: number,
 ): Check {
   const name = 'schedule';
   const every = `Health check every ${formatDuration(everyMs)}`;
   if (paused) return warning(name, `${every}: paused (${note})`, `Run \`cpr schedule resume ${cluster}\`.`);
-  const last = recent.at(-1);
-  if (!last) return good(name, `${every}; none has run yet`);
-  const age = now - Date.parse(last.at);
+  if (lastAt === undefined) return good(name, `${every}; none has run yet`);
+  const age = now - Date.parse(lastAt);
   const ago = `${formatDuration(age)} ago`;
   const remedy = `Run \`cpr diagnose ${cluster}\` to test a health check. The Web UI has the history of the last check.`;
   if (age > MISSED_CHECKS * everyMs + 60_000)
     return wrong(name, `${every}, but the last check started ${ago}`, remedy);
   // A check that has just started may still be running.
-  if (!said && age > 60_000) return warning(name, `${every}; the last check (${ago}) has no result`, remedy);
-  const found = said?.findings.length ? said.findings.join(', ') : 'no faults';
+  if (!findings && age > 60_000)
+    return warning(name, `${every}; the last check (${ago}) has no result`, remedy);
+  const found = findings?.length ? findings.join(', ') : 'no faults';
   return good(
     name,
-    said ? `${every}; the last check (${ago}) found ${found}` : `${every}; a check is running`,
+    findings ? `${every}; the last check (${ago}) found ${found}` : `${every}; a check is running`,
   );
 }
 

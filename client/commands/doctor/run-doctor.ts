@@ -1,12 +1,15 @@
 import pLimit from 'p-limit';
+import type { Check } from '../../../domain/check.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import type { Gateway, RunningWorker } from '../../gateway.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { checkCapacity } from './check-capacity.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkDeliveries } from './check-deliveries.ts';
-import { checkInventory, checkServer } from './check-site.ts';
+import { checkFromError, checkInventory, checkServer } from './check-site.ts';
+import { type FleetListing, listFleet } from './fleet-listing.ts';
 import { type Group, renderSummary } from './render.ts';
 import { createScreen } from './screen.ts';
 import { summarizeFleet } from './summarize-fleet.ts';
@@ -34,8 +37,9 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
       if (gateway) {
         const clusters = named === undefined ? await inventory.clusters(gateway) : [named];
         order = clusters;
-        const capacity = named === undefined ? await checkCapacity(gateway, clusters, workers) : [];
-        if (capacity.length > 0) add({ title: 'Capacity', checks: capacity });
+        const { capacity, listing } =
+          named === undefined ? await checkFleet(context, gateway, clusters, workers) : {};
+        if (capacity) add({ title: 'Capacity', checks: capacity });
         const failed = await checkDeliveries(gateway, named, context.io.now());
         if (failed.length > 0) add({ title: 'Notifications', checks: failed });
         const isFleet = clusters.length > MAX_UNABRIDGED && context.options.output !== 'wide';
@@ -47,7 +51,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
           const group = {
             title: cluster,
             cluster,
-            checks: await checkCluster(context, gateway, cluster, workers),
+            checks: await checkCluster(context, gateway, cluster, { workers, listing }),
           };
           waiting.delete(cluster);
           groups.push(group);
@@ -71,4 +75,22 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
     text: () => renderSummary(all, named, styleOf(context)),
   });
   return ready ? exitCodes.done : exitCodes.findings;
+}
+
+/** A list can be a moment out of date, so `listing` is returned only if there are too many clusters to ask about each. */
+async function checkFleet(
+  { io }: Context,
+  gateway: Gateway,
+  clusters: string[],
+  workers: RunningWorker[] | undefined,
+): Promise<{ capacity?: Check[]; listing?: FleetListing }> {
+  const isLarge = clusters.length > MAX_UNABRIDGED;
+  const running = workers?.length ?? 0;
+  if (running === 0 && !isLarge) return {};
+  try {
+    const listing = await listFleet(gateway, clusters, () => io.now());
+    return { ...(running > 0 && { capacity: checkCapacity(listing, running) }), ...(isLarge && { listing }) };
+  } catch (error) {
+    return { capacity: [checkFromError('capacity', error)] };
+  }
 }

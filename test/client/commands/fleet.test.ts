@@ -104,6 +104,13 @@ describe('cpr doctor for a fleet', () => {
     const view = { ...everyFive, scheduleId: '', recent: [], next: [] };
     return {
       checks: async () => scheduled(clusters, { ...everyFive, everyMs }),
+      latestCheckResult: async () => ({
+        cluster: '',
+        at: '',
+        healthy: true,
+        findings: [],
+        cost: { apiCalls: 0, bytes: 0, milliseconds: 0 },
+      }),
       schedule: { ...unusedGateway().schedule, show: async (cluster) => ({ ...view, cluster }) },
       doctor: {
         checkTemporal: async () => [],
@@ -126,6 +133,24 @@ describe('cpr doctor for a fleet', () => {
     const { code, out } = await cpr('doctor', site(names, shared), fleet);
     assert.equal(code, 3);
     t.assert.snapshot(out.replaceAll(version(), 'VERSION'), { serializers: [String] });
+  });
+
+  it('asks only about the clusters that are missing from the lists', async ({ mock }) => {
+    const [unlisted = '', ...listed] = names;
+    const gateway = site(listed, [{ name: 'shared/fleet', clusters: listed, workers }]);
+    const asked = [mock.method(gateway.schedule!, 'show'), mock.method(gateway.doctor!, 'workersOf')];
+    await cpr('doctor', gateway, fleet);
+    for (const each of asked)
+      assert.deepEqual(
+        each.mock.calls.map((call) => call.arguments),
+        [[unlisted]],
+      );
+  });
+
+  it('finds a listed schedule that has stopped', async () => {
+    const stopped = { schedule: everyFive, scheduled: [], lastAt: new Date(0).toISOString() };
+    const checks = async () => new Map(names.map((name) => [name, stopped]));
+    assert.equal(await stateOf('schedule', names, { ...site(names, shared), checks }), 'wrong');
   });
 
   it('warns before the polls of all workers reach the default limit', async () => {

@@ -1,0 +1,21 @@
+import type { ClusterChecks, Gateway, TaskQueue } from '../../gateway.ts';
+
+/**
+ * The task queues and schedules of all clusters, read in a few calls. Asking about each cluster overloads Temporal,
+ * which loads every queue that is described, and replays a workflow for every schedule.
+ */
+export interface FleetListing {
+  queues: TaskQueue[];
+  checks: Map<string, ClusterChecks>;
+  /** When it was read, in epoch milliseconds. Checking a fleet takes minutes. */
+  at: number;
+}
+
+export async function listFleet(
+  gateway: Gateway,
+  clusters: readonly string[],
+  now: () => number,
+): Promise<FleetListing> {
+  const queues = await gateway.doctor.queuesOf(clusters);
+  return { queues, checks: await gateway.checks(), at: now() };
+}
