@@ -72,8 +72,8 @@ so logins and work on the nodes are not measured.
 
 fleet [--clusters 1000] [--every 5m]: Check practice clusters with two workers for three intervals, on a Temporal
 dev server with default limits. 10 % are unreachable and 2 % broken. Exits with 1 if a check is missed, a poller
-error is logged, or a fault is not reported exactly once. Also times the worker's start, \`cpr status\` and a
-recovery. Needs no lab, and takes 18 minutes.
+error is logged, or a fault is not reported exactly once. Also times the worker's start, \`cpr status\`, a
+recovery and \`cpr doctor\`. Needs no lab, and takes 20 minutes.
 
 archive: Diagnose generated must-gathers of 375, 750 and 1500 MB as tar.gz files, and report the peak memory
 and the time per byte relative to the smallest. Needs no lab.
@@ -99,6 +99,8 @@ if (positionals[0] === 'start') {
 const progress = terminalProgress();
 const log = (text: string) => progress.say(text);
 const signal = abortOnInterrupt(() => log('Stopping and cleaning up.'));
+// After Ctrl-C, a benchmark cleans up and then throws. That needs no stack trace.
+process.on('uncaughtExceptionMonitor', () => signal.aborted && process.exit(130));
 if (positionals[0] === 'archive') {
   printArchives(values.output, await measureArchives({ say: log, signal }));
   process.exit(0);

@@ -3,7 +3,7 @@ import type { StatusRow } from '../../client/commands/status/health.ts';
 import { formatDuration } from '../../domain/text.ts';
 import { poll, sleep } from '../../lib/wait.ts';
 import { type Environment, megabytesOf, openEnvironment, practiceFleet } from './fleet/environment.ts';
-import { checksBetween, misreported, missedChecks } from './fleet/judge.ts';
+import { checksBetween, misreported, missedChecks, untilSchedulesRun } from './fleet/judge.ts';
 
 const INTERVALS = 3;
 
@@ -29,8 +29,7 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
   const [, scheduleMs] = await timed(() =>
     environment.cpr('schedule', 'set', '--all', '--every', `${everyMs / 1000}s`),
   );
-  // A new schedule begins when the server first runs it, which is a moment after it was created.
-  await sleep(10_000, signal);
+  const [, activeMs] = await timed(() => untilSchedulesRun(client, clusters));
   const from = Math.ceil(Date.now() / 1000) * 1000;
   const loads: number[] = [];
   for (let interval = 1; interval <= INTERVALS; interval++) {
@@ -54,6 +53,14 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
   for (let run = 0; run < 5; run++) statusTimes.push((await timed(() => environment.cpr('status')))[1]);
   const status = JSON.parse(await environment.cpr('status', '-o', 'json')) as Status;
   const [, recoveryMs] = await timed(() => approve(environment, status.clusters, clusters[0]!.name));
+  const peaks = await Promise.all(workers.map((worker) => megabytesOf(worker, 'VmHWM')));
+  say('timing cpr doctor');
+  const [doctorProblems, doctorMs] = await timed(() =>
+    environment.cpr('doctor').then(
+      () => [],
+      (error: Error) => [error.message],
+    ),
+  );
   const lines = workers.flatMap((worker) => worker.lines);
   const missed = await missedChecks(client, clusters, checks, INTERVALS);
   const pollerErrors = lines.filter((line) =>
@@ -70,20 +77,20 @@ export async function measureFleet(binary: string, { clusters: count, everyMs, s
     milliseconds: {
       start: startMs,
       schedule: scheduleMs,
+      active: activeMs,
       slowestCheck: Math.max(...checks.map(({ delayMs }) => delayMs)),
       status: statusTimes.toSorted((a, b) => a - b)[2]!,
       recovery: recoveryMs,
+      doctor: doctorMs,
     },
-    megabytes: {
-      start: startMegabytes,
-      peak: Math.max(...(await Promise.all(workers.map((worker) => megabytesOf(worker, 'VmHWM'))))),
-    },
+    megabytes: { start: startMegabytes, peak: Math.max(...peaks) },
     loads,
     warnings: [...new Set(lines.filter(({ level }) => level !== 'info').map(({ msg }) => msg))],
     problems: [
       ...missed.map((sentence) => `missed a check of ${sentence}`),
       ...(pollerErrors > 0 ? [`${pollerErrors} poller errors were logged`] : []),
       ...wrong.map((sentence) => `wrong messages for ${sentence}`),
+      ...doctorProblems,
       ...status.missing.map((why) => `cpr status was incomplete: ${why}`),
     ],
   };
@@ -117,9 +124,11 @@ export function fleetTable(result: FleetResult): string {
     ['worker start', seconds(ms.start)],
     ['worker memory at start, at peak', `${megabytes.start.toFixed(0)} MB, ${megabytes.peak.toFixed(0)} MB`],
     ['cpr schedule set --all', seconds(ms.schedule)],
+    ['then until all schedules respond', seconds(ms.active)],
     ['slowest check, from its due time', seconds(ms.slowestCheck)],
     ['cpr status, median of five', seconds(ms.status)],
     ['approval to recovered', seconds(ms.recovery)],
+    ['cpr doctor', seconds(ms.doctor)],
     ['load after each interval', result.loads.map((load) => load.toFixed(1)).join(', ')],
   ];
   return [

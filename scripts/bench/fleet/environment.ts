@@ -58,7 +58,7 @@ export async function openEnvironment(binary: string, clusters: PracticeCluster[
     /** Returns the output of a command that exits with 0. */
     async cpr(...args: string[]): Promise<string> {
       const { code, stdout, stderr } = await runProcess([process.execPath, main, ...args], { env, signal });
-      if (code !== 0) throw new Error(`cpr ${args.join(' ')} exited with code ${code}: ${stderr}`);
+      if (code !== 0) throw new Error(`cpr ${args.join(' ')} exited with code ${code}: ${stderr}${stdout}`);
       return stdout;
     },
     [Symbol.asyncDispose]: () => kept.disposeAsync(),

@@ -1,4 +1,5 @@
 import type { Client } from '@temporalio/client';
+import { forEachConcurrently } from '../../../lib/for-each-concurrently.ts';
 import type { Received } from '../../../test/support/receiver.ts';
 import { healthCheckScheduleId } from '../../../workflows/messages.ts';
 import type { PracticeCluster } from './environment.ts';
@@ -9,6 +10,16 @@ export interface ScheduledCheck {
   isRunning: boolean;
   /** From the scheduled time to the result. */
   delayMs: number;
+}
+
+/**
+ * A schedule begins when the server first runs it, not when it is created, and nothing is due before that. It can be
+ * described only once it runs.
+ */
+export async function untilSchedulesRun(client: Client, clusters: PracticeCluster[]): Promise<void> {
+  await forEachConcurrently(clusters, 4, async ({ name }) => {
+    await client.schedule.getHandle(healthCheckScheduleId(name)).describe();
+  });
 }
 
 /** The checks that were scheduled for a time from `from` until just before `until`. */
