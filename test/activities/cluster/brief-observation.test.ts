@@ -50,9 +50,9 @@ async function observe(
   return { seen, calls: api.calls, requests, observedNodes, findings: diagnose(seen, nothingOpen) };
 }
 
-// The suites run concurrently because two tests wait for real API timeouts.
-describe('a brief observation', { concurrency: true }, () => {
-  describe('observing a healthy cluster', { concurrency: 4 }, () => {
+// Not concurrent: on a shared event loop, the observations would exceed their own response limit.
+describe('a brief observation', () => {
+  describe('observing a healthy cluster', () => {
     it('makes at most 18 API calls and has no findings', async (t) => {
       const { seen, calls, findings } = await observe(t);
       assert.deepEqual(findings, []);
@@ -160,7 +160,7 @@ describe('a brief observation', { concurrency: true }, () => {
     assert.deepEqual(diagnose(seen, nothingOpen), []);
   });
 
-  describe('an observation with a finding', { concurrency: 4 }, () => {
+  describe('an observation with a finding', () => {
     it('also reads the details', async (t) => {
       const { seen, findings } = await observe(t, notReady);
       assert.deepEqual(
@@ -181,7 +181,7 @@ describe('a brief observation', { concurrency: true }, () => {
     });
   });
 
-  describe('pending CSRs', { concurrency: 4 }, () => {
+  describe('pending CSRs', () => {
     const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
     const waiting = (count: number) => (call: FakeCall) => {
       if (call.path !== path) return undefined;
@@ -219,7 +219,7 @@ describe('a brief observation', { concurrency: true }, () => {
     });
   });
 
-  describe('the etcd operator log', { concurrency: 4 }, () => {
+  describe('the etcd operator log', () => {
     const pods = '/api/v1/namespaces/openshift-etcd-operator/pods';
     const logLine = 'dial tcp 10.0.0.12:2379: connect: no route to host';
     const operator = ({ path }: FakeCall): FakeResponse | undefined => {
@@ -257,7 +257,7 @@ describe('a brief observation', { concurrency: true }, () => {
     });
   });
 
-  describe('a limited observation', { concurrency: 4 }, () => {
+  describe('a limited observation', () => {
     it('still works with the RBAC role of an earlier release', async (t) => {
       const { seen, findings, calls } = await observe(t, ({ path }) => {
         const isNew = /\/(nodes|leases|clusterversions\/version|machineconfigpools|baremetalhosts)$/.test(
