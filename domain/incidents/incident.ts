@@ -99,7 +99,14 @@ function afterCheck(fault: TrackedFault, check: CheckSummary): TrackedFault | un
   if ('code' in found) return { ...present, ...found, confirmed: true };
   if (!couldSee(check, fault)) return present;
   if (!fault.reported) return undefined;
-  return check.critical.includes(keyOf(fault)) ? present : { ...fault, goneSince };
+  const remains = check.critical.includes(keyOf(fault)) || check.faults.some((one) => continues(one, fault));
+  return remains ? present : { ...fault, goneSince };
+}
+
+/** A partial repair or new evidence can change the code of a finding, although the component is still broken. */
+function continues(found: Fault, { node, runbook, headline }: Fault): boolean {
+  if (found.node !== node) return false;
+  return found.headline === headline || (runbook !== undefined && found.runbook === runbook);
 }
 
 function isRepaired({ runbook }: TrackedRun, { critical, runbooks, missing }: CheckSummary): boolean {

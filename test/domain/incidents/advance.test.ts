@@ -103,6 +103,12 @@ describe('an incident', () => {
     ['its node cannot be inspected', [{ ...dead, severity: 'warning' }], {}],
     ['the check is inconclusive', [], { missing: 'evidence' }],
     ['it has become an effect', [otherDead, { ...lost, cause: { code: dead.code, node: 'master-2' } }], {}],
+    [
+      'its runbook has another finding on the node',
+      [{ ...lost, code: 'KubeletAuthenticationFault', headline: 'other' }],
+      {},
+    ],
+    ['another finding has its headline', [finding('KubeletAuthenticationFault', 'master-1')], {}],
     ['an older check arrives late', [], { at: observedAt }],
   ];
   for (const [why, findings, more] of blind) {
@@ -115,6 +121,15 @@ describe('an incident', () => {
       assert.deepEqual(events, ['finding']);
     });
   }
+
+  it('clears a fault together with the finding that replaced it, whatever other nodes have', () => {
+    const lab = incident();
+    lab.check([lost]);
+    lab.check([{ ...lost, code: 'KubeletAuthenticationFault' }]);
+    assert.deepEqual(lab.events(), ['finding master-1', 'finding master-1']);
+    lab.check([{ ...lost, node: 'master-2' }]);
+    assert.deepEqual(lab.events().slice(2), ['cleared master-1', 'cleared master-1', 'finding master-2']);
+  });
 
   it('reports a flapping fault twice, and clears it after it has been absent for 30 minutes', () => {
     const lab = incident();
