@@ -1,5 +1,5 @@
 import { labelOf } from '../../domain/pages/labels.ts';
-import { doneOf, endOf } from '../../domain/pages/run-summary.ts';
+import { approvedBy, doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
 import { formatDuration, sentenceCase } from '../../domain/text.ts';
@@ -96,9 +96,11 @@ export function renderWait(state: RunState, view: View): string {
 function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: View): string {
   if (outcome.status === 'refused') return renderRefusal(state, { style, wide });
   const { owed, handOver, status } = outcome;
+  const approvers = status === 'terminated' && approvedBy(state);
   return [
     wrap(withLocalTimes(endOf(state), now)),
     '',
+    ...(approvers ? [labeled('Approvers', approvers, style)] : []),
     ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
     ...(owed ? [labeled('Follow-up', `${sentenceCase(owed.what)}. Tracked by ${owed.keptBy}.`, style)] : []),
     ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),

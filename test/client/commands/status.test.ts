@@ -229,3 +229,16 @@ describe('cpr status shows the age of the last tested backup', () => {
       assert.doesNotMatch((await cpr(command, withBackups({}, finished))).out, /backup:|tested/);
   });
 });
+
+it('cpr status names who approved a terminated run', async () => {
+  const vote = {
+    gate: 'plan-1',
+    nonce: '',
+    decision: 'approve',
+    by: 'grace',
+    reason: '',
+    at: ago(1),
+  } as const;
+  const { out } = await cpr('status lab', fleet({ lab: open(ended('terminated', { votes: [vote] })) }));
+  assert.match(out, /^Approvers +grace at 03:04:00 UTC\.$/m);
+});
