@@ -7,7 +7,7 @@ import type { FleetListing } from './fleet-listing.ts';
 /** The share of a limit at which there is still time to act. */
 const WARN_AT = 0.8;
 
-/** Half of what a worker on two cores was measured to run: see docs/performance.md. */
+/** Keeps about one of a worker's two cores busy: see docs/performance.md. */
 const CHECKS_PER_SECOND_AND_WORKER = 4;
 
 /** Compares the whole fleet with the limits of Temporal and of the workers. */
