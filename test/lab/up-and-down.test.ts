@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { after, test } from 'node:test';
+import { afterEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openLab } from '../../lab/lab.ts';
 import { labSettings } from '../../lab/settings.ts';
@@ -18,13 +18,13 @@ const CPR = join(import.meta.dirname, '../../client/main.ts');
 
 const before = await hostState();
 assert.ok(!existsSync(settings.dir), `an earlier run left ${settings.dir} behind`);
-after(() => lab('down').ended);
+afterEach(() => lab('down').ended);
 
 /**
  * When to kill: a progress line and a delay in ms. Covers early startup and running systemd and containerd instances.
  */
 const MOMENTS = [
-  [/certificates and files/, 150],
+  [/… files for the nodes/, 150],
   [/… nodes booted/, 100],
   [/… nodes booted/, 1000],
   [/… container images/, 0],
@@ -64,7 +64,7 @@ test('lab up removes a killed lab and reports it, and Ctrl-C takes the new lab d
 
 test('a concurrent lab up waits and reports the process that it is waiting for', async () => {
   const first = lab('up');
-  await first.untilOutput(/certificates and files/);
+  await first.untilOutput(/… files for the nodes/);
   const second = lab('up');
   await second.untilOutput(new RegExp(`Process ${first.child.pid} .* is already doing this`));
   second.child.kill('SIGINT');
