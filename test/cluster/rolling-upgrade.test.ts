@@ -21,8 +21,8 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
     const old = await site.startWorker(release);
     const recovery = await startRecovery(site.session, { cluster });
     await approve(recovery);
-    // A plan that has not started needs a new approval when the node scripts change.
-    await untilState(recovery, ({ steps }) => steps.some(({ state }) => state !== 'pending'));
+    // Until its first change, a plan needs a new approval when the node scripts differ. A running step may have made none.
+    await untilState(recovery, ({ steps }) => steps.some(({ state }) => state === 'done'));
     const pauseHandle = await pause({ temporal: site.session }, cluster);
     await untilState(recovery, ({ paused }) => paused !== undefined);
 
