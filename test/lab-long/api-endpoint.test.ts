@@ -1,21 +1,18 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { type RecoveryResult, resolveStepUpdate } from '../../workflows/messages.ts';
 import { requireHealthy, whileBroken, withFault } from '../lab/support/broken.ts';
 import { writesByCpr } from '../lab/support/checks/audit.ts';
 import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
 import { healthCheckWorkflow } from '../lab/support/health-check.ts';
-import { approve, type LabFixture, openLabFixture } from '../lab/support/lab-fixture.ts';
+import { approve } from '../lab/support/lab-fixture.ts';
 import { until } from '../temporal/support/processes.ts';
 import { type Recovery, untilState } from '../temporal/support/recoveries.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
 const node = 'master-1';
-let fixture: LabFixture;
-before(async () => {
-  fixture = await openLabFixture();
-});
-after(() => fixture[Symbol.asyncDispose]());
+const fixture = await ownFixture();
 
 test('with the API endpoint down, diagnosis and planning go through a master and write nothing', async (t) => {
   const { lab } = fixture;

@@ -1,26 +1,19 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { createPodTransport } from '../../activities/connections/pod/pod-transport.ts';
 import { isFailure } from '../../activities/failure.ts';
 import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import { requireHealthy, withFault } from '../lab/support/broken.ts';
 import { healthCheckWorkflow, isFault } from '../lab/support/health-check.ts';
-import { type LabFixture, openLabFixture } from '../lab/support/lab-fixture.ts';
 import { until } from '../temporal/support/processes.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
 const rbac = join(import.meta.dirname, '../../deploy/rbac/pod-lane/pod-lane.yaml');
 const namespace = 'control-plane-recovery-nodes';
-let fixture: LabFixture;
-before(async () => {
-  fixture = await openLabFixture((cluster) => Object.assign(cluster, { nodeAccess: 'pod' }));
-  await fixture.lab.kubectl(['apply', '-f', rbac]);
-});
-after(async () => {
-  await fixture.lab.kubectl(['delete', '--wait=false', '-f', rbac]);
-  await fixture[Symbol.asyncDispose]();
-});
+const fixture = await ownFixture('none', (cluster) => Object.assign(cluster, { nodeAccess: 'pod' }));
+await fixture.lab.kubectl(['apply', '-f', rbac]);
 
 async function pods(): Promise<string[]> {
   const names = await fixture.lab.kubectl(['-n', namespace, 'get', 'pods', '-o', 'name']);
