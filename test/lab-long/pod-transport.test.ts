@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { createPodTransport } from '../../activities/connections/pod/pod-transport.ts';
 import { isFailure } from '../../activities/failure.ts';
 import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
@@ -12,6 +12,8 @@ import { ownFixture } from './support/kubelet-lab.ts';
 
 const rbac = join(import.meta.dirname, '../../deploy/rbac/pod-lane/pod-lane.yaml');
 const namespace = 'control-plane-recovery-nodes';
+// A lab that was already running is kept. Hooks run in order, so this precedes the fixture's teardown.
+after(() => fixture.lab.kubectl(['delete', '--wait=false', '-f', rbac]));
 const fixture = await ownFixture('none', (cluster) => Object.assign(cluster, { nodeAccess: 'pod' }));
 await fixture.lab.kubectl(['apply', '-f', rbac]);
 
