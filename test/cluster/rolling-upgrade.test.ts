@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { checkOutRelease, noRelease } from '../support/released.ts';
+import { checkOutRelease, lastRelease, noRelease } from '../support/released.ts';
 import { approve } from '../temporal/support/approvals/commands.ts';
 import { pause, resume } from '../temporal/support/approvals/pauses.ts';
 import { startRecovery, untilFinished, untilState } from '../temporal/support/recoveries.ts';
@@ -15,9 +15,9 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
   after(() => site?.close());
 
   it('hands the run over from the released worker to the current one, and makes each change once', async (t) => {
-    const why = await noRelease();
+    const why = await noRelease(lastRelease);
     if (why) return t.skip(why);
-    const release = await checkOutRelease(join(site.temporal.directory, 'release'));
+    const release = await checkOutRelease(lastRelease, join(site.temporal.directory, 'release'));
     const old = await site.startWorker(release);
     const recovery = await startRecovery(site.session, { cluster });
     await approve(recovery);

@@ -4,14 +4,17 @@ import { basename, join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { historyFromJSON } from '@temporalio/common/proto-utils';
-import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
+import { DefaultLogger, type ReplayResult, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { workflowBundle } from '../../worker/bundle.ts';
+import * as workflows from '../../workflows/index.ts';
 
 /** The histories of each release are in a directory with its name, and are never re-recorded. */
 const directory = new URL('../histories/', import.meta.url).pathname;
 const recorded = globSync('**/*.json.gz', { cwd: directory }).sort();
 const read = (file: string) => gunzipSync(readFileSync(join(directory, file))).toString();
+/** Workflow types that were added since the last release. */
+const unreleasedTypes = new Set<string>();
 const outcomes = [
   'healed',
   'refused',
@@ -39,32 +42,48 @@ const outcomes = [
   'space-blocked-then-retried',
 ];
 
+function parse(text: string) {
+  const history = historyFromJSON(JSON.parse(text));
+  const started = history.events?.[0]?.workflowExecutionStartedEventAttributes;
+  // Replay under the original workflow ID, because a recovery rejects any other.
+  const workflowId = started?.workflowId ?? assert.fail('the history has no start event');
+  return { history, workflowId, type: started?.workflowType?.name };
+}
+
 describe('workflow changes do not break open runs', () => {
-  let codePath: string;
+  const results = new Map<string, ReplayResult>();
+  const types = new Set<unknown>();
+  const altered = 'altered';
+
+  function* histories() {
+    yield parse(read(recorded[0]!).replaceAll('"observeControlPlane"', '"observeSomethingElse"'));
+    for (const file of recorded) {
+      const parsed = parse(read(file));
+      types.add(parsed.type);
+      yield parsed;
+    }
+  }
+
+  // One worker replays all histories, because starting one takes longer than a replay.
   before(async () => {
     const filter = { core: 'ERROR', other: 'ERROR' } as const;
     Runtime.install({
       logger: new DefaultLogger('ERROR'),
       telemetryOptions: { logging: { filter, forward: {} } },
     });
-    ({ codePath } = await workflowBundle());
+    const options = { workflowBundle: await workflowBundle(), replayName: 'replay' };
+    const names = [altered, ...recorded];
+    for await (const result of Worker.runReplayHistories(options, histories()))
+      results.set(names.shift()!, result);
   });
 
-  const replay = (text: string) => {
-    const history = historyFromJSON(JSON.parse(text));
-    // Replay under the original workflow ID, because a recovery rejects any other.
-    const workflowId = history.events?.[0]?.workflowExecutionStartedEventAttributes?.workflowId;
-    const options = { workflowBundle: { codePath }, replayName: 'replay' };
-    return Worker.runReplayHistory(
-      options,
-      history,
-      workflowId ?? assert.fail('the history has no start event'),
-    );
-  };
-
   for (const file of recorded) {
-    it(`${file} replays`, () => replay(read(file)));
+    it(`${file} replays`, () => assert.ifError(results.get(file)!.error));
   }
+
+  it('every released workflow type has a recorded history', () => {
+    assert.deepEqual(types.union(unreleasedTypes), new Set(Object.keys(workflows)));
+  });
 
   it('no history contains a path of the machine that recorded it', () => {
     for (const file of recorded)
@@ -80,10 +99,7 @@ describe('workflow changes do not break open runs', () => {
     });
   }
 
-  it('a history with renamed activities fails to replay, which shows that this test can fail', async () => {
-    const text = read(recorded[0]!);
-    const other = text.replaceAll('"observeControlPlane"', '"observeSomethingElse"');
-    assert.ok(other !== text, 'every recovery starts with an observation');
-    await assert.rejects(replay(other), DeterminismViolationError);
+  it('a history with renamed activities fails to replay, which shows that this test can fail', () => {
+    assert.ok(results.get(altered)!.error instanceof DeterminismViolationError);
   });
 });

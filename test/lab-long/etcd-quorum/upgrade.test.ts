@@ -7,17 +7,19 @@ import { runCpr } from '../../lab/support/cpr.ts';
 import { reached } from '../../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { checkOutRelease, noRelease, released } from '../../support/released.ts';
+import { checkOutRelease, noRelease } from '../../support/released.ts';
 import { requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
+/** The last release whose quarantine is inside the data directory. */
+const released = 'a11d06fd';
 const restore = await openRestoreFixture('quoup', '10.67.0', 'main');
 const { lab, fixture } = restore;
 
 test(
   `this worker finishes a restore that release ${released} took past its point of no return`,
-  { skip: await noRelease() },
+  { skip: await noRelease(released) },
   async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'cpr-upgrade-'));
     const shim = makeSshShim();
@@ -25,7 +27,7 @@ test(
       shim.remove();
       rmSync(directory, { recursive: true });
     });
-    const release = await checkOutRelease(join(directory, 'release'));
+    const release = await checkOutRelease(released, join(directory, 'release'));
     const old = await fixture.startWorker({ entry: join(release, 'worker/main.ts'), path: shim.directory });
     await requireHealthyEtcd(lab);
     const writer = await startWriter(lab);

@@ -17,6 +17,7 @@ import {
   untilPauseState,
 } from '../support/approvals/pauses.ts';
 import { lastTask, reset } from '../support/approvals/resets.ts';
+import { recordHistory } from '../support/record-history.ts';
 import { refusalOf } from '../support/recoveries.ts';
 import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
 
@@ -40,6 +41,7 @@ describe('Pausing and resuming recoveries', { concurrency: 4, timeout: 540_000 }
     await pauseHandle.signal(releaseSignal, { by: 'eve' } as never);
     await pauseHandle.cancel();
     await untilPauseState(pauseHandle, ({ phase, refusedCount }) => phase === 'on' && refusedCount === 2);
+    await recordHistory(pauseHandle, 'pause-open');
 
     await pauseHandle.terminate('by mistake');
     const left = await readPauseState(recoveries, 'terminated');

@@ -21,6 +21,7 @@ import { certificate } from '../../activities/support/certificates.ts';
 import { fakeConsole } from '../../client/support/console.ts';
 import { archiveOf, recipient, snapshotOf } from '../../support/backups.ts';
 import { until } from '../support/processes.ts';
+import { recordLast } from '../support/record-history.ts';
 import { startTestTemporal } from '../support/temporal.ts';
 import { withWorker } from '../support/workers.ts';
 
@@ -115,6 +116,7 @@ test('a backup comes from a follower, and replaces the expired one', (t) =>
       [deleted, files().length, files().every((name) => name.includes(record.run))],
       [1, 2, true],
     );
+    await recordLast(temporal.client, 'EtcdBackup', 'backup-stored');
   }));
 
 const breakOffOnMaster1: Send = async (call) => {
@@ -141,6 +143,7 @@ test('a failed backup deletes nothing, and is a finding until one succeeds', (t)
     const { code, text } = await cpr('snapshots create');
     assert.deepEqual([code, /integrity trailer/.test(text), files()], [exitCodes.error, true, stored]);
     await untilFindings(cpr, 'BackupFailed');
+    await recordLast(temporal.client, 'EtcdBackup', 'backup-failed');
     isBroken = false;
     await cpr('snapshots create');
     await untilFindings(cpr);
@@ -164,6 +167,7 @@ test('a recovery stops a running backup, and a pause keeps one from starting', (
     });
     const { code, text } = await running;
     assert.deepEqual([code, /EtcdRecovery is running/.test(text), files()], [exitCodes.refused, true, []]);
+    await recordLast(temporal.client, 'EtcdBackup', 'backup-stopped');
     await recovery.terminate();
     await cpr('pause --reason=maintenance');
     assert.match((await cpr('snapshots create')).text, /No backup was taken.*maintenance/s);

@@ -7,7 +7,7 @@ import { failStep, healCluster, injectFault } from '../../../simulator/practice.
 import { approve, retry, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { lastTask, reset } from '../support/approvals/resets.ts';
 import { until } from '../support/processes.ts';
-import { recordHistory } from '../support/record-history.ts';
+import { recordHistory, recordLast } from '../support/record-history.ts';
 import {
   type Recovery,
   startRecovery,
@@ -40,6 +40,8 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
     await cluster.expectEvents('finding NodeUnreachable');
     assert.match(String(cluster.messages()[0]?.['sentence']), /has a critical fault: master-1 is down/);
     await cluster.scheduledCheck();
+    await recordHistory(handle(`incident/${cluster.name}`), 'incident-open');
+    await recordLast(site.temporal.client, 'HealthCheck', 'health-check');
     await site.restartWorkers();
     await handle(`incident/${cluster.name}`).signal('update', 'nonsense');
     const changed = await cluster.scheduledCheck(366 * 86_400_000);
@@ -52,6 +54,8 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
     await cluster.expectEvents('finding NodeUnreachable', 'cleared NodeUnreachable');
     await cluster.expectAlerts('finding resolved');
     await recordHistory(handle(`incident/${cluster.name}`), 'incident');
+    await recordLast(site.temporal.client, 'Notification', 'notification');
+    await recordLast(site.temporal.client, 'HealthCheck', 'health-check-cleared');
   });
 
   describe('on a running worker', { concurrency: 4 }, () => {
@@ -165,6 +169,8 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       await approve(recovery);
       await cluster.expectEvents('approval-needed', 'decision-needed');
       await cluster.expectAlerts('approval-needed resolved', 'decision-needed open');
+      const watch = handle(`termination/${cluster.name}/${nodeRunId(recovery.firstExecutionRunId)}`);
+      await recordHistory(watch, 'termination-watch-open');
       await recovery.terminate('wrong button');
 
       await cluster.expectEvents('approval-needed', 'decision-needed', 'ended terminated');
@@ -178,6 +184,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       const archived = () => globSync(join(site.directory, 'reports', cluster.name, '*.md'));
       await until(() => archived().length > 0);
       assert.equal(readFileSync(archived()[0]!, 'utf8'), report);
+      await recordHistory(watch, 'termination-watch');
 
       const next = await startRecovery(site.temporal, { cluster: cluster.name });
       const earlier = ['approval-needed resolved', 'decision-needed resolved'];

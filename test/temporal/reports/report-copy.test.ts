@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import type { ArchivedReport } from '../../../domain/run/archived-report.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
+import { recordLast } from '../support/record-history.ts';
 import { startRecovery, untilFinished } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
@@ -91,6 +92,7 @@ describe('The report of a recovery', { timeout: 300_000 }, () => {
         report,
       });
     }
+    await recordLast(temporal.client, 'ReportCopy', 'report-copy');
   });
 
   it('is printed from its file when Temporal has deleted the run', async () => {

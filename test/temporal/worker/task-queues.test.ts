@@ -7,6 +7,7 @@ import { retainedWorkflowIds } from '../../../client/temporal/list-runs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
+import { recordHistory, recordLast } from '../support/record-history.ts';
 import { type Recovery, startRecovery, untilApprovalRequest, untilState } from '../support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
@@ -64,6 +65,7 @@ describe('A worker whose clusters were moved to a shared task queue', { timeout:
     const queues = events!.map((event) => event.activityTaskScheduledEventAttributes?.taskQueue?.name);
     const used = queues.filter((name) => name && name !== 'runbooks');
     assert.deepEqual([...new Set(used)], ['cluster/simulated-7', 'shared/fleet']);
+    await recordHistory(recovery, 'shared-queue-open');
   });
 
   it('is found by a client without an inventory', async () => {
@@ -76,6 +78,8 @@ describe('A worker whose clusters were moved to a shared task queue', { timeout:
     const { checks } = JSON.parse(out) as { checks: Check[] };
     assert.equal(checks.find(({ name }) => name === 'worker')?.state, 'good');
     assert.equal(checks.find(({ name }) => name === 'simulated')?.state, 'good');
+    await recordLast(temporal.client, 'AccessCheck', 'access-check');
+    await recordLast(temporal.client, 'SharedQueues', 'shared-queues');
   });
 
   it('keeps one poll open for each own queue, and four each for the shared queue and the runbooks', async () => {

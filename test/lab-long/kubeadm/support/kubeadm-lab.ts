@@ -12,6 +12,7 @@ import { reached } from '../../../lab/support/interrupt/reached.ts';
 import { type Breakpoint, makeSshShim } from '../../../lab/support/interrupt/ssh-shim.ts';
 import { waitForResult, type WorkerOptions } from '../../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../../lab/support/writer.ts';
+import { recordHistory } from '../../../temporal/support/record-history.ts';
 import { stepTimes, untilEtcdApprovalRequest } from '../../support/etcd-recoveries.ts';
 import { ownFixture } from '../../support/kubelet-lab.ts';
 
@@ -83,6 +84,7 @@ export async function openKubeadmLab(
     t.diagnostic(stepTimes(result.state));
     assert.equal(result.outcome.status, status, result.outcome.sentence);
     await lab.kubectl(['create', 'configmap', `proof-${result.state.plan?.pins.runId}`]);
+    await recordHistory(current(), `kubeadm-${masters}-${result.state.runbook}-${status}`);
     return result;
   }
 
