@@ -17,11 +17,14 @@ export function plain(text: string, length = 400): string {
   return line.length > length ? `${line.slice(0, length - 1).toWellFormed()}…` : line;
 }
 
+/** A constant, because the workflow bundler expands this literal to a 27 kB `RegExp()` call, which is slow to repeat. */
+const underscoreOutsideWord = /(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu;
+
 /** Like `plain`, and also escapes Markdown syntax. Safe in tables, lists and paragraphs. */
 export function safe(text: string, length?: number): string {
   return plain(text, length)
     .replaceAll(/[\\`*[\]<>|~&]/g, String.raw`\$&`)
-    .replaceAll(/(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu, String.raw`\_`)
+    .replaceAll(underscoreOutsideWord, String.raw`\_`)
     .replace(/^([#+=-]|\d+(?=[.)]))/, leading);
 }
 
