@@ -31,7 +31,7 @@ export type Debouncer = (what: string, need: string | undefined, ms: number) => 
 /** One controller sync: makes at most a few writes based on a view. After an error, it retries with the next view. */
 export type Sync = (view: View, operator: Operator) => Promise<void> | void;
 
-export function createDebouncer(): Debouncer {
+export function createDebouncer(lagFactor = () => 1): Debouncer {
   const needs = new Map<string, { need: string; since: number }>();
   return (what, need, ms) => {
     if (need === undefined) {
@@ -41,7 +41,7 @@ export function createDebouncer(): Debouncer {
     const before = needs.get(what);
     const current = before?.need === need ? before : { need, since: Date.now() };
     needs.set(what, current);
-    return Date.now() - current.since >= ms;
+    return Date.now() - current.since >= ms * lagFactor();
   };
 }
 

@@ -15,7 +15,7 @@ const REFRESH_MS = 60_000;
 const RETRY_MS = 3_000;
 
 /** Retries sooner if listing the members fails. */
-export function memberCache(etcd: EtcdClient): MemberCache {
+export function memberCache(etcd: EtcdClient, lagFactor = () => 1): MemberCache {
   let cached: readonly MemberHealth[] | string | undefined;
   const fetchHealth = async (): Promise<readonly MemberHealth[] | string> => {
     try {
@@ -30,7 +30,7 @@ export function memberCache(etcd: EtcdClient): MemberCache {
       while (!signal.aborted) {
         cached = undefined;
         if (isKnown()) cached = await fetchHealth();
-        await sleepUnlessAborted(Array.isArray(cached) ? REFRESH_MS : RETRY_MS, signal);
+        await sleepUnlessAborted(Array.isArray(cached) ? REFRESH_MS * lagFactor() : RETRY_MS, signal);
       }
     },
   };

@@ -82,14 +82,15 @@ function open(options: OperatorOptions, state: State): Operator {
   const { api, pki, profile, resource, log } = options;
   const credential = { ca: pki.read('etcd-signer.crt'), ...pairOf(pki, 'etcd-client') };
   const etcd = openEtcd(credential, () => clientUrls(state.view));
+  const lagFactor = () => options.delays().operatorLagFactor;
   return {
     ...options,
     ownStatus: openStatus(resource, profile),
     record: eventRecorder(api, log),
     etcd,
-    cache: memberCache(etcd),
+    cache: memberCache(etcd, lagFactor),
     liveMembers: () => state.members,
-    due: createDebouncer(),
+    due: createDebouncer(lagFactor),
   };
 }
 

@@ -18,6 +18,8 @@ export interface Delays {
   etcdWaitsForClosedConnections: boolean;
   /** How long a restarted etcd operator waits for the leader lease of its predecessor. */
   operatorLeaseSeconds: number;
+  /** Multiplies the etcd operator's reaction times, which keeps their order. 1 is as measured on the real operator. */
+  operatorLagFactor: number;
   /** How long a condition of the etcd operator must last before its ClusterOperator is Degraded. */
   degradedAfterSeconds: number;
   /** etcd disk write latency, as monitoring reports it to the etcd operator. */
@@ -31,9 +33,18 @@ export const DEFAULT_DELAYS: Delays = {
   installerWaitSeconds: 30,
   etcdWaitsForClosedConnections: true,
   operatorLeaseSeconds: 154,
+  operatorLagFactor: 1,
   // Measured from cause to effect: 10 min 44 s.
   degradedAfterSeconds: 600,
   fsyncSeconds: 0.01,
+};
+
+/** For tests that are not about the operator's timing. */
+export const SHORT_DELAYS: Partial<Delays> = {
+  installerWaitSeconds: 2,
+  etcdWaitsForClosedConnections: false,
+  operatorLeaseSeconds: 20,
+  operatorLagFactor: 0.2,
 };
 
 export function readDelays(settings: LabSettings): Delays {

@@ -38,7 +38,7 @@ export function memberController(operator: Operator): (view: View) => Promise<vo
       const why = await promote(operator, member);
       if (why !== undefined) refused = { at: Date.now(), why };
     }
-    const isDegraded = Date.now() - refused.at < DEGRADED_MS;
+    const isDegraded = Date.now() - refused.at < DEGRADED_MS * operator.delays().operatorLagFactor;
     ownStatus.report(syncCondition('ClusterMemberController', isDegraded ? refused.why : undefined));
   };
 }

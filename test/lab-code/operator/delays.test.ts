@@ -60,6 +60,20 @@ test('etcd-endpoints follows a removal after 15 to 50 seconds', async (t) => {
   assert.equal(written.length, 1);
 });
 
+test('a change of the lag factor applies to a pending reaction', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  let factor = 1;
+  const due = createDebouncer(() => factor);
+  const { operator, written } = operatorWith({ due, liveMembers: () => [member(0), member(1)] });
+  await syncEndpoints(view, operator);
+  t.mock.timers.tick(11_000);
+  await syncEndpoints(view, operator);
+  assert.deepEqual(written, []);
+  factor = 0.2;
+  await syncEndpoints(view, operator);
+  assert.equal(written.length, 1);
+});
+
 test('the members stay degraded for 45 seconds after they become healthy', async (t) => {
   t.mock.timers.enable({ apis: ['Date'] });
   let members: MemberHealth[] = three(healthy).with(2, { ...healthy(2), healthy: false });
