@@ -1,4 +1,5 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { codeOf, filesOf, type NodeScriptName, nodeScripts } from '../activities/node-scripts/scripts.ts';
 import { cacheDir, keyOf } from '../lab/host/cache.ts';
@@ -6,6 +7,7 @@ import { terminalProgress } from '../lab/host/progress.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
 import { mustRun, run } from '../lab/host/run.ts';
 import { exists } from '../lib/files.ts';
+import { forEachConcurrently } from '../lib/for-each-concurrently.ts';
 
 /** Runs ShellCheck on each node script as it is sent. That takes a second per script, so clean results are cached. */
 
@@ -28,14 +30,14 @@ const cache = join(cacheDir(), 'shellcheck');
 await mkdir(cache, { recursive: true });
 
 const problems = new Set<string>();
-for (const name of nodeScripts) {
+await forEachConcurrently(nodeScripts, availableParallelism(), async (name) => {
   const passed = join(cache, `${name}-${keyOf(version, ...SHELLCHECK, codeOf(name))}`);
-  if (await exists(passed)) continue;
+  if (await exists(passed)) return;
   const { code, stdout, stderr } = await run(SHELLCHECK, { input: codeOf(name) });
   if (code === 0) await writeFile(passed, '');
   else for (const line of (stdout + stderr).trim().split('\n')) problems.add(await locate(name, line));
-}
-for (const problem of problems) console.error(problem);
+});
+for (const problem of [...problems].toSorted()) console.error(problem);
 process.exitCode = problems.size > 0 ? 1 : 0;
 
 /** Maps a line in the assembled script to its source file and line. */

@@ -14,16 +14,21 @@ concurrency:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          # The upgrade tests check out the previous release.
-          fetch-depth: 0
-          persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-      # The lab needs root for its namespaces and mounts.
-      - run: sudo -EH env "PATH=$PATH" bash .ci/run
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # The tiers of .ci/run, and two for which a single machine has no time.
+        include:
+          - name: unit
+            tiers: check fast activities temporal node-scripts runbooks
+          - name: integration
+            tiers: installed crashes integrations generated
+          - name: openshift
+            tiers: e2e-openshift
+          - name: kubeadm
+            tiers: smoke e2e-kubeadm
+    uses: ./.github/workflows/test.yaml
+    with:
+      arguments: ${{ matrix.tiers }}
+      cache: ${{ matrix.name }}

@@ -21,7 +21,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: serve
-          image: localhost/control-plane-recovery:0.3.0
+          image: localhost/control-plane-recovery:0.4.0
           args: [serve, --listen, '0.0.0.0:8443']
           ports:
             - { name: https, containerPort: 8443 }

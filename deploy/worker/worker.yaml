@@ -26,7 +26,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: worker
-          image: localhost/control-plane-recovery:0.3.0
+          image: localhost/control-plane-recovery:0.4.0
           args: [worker, --metrics, '0.0.0.0:9464']
           ports:
             - { name: metrics, containerPort: 9464 }

@@ -1,6 +1,7 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { type Machine, thisMachine } from '../../lab/host/requirements.ts';
 import { run } from '../../lab/host/run.ts';
+import { root } from './suite.ts';
 
 interface Check {
   name: string;
@@ -13,8 +14,6 @@ export interface CheckFailure {
   name: string;
   output: string;
 }
-
-const root = join(import.meta.dirname, '../..');
 
 export const CHECKS: readonly Check[] = [
   { name: 'Format (remedy: npx oxfmt .)', argv: ['oxfmt', '--check', '.'] },

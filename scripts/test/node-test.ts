@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Progress } from '../../lab/host/progress.ts';
 import { run } from '../../lab/host/run.ts';
 import type { Result } from './result.ts';
+import { root } from './suite.ts';
 
 export interface TierContext {
   progress: Progress;
@@ -19,8 +20,6 @@ export interface NodeTest {
   print?: (output: string) => void;
   env?: NodeJS.ProcessEnv;
 }
-
-const root = join(import.meta.dirname, '../..');
 
 export async function nodeTest(tests: NodeTest, context: TierContext): Promise<Result> {
   await using scratch = await mkdtempDisposable(join(tmpdir(), 'cpr-test-'));
@@ -59,12 +58,10 @@ export async function nodeTest(tests: NodeTest, context: TierContext): Promise<R
 export async function retryOnce(
   attempt: () => Promise<Result>,
   { progress, signal }: TierContext,
-  beforeRetry?: () => Promise<void>,
 ): Promise<Result> {
   const first = await attempt();
   if (first.failed.length === 0 || signal.aborted) return first;
   progress.say(`Retrying after a failure: ${first.failed.map(({ name }) => name).join('; ')}`);
-  await beforeRetry?.();
   const second = await attempt();
   if (second.failed.length > 0) return second;
   return { ...second, passed: Math.max(0, second.passed - first.failed.length), flaky: first.failed };

@@ -18,6 +18,10 @@ export function emptyResult(): Result {
   return { passed: 0, failed: [], flaky: [], skipped: [] };
 }
 
+export function failure(name: string, file: string): Result {
+  return { ...emptyResult(), failed: [{ name, file }] };
+}
+
 export function merge(results: readonly Result[]): Result {
   return {
     passed: results.reduce((sum, { passed }) => sum + passed, 0),

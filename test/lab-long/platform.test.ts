@@ -9,7 +9,7 @@ import { faultNamed } from '../../lab/faults/index.ts';
 import { isEtcdHealthy } from '../../lab/faults/shared/etcd-members.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { labDown, labUp } from '../../lab/lab.ts';
+import { labDown, labUp, openLab } from '../../lab/lab.ts';
 import { ETCD, type EtcdResource } from '../../lab/operator/own-status.ts';
 import { type MachineObject, MACHINES } from '../../lab/platform/machines.ts';
 import { CLUSTER_VERSIONS } from '../../lab/platform/objects/cluster.ts';
@@ -18,8 +18,9 @@ import { setRelease } from '../../lab/platform/release.ts';
 import { hostState } from '../lab/support/checks/host-state.ts';
 
 /** Needs a dedicated lab because the tests take ten minutes. */
-process.env['CPR_LAB_NAME'] = 'platform';
-process.env['CPR_LAB_SUBNET'] = '10.95.0';
+process.env['CPR_LAB_NAME'] ??= 'platform';
+process.env['CPR_LAB_SUBNET'] ??= '10.95.0';
+assert.ok(!(await openLab()), 'these tests take their lab down, so they do not use a running one');
 const NODE = 'master-2';
 const INFRASTRUCTURE = '/apis/config.openshift.io/v1/infrastructures/cluster';
 const POOL = '/apis/machineconfiguration.openshift.io/v1/machineconfigpools/master';
@@ -148,7 +149,7 @@ test('after an address change, the serving CSR stays pending until the Machine i
 
 test('etcd-address-change: reverting the fault restores the original address and a healthy member', async () => {
   await faultNamed('etcd-address-change').healByForce(lab, NODE, options);
-  assert.equal(lab.address(NODE), '10.95.0.13');
+  assert.equal(lab.address(NODE), `${lab.settings.subnet}.13`);
   assert.equal(await isEtcdHealthy(lab, NODE), true);
 });
 

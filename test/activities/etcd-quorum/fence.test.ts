@@ -1,43 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { FakeNode } from '../support/fakes/node.ts';
-import { manifest, member, preparedMaster, quarantine } from './master.ts';
-
-const fence = ['fence-etcd.sh', '1000'] as const;
-const start = ['start-etcd.sh', 'restored'] as const;
-const unfence = ['unfence-etcd.sh'] as const;
-
-/** Summarizes the live data, the quarantined data and the manifest. */
-function stateOf(node: FakeNode) {
-  const data = [member, `${quarantine}/member`].map((path) =>
-    node.has(path) ? node.read(`${path}/snap/db`) : 'none',
-  );
-  return `${data.join(' ')} ${node.has(manifest) ? 'manifest' : 'none'}`;
-}
+import { fence, member, preparedMaster, start, stateOf, unfence } from './master.ts';
 
 describe('fencing, starting and unfencing etcd on a master', { concurrency: 4 }, () => {
-  for (const [before, script, end] of [
-    [[], fence, 'none old none'],
-    [[fence], start, 'restored old manifest'],
-    [[fence], unfence, 'old none manifest'],
-  ] as const)
-    it(`${script[0]} reaches the same state after being killed at any point`, async (t) => {
-      for (let n = 1, isKilled = true; isKilled; n++) {
-        const master = preparedMaster(t);
-        for (const earlier of before) await master.run(earlier);
-        master.shell(`set -T; moves=0
-trap 'case $BASH_COMMAND in mv\\ *|rm\\ *|ln\\ *) moves=$((moves + 1)); [ $moves -lt ${n} ] || kill -9 $$ ;; esac' DEBUG`);
-        isKilled = await master.run(script).then(
-          () => false,
-          () => true,
-        );
-        assert.ok(n < 20 && (isKilled || n > 2));
-        master.shell();
-        await master.run(script);
-        assert.equal(stateOf(master), end, `killed before change ${n}`);
-      }
-    });
-
   it('does not start etcd next to old data or after a rollback', async (t) => {
     const master = preparedMaster(t);
     await assert.rejects(master.run(start), /old data/);

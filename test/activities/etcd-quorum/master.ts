@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { entry, logOf } from '../support/etcd-files.ts';
-import { clusterWith, fakeNode } from '../support/fakes/node.ts';
+import { clusterWith, type FakeNode, fakeNode } from '../support/fakes/node.ts';
 
 export const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 export const member = 'var/lib/etcd/member';
@@ -27,4 +27,16 @@ export function preparedMaster(t: TestContext) {
       transport.run({ node: 'master-1', script, runId: 'run', args: ['master-1', ...args] }),
     survey: () => inspectMaster(access, 'master-1', { scope: 'all', runId: 'observe' }),
   };
+}
+
+export const fence = ['fence-etcd.sh', '1000'] as const;
+export const start = ['start-etcd.sh', 'restored'] as const;
+export const unfence = ['unfence-etcd.sh'] as const;
+
+/** Summarizes the live data, the quarantined data and the manifest. */
+export function stateOf(node: FakeNode) {
+  const data = [member, `${quarantine}/member`].map((path) =>
+    node.has(path) ? node.read(`${path}/snap/db`) : 'none',
+  );
+  return `${data.join(' ')} ${node.has(manifest) ? 'manifest' : 'none'}`;
 }

@@ -1,48 +1,17 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, statSync, unlinkSync } from 'node:fs';
+import { readdirSync, statSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, it, type TestContext } from 'node:test';
+import { describe, it } from 'node:test';
 import { isFailure } from '../../../activities/failure.ts';
 import { fails } from '../support/failures.ts';
-import { fakeMasters, runId } from '../support/fakes/masters.ts';
+import { runId } from '../support/fakes/masters.ts';
 import type { FakeNode } from '../support/fakes/node.ts';
+import { killBefore, master, quarantined, run, treeOf } from '../support/quarantine.ts';
 
-const node = 'master-2';
 const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 const member = 'var/lib/etcd/member';
 const quarantine = `var/lib/etcd-quarantine-${runId}`;
 const concurrency = 4;
-
-type Script = 'quarantine-etcd.sh' | 'restore-etcd.sh';
-
-function run(on: FakeNode, script: Script, what = 'all') {
-  const args = script === 'restore-etcd.sh' ? [node, what] : [node];
-  return on.transport.run({ node, script, runId, args, timeoutMs: 60_000 });
-}
-
-function master(t: TestContext): FakeNode {
-  return fakeMasters(t).of(node);
-}
-
-/** All etcd and /etc files with their content, excluding files from the fakes and the lock. */
-function treeOf(on: FakeNode): Record<string, string> {
-  const files = readdirSync(on.root, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
-  const paths = files.map(({ parentPath, name }) => join(parentPath, name).slice(on.root.length + 1));
-  const own = paths.filter((path) => /^(var\/lib\/etcd(\/|-quarantine)|etc\/)/.test(path));
-  return Object.fromEntries(own.sort().map((path) => [path, on.read(path)]));
-}
-
-/** Kills the next script run before its n-th mutating command. */
-function killBefore(on: FakeNode, n: number): void {
-  const changes = String.raw`mv\ *|rm\ *|rmdir\ *|cp\ *|ln\ *|:\ *`;
-  on.write(
-    'fake/die',
-    `[ "$0" = bash ] || return 0
-set -T; n=0
-trap 'case $BASH_COMMAND in ${changes}) n=$((n + 1)); [ $n -lt ${n} ] || { rm -f "$CPR_ROOT/fake/die"; kill -9 $BASHPID $$; } ;; esac' DEBUG
-`,
-  );
-}
 
 /** Speeds up the shell clock so that tests do not wait for the 150-second timeout. */
 function speedUpClock(on: FakeNode): void {
@@ -57,25 +26,6 @@ function makeFail(on: FakeNode, command: string, pattern: string): void {
 ${command}() { case "$*" in ${pattern}) echo '${command}: Input/output error' >&2; return 1 ;; *) command ${command} "$@" ;; esac; }
 `,
   );
-}
-
-/** Kills the script before each change in turn, until a run completes. `again` must recover after each kill. */
-async function killedAnywhere(
-  make: () => Promise<FakeNode>,
-  script: Script,
-  again: (on: FakeNode, at: number) => Promise<void>,
-): Promise<number> {
-  for (let n = 1; n < 60; n++) {
-    const on = await make();
-    killBefore(on, n);
-    const survived = await run(on, script).then(
-      () => true,
-      () => false,
-    );
-    if (survived && existsSync(join(on.root, 'fake/die'))) return n - 1;
-    await again(on, n);
-  }
-  return assert.fail('the script never completed');
 }
 
 describe('quarantine-etcd.sh', { concurrency }, () => {
@@ -205,41 +155,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     await assert.rejects(run(on, 'quarantine-etcd.sh'), fails('PreconditionFailed'));
     assert.equal(on.has(`${member}/snap/db`), true);
   });
-
-  it('reaches the same result after it was killed at any point', async (t) => {
-    const uninterrupted = master(t);
-    await run(uninterrupted, 'quarantine-etcd.sh');
-    const wanted = treeOf(uninterrupted);
-    const kills = await killedAnywhere(
-      async () => master(t),
-      'quarantine-etcd.sh',
-      async (on, at) => {
-        await run(on, 'quarantine-etcd.sh');
-        assert.deepEqual(treeOf(on), wanted, `killed at change ${at}`);
-      },
-    );
-    assert.ok(kills > 8, `it was killed at ${kills} points`);
-  });
-
-  it('can be rolled back after it was killed at any point', async (t) => {
-    const wanted = treeOf(master(t));
-    await killedAnywhere(
-      async () => master(t),
-      'quarantine-etcd.sh',
-      async (on, at) => {
-        await run(on, 'restore-etcd.sh');
-        assert.deepEqual(treeOf(on), wanted, `killed at change ${at}`);
-      },
-    );
-  });
 });
-
-async function quarantined(t: TestContext): Promise<FakeNode> {
-  const on = master(t);
-  await run(on, 'quarantine-etcd.sh');
-  on.remove('fake/pod-removed');
-  return on;
-}
 
 describe('restore-etcd.sh', { concurrency }, () => {
   it('restores everything once, and leaves nothing of the run behind', async (t) => {
@@ -285,18 +201,5 @@ describe('restore-etcd.sh', { concurrency }, () => {
     await run(on, 'restore-etcd.sh');
     await assert.rejects(run(on, 'quarantine-etcd.sh'), fails('PreconditionFailed'));
     assert.equal(on.has(`${member}/snap/db`), true);
-  });
-
-  it('reaches the same result after it was killed at any point', async (t) => {
-    const wanted = treeOf(master(t));
-    const kills = await killedAnywhere(
-      () => quarantined(t),
-      'restore-etcd.sh',
-      async (on, at) => {
-        await run(on, 'restore-etcd.sh');
-        assert.deepEqual(treeOf(on), wanted, `killed at change ${at}`);
-      },
-    );
-    assert.ok(kills > 8, `it was killed at ${kills} points`);
   });
 });

@@ -54,7 +54,7 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
   await untilSettled(lab, revision + 1);
   const quick = readDelays(lab.settings);
   t.after(() => changeDelays(lab.settings, quick));
-  resetDelays(lab.settings, 'etcdWaitsForClosedConnections', 'operatorLeaseSeconds');
+  resetDelays(lab.settings, 'etcdWaitsForClosedConnections', 'operatorLeaseSeconds', 'operatorLagFactor');
   await restore.break('etcd-all-corrupt', 'master-0');
   await powerOff(lab, lab.masters);
   await powerOn(lab, lab.masters);

@@ -20,16 +20,14 @@ import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
-import { labDown, labUp } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { memberLines, revisionOf, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
+import { ownLab } from '../support/own-lab.ts';
 
 /** Needs a dedicated lab because the tests remove a member. */
-process.env['CPR_LAB_NAME'] = 'etcdacts';
-process.env['CPR_LAB_SUBNET'] = '10.97.0';
+const { lab, close } = await ownLab('etcdacts', '10.97.0', 'main');
+after(close);
 const progress = silentProgress();
-const lab = await labUp({ progress, platform: 'main' });
-after(() => labDown({ progress }));
 
 const clusters = realClusters(await loadInventory(lab.inventory));
 const connection = clusters[lab.name] ?? assert.fail('the lab is in its inventory');

@@ -16,16 +16,14 @@ import { decideEtcdRecovery, type EtcdVerdict } from '../../../domain/runbooks/e
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
-import { labDown, labUp } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
+import { ownLab } from '../support/own-lab.ts';
 
 /** Needs a dedicated lab: each of the four faults is observed for at least two minutes. */
-process.env['CPR_LAB_NAME'] = 'etcdlook';
-process.env['CPR_LAB_SUBNET'] = '10.97.0';
+const { lab, close } = await ownLab('etcdlook', '10.97.0', 'main');
+after(close);
 const progress = silentProgress();
-const lab = await labUp({ progress, platform: 'main' });
-after(() => labDown({ progress }));
 
 const NODE = 'master-2';
 const { signal } = new AbortController();

@@ -9,13 +9,6 @@ export interface OwnLab {
   close: () => Promise<void>;
 }
 
-/** For tests that are not about the operator's timing. */
-export const shortDelays = {
-  installerWaitSeconds: 2,
-  etcdWaitsForClosedConnections: false,
-  operatorLeaseSeconds: 20,
-};
-
 /** A dedicated lab for one test file. `CPR_LAB_NAME` and `CPR_LAB_SUBNET` select a different one. */
 export async function ownLab(
   name: string,

@@ -4,7 +4,12 @@ import { indented } from '../../../domain/approvals/input.ts';
 import { terminalProgress } from '../../../lab/host/progress.ts';
 import { ensureCommands, thisMachine } from '../../../lab/host/requirements.ts';
 import { mustRun } from '../../../lab/host/run.ts';
-import { BROWSER } from '../../../scripts/test/tiers.ts';
+
+const BROWSER = {
+  command: 'chromium',
+  package: 'chromium',
+  why: 'for the tests of the approval page and the Web UI',
+};
 
 /** Drives a run's page in the Temporal Web UI with a real browser. */
 export interface RunPage {

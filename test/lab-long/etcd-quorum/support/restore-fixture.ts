@@ -4,6 +4,7 @@ import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import type { QuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { silentProgress } from '../../../../lab/host/progress.ts';
+import { SHORT_DELAYS } from '../../../../lab/platform/delays.ts';
 import type { Platform } from '../../../../lab/platforms.ts';
 import type { RecoveryResult } from '../../../../workflows/messages.ts';
 import { cpr, runCpr } from '../../../lab/support/cpr.ts';
@@ -12,7 +13,7 @@ import type { Writer } from '../../../lab/support/writer.ts';
 import { keyRing } from '../../../support/signing-keys.ts';
 import type { Recovery } from '../../../temporal/support/recoveries.ts';
 import { openEtcdFixture, stepTimes, untilEtcdApprovalRequest } from '../../support/etcd-recoveries.ts';
-import { ownLab, shortDelays } from '../../support/own-lab.ts';
+import { ownLab } from '../../support/own-lab.ts';
 
 export type RestoreFixture = Awaited<ReturnType<typeof openRestoreFixture>>;
 
@@ -23,7 +24,7 @@ export async function openRestoreFixture(
   platform: Platform,
   entry: object = {},
 ) {
-  const { lab, close } = await ownLab(name, subnet, platform, { delays: shortDelays });
+  const { lab, close } = await ownLab(name, subnet, platform, { delays: SHORT_DELAYS });
   const keys = keyRing();
   const people = ['ada', 'grace'];
   for (const person of people) keys.make(person);

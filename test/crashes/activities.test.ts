@@ -1,15 +1,21 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { failure } from '../../../activities/failure.ts';
-import { runbooks } from '../../../domain/runbooks/index.ts';
-import { type Interception, simulate, type Simulator } from '../../simulator/simulator.ts';
-import { healthyCluster } from '../../simulator/state.ts';
-import { isMutating } from '../../support/mutating-activities.ts';
-import { resolveStep, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
-import { type Incident, incidents } from '../support/incidents.ts';
-import { type Runbook, untilApprovalRequest, untilBlockedOrFinished } from '../support/recoveries.ts';
-import { serveClusters } from '../support/served-clusters.ts';
+import { failure } from '../../activities/failure.ts';
+import { runbooks } from '../../domain/runbooks/index.ts';
+import { type Interception, simulate, type Simulator } from '../simulator/simulator.ts';
+import { healthyCluster } from '../simulator/state.ts';
+import { isMutating } from '../support/mutating-activities.ts';
+import { resolveStep, sendResponse, unsignedResponse } from '../temporal/support/approvals/commands.ts';
+import { latestRun } from '../temporal/support/approvals/health-checks.ts';
+import { type Incident, incidents } from '../temporal/support/incidents.ts';
+import { recordHistory } from '../temporal/support/record-history.ts';
+import {
+  type Runbook,
+  untilApprovalRequest,
+  untilBlockedOrFinished,
+} from '../temporal/support/recoveries.ts';
+import { serveClusters } from '../temporal/support/served-clusters.ts';
 
 type Name = keyof Simulator['activities'];
 const mutating = (Object.keys(simulate(healthyCluster('any')).activities) as Name[]).filter(isMutating);
@@ -34,9 +40,9 @@ const blockAfterEffect: Interception = async (perform, call) => {
 };
 
 const cases = runbooks.flatMap(({ name }) =>
-  Object.entries(incidents[name] ?? assert.fail(`add an incident for ${name} to support/incidents.ts`)).map(
-    ([title, incident]) => ({ runbook: name as Runbook, title, incident }),
-  ),
+  Object.entries(
+    incidents[name] ?? assert.fail(`add an incident for ${name} to test/temporal/support/incidents.ts`),
+  ).map(([title, incident]) => ({ runbook: name as Runbook, title, incident })),
 );
 
 describe('the end state after every mutating activity has failed', { concurrency: 12 }, () => {
@@ -86,6 +92,10 @@ describe('the end state after every mutating activity has failed', { concurrency
       const expected = await runWith();
       assert.equal(expected.status, incident.outcome ?? (incident.abortAt ? 'aborted' : 'healed'));
       assert.notDeepEqual(expected.effects, []);
+      await recordHistory(
+        latestRun(recoveries, `crash-${index}`),
+        `${runbook}-${title.replaceAll(/\W+/g, '-')}`,
+      );
       assert.deepEqual(await runWith(crash), expected, 'automatic retries');
       // A manual retry may repeat a restart on purpose, so the effects can differ.
       const { status, steps } = await runWith(blockAfterEffect);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
-import { requireHealthy, withFault } from '../lab/support/broken.ts';
-import { kubeletStarts } from '../lab/support/checks/times.ts';
-import { approve, openLabFixture, waitForResult } from '../lab/support/lab-fixture.ts';
-import { assertRepeated, repeating } from '../lab/support/repeat.ts';
-import { startWriter } from '../lab/support/writer.ts';
 import { type Runbook, startRecovery } from '../temporal/support/recoveries.ts';
+import { requireHealthy, withFault } from './support/broken.ts';
+import { kubeletStarts } from './support/checks/times.ts';
+import { approve, openLabFixture, waitForResult } from './support/lab-fixture.ts';
+import { assertRepeated, repeating } from './support/repeat.ts';
+import { startWriter } from './support/writer.ts';
 
-// Real recoveries in which every mutating activity runs twice. See also test/smoke.
+// Real recoveries in which every mutating activity runs twice.
 const fixture = await openLabFixture();
 const { lab } = fixture;
 const worker = await fixture.startWorker(repeating);

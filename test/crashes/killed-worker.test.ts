@@ -3,16 +3,16 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { overridesOf } from '../../../simulator/etcd/operator.ts';
-import { changeMemberAddress, healthyEtcd, type TestEtcd } from '../../simulator/etcd/state.ts';
-import { brokenCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
-import { afterLongShutdown } from '../../support/certificates.ts';
-import { clusterWithWorkers } from '../../support/stalls.ts';
-import { approve } from '../support/approvals/commands.ts';
-import { kubeletRecoveryEffects } from '../support/effects.ts';
-import { type Runbook, startRecovery, untilFinished } from '../support/recoveries.ts';
-import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
-import { spawnWorker } from '../support/worker-process.ts';
+import { overridesOf } from '../../simulator/etcd/operator.ts';
+import { changeMemberAddress, healthyEtcd, type TestEtcd } from '../simulator/etcd/state.ts';
+import { brokenCluster, nodeIn, type TestCluster } from '../simulator/state.ts';
+import { afterLongShutdown } from '../support/certificates.ts';
+import { clusterWithWorkers } from '../support/stalls.ts';
+import { approve } from '../temporal/support/approvals/commands.ts';
+import { kubeletRecoveryEffects } from '../temporal/support/effects.ts';
+import { type Runbook, startRecovery, untilFinished } from '../temporal/support/recoveries.ts';
+import { startTestTemporal, type TestTemporal } from '../temporal/support/temporal.ts';
+import { spawnWorker } from '../temporal/support/worker-process.ts';
 
 /** A fault, and every change that its recovery makes, in order. */
 interface Incident {
@@ -71,7 +71,7 @@ const killPoints = [
   [certificates, 'after', 'approveNodes'],
 ] as const;
 
-const entry = new URL('../support/simulated-worker.ts', import.meta.url).pathname;
+const entry = new URL('../temporal/support/simulated-worker.ts', import.meta.url).pathname;
 
 describe('A worker killed with SIGKILL', { concurrency: true, timeout: 540_000 }, () => {
   let temporal: TestTemporal;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { brokenCluster } from '../../simulator/state.ts';
-import { approve, sendResponse } from '../support/approvals/commands.ts';
-import { hostSigned, makeApprovers, signedResponse } from '../support/approvals/signed-approvals.ts';
-import { kubeletRecoveryEffects } from '../support/effects.ts';
-import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
-import { serveClusters } from '../support/served-clusters.ts';
+import { brokenCluster } from '../simulator/state.ts';
+import { approve, sendResponse } from '../temporal/support/approvals/commands.ts';
+import { hostSigned, makeApprovers, signedResponse } from '../temporal/support/approvals/signed-approvals.ts';
+import { kubeletRecoveryEffects } from '../temporal/support/effects.ts';
+import { untilApprovalRequest, untilFinished } from '../temporal/support/recoveries.ts';
+import { serveClusters } from '../temporal/support/served-clusters.ts';
 
 /** These tests run sequentially because they share the server that is killed. */
 describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {

@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
 import { recoverFrom } from '../lab-long/support/etcd-cases.ts';
 import { openEtcdFixture } from '../lab-long/support/etcd-recoveries.ts';
-import { ownLab, shortDelays } from '../lab-long/support/own-lab.ts';
+import { ownLab } from '../lab-long/support/own-lab.ts';
 import { whileBroken } from '../lab/support/broken.ts';
 import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
 import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
 
-// The two real recoveries in `npm test`. Every mutating activity runs twice.
+// Every mutating activity runs twice.
 const node = 'master-1';
-const { lab, close } = await ownLab('smoke', '10.92.0', 'main', { delays: shortDelays });
+const { lab, close } = await ownLab('recover', '10.88.0', 'main', { delays: SHORT_DELAYS });
 const fixture = await openEtcdFixture({ seenFor: '5s' });
 const shim = makeSshShim();
 after(async () => {

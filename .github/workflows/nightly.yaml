@@ -1,0 +1,27 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  lab:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    uses: ./.github/workflows/test.yaml
+    with:
+      arguments: e2e-kubeadm lab lab-long --shard ${{ matrix.shard }}/12
+      cache: lab
+      timeout-minutes: 360
+
+  cluster:
+    uses: ./.github/workflows/test.yaml
+    with:
+      arguments: cluster
+      cache: cluster

@@ -1,0 +1,72 @@
+import { messageOf } from '../../lab/host/message.ts';
+import { elapsed } from '../../lab/host/progress.ts';
+import type { Checkpoint } from './checkpoint.ts';
+import { retryOnce, type TierContext } from './node-test.ts';
+import { failure, merge, type Result, summarize } from './result.ts';
+import { filesOf, type Suite } from './suite.ts';
+
+export interface TestLab {
+  /** Keeps a lab that is already running. */
+  up(options: NonNullable<Suite['sharedLab']>): Promise<unknown>;
+  /** Succeeds if there is no lab. */
+  down(): Promise<void>;
+  test(file: string): Promise<Result>;
+}
+
+export interface ResumableContext extends TierContext {
+  checkpoint: Checkpoint;
+}
+
+/**
+ * Runs one file at a time, because two labs overload the machine. A file that fails is retried once. No file gets a lab
+ * on which a test has failed or was interrupted.
+ */
+export async function runLabFiles(
+  suites: readonly Suite[],
+  lab: TestLab,
+  context: ResumableContext,
+): Promise<Result> {
+  const { checkpoint, progress, signal } = context;
+  const total = filesOf(suites).length;
+  const results: Result[] = [];
+  try {
+    for (const { files, sharedLab } of suites) {
+      await lab.down();
+      for (const file of files) {
+        const title = `[${results.length + 1}/${total}] ${file}`;
+        const earlier = checkpoint.get(file);
+        progress.say(earlier ? `${title}: passed in an earlier run` : title);
+        results.push(earlier ?? (await runFile(file, sharedLab, lab, context)));
+      }
+    }
+  } catch (error) {
+    if (!signal.aborted) results.push(failure(messageOf(error), 'the remaining files were not run'));
+  }
+  await lab.down();
+  return merge(results);
+}
+
+async function runFile(
+  file: string,
+  sharedLab: Suite['sharedLab'],
+  lab: TestLab,
+  context: ResumableContext,
+): Promise<Result> {
+  const { checkpoint, progress, signal } = context;
+  const test = async () => {
+    signal.throwIfAborted();
+    if (sharedLab) await lab.up(sharedLab);
+    return await lab.test(file);
+  };
+  const attempt = async () => {
+    const result = await test().catch((error: unknown) => failure(messageOf(error), file));
+    signal.throwIfAborted();
+    if (!sharedLab || result.failed.length > 0) await lab.down();
+    return result;
+  };
+  const began = Date.now();
+  const result = await retryOnce(attempt, context);
+  await checkpoint.save(file, result);
+  progress.say(`${summarize(result)}, ${elapsed(Date.now() - began)}`);
+  return result;
+}
