@@ -44,15 +44,15 @@ export const TIERS: readonly Tier[] = [
     name: 'activities',
     description: 'activities on fake APIs and fake nodes',
     suites: [
-      suite('activities/etcd*/**/*'),
-      suite('activities/*', 'activities/!(etcd*|node-scripts|kubelet*)/**/*'),
+      suite('activities/{etcd,etcd-quorum}/**/*'),
+      suite('activities/*', 'activities/!(access|etcd*|node-scripts|kubelet*)/**/*'),
     ],
     run: inParallel,
   },
   {
     name: 'temporal',
     description: 'the engine and the runbooks on a Temporal server',
-    suites: [suite('temporal/{approvals,engine}/**/*', `temporal/runbooks/*/@(${OUTCOMES})`)],
+    suites: [suite('temporal/engine/**/*', `temporal/runbooks/*/@(${OUTCOMES})`)],
     run: onTemporal,
   },
   {
@@ -70,16 +70,16 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'node-scripts',
-    description: 'node scripts and kubelet activities on fake nodes',
+    description: 'node scripts and the slower activities on fake nodes',
     onRequest: true,
-    suites: [suite('activities/node-scripts/**/*'), suite('activities/kubelet*/**/*')],
+    suites: [suite('activities/{etcd-space,node-scripts}/**/*'), suite('activities/{access,kubelet*}/**/*')],
     run: inParallel,
   },
   {
     name: 'runbooks',
-    description: 'refusals, aborts and failed steps on a Temporal server',
+    description: 'approvals, refusals and aborts on a Temporal server',
     onRequest: true,
-    suites: [suite(`temporal/runbooks/*/!(${OUTCOMES})`)],
+    suites: [suite('temporal/approvals/**/*', `temporal/runbooks/*/!(${OUTCOMES})`)],
     run: onTemporal,
   },
   {

@@ -6,7 +6,7 @@ import { clusterWith, type FakeNode, fakeNode } from '../support/fakes/node.ts';
 
 export const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 export const member = 'var/lib/etcd/member';
-export const quarantine = 'var/lib/etcd-quarantine-run';
+const quarantine = 'var/lib/etcd-quarantine-run';
 
 /** A master with old data from cluster `a1` and restored data that the run has prepared. */
 export function preparedMaster(t: TestContext) {

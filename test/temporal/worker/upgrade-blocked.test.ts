@@ -30,11 +30,6 @@ const onKubeadm = [
   ['EtcdRecovery', 'corrupt data on kubeadm', 'addMember', 'retry'],
 ] as const;
 
-it('every runbook is tested', () => {
-  const covered = new Set([...onOpenShift, ...onKubeadm].map(([runbook]) => runbook));
-  assert.deepEqual(covered, new Set(runbooks.map(({ name }) => name)));
-});
-
 for (const released of releases)
   describe(`A run that was blocked on release ${released}`, { skip: await noRelease(released) }, () => {
     const cases = released === 'a11d06fd' ? onOpenShift : [...onOpenShift, ...onKubeadm];
@@ -105,3 +100,8 @@ for (const released of releases)
       });
     }
   });
+
+it('every runbook is tested', () => {
+  const covered = new Set([...onOpenShift, ...onKubeadm].map(([runbook]) => runbook));
+  assert.deepEqual(covered, new Set(runbooks.map(({ name }) => name)));
+});
