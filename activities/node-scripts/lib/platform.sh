@@ -169,3 +169,21 @@ etcd_would_start_empty() {
 refuse_empty_etcd() { # call before anything that lets the kubelet start containers
     ! etcd_would_start_empty || precondition "${data#"$root"} has no data, so the kubelet would start a new, empty etcd cluster"
 }
+
+# The kubelet's endpoint decides, because Docker installs containerd too. Call after expect_node.
+runtime_unit() { # prints the systemd unit of the container runtime; fails if it is unknown
+    local endpoint=${kubelet_flag[container-runtime-endpoint]:-} file line
+    local setting='^[[:space:]"]*containerRuntimeEndpoint"?:(.*)'
+    for file in /var/lib/kubelet/instance-config.yaml "${kubelet_flag[config]:-/var/lib/kubelet/config.yaml}"; do
+        [ -z "$endpoint" ] && [ -r "$root$file" ] || continue
+        while IFS= read -r line || [ -n "$line" ]; do
+            if [[ $line =~ $setting ]]; then endpoint=${BASH_REMATCH[1]//[\"\', $'\r']/}; fi
+        done <"$root$file"
+    done
+    case $endpoint in
+    */crio.sock) echo crio ;;
+    */containerd.sock) echo containerd ;;
+    */cri-dockerd.sock) echo cri-docker ;;
+    *) return 1 ;;
+    esac
+}
