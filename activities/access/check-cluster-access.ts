@@ -1,13 +1,16 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
+import { platformOf } from '../../domain/platform/index.ts';
 import { describeMismatch, fixForMismatch, type Installation } from '../../domain/platform/installation.ts';
 import { sentenceCase, shortListOf } from '../../domain/text.ts';
 import { parseWorkers } from '../cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
-import { listNodes } from '../connections/objects/reads.ts';
+import { listNodes, readVersion } from '../connections/objects/reads.ts';
 import { askForInstallation } from '../platform/read-installation.ts';
+import { verbatim } from '../redact.ts';
 import { checkApi } from './api.ts';
 import { checkBucket } from './backup-storage.ts';
+import { checkEtcd } from './etcd.ts';
 import { type AccessCheckOptions, checkMaster } from './masters.ts';
 import { checkSnapshotStorage } from './snapshot-storage.ts';
 
@@ -16,11 +19,13 @@ export async function checkClusterAccess(
   access: ClusterAccess,
   options: AccessCheckOptions = {},
 ): Promise<Check[]> {
-  const [{ installation = {} }, masters, workers, api, bucket] = await Promise.all([
+  const nodes = Object.keys(access.cluster.masters);
+  const [{ installation = {} }, masters, workers, api, version, bucket] = await Promise.all([
     askForInstallation(access),
-    Promise.all(Object.keys(access.cluster.masters).map((node) => checkMaster(access, node, options))),
+    Promise.all(nodes.map((node) => checkMaster(access, node, options))),
     checkWorkerKeys(access),
     checkApi(access),
+    checkKubernetesVersion(access),
     checkBucket(access),
   ]);
   const { cluster } = access;
@@ -34,13 +39,30 @@ export async function checkClusterAccess(
         fixForMismatch(cluster.name, mismatch),
       ),
     ];
-  const sizes = masters.flatMap(({ etcdBytes }) => etcdBytes ?? []);
+  const checks = [...checkInstallation(installation), ...masters, ...workers, ...api, ...version];
+  if (externalEtcd) return checks;
+  const etcd = await checkEtcd(
+    access,
+    nodes.filter((_, at) => masters[at]?.state !== 'wrong'),
+  );
+  return [...checks, ...etcd.checks, await checkSnapshotStorage(cluster, etcd.sizes), ...bucket];
+}
+
+/** The oldest and newest minor versions in the kubeadm lab. */
+const testedKubernetes = { oldest: 29, newest: 37 };
+
+/** The runbooks check OpenShift's release themselves, and `checkApi` reports an API that does not respond. */
+async function checkKubernetesVersion(access: ClusterAccess): Promise<Check[]> {
+  if (platformOf(access.cluster).hasOperators) return [];
+  const version = await withApi(access, readVersion).catch(() => undefined);
+  if (!version) return [];
+  const { gitVersion = 'of an unknown version' } = version;
+  const minor = Number(/^v1\.(\d+)\./.exec(gitVersion)?.[1]);
+  const { oldest, newest } = testedKubernetes;
+  if (minor >= oldest && minor <= newest) return [];
+  const sentence = `Kubernetes ${verbatim(gitVersion, 60)} is outside the tested range, 1.${oldest} to 1.${newest}`;
   return [
-    ...checkInstallation(installation),
-    ...masters.map(({ check }) => check),
-    ...workers,
-    ...api,
-    ...(externalEtcd ? [] : [await checkSnapshotStorage(cluster, sizes), ...bucket]),
+    warning('kubernetes-version', sentence, 'Try the runbooks on a test cluster of this version first.'),
   ];
 }
 

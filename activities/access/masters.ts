@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Check, good, wrong } from '../../domain/check.ts';
+import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import type { CommandResult } from '../../lib/command-limits.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
@@ -17,12 +17,6 @@ export interface AccessCheckOptions {
   ssh?: string;
 }
 
-interface CheckedMaster {
-  check: Check;
-  /** Size of the etcd database on the master. */
-  etcdBytes?: number;
-}
-
 const LIMITS = { timeoutMs: 15_000, silentMs: 10_000, stdoutBytes: 64 * 1024 };
 
 /** Reports the first problem that prevents node scripts from running on a master. */
@@ -30,13 +24,12 @@ export async function checkMaster(
   access: ClusterAccess,
   node: string,
   { ssh = 'ssh' }: AccessCheckOptions,
-): Promise<CheckedMaster> {
+): Promise<Check> {
   const { cluster, transport, signal } = access;
   const name = `node/${node}`;
   const usesSsh = cluster.nodeAccess !== 'pod';
   const host = usesSsh ? await checkHostOverSsh(cluster, node, ssh, signal) : undefined;
-  if (host && 'fault' in host) return { check: wrong(name, `${node}: ${host.fault}`, host.remedy) };
-  const size = host?.etcdBytes === undefined ? {} : { etcdBytes: host.etcdBytes };
+  if (host && 'fault' in host) return wrong(name, `${node}: ${host.fault}`, host.remedy);
   try {
     // Uses the observation script, which also verifies the node name.
     await observeNodeHealth(transport, node, { signal, timeoutMs: LIMITS.timeoutMs });
@@ -46,13 +39,19 @@ export async function checkMaster(
     const remedy = usesSsh
       ? 'Compare the node with `masters` in the inventory.'
       : '`cpr explain node-access` lists the requirements for pods on masters.';
-    return { check: wrong(name, why.includes(node) ? why : `${node}: ${why}`, remedy), ...size };
+    return wrong(name, why.includes(node) ? why : `${node}: ${why}`, remedy);
   }
+  if (host?.hasOldJq)
+    return warning(
+      name,
+      `${node}: jq is too old for a restore and for EtcdSpace`,
+      'Install jq 1.6 or later on the master.',
+    );
   const by = usesSsh ? 'SSH, host key, sudo and required commands' : 'scripts run as root in a pod';
-  return { check: good(name, `${node}: ${by}`), ...size };
+  return good(name, `${node}: ${by}`);
 }
 
-type HostCheck = { etcdBytes?: number } | { fault: string; remedy: string };
+type HostCheck = { hasOldJq: boolean } | { fault: string; remedy: string };
 
 /** Opens a new connection, because a shared one that is still open could hide a problem. */
 async function checkHostOverSsh(
@@ -75,15 +74,14 @@ async function checkHostOverSsh(
       remedy: 'Install the OpenSSH client on the worker.',
     };
   const output = new Map(result.stdout.split('\n').map((line) => line.split(' ') as [string, string]));
-  if (output.get('cpr-user') !== '0' || !output.has('cpr-etcd')) return faultOf(result, cluster, address);
+  if (output.get('cpr-user') !== '0' || !output.has('cpr-done')) return faultOf(result, cluster, address);
   const missing = [...result.stdout.matchAll(/^cpr-missing ([\w-]+)$/gm)].map(([, command]) => command);
   if (missing.length > 0)
     return {
       fault: `missing commands: ${missing.join(', ')}`,
       remedy: `Install the missing commands on the master: node scripts need them.${missing.includes('crictl') ? ' The package cri-tools has crictl.' : ''}`,
     };
-  const bytes = Number(output.get('cpr-etcd'));
-  return bytes > 0 ? { etcdBytes: bytes } : {};
+  return { hasOldJq: output.has('cpr-old') };
 }
 
 /** Matches all of stderr: ssh prints several lines, and the last is the least informative. */

@@ -2,7 +2,7 @@ import { type Candidate, chooseSources } from '../../domain/backups/source.ts';
 import { readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { count, requireValue } from '../connections/node/script-values.ts';
-import { parseMembers, parseStatus } from '../etcd/parse/etcdctl.ts';
+import { parseView, requireKnown } from '../etcd/parse/member-view.ts';
 import { runScript } from '../etcd/run-script.ts';
 
 const INSPECT_MS = 45_000;
@@ -20,11 +20,11 @@ export async function inspectSources(access: ClusterAccess, runId: string) {
 
 async function inspect(access: ClusterAccess, node: string, runId: string): Promise<Candidate> {
   const values = await runScript(access, node, ['check-backup-source.sh'], INSPECT_MS, runId);
-  const { self, status } = parseStatus(requireValue(values, 'status'));
+  const { self, status, members } = parseView(values, 'the local member');
   return {
-    ...self,
-    status,
-    members: parseMembers(requireValue(values, 'members')).members,
+    ...requireKnown(self),
+    status: requireKnown(status),
+    members: requireKnown(members),
     spareBytes: count(requireValue(values, 'spare'), 'spare'),
     hasApiServer: values['apiServer'] === 'yes',
   };

@@ -12,7 +12,7 @@ import { newestStored } from '../connections/storage/stores.ts';
 import { observeMember } from '../etcd/observe/observe-member.ts';
 import { runScript } from '../etcd/run-script.ts';
 import { parseNodeState } from './parse-inspection.ts';
-import { matchPeers } from './peers.ts';
+import { matchPeers, peersInInventory } from './peers.ts';
 
 /** An observation must complete within one minute. */
 const INSPECT_TIMEOUT_MS = 50_000;
@@ -81,7 +81,7 @@ export async function inspectMaster(
   { scope, runId, snapshot = '' }: InspectOptions,
 ): Promise<EtcdNodeState> {
   const masters = Object.keys(access.cluster.masters);
-  const args = [scope, masters.join('|'), snapshot];
+  const args = [scope, masters.join('|'), snapshot, peersInInventory(node, access.cluster.masters)];
   const startedAt = Date.now();
   const values = await runScript(access, node, ['survey-etcd.sh', ...args], INSPECT_TIMEOUT_MS, runId);
   return parseNodeState(values, masters, startedAt);

@@ -1,7 +1,6 @@
 import { quarantineDirectory, vendorRestoreWarning } from '../../domain/cluster/etcd/quarantine.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
-import { ownDirectory } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { listOf } from '../../domain/text.ts';
 import { sleep } from '../../lib/wait.ts';
 import { failure } from '../failure.ts';
@@ -38,7 +37,7 @@ export async function awaitOldMembers(
 export async function fenceOldMember(context: RestoreContext, node: string): Promise<ActivityResult> {
   const { first, runId } = context.pins;
   const restored = await inspectMember(context, first);
-  const clusterId = restored.answer?.hasLeader && ownDirectory(restored)?.log?.clusterId;
+  const clusterId = restored.answer?.hasLeader && restored.answer.clusterId;
   if (restored.run !== 'started' || !clusterId)
     throw failure('OutcomeUnknown', `no cluster restored by run ${runId} is serving on ${first}`);
   const {

@@ -1,5 +1,6 @@
 import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
 import { defaultDataDirectory } from '../../domain/cluster/etcd/names.ts';
+import { untestedEtcdVersion } from '../../domain/cluster/etcd/support.ts';
 import type {
   Contents,
   Directory,
@@ -7,7 +8,7 @@ import type {
   SnapshotFile,
 } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
-import { parseStatus } from '../etcd/parse/etcdctl.ts';
+import { parseView, requireKnown, responsesIn } from '../etcd/parse/member-view.ts';
 import { verbatim } from '../redact.ts';
 import { parsePeers } from './peers.ts';
 
@@ -18,7 +19,6 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
     Object.keys(values)
       .filter((key) => key.startsWith(`${kind}.`))
       .map((key) => parseFacts(requireValue(values, key)));
-  const status = requireValue(values, 'status');
   // The writes of an empty cluster say nothing about when the real one lost quorum.
   const isEmpty = values['empty'] === 'yes';
   const lastWriteAt = !isEmpty && isoTimestamp(Date.parse(values['lastWrite'] ?? '') / 1000);
@@ -32,7 +32,7 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
     manifest: oneOf(requireValue(values, 'manifest'), ['in-place', 'held', 'missing']),
     run: oneOf(requireValue(values, 'run'), ['open', 'started', 'aborted']),
     restoredAt: count(requireValue(values, 'restoredAt') || '0', 'restoredAt'),
-    ...(isEmpty ? { leadsEmptyCluster: true } : status && { answer: parseMemberStatus(status) }),
+    ...(isEmpty ? { leadsEmptyCluster: true } : parseMemberStatus(values)),
     ...parsePeers(requireValue(values, 'peers'), masters),
     ...parseManifest(values),
     directories: numbered('directory').map(directoryOf),
@@ -43,17 +43,11 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
 }
 
 /** Settings that kubeadm lets a site change. */
-function parseManifest({
-  memberDirectory,
-  peerUrl = '',
-  forcesNewCluster,
-  walDirectory,
-}: Values): Partial<EtcdNodeState> {
+function parseManifest({ memberDirectory, peerUrl = '', forcesNewCluster }: Values): Partial<EtcdNodeState> {
   return {
     ...(memberDirectory &&
       memberDirectory !== `${defaultDataDirectory}/member` && { memberDirectory: verbatim(memberDirectory) }),
     ...(/^https?:\/\/[\w.:[\]-]+$/.test(peerUrl) && URL.canParse(peerUrl) && { peerUrl }),
-    ...(walDirectory && { hasSeparateWal: true }),
     ...(forcesNewCluster === 'yes' && { forcesNewCluster: true }),
   };
 }
@@ -96,17 +90,19 @@ function isoTimestamp(seconds: number): string | undefined {
   return seconds > 0 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
 }
 
-function parseMemberStatus(text: string): NonNullable<EtcdNodeState['answer']> {
-  const { self, status } = parseStatus(`[{"Status":${text}}]`);
+/** A member that is stopped, or was started without quorum, does not respond. Any other failure proves nothing. */
+function parseMemberStatus(values: Values): Pick<EtcdNodeState, 'answer' | 'probeError'> {
+  const response = responsesIn(values).status;
+  if (response && 'error' in response)
+    return response.cause === 'member' || response.cause === 'connection'
+      ? {}
+      : { probeError: response.error };
+  const view = parseView(values, 'the status of the local member');
+  const { leader, learner, revision, dbSizeBytes: bytes, errors } = requireKnown(view.status);
   // A learner keeps reporting its last leader indefinitely.
-  const hasLeader = status.leader !== '0' && !status.learner;
-  return {
-    clusterId: self.clusterId,
-    hasLeader,
-    revision: status.revision,
-    bytes: status.dbSizeBytes,
-    ...alarmsIn(status.errors),
-  };
+  const hasLeader = leader !== '0' && !learner;
+  const { clusterId } = requireKnown(view.self);
+  return { answer: { clusterId, hasLeader, revision, bytes, ...alarmsIn(errors) } };
 }
 
 type Facts = ReturnType<typeof parseFacts>;
@@ -146,13 +142,9 @@ function isOfEmptyCluster({ first, number }: Facts): boolean {
 function directoryOf(facts: Facts): Directory {
   const { all, first, number } = facts;
   if (isOfEmptyCluster(facts)) return { path: first('path'), bytes: number('bytes'), empty: true };
-  const log = {
-    clusterId: first('cluster'),
-    memberId: first('member'),
-    term: number('term'),
-    index: number('index'),
-    commit: number('commit'),
-  };
+  const log = logOf(facts);
+  const untestedVersion = all('version').map(untestedEtcdVersion).find(Boolean);
+  const isUnknown = first('wal') === 'unknown' || first('database') === 'unknown';
   const removed = all('removed').map((id) => verbatim(id, 16));
   const [until, bytes] = [isoTimestamp(number('databaseHeartbeat')), number('databaseBytes')];
   const database = {
@@ -164,9 +156,22 @@ function directoryOf(facts: Facts): Directory {
   };
   return {
     ...fileOf(facts),
-    ...(log.clusterId !== '' && log.index > 0 && { log }),
+    ...(log && { log }),
     ...(database.revision > 0 && { database }),
+    ...(untestedVersion && { untestedVersion: verbatim(untestedVersion, 20) }),
+    ...(isUnknown && { unknownFormat: { clusterId: first('cluster') } }),
   };
+}
+
+/** Undefined unless the WAL was read to its end. A partial result would make new data look old. */
+function logOf({ first, number }: Facts): Directory['log'] {
+  if (first('cluster') === '' || ['damaged', 'unknown'].includes(first('wal'))) return undefined;
+  const endsWithSnapshot = number('snapshotIndex') > number('index');
+  const term = number(endsWithSnapshot ? 'snapshotTerm' : 'term');
+  const index = Math.max(number('index'), number('snapshotIndex'));
+  // The database cannot have applied more entries than a complete log has.
+  if (index === 0 || index < number('applied')) return undefined;
+  return { clusterId: first('cluster'), memberId: first('member'), term, index, commit: number('commit') };
 }
 
 function snapshotOf(facts: Facts): SnapshotFile {

@@ -13,20 +13,32 @@ import { verbatim } from '../redact.ts';
 
 type Peers = Pick<EtcdNodeState, 'peers' | 'otherPeers'>;
 
-/** Parses lines of `name host port`. Only an operator's manifest names the master of each member. */
+/** Lines of `name address`, for `node` to probe. A loopback address is a tunnel from the worker, not a master's own. */
+export function peersInInventory(node: string, inventory: ClusterConnection['masters']): string {
+  return Object.entries(inventory)
+    .filter(([name, { address }]) => name !== node && !['127.0.0.1', '::1', 'localhost'].includes(address))
+    .map(([name, { address }]) => `${urlHostVariable(name)} ${address}`)
+    .join('\n');
+}
+
+/** Parses lines of `name host port`. Only an operator's manifest and the inventory name the master at a host. */
 export function parsePeers(text: string, masters: string[]): Peers {
   const probed = linesOf(text).flatMap((line) => {
     const [name = '', host = '', port = ''] = line.split(' ');
     return /^[\w.:[\]-]+$/.test(host) ? [{ name, peer: { host, port: portState(port) } }] : [];
   });
+  const all = probed.map(({ peer }) => peer);
   const peers = masters.flatMap((node) => {
     const found = probed.find(({ name }) => name === urlHostVariable(node));
-    return found ? [{ node, ...found.peer }] : [];
+    return found ? [{ node, host: found.peer.host, port: portAt(found.peer.host, all) }] : [];
   });
-  return withOthers(
-    peers,
-    probed.map(({ peer }) => peer),
-  );
+  return withOthers(peers, all);
+}
+
+/** A host may be probed more than once. The strongest sign that it is running counts. */
+function portAt(host: string, probed: Peer[]): Peer['port'] {
+  const ports = new Set(probed.filter((peer) => includesHost([peer.host], host)).map(({ port }) => port));
+  return (['open', 'refused'] as const).find((port) => ports.has(port)) ?? 'silent';
 }
 
 function portState(text: string): Peer['port'] {
@@ -53,11 +65,11 @@ export function matchPeers(
     return { node, host: peerUrl ? new URL(peerUrl).hostname : (inventory[node]?.address ?? '') };
   });
   const matched = ({ otherPeers: probed = [], ...state }: EtcdNodeState): EtcdNodeState => {
-    const portAt = (host: string) => probed.find((peer) => includesHost([peer.host], host))?.port ?? 'silent';
+    const all = [...state.peers, ...probed];
     return {
       ...state,
       ...withOthers(
-        hosts.map(({ node, host }) => ({ node, host, port: portAt(host) })),
+        hosts.map(({ node, host }) => ({ node, host, port: portAt(host, all) })),
         probed,
       ),
     };

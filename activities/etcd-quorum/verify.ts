@@ -16,7 +16,7 @@ import {
 } from '../../domain/runbooks/etcd-quorum-restore/postconditions.ts';
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import { readingOf } from '../cluster/readings.ts';
-import { count, linesOf, requireValue } from '../connections/node/script-values.ts';
+import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { awaitEtcd } from '../etcd/observe/await-etcd.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
@@ -47,7 +47,7 @@ export async function verifyQuorumServes(
     if (!collected.known || !collected.value)
       collected = await readingOf(garbageCollectorWorks(context), collected.source);
     const apiServers: Serving['apiServers'] = [];
-    // Sequential, because each comparison makes the same member read every object.
+    // Sequential, because each comparison makes a member read every object.
     for (const node of withApiServer(pins)) {
       // Later rounds show the unmet conditions of the previous one.
       if (isFirst) reportWaiting([`the API server on ${node} is being compared with etcd`]);
@@ -80,10 +80,20 @@ async function garbageCollectorWorks(context: RestoreContext): Promise<boolean> 
   return (await runOn(context, node, ['probe-controller.sh'], 2))['collected'] === 'yes';
 }
 
+/** Prefers the local member: since OpenShift 4.23, etcd serves HTTP on a port that is closed between masters. */
+async function runComparison(context: RestoreContext, node: string): Promise<Values> {
+  const { pins } = context;
+  if (membersAtEnd(pins).includes(node)) return runOn(context, node, ['compare-api.sh', 'localhost'], 6);
+  const { hosts, first } = pins;
+  const values = await runOn(context, first, ['compare-api.sh', 'localhost', node, hosts[node] ?? ''], 6);
+  // Released scripts always compare their own master's API server.
+  return values['apiNode'] === node
+    ? values
+    : runOn(context, node, ['compare-api.sh', hosts[first] ?? ''], 6);
+}
+
 async function compare(context: RestoreContext, node: string): Promise<Comparison> {
-  const { hosts, first } = context.pins;
-  const host = platformOf(context.pins).members.apiServerUsesLocalMember ? 'localhost' : (hosts[first] ?? '');
-  const values = await runOn(context, node, ['compare-api.sh', host], 6);
+  const values = await runComparison(context, node);
   const number = (key: string) => count(requireValue(values, key), key);
   return {
     compared: number('compared'),
@@ -115,8 +125,11 @@ export async function verifyEtcdRecovered(
   { soakMs, timeoutMs }: WaitOptions,
 ): Promise<{ proofs: string[] }> {
   const { first, hosts } = context.pins;
-  const clusterId = ownDirectory(await inspectMember(context, first))?.log?.clusterId;
-  if (clusterId === undefined) throw failure('OutcomeUnknown', `the etcd WAL on ${first} cannot be read`);
+  const member = await inspectMember(context, first);
+  // The operator may be restarting the member.
+  const clusterId = member.answer?.clusterId ?? ownDirectory(member)?.log?.clusterId;
+  if (clusterId === undefined)
+    throw failure('OutcomeUnknown', `the cluster ID of etcd on ${first} cannot be read`);
   const cluster = context.cluster.name;
   const pins = {
     ...onPlatform(context.pins),

@@ -1,10 +1,12 @@
 import { defaultDataDirectory } from '../../domain/cluster/etcd/names.ts';
-import { type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
 import type { KindSize, MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { linesOf, type Values } from '../connections/node/script-values.ts';
-import { parseAlarms, parseRead, type Self } from '../etcd/parse/etcdctl.ts';
+import type { Self } from '../etcd/parse/etcdctl.ts';
+import { parseImage } from '../etcd/parse/host.ts';
+import { parseView, revisionIn } from '../etcd/parse/member-view.ts';
 import { type NodeAccess, runScript } from '../etcd/run-script.ts';
 import { failure, messageOf } from '../failure.ts';
 import { verbatim } from '../redact.ts';
@@ -70,6 +72,7 @@ function onlySpace(member: MemberMeasurement): MemberSpace {
     ...space,
     ...(snapshotFreeBytes !== undefined && { snapshotFreeBytes }),
     ...(directory && { directory }),
+    ...(member.image && { image: member.image }),
   };
 }
 
@@ -88,7 +91,9 @@ export async function measureMember(access: NodeAccess, node: string): Promise<M
 }
 
 function parseMember(values: Values): Omit<MemberMeasurement, 'node'> {
-  const { read, alarms, directory = defaultDataDirectory } = values;
+  const { directory = defaultDataDirectory } = values;
+  const { self, read, alarms } = parseView(values, 'the local member');
+  const revision = valueOf(read)?.healthy && revisionIn(values);
   return {
     fileBytes: numberIn(values, 'file'),
     inUseBytes: numberIn(values, 'used'),
@@ -97,20 +102,14 @@ function parseMember(values: Values): Omit<MemberMeasurement, 'node'> {
     freeBytes: numberIn(values, 'free'),
     ...('snapshotFree' in values && { snapshotFreeBytes: numberIn(values, 'snapshotFree') }),
     isDefragmenting: values['defragmenting'] !== '0',
-    ...(read === undefined ? {} : { answer: parseReadResponse(read) }),
-    noSpaceAlarms:
-      alarms === undefined ? undefined : parseAlarms(alarms).filter(({ type }) => type === 'NOSPACE').length,
+    ...parseImage(values),
+    ...(self.known && revision && { answer: { ...self.value, revision } }),
+    noSpaceAlarms: valueOf(alarms)?.filter(({ type }) => type === 'NOSPACE').length,
     isLeader: values['leader'] === '1',
     isLearner: values['learner'] !== '0',
     release: values['release'] ?? '',
     mustRestart: values['failed'] !== 'no',
   };
-}
-
-function parseReadResponse(text: string): Self & { revision: number } {
-  const [, revision = ''] = /"revision":\s*"?(\d{1,16})"?/.exec(text) ?? [];
-  if (revision === '') throw new Error('the response has no revision');
-  return { ...parseRead(text), revision: Number(revision) };
 }
 
 function numberIn(values: Values, key: string): number {

@@ -1,23 +1,18 @@
 # add-learner.sh NODE CLUSTER add|promote PEER_URL: through the local member, adds a learner at PEER_URL unless a member
 # is listed there, or promotes it. A learner does not count toward quorum, so one that never starts does no harm.
 # Tries for up to 20 s: etcd refuses while a member has just connected, or the learner has not caught up.
-# uses: etcd-gateway
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership
 node=$1 cluster=$2 change=$3 peer_url=$4
 expect_node "$node"
 [[ $peer_url =~ ^https?://[][A-Za-z0-9.:-]+$ ]] || fail "'$peer_url' is not a valid peer URL"
 [ "$change" = add ] || [ "$change" = promote ] || fail "'$change' is not a valid membership change"
 lock
-run_dir=$root/var/lib/etcd-recovery/$CPR_RUN
 refuse_late
-find_gateway
 
 look() { # sets id, and role (voter, learner or absent)
-    local answering
-    ask_etcd localhost 8 v3/cluster/member/list '{"linearizable":true}' >"$work/members" ||
-        end_with unknown "could not get the member list from the local member: $(last_error)"
-    read -r answering id role < <(exec jq -r --arg url "$peer_url" '"\(.header.cluster_id) \(
-        first(.members[] | select(.peerURLs | index($url)) | "\(.ID) \(if .isLearner then "learner" else "voter" end)") // "0 absent")"' "$work/members")
-    [ "$answering" = "$cluster" ] || precondition "the local member belongs to cluster $answering, not $cluster"
+    expect_member "$cluster"
+    read -r id role < <(exec jq -r --arg url "$peer_url" '
+        first(.members[] | select(.peerURLs | index($url)) | "\(.ID) \(if .isLearner then "learner" else "voter" end)") // "0 absent"' "$work/members")
 }
 # Unlike ask_etcd, keeps etcd's reason for a refusal.
 request() { # PATH BODY

@@ -1,17 +1,18 @@
 # back-up-etcd.sh NODE CLUSTER OWN test|test-or-fail|untested [WITNESS]: takes a snapshot through the local member OWN,
 # tests it against the member at the client URL WITNESS, and sends it in a tar archive with the control plane's files.
 # Leaves nothing behind. test-or-fail: fail if the hashes are not comparable, so that the backup is taken again.
-# uses: container etcd-gateway etcd-member api-server etcd-tools etcd-files etcd-empty etcd-snapshot etcd-isolated etcd-backup backup-resources restore-test
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership api-server etcd-tools etcd-files etcd-empty etcd-snapshot etcd-isolated etcd-backup backup-resources restore-test
 node=$1 cluster=$2 own=$3 mode=$4 witness=${5:-}
 expect_node "$node"
 lock_backups 30 || end_with busy 'another backup is running on this node'
+require_backup_manifests
 find_member "$node"
-list_members
 expect_member "$cluster" "$own"
 find_scratch
 [ "$(stat -fc %T "${place%/*}")" != tmpfs ] || precondition "${inside%/*} is in memory, so it cannot hold a snapshot"
 rm -rf "$place"
-unfinished=$place tools=$place/tools stamp=$(date +%F_%H%M%S)
+remove_on_exit "$place"
+stamp=$(date +%F_%H%M%S)
 snapshot=$place/snapshot_$stamp.db archive=$place/static_kuberesources_$stamp.tar.gz
 mkdir "$place"
 
@@ -33,19 +34,21 @@ progress() { printf '@@cpr-progress %s %s\n' "$CPR_NONCE" "$1" >&3; }
 
 progress 'saving the snapshot'
 read_gently
-[ "$platform" != kubeadm ] || copy_tools "$shell" || end_with unknown "could not copy etcdctl from the etcd container: $(last_error)"
+[ "$platform" != kubeadm ] || link_tools "$shell" || end_with unknown "could not run etcdctl from the etcd container: $(last_error)"
 in_tools 1500 etcdctl snapshot save "$inside/${snapshot##*/}" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
 chmod 600 "$snapshot"
 # The worker checks the trailer, and so does the restore test.
 check_pages "$snapshot" "$inside/${snapshot##*/}" in_tools
-[ "$pages" = yes ] || fail "the snapshot failed the page integrity check: $(last_error "$work/pages-error")"
+[ "$pages" != no ] || fail "the snapshot failed the page integrity check: $(last_error "$work/pages-error")"
+[ "$revision" != 0 ] || fail "the revision of the snapshot is unknown: $(last_error "$work/pages-error")"
 # Backups of an empty cluster would displace the good ones.
 ! is_empty_database "$snapshot" || precondition "etcd has none of kubeadm's objects, so it has lost its data"
 # After the snapshot, so that it has every encryption key that the data needs.
 archive_resources "$archive"
 
-untested=off
-[ "$mode" = untested ] || untested=$(obstacle_to_test "$(stat -c %s "$snapshot")")
+if [ "$pages" = unchecked ]; then untested=$(<"$work/pages-error")
+elif [ "$mode" = untested ]; then untested=off
+else untested=$(obstacle_to_test "$(stat -c %s "$snapshot")"); fi
 if [ -z "$untested" ]; then
     progress 'testing the restore'
     began=$(date +%s%3N)

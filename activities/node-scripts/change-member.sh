@@ -2,7 +2,8 @@
 # member OWN. `restore` rolls back an update, and blocks further updates by this run on this node.
 # MEMBER is changed only if it is listed with exactly the peer URLs FROM immediately beforehand. Members are never
 # matched by name, because the healthy replacement has the same name.
-# uses: container etcd-member
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership
+sorted() { tr ',' '\n' <<<"$1" | sort | paste -sd, -; }
 node=$1 cluster=$2 own=$3 change=$4 member=$5 from=$(sorted "$6") to=$(sorted "${7:-}")
 expect_node "$node"
 lock
@@ -16,10 +17,10 @@ hexadecimal=$(printf '%x' "$member")
 find_member "$node"
 
 look() { # sets state (listed, updated, removed or changed) and now (the peer URLs)
-    list_members
     expect_member "$cluster" "$own"
-    now=$(peers_of "$member") || { state=removed; return 0; }
+    now=$(jq -r --arg id "$member" '(.members[] | select(.ID == $id) | .peerURLs | sort | join(",")) // "unlisted"' "$work/members")
     case $now in
+    unlisted) state=removed ;;
     "$from") state=listed ;;
     "$to") state=updated ;;
     *) state=changed ;;

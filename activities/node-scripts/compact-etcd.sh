@@ -1,17 +1,16 @@
 # compact-etcd.sh NODE CLUSTER OWN: compacts etcd up to its current revision, through the local member OWN.
-# uses: container etcd-gateway etcd-member etcd-space
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-space
 node=$1 cluster=$2 own=$3
 expect_node "$node"
 lock
 refuse_late
 find_member "$node"
-list_members
 expect_member "$cluster" "$own"
 measure
 expect_sound
-in_member 10 etcdctl --command-timeout=8s -w fields get health --keys-only >"$work/now" 2>"$work/why" ||
-    end_with unknown "could not read the revision of the local member: $(last_error "$work/why")"
-revision=$(sed -n 's/^"Revision" : \([0-9]*\)$/\1/p' "$work/now" | head -n1)
+probe_member 8 read
+require_response read 'the revision'
+revision=$(jq -r .header.revision "$work/read")
 [[ $revision =~ ^[1-9][0-9]+$ ]] || end_with unknown 'could not read the revision of the local member'
 note "compacting etcd at revision $revision"
 changed=no
@@ -27,9 +26,7 @@ done
 # one cannot be asked or takes longer, the caller watches the members' sizes instead.
 others_finished() {
     local url urls asking=() one all=yes
-    urls=$(awk -v own="$own" '/^"ID" : / { other = ($3 "" != own ""); if (other) url[++count] = "none" }
-        other && /^"ClientURL" : / && url[count] == "none" { gsub(/"/, "", $3); url[count] = $3 }
-        END { for (i = 1; i <= count; i++) print url[i] }' "$work/members")
+    urls=$(jq -r --arg own "$own" '.members[] | select(.ID != $own) | .clientURLs[0] // "none"' "$work/members") || return
     # A loopback address would reach this member again.
     if grep -qE '^none$|//(localhost|127\.|0\.0\.0\.0|\[::1?\])' <<<"$urls"; then return 1; fi
     for url in $urls; do

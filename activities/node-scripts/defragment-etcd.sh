@@ -1,6 +1,6 @@
 # defragment-etcd.sh NODE CLUSTER OWN SMALL ROOM: defragments the local member OWN if its database is larger than SMALL
 # bytes and more than ROOM bytes are free for the copy. The caller has just checked that the other members respond.
-# uses: container etcd-gateway etcd-member etcd-space
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-space
 node=$1 cluster=$2 own=$3 small=$4 needed=$5
 expect_node "$node"
 lock
@@ -21,7 +21,6 @@ expect_no_restart() {
 expect_no_restart
 measure
 expect_sound
-list_members
 expect_member "$cluster" "$own"
 report() { # CHANGED
     rm -f "$mark"

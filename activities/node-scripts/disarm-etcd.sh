@@ -1,20 +1,20 @@
 # disarm-etcd.sh NODE CLUSTER OWN: disarms all NOSPACE alarms, and no others, through the local member OWN. The caller
 # has just checked that no member's database is over its quota.
-# uses: container etcd-gateway etcd-member etcd-space
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-space
 node=$1 cluster=$2 own=$3
 expect_node "$node"
 lock
 refuse_late
 find_member "$node"
-list_members
 expect_member "$cluster" "$own"
 measure
 expect_sound
 [ "$quota" -lt 1 ] || [ "$file" -lt "$quota" ] || precondition "the database is $file bytes and the quota is $quota: the alarm would be raised again immediately"
 # The gateway returns IDs as strings, so jq does not round them.
 raised() {
-    ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" || end_with unknown "the local member could not list alarms: $(last_error)"
-    jq -r '.alarms[]? | select(.alarm == "NOSPACE") | .memberID // "0"' "$work/alarms"
+    probe_member 8 alarms
+    require_response alarms 'the alarms'
+    jq -r '.alarms[]? | select(.alarm == "NOSPACE" or .alarm == 1) | .memberID // "0"' "$work/alarms"
 }
 raised >"$work/raised"
 changed=no

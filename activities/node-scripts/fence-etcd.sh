@@ -2,10 +2,10 @@
 # manifest stays removed, but the real fence is the missing data, because the operator can write a manifest at any time.
 # RAISED: the new cluster's initial revision. RESTORED: its cluster ID, once it is serving. Without RESTORED, a member
 # that has a leader is left alone, unless its cluster is empty; with it, a member of the restored cluster is.
-# uses: container etcd-gateway etcd-member etcd-stop api-server etcd-quorum etcd-empty etcd-files
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-stop api-server etcd-quorum etcd-empty etcd-files
 node=$1 raised=$2 restored=${3:-}
 expect_node "$node"
-lock
+lock_etcd_data
 refuse_late
 report() { # CHANGED
     say changed "$1"
@@ -13,7 +13,12 @@ report() { # CHANGED
     say data "$([ -e "$aside/member" ] && echo moved || echo none)"
     end ok
 }
-is_of_restored() { [ -n "$restored" ] && [ "$(log_facts "$member" | fact_of cluster)" = "$restored" ]; }
+is_of_restored() {
+    [ -n "$restored" ] || return 1
+    probe_member 4 status
+    if member_responded status; then [ "$(responding_cluster)" = "$restored" ]
+    else [ "$(log_facts "$member" | fact_of cluster)" = "$restored" ]; fi
+}
 # A delayed attempt must not fence a member of the new cluster.
 if has_started || [ -e "$aside/released" ] || is_of_restored; then report no; fi
 [ -n "$restored" ] || ! has_leader || leads_empty_cluster || precondition 'the local member has a leader: quorum has recovered'

@@ -4,7 +4,7 @@
 # uses: container etcd-gateway etcd-member etcd-stop
 node=$1 phase=$2 peer_url=${3:-} role=${4:-} others=${5:-}
 expect_node "$node"
-lock
+lock_etcd_data
 refuse_late
 changed=no
 # etcd was already stopped when this run began.
@@ -12,23 +12,11 @@ changed=no
 
 # Keeps every other setting of the manifest. With `existing`, etcd never starts a cluster of its own again.
 write_joining_manifest() {
-    local members
-    read_manifest "$kept"
-    members=$others,${flag[name]:-}=$peer_url
-    [ "${flag[initial-advertise-peer-urls]:-}" = "$peer_url" ] || precondition "the etcd manifest does not have the peer URL $peer_url"
+    local members=$others,${etcd_flag[name]:-}=$peer_url template=${etcd_pod[joinTemplate]:-}
+    [ "${etcd_flag[initial-advertise-peer-urls]:-}" = "$peer_url" ] || precondition "the etcd manifest does not have the peer URL $peer_url"
     [[ $members =~ ^([A-Za-z0-9._-]+=https?://[][A-Za-z0-9.:-]+,?)+$ ]] || precondition "'$members' is not a valid member list"
-    awk -v members="$members" '
-        /^ *- ["\047]?--initial-cluster-state=/ { next }
-        /^ *- ["\047]?--initial-cluster=/ {
-            sub(/-.*/, "")
-            print $0 "- --initial-cluster=" members
-            print $0 "- --initial-cluster-state=existing"
-            next
-        }
-        { print }' "$kept" >"$work/etcd.yaml"
-    read_manifest "$work/etcd.yaml"
-    [ "${flag[initial-cluster]:-} ${flag[initial-cluster-state]:-}" = "$members existing" ] ||
-        precondition 'the etcd manifest has no --initial-cluster flag in the form that kubeadm writes'
+    [ -n "$template" ] || precondition 'the etcd manifest has no --initial-cluster flag that can be edited'
+    printf %s "${template//@CPR,MEMBERS@/$members}" >"$work/etcd.yaml"
     kept=$work/etcd.yaml
 }
 start() {

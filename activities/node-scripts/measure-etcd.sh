@@ -1,6 +1,6 @@
 # measure-etcd.sh NODE [objects SECONDS]: reports the local member's database usage and whether it responds. With
 # `objects`, reports the size of each resource type, as far as measured within SECONDS. Read-only, takes no lock.
-# uses: container etcd-gateway etcd-member etcd-space weigh-objects
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-tools etcd-space weigh-objects
 node=$1 also=${2:-} seconds=${3:-90}
 expect_node "$node"
 if [ "$also" = objects ]; then
@@ -11,10 +11,12 @@ if [ "$also" = objects ]; then
     say unweighed "$unweighed"
     end ok
 fi
-# Linearizable, so it needs a quorum. Any key works, even a nonexistent one.
-ask_etcd localhost 8 v3/kv/range '{"key":"aGVhbHRo","keys_only":true}' >"$work/read" 3>&- 4>&- & reading=$!
-ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" 3>&- 4>&- & listing=$!
+member_queries=(read alarms)
+probe_member 8 "${member_queries[@]}" 3>&- 4>&- & probing=$!
 measure
+wait "$probing"
+say_member_responses
+[ "$platform" != kubeadm ] || say_etcd_image "$(etcd_containers "$node" | etcd_shell)"
 say file "$file"
 say used "$used"
 say quota "$quota"
@@ -26,6 +28,4 @@ say failed "$failed"
 say release "$(release)"
 say leader "$(awk '$1 == "etcd_server_is_leader" { print $2 }' "$work/metrics")"
 say learner "$(awk '$1 == "etcd_server_is_learner" { print $2 }' "$work/metrics")"
-if wait "$reading"; then say read "$(head -c 65536 "$work/read")"; else say unanswered "$(last_error)"; fi
-if wait "$listing"; then say alarms "$(head -c 65536 "$work/alarms")"; fi
 end ok

@@ -1,54 +1,27 @@
 # observe-etcd.sh NODE [member|brief]: reports the local etcd member's responses and its files on disk; with `member`,
 # only the responses. With `brief`, waits less for the other members, because one is known to be unreachable.
 # Read-only, takes no lock. Returns addresses, IDs, dates, hashes and counts, never a key or any data.
-# uses: container etcd-gateway etcd-member
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-tools
 node=$1 mode=${2:-}
 expect_node "$node"
 refuse_external_etcd
 find_gateway
 
-# The queries run in parallel, because without quorum all but the first time out. Four seconds allow for a busy member.
-# Each response is printed in one short write, so responses do not interleave in the pipe. The builtin printf would write
-# line by line. Partial responses are ignored.
-read -r -d '' questions <<'SH' || :
-ask() {
-    name=$1
-    shift
-    said=$({
-        error=$(etcdctl --command-timeout=4s --dial-timeout=2s -w json "$@" 2>&1 >&3)
-        printf '\n@@end %s %s %s\n' "$name" "$?" "${error##*
-}" >&3
-    } 3>&1)
-    env printf '@@ask %s\n%s\n' "$name" "$said"
-}
-ask status endpoint status &
-ask read get health --keys-only &
-ask members member list &
-ask alarms alarm list &
-wait
-SH
-ask_questions() {
-    if [ "$platform" != kubeadm ]; then in_member 13 sh -c "$questions"; return; fi
-    # The image has no shell, so this one runs the queries. Only a pipe keeps their responses apart.
-    # shellcheck disable=SC2317,SC2329 # called by the queries
-    etcdctl() { in_member 10 etcdctl "$@"; }
-    (eval "$questions") | cat
-}
-ask_member() {
+observe_member() {
     local shell
-    # The etcdctl container keeps running when etcd is down, and would wait eight seconds for no usable result.
     grep -q $'^etcd\tCONTAINER_RUNNING\t' "$work/containers" || return 0
     shell=$(etcd_shell <"$work/containers")
-    if [ -z "$shell" ]; then echo 'neither the etcdctl nor the etcd container is running' >"$work/member-error"; return; fi
-    ask_questions >"$work/member" 2>"$work/member-error" || :
+    # Four seconds allow for a busy member.
+    probe_member 4 status members alarms read
+    say_member_responses
     # Without quorum the member reaches no peers, and the query would only time out.
-    if grep -q '^@@end read 0 ' "$work/member"; then ask_reach; fi
+    if member_responded read; then ask_reach; fi
 }
 # Checks which members are reachable. An unresponsive member gets four seconds, since it may only be busy. A member that
 # refuses two connections is skipped, because nothing is listening.
 ask_reach() {
-    local url alive code=0 said seconds=4
-    { sed -n '/^@@ask members$/{n;p}' "$work/member" | jq -r '.members[].clientURLs // [] | .[]' |
+    local url alive said seconds=4
+    { jq -r '.members[].clientURLs // [] | .[]' "$work/members" |
         grep -xE 'https?://[][A-Za-z0-9./:_%-]+'; } >"$work/urls" 2>/dev/null || return 0
     : >"$work/refused"
     if [ "$mode" = brief ]; then seconds=2
@@ -58,13 +31,13 @@ ask_reach() {
     echo '[]' >"$work/reach"
     if [ -n "$alive" ]; then
         endpoints=$alive in_member 8 etcdctl "--command-timeout=${seconds}s" --dial-timeout=2s -w json endpoint health \
-            >"$work/reach" 2>>"$work/member-error" || code=$?
+            >"$work/reach" 2>"$work/reach-error" || say reachError "$(last_error "$work/reach-error")"
     fi
     if [ -s "$work/refused" ]; then
         said=$(jq -c --arg refused "$(cat "$work/refused")" \
             '. + ($refused | split("\n") | map({endpoint: ., health: false, error: "connection refused"}))' "$work/reach" 2>/dev/null) || said=''
     else said=$(cat "$work/reach"); fi
-    printf '\n@@ask reach\n%s\n\n@@end reach %s %s\n' "$said" "$code" "$(last_error "$work/member-error")" >>"$work/member"
+    say reach "$said"
 }
 refuses() { # URL
     local place=${1#*://} host said try
@@ -78,21 +51,19 @@ refuses() { # URL
     done
 }
 
-: >"$work/member"; : >"$work/member-error"
 if etcd_containers "$node" >"$work/containers" 2>"$work/runtime"; then
     say containers "$(cat "$work/containers")"
-    ask_member &
+    results=$work/member-values observe_member &
 else
     say runtimeError "$(last_error "$work/runtime")"
 fi
 
-say_member() {
+report() {
     wait
-    say member "$(head -c 1048576 "$work/member")"
-    say memberError "$([ ! -s "$work/member-error" ] || last_error "$work/member-error")"
+    [ ! -e "$work/member-values" ] || cat "$work/member-values" >>"$work/values"
     end ok
 }
-if [ "$mode" = member ]; then say_member; fi
+if [ "$mode" = member ]; then report; fi
 
 say nodeName "$node"
 say nodeTime "$(date -u +%FT%T.%3NZ)"
@@ -103,36 +74,41 @@ free_below() { # DIRECTORY
     while [ ! -d "${directory:-/}" ]; do directory=${directory%/*}; done
     free_bytes "${directory:-/}"
 }
-bytes_at() { # FILE OFFSET COUNT: hexadecimal
-    local said
-    said=$(od -An -v -tx1 -j "$2" -N "$3" "$1" 2>/dev/null) || :
-    printf '%s' "${said//[[:space:]]/}"
+bytes_at() { # FILE OFFSET COUNT: hexadecimal; fewer bytes at the end of the file
+    local bytes
+    bytes=$(dd if="$1" iflag=skip_bytes skip="$2" bs="$3" count=1 status=none | od -An -v -tx1) || return
+    printf '%s' "${bytes//[[:space:]]/}"
 }
-look_at_data() {
-    local member=$data/member wal
-    if [ ! -d "$member" ]; then say data.state missing
-    elif [ -z "$(find "$member" -xdev -type f -print -quit)" ]; then say data.state empty
-    else say data.state present; fi
-    say data.free "$(free_below "$data")"
-    say data.writable "$([ -d "$data" ] && [ -w "$data" ] && echo yes || echo no)"
-    say data.ownMount "$(data_is_own_mount && echo yes || echo no)"
-    # The two meta pages, one of which must be intact. They contain counts and checksums, no data.
+# The two meta pages of the database, and the first record of the newest WAL file. They contain no data.
+say_data_files() { # fails if a file exists but cannot be read
+    local member=$data/member any_file first=missing second='' record=missing wal_files=("$wal_directory"/*.wal)
+    if [ ! -d "$member" ]; then say data.state missing; return 0; fi
+    any_file=$(find -L "$member" -type f -print -quit) || return
+    if [ -z "$any_file" ]; then say data.state empty; return 0; fi
     if [ -f "$member/snap/db" ]; then
-        say data.database "$(bytes_at "$member/snap/db" 0 80) $(bytes_at "$member/snap/db" "$(getconf PAGESIZE)" 80)"
-    else
-        say data.database missing
+        first=$(bytes_at "$member/snap/db" 0 80) || return
+        second=$(bytes_at "$member/snap/db" "$(getconf PAGESIZE)" 80) || return
     fi
-    wal=$({ find "$member/wal" -maxdepth 1 -name '*.wal' 2>/dev/null || :; } | sort | tail -n1)
-    say data.log "$(if [ -n "$wal" ]; then bytes_at "$wal" 0 12; else echo missing; fi)"
+    if has_wal; then record=$(bytes_at "${wal_files[-1]}" 0 12) || return; fi
+    say data.state present
+    say data.database "$first${second:+ $second}"
+    say data.log "$record"
 }
-look_at_data
+if [ -n "$layout_error" ] || ! say_data_files 2>"$work/data-error"; then
+    say data.state unknown
+    say data.error "${layout_error:-$(last_error "$work/data-error")}"
+fi
+if has_separate_wal; then say data.walDirectory "${wal_directory#"$root"}"; fi
+say data.free "$(free_below "$data")"
+say data.writable "$([ -d "$data" ] && [ -w "$data" ] && echo yes || echo no)"
+say data.ownMount "$(data_is_own_mount && echo yes || echo no)"
 say data.path "${data#"$root"}"
 say room "$(free_below "$root/var/lib/etcd-recovery")"
 
 # No operator reports on this member, and its pod status in the API is outdated while the member is down.
 look_at_pod() {
     local id as_kubelet=() address=${etcd_flag[listen-peer-urls]%%,*}
-    [ -z "${etcd_flag[initial-cluster]:-}" ] || [ -z "${etcd_flag[name]:-}" ] || say peerUrl "${etcd_flag[initial-advertise-peer-urls]:-}"
+    [ -z "${etcd_pod[joinTemplate]:-}" ] || [ -z "${etcd_flag[name]:-}" ] || say peerUrl "${etcd_flag[initial-advertise-peer-urls]:-}"
     [ -e "$manifest" ] || [ ! -e "$last_manifest" ] || say manifest.quarantined yes
     address=${address#*//} address=${address%:*} address=${address//[][]/}
     case $address in '' | 0.0.0.0 | ::) ;; *) [ -n "$(ip -o address show to "$address" || echo unknown)" ] || say missingAddress "$address" ;; esac
@@ -142,6 +118,7 @@ look_at_pod() {
     # Without its etcd, the API server only makes the probe time out.
     if grep -q $'^etcd\tCONTAINER_RUNNING\t' "$work/containers" &&
         curl -q -gskf --noproxy '*' -m 2 -o /dev/null "${as_kubelet[@]}" "$local_api/readyz"; then say apiServer ready; fi
+    say_etcd_image "$(etcd_shell <"$work/containers")"
     id=$(awk '$2 == "CONTAINER_EXITED" { print $3; exit }' "$work/containers")
     [ -z "$id" ] || say lastExit "$(cri 5 inspect "$id" | jq -r '.status | "\(.exitCode) \(.reason)"' || :)"
 }
@@ -221,4 +198,4 @@ signs() {
 }
 if [ -s "$work/containers" ]; then say log "$(last_words | signs)"; else say log ''; fi
 
-say_member
+report

@@ -5,7 +5,7 @@
 #
 # Starting processes is the main cost of an observation. So the shell reads what it can, openssl, sha256sum and curl
 # each run once in a batch, and only anomalies are checked individually.
-# uses: installation container etcd-gateway credentials ask-api ask-together api-server etcd-empty ask-member kubelet-certificates kubelet-credentials kubelet-issue kubelet-leftovers kubelet-log
+# uses: installation container etcd-gateway credentials ask-api ask-together api-server etcd-empty etcd-probe kubelet-certificates kubelet-credentials kubelet-issue kubelet-leftovers kubelet-log
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
 say_installation
@@ -44,8 +44,10 @@ look_at_certificates
 
 # All requests go out in one batch, so a timeout overlaps with the remaining work.
 ask_later kubelet http://127.0.0.1:10248/healthz
-ask_member_later
-together=(api etcd metrics kubelet "${member_questions[@]}")
+queue_member_queries 4 status members alarms read
+# A missing file can make curl reject the whole batch.
+[ -e "$etcd_cert" ] && [ -e "$etcd_key" ] && [ -e "$etcd_ca" ] || member_queries=()
+together=(api etcd metrics kubelet "${member_queries[@]}")
 # named: whether the kubelet's kubeconfig references its current certificate, and that file exists.
 named=no api_servers=() form=()
 kubeconfig_form kubeconfig "$kubeconfig"
@@ -166,7 +168,9 @@ if [ -n "$asking" ]; then
 fi
 wait
 say_health api etcd metrics kubelet
-say_member
+say_member_responses
+answer_of members
+if [[ $reply == *peerURLs* && $reply != *peerURLs*peerURLs* ]] && leads_empty_cluster; then say member.empty yes; fi
 # Reported only if the query succeeded: "no sandbox" is a finding, but a failed query is not.
 if [ -s "$work/pods" ]; then say_file pods "$work/pods"
 elif [ -e "$work/pods.failed" ]; then say_file podsFailed "$work/pods.failed"; fi

@@ -2,10 +2,10 @@
 # snapshot, restores it next to the old data, and verifies that the result accepts writes. Nothing is stopped.
 # IDENTITY: the source's cluster ID, a member that a database lists, or a snapshot's trailer.
 # CORRUPT: the approvers have accepted data with that alarm.
-# uses: container etcd-gateway etcd-member etcd-stop api-server etcd-quorum etcd-tools etcd-tools-pod etcd-files etcd-snapshot etcd-compatibility etcd-isolated
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-stop api-server etcd-quorum etcd-tools etcd-tools-pod etcd-files etcd-snapshot etcd-compatibility etcd-isolated
 node=$1 way=$2 source=$root$3 identity=$4 at_least=$5 raised=$6 peer_url=$7 accepted_alarm=${8:-}
 expect_node "$node"
-lock
+lock_etcd_data
 make_run_dir
 before_failing() { end_tools; }
 report() { # CHANGED
@@ -23,15 +23,16 @@ rm -rf "$prepared" "$run_dir/.snapshot.new" "$data/.cpr-snapshot-$CPR_RUN".*
 find_tools
 find_restore_tool
 place=$data/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
-inside=$(path_for_tools "$place") name=${etcd_flag[name]:-$node} unfinished=$place
+inside=$(path_for_tools "$place") name=${etcd_flag[name]:-$node}
+remove_on_exit "$place"
 mkdir -p "$place" "$aside"
 snapshot=$place/snapshot.db
 
 from_survivor() {
-    local cluster
     # A member that was restarted in the meantime does not respond, and `snapshot save` would wait indefinitely.
-    cluster=$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq -r .header.cluster_id) || precondition 'the local member no longer responds'
-    [ "$(printf %x "$cluster")" = "$identity" ] || precondition "the local member does not belong to cluster $identity"
+    probe_member 4 status
+    member_responded status || precondition 'the local member no longer responds'
+    [ "$(responding_cluster)" = "$identity" ] || precondition "the local member does not belong to cluster $identity"
     in_tools 600 etcdctl snapshot save "$inside/snapshot.db" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
 }
 # The database lacks the latest writes in the WAL, so etcd replays a copy.
@@ -82,7 +83,6 @@ in_tools 900 "$restore_tool" snapshot restore "$inside/snapshot.db" --data-dir "
     --initial-cluster "$name=$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster-token "cpr-$CPR_RUN-$CPR_NONCE" \
     --bump-revision $((raised - newest_key)) --mark-compacted >/dev/null || fail "$restore_tool snapshot restore failed: $(last_error)"
 database=$place/restored/member/snap/db
-[ "$(database_facts "$database" | fact_of revision 0)" -ge "$raised" ] || fail "$restore_tool did not bump the revision"
 if [ "$way" = snapshot ]; then rm "$snapshot"
 else
     mv -fT "$snapshot" "$run_dir/.snapshot.new"
@@ -117,6 +117,8 @@ free_space() {
 start_isolated 'the restored data' restored --name "$name"
 [ -z "$alarms" ] || ask_isolated 10 alarm disarm
 ask_isolated 30 put /cpr-restore-probe "$CPR_RUN" -w fields
+[ "$(field_of Revision)" -gt "$raised" ] || fail "$restore_tool did not bump the revision"
+printf -v restored_cluster %x "$(field_of ClusterID)"
 if [[ $alarms == *NOSPACE* ]] || fills_quota "$(stat -c %s "$database")" 85; then free_space; fi
 ask_isolated 30 del /cpr-restore-probe
 for prefix in /kubernetes.io /registry; do
@@ -126,7 +128,7 @@ done
 stop_isolated
 
 [ "$platform" = kubeadm ] || remember pods "$(<"$work/pods")"
-printf '%s\n' "of $*" "revision $revision" "disarmed $alarms" "cluster $(log_facts "$place/restored/member" | fact_of cluster)" >"$place/restored/record"
+printf '%s\n' "of $*" "revision $revision" "disarmed $alarms" "cluster $restored_cluster" >"$place/restored/record"
 [ "$way" = snapshot ] || mv -T --backup=numbered "$run_dir/.snapshot.new" "$run_dir/snapshot.db"
 sync -f "$data"
 mv -T "$place/restored" "$prepared"

@@ -3,7 +3,7 @@
 # uses: container etcd-gateway etcd-member etcd-stop
 node=$1
 expect_node "$node"
-lock
+lock_etcd_data
 refuse_late
 must_move_whole
 report() { # CHANGED

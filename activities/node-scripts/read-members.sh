@@ -1,18 +1,8 @@
-# read-members.sh NODE [revision]: returns the member list from the local member and, with `revision`, that member's
-# revision. Read-only, takes no lock.
-# uses: container etcd-member
-node=$1 also=${2:-}
+# read-members.sh NODE: returns the member list and the status from the local member. Read-only, takes no lock.
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership
+node=$1
 expect_node "$node"
-find_member "$node"
-# Not linearizable: the member's local state. Runs in parallel, and is not awaited if the member list fails.
-tell_status() { in_member 10 etcdctl --command-timeout=8s -w fields endpoint status >"$work/status" 2>"$work/status-error"; }
-if [ "$also" = revision ]; then
-    tell_status 3>&- 4>&- &
-    telling=$!
-fi
-list_members
-say members "$(cat "$work/members")"
-[ "$also" = revision ] || end ok
-wait "$telling" || end_with unknown "the local member did not report its status: $(last_error "$work/status-error")"
-say revision "$(sed -n 's/^"Revision" : \([0-9]*\)$/\1/p' "$work/status" | head -n1)"
+refuse_external_etcd
+probe_member 8 status members
+say_member_responses
 end ok

@@ -4,7 +4,7 @@
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1
 expect_node "$node"
-lock
+lock_etcd_data
 refuse_late
 changed=no
 if [ ! -e "$manifest" ] && [ ! -e "$aside/released" ]; then

@@ -4,7 +4,7 @@
 node=$1 what=$2
 [ "$what" = all ] || [ "$what" = manifest ] || fail "'$what' is not a valid restore scope"
 expect_node "$node"
-lock
+lock_etcd_data
 mark_aborted
 report() { # CHANGED WHY
     say changed "$1"

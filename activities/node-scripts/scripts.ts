@@ -71,6 +71,8 @@ export interface ScriptCall {
   platform: PlatformName;
   args: string[];
   input: string;
+  /** Shell arrays to define, by name. */
+  arrays?: Record<string, string[]>;
   /** More data follows the script on its standard input. The script reads it from descriptor 7. */
   hasUpload?: boolean;
 }
@@ -119,6 +121,7 @@ export function scriptText(code: string, call: ScriptCall): string {
   return [
     '{',
     ...Object.entries(variables).map(([variable, value]) => `${variable}=${quote(value)}`),
+    ...Object.entries(call.arrays ?? {}).map(([name, words]) => `${name}=(${words.map(quote).join(' ')})`),
     `set -- ${call.args.map(quote).join(' ')}`,
     ...(call.hasUpload ? ['exec 7<&0'] : []),
     code,

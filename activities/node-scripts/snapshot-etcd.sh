@@ -2,10 +2,11 @@
 # in the run's directory. REVISION is the highest revision of any healthy member beforehand. An existing snapshot from
 # this run is checked against its record. If it is over an hour old it lacks recent writes, so it is kept and a new one
 # is taken.
-# uses: container etcd-member etcd-files etcd-snapshot
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-files etcd-snapshot
 node=$1 cluster=$2 own=$3 floor=$4
 expect_node "$node"
 lock
+require_known_layout
 [[ $floor =~ ^[0-9]{1,19}$ ]] || fail "'$floor' is not a valid revision"
 make_run_dir
 final=$run_dir/snapshot.db record=$run_dir/snapshot.record
@@ -34,7 +35,6 @@ if [ -e "$final" ] && ! is_old; then
 fi
 
 find_member "$node"
-list_members
 expect_member "$cluster" "$own"
 gently
 rm -rf "$data/.cpr-snapshot-$CPR_RUN".*
@@ -60,7 +60,8 @@ if [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$run_dir")" ]; then
 fi
 room "$scratch" "$needed"
 place=$scratch/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
-unfinished=$place taken=$place/snapshot.db inside+=/${place##*/}/snapshot.db
+remove_on_exit "$place"
+taken=$place/snapshot.db inside+=/${place##*/}/snapshot.db
 mkdir "$place"
 
 in_member 540 etcdctl snapshot save "$inside" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
@@ -70,6 +71,7 @@ bytes=$(stat -c %s "$taken")
 verify_snapshot "$taken" "$inside"
 wait "$summing"
 sum=$(<"$work/sum")
+[ "$pages" != unchecked ] || precondition "the snapshot cannot be verified: $(<"$work/pages-error")"
 [ "$pages" = yes ] || say pagesError "$(last_error "$work/pages-error")"
 printf '%s\n' "sha256=$sum" "bytes=$bytes" "trailer=$trailer" "pages=$pages" "revision=$revision" \
     "keys=$keys" "floor=$floor" >"$work/record"

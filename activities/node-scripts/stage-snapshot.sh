@@ -13,9 +13,13 @@ if [ "$phase" = check ]; then
     end ok
 fi
 mkdir -p "${run_dir%/*}" "$run_dir"
-# Cleanup knows this name. The whole directory goes unless it is from an earlier attempt.
-part=$run_dir/.snapshot.$CPR_NONCE unfinished=$run_dir/.snapshot.$CPR_NONCE
-[ -n "$(ls -A "$run_dir")" ] || unfinished=$run_dir
+# Cleanup knows this name.
+part=$run_dir/.snapshot.$CPR_NONCE
+remove_on_exit "$part"
+before_failing() {
+    rm -f "$part"
+    rmdir --ignore-fail-on-non-empty "$run_dir"
+}
 cat <&7 >"$part" || fail "${part#"$root"} could not be written: $(last_error)"
 [ "$(hash_of "$part")" = "$expected" ] || fail 'the snapshot did not arrive intact'
 touch -d "$time" "$part"

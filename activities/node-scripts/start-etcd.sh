@@ -3,9 +3,15 @@
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1 with=$2
 expect_node "$node"
-lock
+lock_etcd_data
 refuse_late
 changed=no
+# etcd may run as another user, as the CIS benchmark recommends.
+copy_data_owner() {
+    local reference=$data/
+    if [ -O "$data" ] && [ -e "$aside/member" ]; then reference=$aside/member; fi
+    chown -R --reference="$reference" "$prepared/member"
+}
 if ! has_started; then
     if [ "$with" = restored ]; then
         [ -e "$prepared/member" ] || precondition "there is no restored data in ${prepared#"$root"}"
@@ -22,6 +28,7 @@ fi
 if [ -e "$prepared/member" ]; then
     if [ -e "$manifest" ] || [ -e "$member" ]; then stop_etcd; fi
     set_data_aside
+    copy_data_owner
     mv -T "$prepared/member" "$member"
     if [ "$with" != restored ] && command -v restorecon >/dev/null; then restorecon -R "$member" || :; fi
     sync -f "$data"

@@ -1,13 +1,19 @@
-# survey-etcd.sh NODE member|data|all MASTERS [SNAPSHOT]: reports the etcd state left on this master. Read-only.
+# survey-etcd.sh NODE member|data|all MASTERS [SNAPSHOT [PEERS]]: reports the etcd state left on this master. Read-only.
 # `member`: its own data directory. `data`: also quarantined directories. `all`: also its newest snapshot, or SNAPSHOT,
-# and the last write in the audit log.
-# uses: container etcd-gateway etcd-member etcd-stop api-server etcd-quorum etcd-empty etcd-files etcd-snapshot etcd-compatibility
-node=$1 scope=$2 masters=$3 named=${4:-}
+# and the last write in the audit log. PEERS: a line of "name address" for each other master in the inventory.
+# uses: container etcd-gateway etcd-member ask-together etcd-probe etcd-membership etcd-stop api-server etcd-quorum etcd-empty etcd-files etcd-snapshot etcd-compatibility
+node=$1 scope=$2 masters=$3 named=${4:-} inventory_peers=${5:-}
 expect_node "$node"
+require_known_layout
 is() { if "$@"; then echo yes; else echo no; fi; }
 for program in awk basenc dd jq ss tac; do command -v $program >/dev/null || fail "$program is not installed"; done
+[ "$scope" != all ] || jq -n '"" | @base64d' >/dev/null || fail 'a restore needs jq 1.6 or later'
 
-{ if ask_etcd localhost 4 v3/maintenance/status '{}' >"$work/status" && leads_empty_cluster; then : >"$work/empty"; fi; } &
+member_queries=(status)
+{
+    probe_member 4 "${member_queries[@]}"
+    if member_responded status && leads_empty_cluster; then : >"$work/empty"; fi
+} &
 # Probes the other masters. A master that refuses a connection is not powered off.
 knock() { # NAME HOST [PORT]
     local said state=silent
@@ -24,17 +30,20 @@ known_peers() {
     # kubeadm's manifest lists only the members that existed when this one joined.
     { tr , '\n' <<<"${etcd_flag[initial-cluster]:-}"; database_facts "$member/snap/db" | grep -oE '"peerURLs":\["[^"]+' || :; } |
         sed -nE 's,.*https?://([][A-Za-z0-9.:_-]+):([0-9]+)/?$,peer \1 \2,p' | sort -u
+    # Without a readable database, the others would not be probed, and so look powered off.
+    awk -v port="$peer_port" 'NF { print $0, port }' <<<"$inventory_peers"
 }
 while read -r name host port; do knock "$name" "$host" "$port" & done < <(known_peers 2>/dev/null || :)
 if [ "$platform" = kubeadm ]; then
     say peerUrl "${etcd_flag[initial-advertise-peer-urls]:-}"
-    say walDirectory "${etcd_flag[wal-dir]:-}"
-    say forcesNewCluster "$(is grep -qsE -- "^[^#]*--force-new-cluster([\"' ]|=[^fF0]|$)" "$(any_manifest)")"
+    case ${etcd_flag[force-new-cluster]:-false} in [fF0]*) ;; *) say forcesNewCluster yes ;; esac
 fi
 say memberDirectory "${member#"$root"}"
 
 mount_unit() { local path=${data#"$root"/}; path=${path//-/\\x2d}; echo "${path//\//-}.mount"; }
-say uptime "$(($(date +%s) - $(date -d "$(systemctl show -p UserspaceTimestamp --value)" +%s)))"
+booted=$(systemctl show -p UserspaceTimestamp --value)
+[ -n "$booted" ] || fail 'systemd does not report when this node was started'
+say uptime "$(($(date +%s) - $(date -d "$booted" +%s)))"
 say kubelet "$(is grep -qx ActiveState=active <<<"$unit")"
 say unmounted "$(is [ "$(systemctl show "$(mount_unit)" -p LoadState,ActiveState | grep -cxE 'LoadState=loaded|ActiveState=(inactive|failed)')" = 2 ])"
 say listening "$(is is_listening)"
@@ -42,7 +51,9 @@ say apiServer "$(is [ -e "$api_manifest" ])"
 say installed "$(is [ -n "$(if [ "$platform" = kubeadm ]; then any_manifest; else installed_manifest; fi)" ])"
 if [ -e "$manifest" ]; then say manifest in-place; elif [ -e "$kept" ]; then say manifest held; else say manifest missing; fi
 if has_started; then say run started; elif [ -e "$run_dir/aborted" ]; then say run aborted; else say run open; fi
-say restoredAt "$({ find "$restores" -name '*.revision' ! -name "$CPR_RUN.*" -exec cat {} + 2>/dev/null || :; } | sort -n | tail -n1)"
+restored_at=''
+[ ! -e "$restores" ] || restored_at=$(find "$restores" -name '*.revision' ! -name "$CPR_RUN.*" -exec cat {} + | sort -n | tail -n1)
+say restoredAt "$restored_at"
 
 directories() {
     [ ! -e "$member" ] || echo "$member"
@@ -135,7 +146,7 @@ fi
 wait
 for file in "$work"/directory.*; do [ ! -e "$file" ] || say "${file##*/}" "$(cat "$file")"; done
 [ ! -s "$work/stalled" ] || say stalled "$(<"$work/stalled")"
-say status "$(cat "$work/status")"
+say_member_responses
 say empty "$(is [ -e "$work/empty" ])"
 say peers "$(sort "$work/peers")"
 end ok

@@ -4,7 +4,7 @@
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-tools etcd-tools-pod
 node=$1
 expect_node "$node"
-lock
+lock_etcd_data
 ! has_started || precondition 'this run has already started etcd on this node: the old members would form a second cluster'
 mark_aborted
 end_tools

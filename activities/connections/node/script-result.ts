@@ -8,9 +8,10 @@ export type ScriptResult =
 
 /**
  * `busy`: another script holds the node's lock. `unknown`: the script could not determine the state it needs.
- * `platform`: the node is not of the platform in the inventory.
+ * `platform`: the node is not of the platform in the inventory. `manifests`: the script did nothing, and returned the
+ * static pod manifests for the worker to parse.
  */
-const verdicts = ['ok', 'failed', 'precondition', 'busy', 'unknown', 'platform'] as const;
+const verdicts = ['ok', 'failed', 'precondition', 'busy', 'unknown', 'platform', 'manifests'] as const;
 export type ScriptVerdict = (typeof verdicts)[number];
 
 export interface Marker {

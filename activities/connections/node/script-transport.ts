@@ -6,6 +6,7 @@ import { codeOf, codeWithHash, scriptText } from '../../node-scripts/scripts.ts'
 import { redact } from '../../redact.ts';
 import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
+import { type ParsedManifests, parseManifests } from './manifests.ts';
 import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';
 import type { NodeScriptCall, NodeTransport } from './transport.ts';
@@ -18,6 +19,10 @@ const SCRIPT_TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_BYTES = 8 * 1024 * 1024;
 /** Every health check runs these on every master. */
 const healthCheckScripts = new Set<NodeScriptCall['script']>(['observe-kubelet.sh', 'observe-host.sh']);
+/** Once to fetch the manifests, once more if they change while the script waits for the lock, and once to run. */
+const MAX_SENDS = 3;
+/** By cluster and node. Only saves a round trip: scripts check each file's hash. */
+const lastManifests = new Map<string, ParsedManifests>();
 
 /**
  * Runs a script in a root shell on a master and returns its output. Exit code 255 means no connection or a lost one.
@@ -38,6 +43,7 @@ export function createScriptTransport(
   function send(
     call: NodeScriptCall,
     marker: Marker,
+    arrays: ParsedManifests,
     output: Pick<CommandLimits, 'stdoutBytes' | 'take' | 'readOnly'>,
   ): Promise<CommandResult> {
     const text = scriptText(approvedCode(call), {
@@ -45,6 +51,7 @@ export function createScriptTransport(
       platform: platformOf(cluster).name,
       args: call.args ?? [],
       input: call.input ?? '',
+      arrays,
       hasUpload: call.upload !== undefined,
     });
     return sendScript(call, text, {
@@ -60,20 +67,46 @@ export function createScriptTransport(
       throw failure('NodeUnreachable', `${call.node}: ${error.message}`);
     });
   }
+  async function withManifests<End extends CommandResult>(
+    { node }: NodeScriptCall,
+    marker: Marker,
+    sendWith: (manifests: ParsedManifests) => Promise<End>,
+  ): Promise<{ end: End; values: Record<string, string> }> {
+    const key = `${cluster.name}/${node}`;
+    let manifests = lastManifests.get(key) ?? {};
+    for (let sent = 0; sent < MAX_SENDS; sent++) {
+      const end = await sendWith(manifests);
+      const result = readResult(end.stdout, marker);
+      if (result.state !== 'ended') throw missingResult(end, result.state, { ...marker, node, by });
+      const { verdict, values } = result;
+      if (verdict === 'ok') return { end, values };
+      if (verdict !== 'manifests') throw refusal(verdict, `${node}: ${marker.step}: `, values);
+      manifests = parseManifests(values);
+      lastManifests.set(key, manifests);
+    }
+    throw failure('OutcomeUnknown', `${node}: ${marker.step}: the static pod manifests keep changing`);
+  }
   return {
     async run(call) {
       const marker = markerFor(cluster, call);
-      const readOnly = healthCheckScripts.has(call.script);
-      const end = await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES, readOnly });
-      return valuesOrThrow(end, marker, call.node, by);
+      const output = { stdoutBytes: MAX_OUTPUT_BYTES, readOnly: healthCheckScripts.has(call.script) };
+      const { values } = await withManifests(call, marker, (manifests) =>
+        send(call, marker, manifests, output),
+      );
+      return values;
     },
     async stream(call) {
       const marker = markerFor(cluster, call);
-      const parts = createStreamParts(marker, call);
       const stdoutBytes = call.maxBytes + MAX_OUTPUT_BYTES;
-      const end = await send(call, marker, { stdoutBytes, take: (chunk) => parts.take(chunk) });
-      const values = valuesOrThrow({ ...end, stdout: parts.text() }, marker, call.node, by);
-      if (parts.isComplete()) return values;
+      const { end, values } = await withManifests(call, marker, async (manifests) => {
+        const parts = createStreamParts(marker, call);
+        const result = await send(call, marker, manifests, {
+          stdoutBytes,
+          take: (chunk) => parts.take(chunk),
+        });
+        return { ...result, stdout: parts.text(), isComplete: parts.isComplete() };
+      });
+      if (end.isComplete) return values;
       throw failure('OutcomeUnknown', `${call.node}: ${marker.step} did not send the complete file`);
     },
   };
@@ -100,23 +133,20 @@ function approvedCode({ node, script, approved }: NodeScriptCall): string {
   throw failure('PreconditionFailed', message);
 }
 
-function valuesOrThrow(end: CommandResult, marker: Marker, node: string, by: string): Record<string, string> {
-  const result = readResult(end.stdout, marker);
-  if (result.state === 'ended') {
-    if (result.verdict === 'ok') return result.values;
-    throw refusal(result.verdict, `${node}: ${marker.step}: `, result.values);
-  }
+function missingResult(
+  end: CommandResult,
+  state: 'not-begun' | 'unfinished',
+  { node, step, by }: Record<'node' | 'step' | 'by', string>,
+): Error {
   const error = redact(lastLine(end.stderr), 300);
   const how = end.cut ?? (end.code === undefined ? 'killed by a signal' : `exit code ${end.code}`);
   const because = error === '' ? how : `${how}: ${error}`;
-  const notStarted = result.state === 'not-begun';
+  const notStarted = state === 'not-begun';
   if (end.code === 255 || (end.cut !== undefined && notStarted)) {
-    const what = notStarted
-      ? `${node} is unreachable via ${by}`
-      : `${node}: connection lost during ${marker.step}`;
-    throw failure('NodeUnreachable', `${what}: ${because}`);
+    const what = notStarted ? `${node} is unreachable via ${by}` : `${node}: connection lost during ${step}`;
+    return failure('NodeUnreachable', `${what}: ${because}`);
   }
-  throw failure('OutcomeUnknown', `${node}: ${marker.step} exited without a result line: ${because}`);
+  return failure('OutcomeUnknown', `${node}: ${step} exited without a result line: ${because}`);
 }
 
 const errorTypes = {
@@ -129,7 +159,7 @@ const errorTypes = {
 
 /** Uses the script's own error message. `unbegun`: no attempt of this action has changed anything. */
 function refusal(
-  verdict: Exclude<ScriptVerdict, 'ok'>,
+  verdict: Exclude<ScriptVerdict, 'ok' | 'manifests'>,
   where: string,
   { error = 'no reason given', unbegun }: Record<string, string>,
 ): Error {

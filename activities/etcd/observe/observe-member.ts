@@ -8,7 +8,7 @@ import { parsePodOnNode } from '../parse/master.ts';
 import { parseView, unknownView } from '../parse/member-view.ts';
 import { type NodeAccess, runScript } from '../run-script.ts';
 
-interface MemberObservation {
+export interface MemberObservation {
   view: MemberView;
   host: Reading<EtcdHost>;
   room: Reading<{ freeBytes: number }>;
@@ -23,7 +23,7 @@ const TIMEOUT_MS = 35_000;
 export async function queryMember(access: NodeAccess, node: string): Promise<MemberView> {
   try {
     const values = await runScript(access, node, ['observe-etcd.sh', 'member'], TIMEOUT_MS);
-    return parseView(values, `etcdctl on ${node}`);
+    return parseView(values, `etcd on ${node}`);
   } catch (error) {
     access.signal.throwIfAborted();
     return unknownView(unreadable(error, `${node}: observe-etcd.sh`));
@@ -44,7 +44,7 @@ export async function observeMember(
       ['observe-etcd.sh', ...(isBrief ? ['brief'] : [])],
       TIMEOUT_MS,
     );
-    const view = parseView(values, `etcdctl on ${node}`);
+    const view = parseView(values, `etcd on ${node}`);
     const host = hostOf(values, source);
     return {
       view,

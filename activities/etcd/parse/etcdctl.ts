@@ -7,7 +7,7 @@ import { redact, verbatim } from '../../redact.ts';
 import { listIn, type Lossless, parseLossless, textIn } from './lossless.ts';
 
 /**
- * Parsers for the `etcdctl -w json` output of 3.5 and 3.6, which omits zero, false and empty fields. Each throws on a
+ * Parsers for etcd's JSON gateway and `etcdctl -w json`, which omit zero, false and empty fields. Each throws on a
  * missing or invalid field, so a partial response is never used.
  */
 
@@ -18,9 +18,10 @@ export interface Self {
 
 type Fields = { [key: string]: Lossless };
 
-/** `endpoint status` of one endpoint. */
+/** The status of one member. etcdctl wraps it in a list of endpoints. */
 export function parseStatus(text: string): { self: Self; status: MemberStatus } {
-  const [only, ...more] = listOf(parseLossless(text), 'endpoint status');
+  const response = parseLossless(text);
+  const [only, ...more] = listIn(response) ?? [{ Status: response }];
   const status = fieldsOf(fieldsOf(only, 'endpoint status')['Status'], 'Status');
   if (more.length > 0) throw new Error('endpoint status: more than one endpoint responded');
   const number = (key: string) => count(status[key], key);
@@ -68,6 +69,14 @@ export function parseRead(text: string): Self {
   return selfIn(fieldsOf(parseLossless(text), 'get'));
 }
 
+/** Zero if the response has no revision, like a member list. */
+export function parseRevision(text: string): number {
+  return count(
+    fieldsOf(fieldsOf(parseLossless(text), 'response')['header'], 'header')['revision'],
+    'revision',
+  );
+}
+
 /** etcdctl prints numbers; etcd's JSON gateway prints names. */
 const alarmTypes: Record<string, EtcdAlarm['type']> = {
   '1': 'NOSPACE',
@@ -79,7 +88,7 @@ const alarmTypes: Record<string, EtcdAlarm['type']> = {
 export function parseAlarms(text: string): EtcdAlarm[] {
   const response = fieldsOf(parseLossless(text), 'alarm list');
   selfIn(response);
-  return (listIn(response['alarms']) ?? []).map((raw) => {
+  return listOf(response['alarms'] ?? [], 'alarms').map((raw) => {
     const alarm = fieldsOf(raw, 'alarm');
     return {
       memberId: idOf(alarm['memberID'], 'memberID'),

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { parse } from 'yaml';
 import { defaultDataDirectory } from '../../../domain/cluster/etcd/names.ts';
 import type { DataDirectory, EtcdHost, EtcdLogSignature } from '../../../domain/cluster/etcd/observation.ts';
@@ -14,7 +15,15 @@ export function parseHost(values: Values): EtcdHost {
     log: parseLog(requireValue(values, 'log')),
     ...(isDatabaseDamaged(values) && { databaseDamaged: true }),
     ...parseWithoutOperator(values),
+    ...parseImage(values),
   };
+}
+
+/** From `say_etcd_image`, which only kubeadm needs: OpenShift's image always has every tool. */
+export function parseImage({ image, programs }: Values): Pick<EtcdHost, 'image'> {
+  if (!image) return {};
+  const names = programs && { programs: linesOf(programs).map((path) => verbatim(posix.basename(path))) };
+  return { image: { name: verbatim(image, 300), ...names } };
 }
 
 function parseWithoutOperator({ kubelet, apiServer, peerUrl, missingAddress }: Values): Partial<EtcdHost> {
@@ -38,27 +47,34 @@ function isDatabaseDamaged(values: Values): boolean {
   const ofWal = Number(/^walCorrupt=(\d+)$/m.exec(log)?.[1] ?? 0);
   return (
     values['data.state'] === 'present' &&
-    (parseLog(log).dataCorrupt > ofWal || databaseFault(requireValue(values, 'data.database')) !== undefined)
+    (parseLog(log).dataCorrupt > ofWal ||
+      databaseFault(requireValue(values, 'data.database'), defaultDataDirectory) !== undefined)
   );
 }
 
 function parseData(values: Values): DataDirectory {
   const state = requireValue(values, 'data.state');
-  if (state !== 'present' && state !== 'empty' && state !== 'missing')
+  if (state !== 'present' && state !== 'empty' && state !== 'missing' && state !== 'unknown')
     throw new Error(`data.state: '${redact(state, 40)}' is not a valid state`);
-  const found =
-    state === 'present'
-      ? [databaseFault(requireValue(values, 'data.database')), walFault(requireValue(values, 'data.log'))]
-      : [];
   const path = verbatim(values['data.path'] ?? defaultDataDirectory, 300);
+  const walDirectory = verbatim(values['data.walDirectory'] ?? '', 300);
   return {
     ...(path === defaultDataDirectory ? {} : { path }),
+    ...(walDirectory && { walDirectory }),
     state,
-    faults: found.flatMap((fault) => fault?.replace(defaultDataDirectory, () => path) ?? []),
+    ...(state === 'unknown' && { error: redact(requireValue(values, 'data.error'), 300) }),
+    faults: state === 'present' ? faultsIn(values, path, walDirectory) : [],
     freeBytes: count(requireValue(values, 'data.free'), 'data.free'),
     writable: requireValue(values, 'data.writable') === 'yes',
     ownMount: requireValue(values, 'data.ownMount') === 'yes',
   };
+}
+
+function faultsIn(values: Values, path: string, walDirectory: string): string[] {
+  return [
+    databaseFault(requireValue(values, 'data.database'), path),
+    walFault(requireValue(values, 'data.log'), walDirectory || `${path}/member/wal`),
+  ].filter((fault) => fault !== undefined);
 }
 
 /**

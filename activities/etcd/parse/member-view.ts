@@ -1,6 +1,6 @@
 import type { MemberView } from '../../../domain/cluster/etcd/observation.ts';
 import type { Health } from '../../../domain/cluster/observation.ts';
-import { known, type Reading, unknown, type Unknown } from '../../../domain/cluster/reading.ts';
+import { known, type Reading, unknown, type Unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact } from '../../redact.ts';
@@ -9,34 +9,64 @@ import {
   parseMembers,
   parseReachability,
   parseRead,
+  parseRevision,
   parseStatus,
   type Self,
 } from './etcdctl.ts';
-import { type EtcdctlResponse, parseResponses } from './responses.ts';
+import { parseProbe, type Query, type Response, type Responses } from './probe.ts';
+import { parseReleasedProbe } from './released-probes.ts';
 
-/** Parses the member's responses from the output of `observe-etcd.sh`. Never throws. */
+/** The local member according to any script that probes it. What the script did not query is unknown. Never throws. */
 export function parseView(values: Values, source: string): MemberView {
-  if (values['runtimeError'] !== undefined) {
-    return unknownView(unknown(redact(`crictl: ${values['runtimeError']}`, 300), source));
-  }
-  if (!isRunning(values['containers'] ?? '')) {
+  const { runtimeError, containers } = values;
+  if (runtimeError !== undefined) return unknownView(unknown(redact(`crictl: ${runtimeError}`, 300), source));
+  if (containers !== undefined && !isRunning(containers)) {
     const detail = 'the etcd container is not running';
     return { ...unknownView(unknown(detail, source)), read: known({ healthy: false, detail }, source) };
   }
-  const responses = parseResponses(values['member'] ?? '');
-  const from = { source, none: redact(values['memberError'] ?? '', 300) };
-  const status = readingOf(responses.get('status'), parseStatus, from);
-  const members = fromSameMember(readingOf(responses.get('members'), parseMembers, from), status);
+  const responses = responsesIn(values);
+  const reading = <T>(query: Query, parse: (body: string) => T): Reading<T> => {
+    const response = responses[query];
+    if (!response) return unknown(redact(values['memberError'] ?? '', 300) || notSent, source);
+    return 'body' in response
+      ? parsedReading(() => parse(response.body), source)
+      : unknown(response.error, source);
+  };
+  const status = reading('status', parseStatus);
+  const members = fromSameMember(reading('members', parseMembers), status);
+  const read = reading('read', parseRead);
   // Every response identifies its member, so one timeout does not hide which member sent the others.
-  const identified: Reading<{ self: Self }> = status.known || !members.known ? status : members;
+  const fromStatus = mapReading(status, ({ self }) => self);
+  const senders = [fromStatus, mapReading(members, ({ self }) => self), read];
   return {
-    self: mapReading(identified, ({ self }) => self),
+    self: senders.find((sender) => sender.known) ?? fromStatus,
     status: mapReading(status, (value) => value.status),
     members: mapReading(members, (value) => value.members),
-    read: readHealth(responses.get('read'), from),
-    alarms: readingOf(responses.get('alarms'), parseAlarms, from),
-    reach: members.known ? reachabilityOf(responses.get('reach'), members.value.members, from) : members,
+    read: healthOf(read, responses.read, containers !== undefined),
+    alarms: reading('alarms', parseAlarms),
+    reach: members.known
+      ? reading('reach', (body) => parseReachability(body, members.value.members))
+      : members,
+    ...(values['member.empty'] === 'yes' && { isEmpty: true }),
   };
+}
+
+const notSent = 'the query was not sent, or the response was truncated';
+
+export function responsesIn(values: Values): Responses {
+  return values['member'] === 'asked' ? parseProbe(values) : parseReleasedProbe(values);
+}
+
+/** The member's revision, from whichever response has one. */
+export function revisionIn(values: Values): number | undefined {
+  const { read, status, members } = responsesIn(values);
+  return [read, status, members]
+    .map((response) =>
+      response && 'body' in response
+        ? valueOf(parsedReading(() => parseRevision(response.body), ''))
+        : undefined,
+    )
+    .find(Boolean);
 }
 
 /** The view of a member that could not be queried. */
@@ -51,45 +81,12 @@ export function unknownView(because: Unknown): MemberView {
   };
 }
 
-interface ResponseOrigin {
-  source: string;
-  /** Why some queries have no response, if known. */
-  none: string;
-}
-
-function readingOf<T>(
-  response: EtcdctlResponse | undefined,
-  parse: (stdout: string) => T,
-  { source, none }: ResponseOrigin,
-): Reading<T> {
-  if (!response)
-    return unknown(none === '' ? 'the query was not sent, or the response was truncated' : none, source);
-  if (response.code !== 0)
-    return unknown(redact(response.error, 300) || `exit code ${response.code}`, source);
-  return parsedReading(() => parse(response.stdout), source);
-}
-
-/** etcdctl failed before it connected, so these errors do not reflect the member's health. */
-const etcdctlFaults = /private key does not match|no such file or directory|failed to find any PEM data/;
-
-/** A member without quorum rejects a linearizable read or times out. */
-function readHealth(response: EtcdctlResponse | undefined, from: ResponseOrigin): Reading<Health> {
-  if (response && response.code !== 0 && !etcdctlFaults.test(response.error)) {
-    const detail = redact(response.error, 200) || `exit code ${response.code}`;
-    return known({ healthy: false, detail }, from.source);
-  }
-  return mapReading(readingOf(response, parseRead, from), () => ({ healthy: true, detail: 'responded' }));
-}
-
-/** The exit code is ignored, because it only indicates whether all members are healthy. */
-function reachabilityOf(
-  response: EtcdctlResponse | undefined,
-  members: Parameters<typeof parseReachability>[1],
-  from: ResponseOrigin,
-): MemberView['reach'] {
-  if (!response?.stdout.startsWith('['))
-    return readingOf(response && { ...response, code: response.code || 1 }, () => [], from);
-  return parsedReading(() => parseReachability(response.stdout, members), from.source);
+/** A failed connection shows that the member is unhealthy only if the runtime confirms that this node runs one. */
+function healthOf(read: Reading<Self>, response: Response | undefined, runsHere: boolean): Reading<Health> {
+  if (read.known) return known({ healthy: true, detail: 'responded' }, read.source);
+  const cause = response && 'cause' in response ? response.cause : 'probe';
+  const isUnhealthy = cause === 'member' || (runsHere && cause !== 'probe');
+  return isUnhealthy ? known({ healthy: false, detail: read.why }, read.source) : read;
 }
 
 /** Unknown if the member list and the status came from different members. */
@@ -110,4 +107,10 @@ function fromSameMember<T extends { self: Self }>(
 /** Lines of name, state and ID, newest first. */
 function isRunning(containers: string): boolean {
   return containers.split('\n').some((line) => line.startsWith('etcd\tCONTAINER_RUNNING\t'));
+}
+
+/** For a caller that cannot continue without this part of the view. */
+export function requireKnown<T>(reading: Reading<T>): T {
+  if (!reading.known) throw new Error(`${reading.source}: ${reading.why}`);
+  return reading.value;
 }

@@ -18,6 +18,7 @@ import {
   time,
   type Values,
 } from '../../connections/node/script-values.ts';
+import { parseView } from '../../etcd/parse/member-view.ts';
 import { redact, verbatim } from '../../redact.ts';
 import { parseCredentials } from './credentials.ts';
 import { parseInstallation } from './installation.ts';
@@ -25,7 +26,6 @@ import { parseLayout } from './layout.ts';
 import { parseLeftovers } from './leftovers.ts';
 import { parseLog } from './log.ts';
 import { parseManifests, parsePodDigests } from './manifests.ts';
-import { parseMember } from './member.ts';
 
 export interface NodeHealth {
   etcd: Health;
@@ -45,7 +45,8 @@ export interface NodeObservation extends NodeHealth {
 
 /** Throws an Error that names a missing or invalid key; the entire observation is then discarded. */
 export function parseNodeObservation(values: Values): NodeObservation {
-  const member = parseMember(values);
+  // The oldest released scripts do not query the member.
+  const member = values['member'] && parseView(values, `etcd on ${redact(values['nodeName'] ?? '', 253)}`);
   const [pods, layout] = [parseManifests(values), parseLayout(values)];
   const isRewritten = layout.paths !== undefined && pods.manifests.some(({ writtenSince }) => writtenSince);
   return {

@@ -13,5 +13,11 @@ lock_backups() { exec 8>"$run_state/backup-lock"; flock -w "$1" 8; } # SECONDS
 
 # The free bytes above the kubelet's default eviction threshold of 10 %. A node that is below it has another threshold.
 spare_bytes() {
-    df -PB1 "${place%/*}" | awk 'NR == 2 { spare = $4 - ($4 > $2 / 10 ? $2 / 10 : 2 ^ 30); printf "%.0f\n", (spare > 0 ? spare : 0) }'
+    stat -fc '%a %b %S' "${place%/*}" |
+        awk '{ spare = $1 * $3 - ($1 > $2 / 10 ? $2 * $3 / 10 : 2 ^ 30); printf "%.0f\n", (spare > 0 ? spare : 0) }'
+}
+# They name the data, the certificates and the encryption keys, without which a backup is useless.
+require_backup_manifests() {
+    require_known_layout
+    [ "$platform" != kubeadm ] || require_manifest "$api_manifest"
 }

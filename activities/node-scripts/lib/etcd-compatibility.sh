@@ -25,15 +25,19 @@ required_keys() { # DATABASE
         awk "$bytes_awk"$'\n'"$encrypted_awk" | sort -k2rn | read_database "$1" lookup | sed 's/^/key /'
 }
 
+api_server_image() {
+    read_manifest "$api_manifest"
+    echo "${pod_setting[image]:-}"
+}
 static_pod_images() {
-    if [ "$platform" = kubeadm ]; then image_in "$api_manifest"; image_in "$(any_manifest)"; return; fi
+    if [ "$platform" = kubeadm ]; then api_server_image; echo "${etcd_pod[image]:-}"; return; fi
     { grep -ohE '[A-Za-z0-9./:_-]+@sha256:[0-9a-f]{64}' "$api_manifest" "$(any_manifest)" 2>/dev/null || :; } | sort -u
 }
 # kubeadm records the version in a ConfigMap. An API server reads data of its own minor version and the one before.
 kubeadm_release_of() { # DATABASE
     local minors
     minors=$({ grep -zaoP '\nkind: ClusterConfiguration\nkubernetesVersion: v1\.\K\d+' "$1" || :; } | tr '\0' '\n' | sort -u)
-    if [ -z "$minors" ] || [[ ! $(image_in "$api_manifest") =~ :v1\.([0-9]+)\. ]]; then echo unknown
+    if [ -z "$minors" ] || [[ ! $(api_server_image) =~ :v1\.([0-9]+)\. ]]; then echo unknown
     elif grep -qxE "${BASH_REMATCH[1]}|$((BASH_REMATCH[1] - 1))" <<<"$minors"; then echo same
     else echo other; fi
 }

@@ -18,56 +18,64 @@ function byte(at,    block, command) {
     }
     return value[substr(blocks[block], at % 4096 * 2 + 1, 2)]
 }
-function big(at,    i, n) { for (i = 0; i < 8; i++) n = n * 256 + byte(at + i); return n }
+function big(at, size,    i, n) { for (i = 0; i < size; i++) n = n * 256 + byte(at + i); return n }
+# bbolt uses the byte order of the machine, which is big-endian on IBM Z.
+function native(at, size) { return big_endian ? big(at, size) : little(at, size) }
+function page_type(at) { return native(at + 8, 2) }
 function text(at, size,    s) { if (size > 4096) exit; while (size-- > 0) s = s sprintf("%c", byte(at++)); return s }
-function page(id) { if (id < 2 || little(id * page_size, 8) != id) exit; return id * page_size }
-function check(at, depth) { if (depth > 16 || (byte(at + 8) != 1 && byte(at + 8) != 2)) exit }
-function child(element) { return page(little(element + 8, 8)) }
+function page(id) { if (id < 2 || native(id * page_size, 8) != id) exit; return id * page_size }
+function check(at, depth) { if (depth > 16 || (page_type(at) != 1 && page_type(at) != 2)) exit }
+function child(element) { return page(native(element + 8, 8)) }
 function walk(at, bucket, depth,    count, i, element) {
-    count = little(at + 10, 2)
+    count = native(at + 10, 2)
     check(at, depth)
     if (++walked > 200) exit
     if (bucket == "key" && !depth) keys = at
     for (i = (bucket == "key" && count > 0 ? count - 1 : 0); i < count; i++) {
         element = at + 16 + 16 * i
-        if (byte(at + 8) == 1) walk(child(element), bucket, depth + 1)
-        else leaf(bucket, element + little(element + 4, 4), little(element + 8, 4), little(element + 12, 4))
+        if (page_type(at) == 1) walk(child(element), bucket, depth + 1)
+        else leaf(bucket, element + native(element + 4, 4), native(element + 8, 4), native(element + 12, 4))
     }
 }
 function last_leaves(at, depth,    i) {
     check(at, depth)
-    if (byte(at + 8) == 2) { print at, (little(at + 12, 4) + 1) * page_size; fflush(); if (++leaves >= 1024) exit; return }
-    for (i = little(at + 10, 2); i > 0; i--) last_leaves(child(at + 16 * i), depth + 1)
+    if (page_type(at) == 2) { print at, (native(at + 12, 4) + 1) * page_size; fflush(); if (++leaves >= 1024) exit; return }
+    for (i = native(at + 10, 2); i > 0; i--) last_leaves(child(at + 16 * i), depth + 1)
 }
-function revision_in(at, i) { return big(at + 16 * i + little(at + 16 * i + (byte(at + 8) == 2 ? 4 : 0), 4)) }
+function revision_in(at, i) { return big(at + 16 * i + native(at + 16 * i + (page_type(at) == 2 ? 4 : 0), 4), 8) }
 function holds(at, wanted, depth,    low, high, middle) {
     check(at, depth)
     low = 1
-    for (high = little(at + 10, 2); low < high;) {
+    for (high = native(at + 10, 2); low < high;) {
         middle = int((low + high + 1) / 2)
         if (revision_in(at, middle) <= wanted) low = middle; else high = middle - 1
     }
-    return byte(at + 8) == 1 ? holds(child(at + 16 * low), wanted, depth + 1) : high && revision_in(at, low) == wanted
+    return page_type(at) == 1 ? holds(child(at + 16 * low), wanted, depth + 1) : high && revision_in(at, low) == wanted
 }
 function fact(line) { if (mode == "facts") print line }
 function leaf(bucket, key, key_size, size,    name, at) {
     if (bucket == "key") return reached(key)
     name = text(key, key_size); at = key + key_size
     if (bucket == "meta" && name ~ /CompactRev$/) reached(at)
+    if (bucket == "meta" && name == "consistent_index") fact("applied " big(at, 8))
+    if (bucket == "meta" && name == "storageVersion" || bucket == "cluster" && name == "clusterVersion") fact("version " text(at, size))
     if (bucket == "members") fact("listed " name " " text(at, size))
     if (bucket == "members_removed") fact("removed " name)
     if (bucket == "alarm") fact("alarm " (byte(at - 1) == 1 ? "NOSPACE" : "CORRUPT"))
     # A small bucket has no page of its own.
-    if (bucket == "" && name ~ /^(alarm|key|meta|members|members_removed)$/) walk(little(at, 8) ? page(little(at, 8)) : at + 16, name, 0)
+    if (bucket == "" && name ~ /^(alarm|cluster|key|meta|members|members_removed)$/) walk(native(at, 8) ? page(native(at, 8)) : at + 16, name, 0)
 }
 # A stored revision is two numbers joined by "_". Anything else comes from a damaged or reused page.
-function reached(at) { if (byte(at + 8) != 95 || big(at) >= 2 ^ 53) exit; if (big(at) > revision) revision = big(at) }
-function is_meta(at) { return little(at + 16, 4) == 3977042669 }
+function reached(at) { if (byte(at + 8) != 95 || big(at, 8) >= 2 ^ 53) exit; if (big(at, 8) > revision) revision = big(at, 8) }
+function is_meta(at) { return native(at + 16, 4) == 3977042669 }
 BEGIN {
-    if (is_meta(0)) page_size = little(24, 4)
-    meta = is_meta(0) && (!is_meta(page_size) || little(64, 8) > little(page_size + 64, 8)) ? 0 : page_size
-    if (!is_meta(meta) || little(meta + 56, 8) * page_size > file_size) exit
-    walk(page(little(meta + 32, 8)), "", 0)
+    big_endian = 1
+    if (!is_meta(0) && !is_meta(page_size)) big_endian = 0
+    if (is_meta(0)) page_size = native(24, 4)
+    meta = is_meta(0) && (!is_meta(page_size) || native(64, 8) > native(page_size + 64, 8)) ? 0 : page_size
+    if (is_meta(meta) && native(meta + 20, 4) != 2) { fact("database unknown"); exit }
+    if (!is_meta(meta) || native(meta + 56, 8) * page_size > file_size) exit
+    walk(page(native(meta + 32, 8)), "", 0)
     if (revision) fact("revision " revision)
     if (mode == "leaves") last_leaves(keys, 0)
     while (mode == "lookup" && (getline) > 0) if (!($1 in found) && holds(keys, $2 + 0, 0)) { found[$1]; print $1 }
@@ -93,53 +101,92 @@ read_until() { # WORD FUNCTION FILE [ARGUMENT]: complete output contains WORD
 }
 database_facts() { [ ! -f "$1" ] || read_until revision read_database "$1" facts; } # FILE: no `revision` if unreadable
 
-# The WAL: frames of a length and a record. Record types: metadata (1), entry (2), commit state (3), snapshot (5).
+# The WAL: frames of a length and a protobuf record. Record types: metadata (1), entry (2), commit state (3), checksum (4),
+# snapshot (5). Fields are found by number, because etcd versions differ in which ones they omit. The fact `wal` is:
+#   ok: read to its end. After a crash, the last record may be incomplete.
+#   damaged: a record is not valid protobuf.
+#   unknown: a record is valid but not understood, or the file could not be read.
 read -r -d '' log_awk <<'AWK' || :
+function stop(reason) { problem = reason; exit }
 function byte(at) {
-    while (at >= NR * 4096) if ((getline) <= 0) exit
+    if (at >= file_size) stop("")
+    while (at >= loaded) {
+        if ((getline) <= 0) stop("unknown")
+        loaded += length($0) / 2
+    }
     return value[substr($0, at % 4096 * 2 + 1, 2)]
 }
-function field(tag) { if (byte(cursor++) != tag) exit; return varint() }
 # Returns a string, because awk numbers cannot hold 64 bits.
 function id(    b, rest, bits, s) {
-    cursor++
     do {
         b = byte(cursor++); rest += b % 128 * 2 ^ bits
         for (bits += 7; bits >= 4; bits -= 4) { s = sprintf("%x", rest % 16) s; rest = int(rest / 16) }
-    } while (b >= 128)
+    } while (b >= 128 && cursor < limit)
     s = sprintf("%x", rest) s; sub(/^0+/, "", s)
     return s
 }
+# Stores the numeric fields of a message in `field`. Returns at the contents of the field `nested`, or at the end.
+function read_fields(nested, as_ids,    tag, number, size) {
+    split("", field)
+    while (cursor < limit) {
+        tag = varint()
+        number = int(tag / 8)
+        # The file is preallocated with zeros.
+        if (tag == 0) stop("")
+        if (tag % 8 == 0) field[number] = as_ids ? id() : varint()
+        else if (tag % 8 == 1) cursor += 8
+        else if (tag % 8 == 5) cursor += 4
+        else if (tag % 8 == 2) {
+            size = varint()
+            if (number == nested && cursor + size <= limit) { limit = cursor + size; return }
+            cursor += size
+        } else stop("damaged")
+    }
+    if (cursor > limit) stop("damaged")
+}
 BEGIN {
-    for (frame = 0; (size = little(frame, 4)) > 0; frame = after) {
-        after = frame + 8 + size + byte(frame + 7) % 8; cursor = frame + 8
-        type = field(8); field(16)
-        if (type != 4) field(26)
-        if (type == 1) { member = id(); cluster = id() }
-        if (type == 2) { field(8); t = field(16); last = field(24); term = t; ends[last] = after }
-        if (type == 3) { field(8); field(16); commit = field(24) }
-        if (type == 5) { n = field(8); t = field(16); if (n > last) { last = n; term = t } }
+    for (frame = 0; (record_size = little(frame, 7)) > 0; frame = after) {
+        if (record_size >= 2 ^ 31) stop("damaged")
+        cursor = frame + 8
+        limit = cursor + record_size
+        after = limit + byte(frame + 7) % 8
+        read_fields(3)
+        type = field[1]
+        if (type < 1 || type > 5) stop("unknown")
+        read_fields(-1, type == 1)
+        if (type == 1) { member = field[1]; cluster = field[2] }
+        if (type == 2) {
+            if (!field[2] || !field[3]) stop("unknown")
+            term = field[2]; last = field[3]; ends[last] = after
+        }
+        if (type == 3) commit = field[3]
+        if (type == 5 && field[1] > snapshot) { snapshot = field[1]; snapshot_term = field[2] }
     }
     exit
 }
 END {
     if (cluster != "") print "member " member "\ncluster " cluster
-    if (last) print "term " term "\nindex " last
+    if (problem != "") { print "wal " problem; exit }
+    if (last) print "wal ok\nterm " term "\nindex " last
+    if (snapshot) print "snapshotTerm " snapshot_term "\nsnapshotIndex " snapshot
     if (commit) print "commit " commit "\ncommitted " ends[commit] + 0
 }
 AWK
-log_file_facts() { { basenc --base16 -w8192 "$1" || :; } | awk "$bytes_awk"$'\n'"$log_awk"; }
-log_files() { { find "$1/wal" -maxdepth 1 -name '*.wal' 2>/dev/null || :; } | sort -r | awk 'NR <= 2'; }
+# awk closes the pipe early, and detects a failed read by the file's size.
+log_file_facts() { { basenc --base16 -w8192 "$1" || :; } | awk -v file_size="$(stat -Lc %s "$1")" "$bytes_awk"$'\n'"$log_awk"; }
+log_files() { [ ! -d "$1/wal" ] || find "$1/wal/" -maxdepth 1 -name '*.wal' | sort -r | awk 'NR <= 2'; }
 # The first occurrence of each fact wins. A new WAL file may lack some facts, which the previous file supplies.
 log_facts() { # DIRECTORY [MASTERS]
-    local file facts
+    local files file facts
+    files=$(log_files "$1") || { echo 'wal unknown'; return 0; }
+    [ -n "$files" ] || return 0
     while read -r file; do
         facts=$(log_file_facts "$file")
         [ -n "$facts" ] || return 0
         facts+=$'\n'$(head -c "$(fact_of committed 0 <<<"$facts")" "$file" | heartbeat_in "${2:-}")
         printf '%s\n' "$facts"
         [[ $facts != *heartbeat* ]] || return 0
-    done < <(log_files "$1")
+    done <<<"$files"
 }
 fact_of() { awk -v name="$1" -v said="${2:-}" '$1 == name && !seen++ { said = $2 } END { print said }'; } # NAME [DEFAULT]
 

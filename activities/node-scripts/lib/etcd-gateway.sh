@@ -30,9 +30,10 @@ etcd_keys() { # HOST PREFIX [REVISION]
     from=$(printf %s/ "$2" | base64 -w0) to=$(printf %s0 "$2" | base64 -w0)
     find_gateway
     while [ "$from" != end ]; do
-        ask_etcd "$1" 30 v3/kv/range "{\"key\":\"$from\",\"range_end\":\"$to\",\"keys_only\":true,\"limit\":200,\"revision\":\"${3:-0}\"}" |
-            jq -nr 'input | (if .more then (.kvs[-1].key | @base64d) + "\u0000" | @base64 else "end" end),
-                (.kvs[]? | "\(.key | @base64d) \(.mod_revision)")' >"$page" || return
+        ask_etcd "$1" 30 v3/kv/range "{\"key\":\"$from\",\"range_end\":\"$to\",\"keys_only\":true,\"limit\":200,\"revision\":\"${3:-0}\"}" \
+            >"$page.json" || return
+        jq -nr 'input | (if .more then (.kvs[-1].key | @base64d) + "\u0000" | @base64 else "end" end),
+            (.kvs[]? | "\(.key | @base64d) \(.mod_revision)")' "$page.json" >"$page" || return
         { read -r from; cat; } <"$page"
     done
 }

@@ -1,4 +1,4 @@
-# Runs etcdctl in this master's etcd pod. IDs are decimal, from etcdctl's `fields` format: jq would round 64-bit IDs.
+# Runs etcdctl in this master's etcd pod.
 run_dir=$root/var/lib/etcd-recovery/$CPR_RUN
 
 # If true, data cannot be moved out of the directory by renaming.
@@ -43,25 +43,6 @@ gently() {
 }
 # For reads that take a second or two.
 read_gently() { ionice -c 2 -n 7 -p $$ >/dev/null 2>&1 || :; }
-# Linearizable, so it fails without quorum. The first lines identify the responding member and its cluster.
-list_members() { # sets answering_cluster and answering_member; the list is in $work/members
-    in_member 10 etcdctl --command-timeout=8s -w fields member list >"$work/members" 2>"$work/list-error" ||
-        end_with unknown "could not get the member list from the local member: $(last_error "$work/list-error")"
-    answering_cluster=$(sed -n 's/^"ClusterID" : \([0-9]*\)$/\1/p' "$work/members" | head -n1)
-    answering_member=$(sed -n 's/^"MemberID" : \([0-9]*\)$/\1/p' "$work/members" | head -n1)
-    [[ -n $answering_cluster && -n $answering_member ]] || end_with unknown "etcdctl member list printed no member ID: '$(head -c 200 "$work/members")'"
-}
-expect_member() { # CLUSTER MEMBER
-    [ "$answering_cluster" = "$1" ] || precondition "the local member belongs to cluster $answering_cluster, not $1"
-    [ "$answering_member" = "$2" ] || precondition "the local member is $answering_member, not $2"
-}
-# Prints a member's peer URLs, sorted and comma-separated. Fails if the member is not listed. etcdctl quotes values, so
-# a name cannot contain a newline.
-peers_of() { # MEMBER
-    awk -v wanted="$1" '/^"ID" : / { own = ($3 "" == wanted ""); if (own) found = 1 }
-        own && /^"PeerURL" : / { gsub(/"/, "", $3); print $3 } END { exit !found }' "$work/members" | sort | paste -sd, -
-}
-sorted() { tr ',' '\n' <<<"$1" | sort | paste -sd, -; }
 
 # Creates the run's directory. Fails if it contains the `aborted` marker.
 make_run_dir() {

@@ -15,8 +15,6 @@ any_manifest() {
     if [ -e "$manifest" ]; then echo "$manifest"; elif [ -e "$kept" ]; then echo "$kept"; else last_known_manifest; fi
 }
 last_known_manifest() { if [ "$platform" != kubeadm ]; then installed_manifest; elif [ -e "$last_manifest" ]; then echo "$last_manifest"; fi; }
-# A learner keeps reporting its last leader indefinitely.
-has_leader() { [ "$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq '(.leader // "0") != "0" and (.isLearner | not)')" = true ]; }
 
 # The operator counts a node as updated once a Ready pod has the target revision label. After a restore it reuses
 # numbers, so a pod with a later label would make it restart the next member while this one is still down.
@@ -40,5 +38,3 @@ set_data_aside() {
     done
     sync -f "$data"
 }
-
-image_in() { [ ! -f "$1" ] || awk '{ sub(/^ *(- )?/, ""); gsub(/["\047\r]/, "") } $1 == "image:" { print $2; exit }' "$1"; } # YAML MANIFEST

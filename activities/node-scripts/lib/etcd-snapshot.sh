@@ -4,7 +4,7 @@
 trailer_of() { tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n'; }
 trailer_matches() { [ "$(head -c -32 "$1" | sha256sum | cut -d' ' -f1)" = "$(trailer_of "$1")" ]; } # SNAPSHOT
 
-# Sets pages (yes, no), keys, newest_key and revision. If pages is no, the reason is in $work/pages-error.
+# Sets pages (yes, no, unchecked), keys, newest_key and revision. Unless pages is yes, the reason is in $work/pages-error.
 check_pages() { # FILE PATH_IN_CONTAINER [RUNNER]
     local status code=0 run=${3:-in_member}
     pages=no keys=0 newest_key=0
@@ -13,6 +13,10 @@ check_pages() { # FILE PATH_IN_CONTAINER [RUNNER]
     if [ "$code" = 127 ]; then
         code=0
         status=$($run 300 etcdctl snapshot status "$2" -w json 2>"$work/pages-error") || code=$?
+        if [ "$code" = 0 ] && [[ $status != *'"totalKey"'* ]]; then
+            pages=unchecked
+            echo "the etcd image ${etcd_pod[image]:+${etcd_pod[image]} }has no etcdutl" >"$work/pages-error"
+        fi
     fi
     case $code in 124 | 125) end_with unknown "the snapshot could not be verified: $(last_error "$work/pages-error")" ;; esac
     if [ "$code" = 0 ] && [[ $status =~ \"revision\":([0-9]+).*\"totalKey\":([0-9]+) ]]; then

@@ -2,12 +2,13 @@
 # endpoint that responds during defragmentation.
 
 # Only a restart removes the temporary file of a failed defragmentation.
-copy_left() { find "$data/member/snap" -maxdepth 1 -name 'db.tmp.*' -print -quit 2>/dev/null || :; }
+copy_left() { find "$data/member/snap" -maxdepth 1 -name 'db.tmp.*' -print -quit; }
 # Sizes are in bytes. `failed`: a defragmentation failed and the member has not been restarted since. etcd 3.5.16 then
 # crashes on its next write.
 measure() { # sets file, used, quota, defragmenting (0, 1) and failed (yes, no)
     local before
-    before=$(copy_left)
+    require_known_layout
+    before=$(copy_left) || end_with unknown "could not list the database directory: $(last_error)"
     ask_etcd localhost 8 metrics >"$work/metrics" || end_with unknown "could not read the database size from the local member: $(last_error)"
     read -r file used quota defragmenting < <(exec awk '
         { size[$1] = $2 }

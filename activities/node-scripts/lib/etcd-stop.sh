@@ -6,13 +6,20 @@ aside=$data-quarantine-$CPR_RUN
 if [ ! -d "$aside" ] && { [ -d "$data/quarantine-$CPR_RUN" ] || data_is_own_mount; }; then aside=$data/quarantine-$CPR_RUN; fi
 kept=$aside/${manifest##*/}
 
+# Every script that moves etcd's data or installs its manifest takes the lock this way.
+lock_etcd_data() {
+    lock
+    require_known_layout
+    ! has_separate_wal || precondition "etcd keeps its WAL in ${wal_directory#"$root"}, which cpr neither quarantines nor restores"
+}
+
 # Copies the manifest to quarantine before removing it, so at least one copy always exists.
 take_manifest_out() {
     # An earlier run or an administrator has stopped etcd.
     if [ "$platform" = kubeadm ] && [ ! -e "$manifest" ] && [ ! -e "$kept" ] && [ -e "$last_manifest" ]; then write_file "$kept" "$(<"$last_manifest")"$'\n'; fi
     # A killed attempt may have removed it already. Any later failure must still restore it.
     [ -e "$manifest" ] || { [ -e "$kept" ] && { manifest_out=yes; return 0; }; precondition "${manifest#"$root"} does not exist, so it cannot be quarantined"; }
-    if [ -e "$kept" ] && [ "$(hash_of "$kept")" != "$(hash_of "$manifest")" ]; then
+    if [ -e "$kept" ] && ! cmp -s "$kept" "$manifest"; then
         # The operator has since written a new manifest, which is the one to restore.
         mv -nT "$kept" "$kept.$(date +%Y%m%dT%H%M%SZ).$CPR_NONCE"
     fi
@@ -23,7 +30,7 @@ take_manifest_out() {
         mv -nT "$aside/.manifest.$CPR_NONCE" "$kept"
         sync "$aside"
     fi
-    [ "$(hash_of "$kept")" = "$(hash_of "$manifest")" ] || fail "the copy of ${manifest#"$root"} does not match the original"
+    cmp -s "$kept" "$manifest" || fail "the copy of ${manifest#"$root"} does not match the original"
     if [ "$platform" = kubeadm ]; then mkdir -p "${last_manifest%/*}"; write_file "$last_manifest" "$(<"$kept")"$'\n'; fi
     manifest_out=yes
     rm -f "$manifest"
@@ -47,7 +54,7 @@ link_manifest() {
 }
 # Without data, the manifest that `kubeadm init` wrote starts a second cluster, with the same cluster ID. On kubeadm, only
 # join-etcd.sh may therefore start etcd without data.
-must_stay_stopped() { [ "$platform" = kubeadm ] && [ ! -e "$manifest" ] && [ ! -d "$member/wal" ]; }
+must_stay_stopped() { [ "$platform" = kubeadm ] && [ ! -e "$manifest" ] && ! has_wal; }
 place_manifest() { must_stay_stopped || link_manifest; }
 put_manifest_back() {
     [ -e "$kept" ] || return 0

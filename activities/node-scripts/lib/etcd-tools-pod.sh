@@ -23,11 +23,11 @@ find_tools_container() { # sets shell
     start_tools_pod <<<"$pod"
 }
 
-copy_tools_from_image() {
+link_tools_from_image() {
     local image pod
     shell=$(etcd_containers "$node" | etcd_shell) || :
-    if [ -n "$shell" ] && copy_tools "$shell"; then return 0; fi
-    image=$(image_in "$(any_manifest)")
+    if [ -n "$shell" ] && link_tools "$shell"; then return 0; fi
+    image=${etcd_pod[image]:-}
     [ -n "$image" ] || fail 'the etcd manifest names no image'
     # The image has no `sleep`, so etcdctl waits for a socket that does not exist.
     pod=$(jq -n --arg image "$image" --arg namespace "$etcd_namespace" '{apiVersion: "v1", kind: "Pod",
@@ -35,10 +35,10 @@ copy_tools_from_image() {
         spec: {hostNetwork: true, terminationGracePeriodSeconds: 1, containers: [{name: "etcdctl", image: $image, imagePullPolicy: "IfNotPresent",
             command: ["etcdctl", "--endpoints=unix://none:0", "--dial-timeout=1h", "--command-timeout=1h", "alarm", "list"]}]}}')
     start_tools_pod <<<"$pod"
-    copy_tools "$shell" || fail "could not copy etcd and etcdctl from $image: $(last_error)"
+    link_tools "$shell" || fail "could not run etcd and etcdctl from $image: $(last_error)"
 }
 
-find_tools() { if [ "$platform" = kubeadm ]; then copy_tools_from_image; else find_tools_container; fi; }
+find_tools() { if [ "$platform" = kubeadm ]; then link_tools_from_image; else find_tools_container; fi; }
 # Many etcd 3.5 images have no etcdutl, but their etcdctl can restore. etcdctl 3.6 only prints its help, and succeeds.
 find_restore_tool() { # sets restore_tool
     restore_tool=etcdutl
@@ -46,10 +46,9 @@ find_restore_tool() { # sets restore_tool
     for restore_tool in etcdutl etcdctl; do
         if [[ $(in_tools 30 "$restore_tool" snapshot restore --help || :) == *--bump-revision* ]]; then return 0; fi
     done
-    precondition "the image $(image_in "$(any_manifest)") has no etcdutl or etcdctl that can restore with --bump-revision. Set an etcd image of the same minor version that has one in ${manifest#"$root"}"
+    precondition "the image ${etcd_pod[image]:-} has no etcdutl or etcdctl that can restore with --bump-revision. Set an etcd image of the same minor version that has one in ${manifest#"$root"}"
 }
 end_tools() {
-    rm -rf "$tools"
     [ -e "$tools_manifest" ] || return 0
     rm -f "$tools_manifest"
     end_pod "tools-$node"

@@ -1,18 +1,16 @@
 # Reports what limits the runbooks on this master: see domain/platform/installation.ts. Starts no process.
 say_installation() {
-    local component key value images='' file words
+    local component value images='' errors='' file words
     say installed "$installed"
     [ "$platform" = kubeadm ] || return 0
     [ -z "$external_etcd" ] || say externalEtcd "$external_etcd"
     for component in kube-apiserver kube-controller-manager kube-scheduler; do
-        [ -r "$manifests/$component.yaml" ] || continue
-        while read -r key value; do
-            [ "$key" != - ] || { key=${value%% *} value=${value#* }; }
-            value=${value//[\"\'$'\r']/}
-            if [[ $key = image: && $value = *"$component"* ]]; then images+=${value%% *}$'\n'; fi
-        done <"$manifests/$component.yaml"
+        read_manifest "$manifests/$component.yaml"
+        [ -z "${pod_setting[image]:-}" ] || images+=${pod_setting[image]}$'\n'
+        [ -z "${pod_setting[error]:-}" ] || errors+="${manifests#"$root"}/$component.yaml ${pod_setting[error]}"$'\n'
     done
     say images "$images"
+    say manifestErrors "$errors$layout_error"
     # Every upgrade creates this directory before it changes anything.
     [ -d "$root/etc/kubernetes/tmp" ] || return 0
     for file in "$root"/proc/[0-9]*/comm; do

@@ -1,7 +1,8 @@
-# Queries only the local API server. Uses the node's admin kubeconfig, which never leaves the node, because the
+# Queries one API server, by default the local one. Uses the node's admin kubeconfig, because the
 # restored data may predate cpr's RBAC permissions.
-open_api() {
-    local kubectl tries admin=$admin_kubeconfigs/localhost-recovery.kubeconfig server=()
+# shellcheck disable=SC2120 # most scripts pass no flags
+open_api() { # [KUBECTL FLAG...]
+    local kubectl tries admin=$admin_kubeconfigs/localhost-recovery.kubeconfig server=("$@")
     # admin.conf names the load balancer, and kubeadm's serving certificate does not cover localhost.
     [ "$platform" != kubeadm ] || admin=$root/etc/kubernetes/admin.conf server=("--server=$local_api" --tls-server-name=kubernetes.default.svc)
     kubectl=$(command -v kubectl || command -v oc)

@@ -20,8 +20,9 @@ declare -A kubelet_flag=()
 note_kubelet_flags() { # WORD...
     local word pending=''
     for word; do
-        word=${word//[\"\']/} word=${word#KUBELET_*ARGS=}
+        word=${word//[\"\'\\]/} word=${word#KUBELET_*=}
         case $word in
+        '') ;;
         --?*=*) pending=${word%%=*}; kubelet_flag[${pending#--}]=${word#*=} pending='' ;;
         --?*) pending=${word#--} ;;
         *) [ -z "$pending" ] || kubelet_flag[$pending]=$word; pending='' ;;
@@ -43,13 +44,13 @@ own_name() { # sets name, kubelet_flag, and unit to the kubelet unit's systemd p
         *) unit+=$line$'\n' ;;
         esac
     done < <(exec systemctl show kubelet -p MainPID,Environment,LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)
-    # The unit's environment files take precedence. OpenShift has the first on some clouds, kubeadm the others.
-    for file in /etc/kubernetes/node.env /var/lib/kubelet/kubeadm-flags.env /etc/{default,sysconfig}/kubelet; do
+    # The unit's environment files take precedence. OpenShift has the first on some clouds, Kubespray the last.
+    for file in /etc/kubernetes/node.env /var/lib/kubelet/kubeadm-flags.env /etc/{default,sysconfig}/kubelet /etc/kubernetes/kubelet.env; do
         [ -r "$root$file" ] || continue
-        while IFS= read -r line || [ -n "$line" ]; do
+        while read -r line || [ -n "$line" ]; do
             case $line in
             KUBELET_NODE_NAME=*) name=${line#*=} name=${name//[\"\']/} ;;
-            KUBELET_*ARGS=*) read -ra words <<<"$line"; note_kubelet_flags "${words[@]}" ;;
+            KUBELET_*=* | --*) read -ra words <<<"$line"; note_kubelet_flags "${words[@]}" ;;
             esac
         done <"$root$file"
     done
@@ -69,30 +70,73 @@ expect_node() {
     [ "$name" = "$1" ] || precondition "the machine at this address is named '$name', not '$1'"
 }
 
-# Reads a static pod manifest in the form that kubeadm writes: one flag per list item. Starts no process.
-declare -A flag=() mounted=()
-read_manifest() { # FILE: sets flag by name, and mounted to the host path of each mount path
-    local line item='' path='' at
-    local -A mount_of=() host_path_of=()
-    flag=() mounted=()
-    [ -r "$1" ] || return 0
-    while read -r line || [ -n "$line" ]; do
-        line=${line//[\"\'$'\r']/} line=${line%% #*} line=${line%"${line##*[! ]}"}
-        case $line in '- '*) line=${line#- } item='' path='' at='' ;; esac
-        case $line in
-        --?*=*) at=${line%%=*}; flag[${at#--}]=${line#*=} at='' ;;
-        'name: '?*) item=${line#* } ;;
-        'mountPath: '*) path=${line#* } at=container ;;
-        hostPath:) at=host ;;
-        'path: '*) [ "${at:-}" != host ] || path=${line#* } ;;
-        esac
-        [ -n "$item" ] && [ -n "$path" ] || continue
-        if [ "$at" = host ]; then host_path_of[$item]=${path%/}; else mount_of[$item]=${path%/}; fi
-        item='' path=''
-    done <"$1"
-    for item in "${!mount_of[@]}"; do
-        [ -z "${host_path_of[$item]:-}" ] || [ -z "${mount_of[$item]}" ] || mounted[${mount_of[$item]}]=${host_path_of[$item]}
+# The worker parses kubeadm's manifests: see activities/connections/node/manifests.ts. It sends each as an array named
+# CPR_MANIFEST_<component>_<SHA-256>, so a script never uses settings from another version of the file.
+manifests=$root/etc/kubernetes/manifests
+# While a run has removed the manifest, this copy tells later scripts where the data is.
+last_manifest=$root/var/lib/etcd-recovery/etcd.yaml
+declare -A parsed_manifest=() flag=() mounted=() pod_setting=()
+
+identify_manifests() { # sets parsed_manifest to the array's name for each readable file, and manifest_sums
+    local file files=() sum component
+    parsed_manifest=() manifest_sums=''
+    [ "$platform" = kubeadm ] || return 0
+    for file in "$manifests"/{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}.yaml "$last_manifest"; do
+        [ ! -f "$file" ] || files+=("$file")
     done
+    [ ${#files[@]} != 0 ] || return 0
+    # read_manifest reports a file without a hash as unreadable.
+    manifest_sums=$(exec sha256sum -- "${files[@]}") || :
+    while read -r sum file; do
+        component=${file##*[/-]}
+        [ -z "$file" ] || parsed_manifest[$file]=CPR_MANIFEST_${component%.yaml}_$sum
+    done <<<"$manifest_sums"
+}
+# Ends the script. The worker parses the files and starts it again.
+send_manifests() {
+    local file number=0
+    : >"$work/values"
+    for file in "${!parsed_manifest[@]}"; do
+        say "file.$number" "${file##*/} $(exec base64 -w0 "$file")"
+        number=$((number + 1))
+    done
+    end manifests
+}
+require_parsed_manifests() {
+    local array
+    identify_manifests
+    for array in "${parsed_manifest[@]}"; do
+        [ -n "${!array:-}" ] || send_manifests
+    done
+}
+require_unchanged_manifests() {
+    local before=$manifest_sums
+    identify_manifests
+    [ "$manifest_sums" = "$before" ] || send_manifests
+}
+# Sets flag by name, mounted to the host path of each mount path, and pod_setting. All are empty if the file does not
+# exist. If it exists but is not understood, pod_setting[error] says why. Starts no process.
+read_manifest() { # FILE
+    local array=${parsed_manifest[$1]:-}
+    flag=() mounted=() pod_setting=()
+    if [ -z "$array" ]; then
+        [ ! -e "$1" ] || pod_setting[error]='cannot be read'
+        return 0
+    fi
+    array+='[@]'
+    set -- "${!array}"
+    while [ $# != 0 ]; do
+        case $1 in
+        flag) flag[$2]=$3 ;;
+        mount) mounted[$2]=$3 ;;
+        pod) pod_setting[$2]=$3 ;;
+        esac
+        shift 3
+    done
+}
+require_manifest() { # FILE: like read_manifest, for a script that must not continue with defaults
+    read_manifest "$1"
+    [ -z "${pod_setting[error]:-}" ] || precondition "${1#"$root"} ${pod_setting[error]}"
 }
 on_host() { # VARIABLE PATH: where a path in the container of the last manifest read is on this node
     local mount=${2%/}
@@ -117,7 +161,7 @@ component_url() { # VARIABLE COMPONENT DEFAULT_PORT
     printf -v "$1" %s "https://$host:${flag[secure-port]:-$3}"
 }
 
-manifests=$root/etc/kubernetes/manifests
+require_parsed_manifests
 resources=$root/etc/kubernetes/static-pod-resources
 admin_kubeconfigs=$resources/kube-apiserver-certs/secrets/node-kubeconfigs
 local_api=''
@@ -128,14 +172,15 @@ openshift_layout() {
     pki=$root/var/lib/kubelet/pki kubeconfig=$root/var/lib/kubelet/kubeconfig bootstrap=$root/etc/kubernetes/kubeconfig
     manifest=$manifests/etcd-pod.yaml api_manifest=$manifests/kube-apiserver-pod.yaml
     etcd_namespace=openshift-etcd data=$root/var/lib/etcd data_inside=/var/lib/etcd etcd_url=https://localhost:2379 peer_port=2380
+    wal_directory=$data/member/wal
     # The readyz sidecar, and etcd itself if its metrics use plain HTTP.
     etcd_readyz=https://127.0.0.1:9980/readyz etcd_health=http://127.0.0.1:9978/health
 }
-# While a run has removed the manifest, this copy tells later scripts where the data is.
-last_manifest=$root/var/lib/etcd-recovery/etcd.yaml
-declare -A etcd_flag=()
-kubeadm_layout() { # also sets etcd_flag, etcd_ca, etcd_cert, etcd_key, and external_etcd to the servers if it is external
-    local name unit metrics
+declare -A etcd_flag=() etcd_pod=()
+# Also sets etcd_flag, etcd_pod, etcd_ca, etcd_cert, etcd_key, and external_etcd to the servers if it is external. With
+# a layout_error, the paths and ports are kubeadm's defaults, which are good enough only for probes.
+kubeadm_layout() {
+    local name unit metrics file
     own_name
     pki=$root${kubelet_flag[cert-dir]:-/var/lib/kubelet/pki} kubeconfig=$root${kubelet_flag[kubeconfig]:-/etc/kubernetes/kubelet.conf}
     bootstrap=$root${kubelet_flag[bootstrap-kubeconfig]:-/etc/kubernetes/bootstrap-kubelet.conf}
@@ -143,12 +188,16 @@ kubeadm_layout() { # also sets etcd_flag, etcd_ca, etcd_cert, etcd_key, and exte
     if [ ! -e "$manifest" ] && [ ! -e "$last_manifest" ] && [[ ! ${flag[etcd-servers]:-//localhost:} =~ //(127\.0\.0\.1|localhost|\[::1\]): ]]; then
         external_etcd=${flag[etcd-servers]}
     fi
-    if [ -e "$manifest" ]; then read_manifest "$manifest"; else read_manifest "$last_manifest"; fi
+    if [ -e "$manifest" ]; then file=$manifest; else file=$last_manifest; fi
+    read_manifest "$file"
+    [ -z "${pod_setting[error]:-}" ] || layout_error="${file#"$root"} ${pod_setting[error]}"
+    for name in "${!pod_setting[@]}"; do etcd_pod[$name]=${pod_setting[$name]}; done
     for name in "${!flag[@]}"; do etcd_flag[$name]=${flag[$name]}; done
     : "${etcd_flag[trusted-ca-file]:=/etc/kubernetes/pki/etcd/ca.crt}" "${etcd_flag[listen-peer-urls]:=:2380}" \
         "${etcd_flag[peer-cert-file]:=/etc/kubernetes/pki/etcd/peer.crt}" "${etcd_flag[peer-key-file]:=/etc/kubernetes/pki/etcd/peer.key}"
     data_inside=${etcd_flag[data-dir]:-/var/lib/etcd} data_inside=${data_inside%/} peer_port=${etcd_flag[listen-peer-urls]##*:}
     on_host data "$data_inside"
+    on_host wal_directory "${etcd_flag[wal-dir]:-$data_inside/member/wal}"
     on_host etcd_ca "${etcd_flag[trusted-ca-file]}"
     on_host etcd_cert "${etcd_flag[peer-cert-file]}"
     on_host etcd_key "${etcd_flag[peer-key-file]}"
@@ -157,16 +206,27 @@ kubeadm_layout() { # also sets etcd_flag, etcd_ca, etcd_cert, etcd_key, and exte
     # Equivalent to /readyz, which etcd has only since 3.5.11.
     etcd_readyz="$metrics/health?exclude=NOSPACE" etcd_health=$metrics/health
 }
-external_etcd=''
+external_etcd='' layout_error=''
 if [ "$platform" = kubeadm ]; then kubeadm_layout; else openshift_layout; fi
 current=$pki/kubelet-client-current.pem
 
+require_known_layout() { [ -z "$layout_error" ] || precondition "the location of etcd's data is unknown: $layout_error"; }
+has_separate_wal() { [ "$wal_directory" != "$data/member/wal" ]; }
+# The test by which etcd decides whether it has data.
+has_wal() {
+    local file
+    for file in "$wal_directory"/*.wal; do
+        [ ! -f "$file" ] || return 0
+    done
+    return 1
+}
 # The manifest that `kubeadm init` wrote creates a new cluster whenever etcd starts without data.
 etcd_would_start_empty() {
-    [ "$platform" = kubeadm ] && [ -e "$manifest" ] && [ "${etcd_flag[initial-cluster-state]:-new}" != existing ] &&
-        [ ! -d "$data/member/wal" ] && [ -z "${etcd_flag[wal-dir]:-}" ]
+    [ "$platform" = kubeadm ] && [ -e "$manifest" ] && [ -z "$layout_error" ] &&
+        [ "${etcd_flag[initial-cluster-state]:-new}" != existing ] && ! has_wal
 }
 refuse_empty_etcd() { # call before anything that lets the kubelet start containers
+    [ ! -e "$manifest" ] || require_known_layout
     ! etcd_would_start_empty || precondition "${data#"$root"} has no data, so the kubelet would start a new, empty etcd cluster"
 }
 

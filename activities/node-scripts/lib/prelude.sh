@@ -2,11 +2,11 @@
 # running it, so a connection that drops midway runs nothing.
 #
 # Set beforehand: CPR_RUN, CPR_STEP and CPR_NONCE (for the marker lines), CPR_PLATFORM (from the inventory), CPR_INPUT
-# (a base64 secret; never exported, so child processes do not inherit it) and the arguments. CPR_ROOT and CPR_BIN are
-# for tests; sudo strips both.
+# (a base64 secret; never exported, so child processes do not inherit it), CPR_MANIFEST_* (see platform.sh) and the
+# arguments. CPR_ROOT and CPR_BIN are for tests; sudo strips both.
 set -eEu -o pipefail
 umask 077
-export LC_ALL=C TZ=UTC PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+export LC_ALL=C TZ=UTC PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin"
 root=${CPR_ROOT:-}
 recovery=$root/var/lib/kubelet-recovery
 run_dir=$recovery/$CPR_RUN
@@ -17,7 +17,9 @@ exec 3>&1 1>&2 </dev/null
 printf '@@cpr-begin %s %s %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" >&3
 
 # Results are collected as NUL-terminated key=value pairs (a value cannot contain NUL) and sent as one base64 word.
-say() { printf '%s=%s\0' "$1" "$2" >>"$work/values"; }
+# A background job sets results to a file of its own, because concurrent writes would interleave.
+results=''
+say() { printf '%s=%s\0' "$1" "$2" >>"${results:-$work/values}"; }
 end() { # VERDICT
     trap - ERR
     printf '@@cpr-result %s %s %s %s %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" "$1" "$(exec base64 -w0 <"$work/values")" >&3
@@ -52,13 +54,16 @@ done
 work=$(exec mktemp -d "$run_state/work.$$.XXXXXX" 2>&1) || cannot_start "$work"
 : >"$work/values"
 unfinished=''
+temporary_paths=("$work")
+remove_on_exit() { temporary_paths+=("$1"); } # PATH
 exec 4>&2 2>"$work/stderr"
-trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4 || :; rm -rf "$work" ${unfinished:+"$unfinished"}' EXIT
+trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4 || :; rm -rf "${temporary_paths[@]}" ${unfinished:+"$unfinished"}' EXIT
 
 # One mutating script at a time per node: an attempt whose worker died may still be running when the next one starts.
 lock() {
     exec 9>"$run_state/lock"
     flock -w 20 9 || end_with busy "another cpr script has held the lock on this node for 20 s"
+    require_unchanged_manifests
 }
 
 # A script that lost its worker may get the lock only after the run was aborted. It must then change nothing.
@@ -77,18 +82,18 @@ hash_of() { # FILE
 }
 # Atomic: either the new content is on disk or the old file is unchanged.
 write_file() { # FILE CONTENT
-    unfinished="$1.cpr-$CPR_RUN"
-    rm -f "$unfinished"
-    printf '%s' "$2" >"$unfinished"
-    sync "$unfinished"
-    put_in_place "$unfinished" "$1"
+    local partial="$1.cpr-$CPR_RUN"
+    remove_on_exit "$partial"
+    rm -f "$partial"
+    printf '%s' "$2" >"$partial"
+    sync "$partial"
+    put_in_place "$partial" "$1"
 }
 put_in_place() { # FROM TO
     if command -v restorecon >/dev/null && [ -e "$2" ]; then chcon --reference="$2" "$1" 2>/dev/null || :; fi
     mv -fT "$1" "$2"
     if command -v restorecon >/dev/null; then restorecon "$2" || :; fi
     sync "$(dirname "$2")"
-    unfinished=''
 }
 note() { logger -t control-plane-recovery -- "run $CPR_RUN: $1" 2>/dev/null || :; }
 
@@ -102,5 +107,6 @@ last_error() { # [FILE]: by default, this script's stderr
             print (length(line) > 300 ? substr(line, 1, 80) " ... " substr(line, length(line) - 214) : line)
         }' "${1:-$work/stderr}"
 }
-free_bytes() { df -PB1 "$1" | awk 'NR == 2 { print $4 }'; } # DIRECTORY
+# df fails on a file system that is mounted only in a container's namespace.
+free_bytes() { stat -fc '%a %S' "$1" | awk '{ printf "%.0f\n", $1 * $2 }'; } # DIRECTORY
 newest_first() { ls -td -- "$@" 2>/dev/null || :; } # PATH...: those that exist

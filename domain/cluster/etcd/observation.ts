@@ -123,13 +123,24 @@ export interface EtcdHost {
   missingAddress?: string;
   kubeletResponds?: boolean;
   apiServerReady?: boolean;
+  image?: EtcdImage;
+}
+
+export interface EtcdImage {
+  name: string;
+  /** Which of etcd, etcdctl and etcdutl it has. Absent if no container of the image is running. */
+  programs?: string[];
 }
 
 export interface DataDirectory {
   /** Absent for /var/lib/etcd. */
   path?: string;
   /** Of its `member` directory. */
-  state: 'present' | 'empty' | 'missing';
+  state: 'present' | 'empty' | 'missing' | 'unknown';
+  /** Why the state is unknown. */
+  error?: string;
+  /** Absent if the WAL is in `member/wal`. */
+  walDirectory?: string;
   /** Faults in the files, one sentence each: for example an unparsable WAL or a page that fails its check. */
   faults: string[];
   freeBytes: number;

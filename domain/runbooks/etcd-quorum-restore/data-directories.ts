@@ -1,3 +1,4 @@
+import { untestedEtcdVersion, versionOfImage } from '../../cluster/etcd/support.ts';
 import { quorumOf } from '../../cluster/topology.ts';
 import type { RestoreChoices } from '../../run/restore-choices.ts';
 import {
@@ -12,7 +13,10 @@ import {
 
 /** A readable data directory and how recent its data is. */
 export interface DataHistory
-  extends Progress, Required<Omit<Directory, 'until' | 'contents' | 'empty'>>, Pick<Directory, 'contents'> {
+  extends
+    Progress,
+    Required<Pick<Directory, 'path' | 'bytes' | 'log' | 'database'>>,
+    Pick<Directory, 'contents'> {
   master: ReachableMaster;
 }
 
@@ -46,7 +50,25 @@ export function rankDataDirectories(inspection: Inspection): DataHistory[] {
   const removed = own.flatMap(({ database }) => database.removed);
   return own
     .filter(({ log }) => !removed.includes(log.memberId))
-    .toSorted((one, other) => longestFirst(one.log, other.log) || readiness(other) - readiness(one));
+    .toSorted(
+      (one, other) =>
+        longestFirst(one.log, other.log) ||
+        readiness(other) - readiness(one) ||
+        other.log.commit - one.log.commit,
+    );
+}
+
+/** Why the positions read from the files cannot be trusted to show which data is newest. */
+export function whyNotComparable(inspection: Inspection): string | undefined {
+  for (const { name, host, directories } of reachedIn(inspection)) {
+    const version =
+      untestedEtcdVersion(versionOfImage(host?.image)) ??
+      directories.find(({ untestedVersion }) => untestedVersion)?.untestedVersion;
+    if (version) return `cpr is not tested with the files of etcd ${version} on ${name}`;
+    const unknown = directories.find(({ unknownFormat }) => unknownFormat);
+    if (unknown) return `the files in ${unknown.path} on ${name} are unreadable or have an unknown format`;
+  }
+  return undefined;
 }
 
 /** Raft's election order. Revisions are not comparable: each database lags its log by a different amount. */

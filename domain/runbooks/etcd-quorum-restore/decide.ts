@@ -19,6 +19,7 @@ import { type QuorumParameters, type QuorumPlan } from './plan/parameters.ts';
 import { planQuorumRestore } from './plan/plan.ts';
 import { checkMasterNames, checkMasters } from './preflight/masters.ts';
 import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
+import { checkComparable } from './preflight/source.ts';
 import { checkTopology } from './preflight/topology.ts';
 import { type QuorumPreflightFailure, refuse } from './refusals.ts';
 import { quorumScripts } from './steps/index.ts';
@@ -37,10 +38,11 @@ export interface QuorumDecision extends DecisionInput<Inspection> {
  * 1. No member has a leader (`EtcdHasQuorum`), and the API cannot read from etcd (`QuorumElsewhere`).
  * 2. The unreachable masters are fewer than a quorum, or signed to be off (`MastersSilent`, `SignaturesNeeded`).
  * 3. There are one, three or five masters (`TopologyNotSupported`, `MembersNotInInventory`), only its data keeps etcd
- *    from running on any of them (`MasterUnfit`), and that data belongs to one cluster (`TwoPasts`).
+ *    from running on any of them (`MasterUnfit`), and that data belongs to one cluster (`TwoPasts`) and can be ranked
+ *    (`DataNotComparable`).
  * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or there is a restore source
  *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
- *    `SourceMayBeCorrupt`).
+ *    `SourceMayBeCorrupt`, `EtcdToolMissing`).
  * 5. Quorum has been lost for longer than a restart takes, in two observations. Otherwise the run waits.
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
@@ -91,7 +93,8 @@ function firstPreflightFailure({
     checkQuorumIsLost(inspection) ??
     checkUnreachableMasters(inspection, off, policy.approvals) ??
     checkTopology(inspection) ??
-    checkMasters(inspection)
+    checkMasters(inspection) ??
+    checkComparable(inspection, request)
   );
 }
 

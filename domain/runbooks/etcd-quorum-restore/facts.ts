@@ -70,6 +70,8 @@ function directoryFact(
   inspection: Inspection,
   choices: RestoreChoices,
 ): string {
+  if (directory.untestedVersion) return `written by etcd ${directory.untestedVersion}, so not compared`;
+  if (directory.unknownFormat) return 'unreadable or in an unknown format, so not compared';
   const matches = (history: DataHistory) =>
     history.master.name === master.name && history.path === directory.path;
   const history = readableDataDirectories(inspection).find(matches);

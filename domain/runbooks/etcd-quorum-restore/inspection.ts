@@ -46,8 +46,8 @@ export interface EtcdNodeState {
   peerUrl?: string;
   /** The manifest has `--force-new-cluster`. */
   forcesNewCluster?: true;
-  /** The manifest has `--wal-dir`. */
-  hasSeparateWal?: true;
+  /** Why the member could not be asked, so that it may have a leader. */
+  probeError?: string;
   directories: Directory[];
   snapshots: SnapshotFile[];
   /** The last write that this master's API server acknowledged, according to its audit log. */
@@ -99,6 +99,10 @@ export interface Directory {
   database?: Progress & { bytes?: number; members: { id: string; host: string }[]; removed: string[] };
   until?: string;
   contents?: Contents;
+  /** The etcd minor version that wrote the files, if cpr is not tested with it. */
+  untestedVersion?: string;
+  /** A file was not understood or could not be read, which is no evidence of damage. `clusterId`: empty if unknown. */
+  unknownFormat?: { clusterId: string };
 }
 
 export interface SnapshotFile extends Progress {

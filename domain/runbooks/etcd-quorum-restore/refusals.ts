@@ -41,6 +41,11 @@ export const quorumRefusals = {
     handOver:
       'Was the disk or machine restored, or the directory copied back? Start again with `--intact <master>` for each master where you know it was not, and `--set-back <master>` for the others.',
   },
+  DataNotComparable: {
+    handOver:
+      'If most members have their data, use `--way as-they-are`. Otherwise, compare their Raft terms and indexes yourself, and choose the source with `--way` and `--node`, or with `--snapshot`.',
+  },
+  EtcdToolMissing: etcdRefusals.EtcdToolMissing,
   TwoPasts: {
     handOver:
       'The cluster was restored before. Find out which cluster has the writes that matter, move /var/lib/etcd/member of the other cluster to /root, and start again.',

@@ -47,7 +47,22 @@ export function sourcesIn(inspection: Inspection): SizedSource[] {
   const newer = withoutLog.filter((one) => withLog.every((other) => newestFirst(one, other) < 0));
   // Only etcd verifies WAL checksums. If it rejects a copy, the database alone can still be chosen.
   const lastResort = databases.filter((one) => histories.some((history) => isOf(history, one)));
-  return [...newer, ...withLog, ...withoutLog.filter((one) => !newer.includes(one)), ...lastResort];
+  return [
+    ...newer,
+    ...withLog,
+    ...withoutLog.filter((one) => !newer.includes(one)),
+    ...lastResort,
+    ...masters.flatMap(copiesOfUnknownFormat),
+  ];
+}
+
+/** etcd may read what cpr cannot. Only a person chooses these. */
+function copiesOfUnknownFormat({ name: node, directories }: ReachableMaster): SizedSource[] {
+  return directories.flatMap(({ path, bytes, contents, database, unknownFormat }) => {
+    if (!unknownFormat?.clusterId) return [];
+    const { revision = 0, until } = database ?? {};
+    return { way: 'copy', node, path, identity: unknownFormat.clusterId, revision, bytes, contents, until };
+  });
 }
 
 function isOf({ master, path }: DataHistory, source: Source): boolean {

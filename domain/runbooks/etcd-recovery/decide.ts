@@ -25,10 +25,12 @@ import { checkEtcdCluster } from './preflight/index.ts';
 import {
   checkCause,
   checkCertificatesRead,
+  checkLayout,
   checkLearnerSpace,
   checkMachine,
   checkRepairable,
   checkSnapshotSpace,
+  checkSnapshotTools,
   checkTargetNode,
 } from './preflight/target.ts';
 import {
@@ -64,12 +66,14 @@ export type EtcdVerdict = Verdict<EtcdPlan>;
  * 6. There are no unexpected members (`LearnerInTheWay`, `UnexpectedMemberCount`), and every survivor is healthy
  *    (`LeaderUnclear`, `SurvivorLagging`, `OtherMasterUnhealthy`).
  * 7. No remediation, upgrade, machine config rollout or revision rollout is in progress. The run waits, then refuses.
- * 8. The node is Ready and its kubelet authenticates (`NodeNotReady`, `KubeletNotAuthenticated`).
+ * 8. The node is Ready and its kubelet authenticates (`NodeNotReady`, `KubeletNotAuthenticated`), and its data can be
+ *    quarantined (`EtcdLayoutUnsupported`).
  * 9. The member has failed permanently, with one cause shown by two independent signals (`MemberTransientlyBad`,
  *    `NotAnEtcdFault`, `FaultNotExplained`), for two minutes.
  * 10. The Machine is eligible and up to date (`MachineUnfit`, `MachineNeverFollowed`), and the operator's grace period
  *     has passed.
- * 11. There is space for a snapshot and a key for its copy (`NoRoomForSnapshot`, `SnapshotRecipientMissing`).
+ * 11. There are tools and space for a snapshot, and a key for its copy (`EtcdToolMissing`, `NoRoomForSnapshot`,
+ *     `SnapshotRecipientMissing`).
  *
  * Without an operator, checks 3, 5 and 10 do not apply, the kubelet only has to respond, and only a fault that a new
  * member repairs gets a plan (`ManualRepairNeeded`).
@@ -119,7 +123,7 @@ function nothingToRepair({ observation }: Assessment): EtcdPreflightFailure {
 function targetVerdict({ state, fault, assessment, decision }: PlanInput): Wait | Refuse | undefined {
   const { policy } = decision;
   const strategy = strategyFor(fault, policy);
-  const early = checkTargetNode(state, assessment.observation);
+  const early = checkTargetNode(state, assessment.observation) ?? checkLayout(state);
   if (early) return refuseFor(early);
   const failing = failingWait(assessment, fault);
   if (failing) return failing;
@@ -139,6 +143,7 @@ function targetVerdict({ state, fault, assessment, decision }: PlanInput): Wait 
 function preflightRefusal(input: PlanInput): Refuse | undefined {
   const { state, fault, assessment, decision } = input;
   const room =
+    checkSnapshotTools(assessment.clusterView.survivors.map(({ master }) => [master.name, master.host])) ??
     checkSnapshotSpace(assessment) ??
     checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy)) ??
     checkScriptHashes(scriptsNeeded(input), decision);

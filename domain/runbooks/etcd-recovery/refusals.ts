@@ -1,3 +1,4 @@
+import { etcdImageAdvice } from '../../cluster/etcd/support.ts';
 import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../../run/refusals.ts';
 
 /** Reasons to refuse changing an etcd member. */
@@ -90,6 +91,11 @@ export const etcdRefusals = {
     handOver:
       'Restore the node’s address, etcd manifest or etcd certificates manually, then run `cpr recover` again if the member does not recover. Do not remove the member while etcd can start on that node.',
   },
+  EtcdLayoutUnsupported: {
+    handOver:
+      'Correct that on the master, then start again. If the disk returns read errors, replace it first.',
+  },
+  EtcdToolMissing: { handOver: `${etcdImageAdvice} One master is enough. Then start again.` },
   NotAnEtcdFault: { handOver: 'Fix the node’s disk first: a new member would fail on it too.' },
   MachineNeverFollowed: {
     handOver:

@@ -1,4 +1,5 @@
 import { isMemberId } from '../../cluster/etcd/member-id.ts';
+import { snapshotToolProblem } from '../../cluster/etcd/support.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { onPlatform } from '../../platform/index.ts';
@@ -7,6 +8,7 @@ import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { type Verdict, wait } from '../../run/verdict.ts';
+import { checkSnapshotTools } from '../etcd-recovery/preflight/target.ts';
 import type { SpaceMeasured } from './observation.ts';
 import type { EtcdSpaceParameters, EtcdSpacePlan } from './parameters.ts';
 import { planEtcdSpace } from './plan.ts';
@@ -35,7 +37,7 @@ export interface SpaceDecision extends DecisionInput {
  * 3. Each master has a voter in the same cluster (`SurvivorsDisagree`, `LearnerInTheWay`, `UnexpectedMemberCount`),
  *    and each responds (`EtcdMemberSilent`).
  * 4. Database and disk sizes are known (`EvidenceIncomplete`), each disk has space for the defragmentation copy
- *    (`NoRoomToDefragment`), and one also has space for a snapshot (`NoRoomForSnapshot`).
+ *    (`NoRoomToDefragment`), and one also has space and tools for a snapshot (`NoRoomForSnapshot`, `EtcdToolMissing`).
  * 5. No member is being defragmented. Otherwise the run waits.
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
@@ -52,8 +54,8 @@ export function decideEtcdSpace(
     checkMembers(observation) ??
     checkMeasurements(closer, observation);
   if (failure || !closer) return refuseFor(failure ?? missingMemberIds(observation));
-  const full = checkDiskSpace(closer);
-  if (full) return refuseFor(full);
+  const unfit = checkDiskSpace(closer) ?? checkSnapshotTool(closer);
+  if (unfit) return refuseFor(unfit);
   const evidence = spaceFacts(closer);
   const busy = closer.members.filter(isDefragmenting).map(({ node }) => node);
   if (busy.length > 0)
@@ -66,6 +68,11 @@ export function decideEtcdSpace(
   if ('reason' in pins) return refuseFor(pins);
   const plan = planEtcdSpace({ cluster: observation.cluster, pins });
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+}
+
+function checkSnapshotTool(measured: SpaceMeasured): SpacePreflightFailure | undefined {
+  const candidates = afterCompaction(measured).filter(hasSnapshotSpace);
+  return checkSnapshotTools(candidates.map(({ node, space }) => [node, space]));
 }
 
 /** When reporting that etcd accepts writes, also report how full it is. */
@@ -95,7 +102,7 @@ function parametersFor(
   const [first] = observation.masters;
   const clusterId = (first?.member && valueOf(first.member.self)?.clusterId) ?? '';
   const withSpace = afterCompaction(closer)
-    .filter(hasSnapshotSpace)
+    .filter((member) => hasSnapshotSpace(member) && !snapshotToolProblem(valueOf(member.space)?.image))
     .map(({ node }) => node);
   const executor = members.find(({ node }) => withSpace.includes(node));
   if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))

@@ -1,3 +1,4 @@
+import type { EtcdImage } from '../../cluster/etcd/observation.ts';
 import type { Reading } from '../../cluster/reading.ts';
 
 /** How full etcd is, and what uses the space. */
@@ -23,6 +24,7 @@ export interface MemberSpace {
   snapshotFreeBytes?: number;
   /** A defragmentation is in progress, possibly started by the etcd operator. */
   isDefragmenting: boolean;
+  image?: EtcdImage;
 }
 
 export interface KindSize {

@@ -17,6 +17,7 @@ export const spaceRefusals = {
   SurvivorsDisagree: etcdRefusals.SurvivorsDisagree,
   UnexpectedMemberCount: etcdRefusals.UnexpectedMemberCount,
   LearnerInTheWay: etcdRefusals.LearnerInTheWay,
+  EtcdToolMissing: etcdRefusals.EtcdToolMissing,
   NoRoomToDefragment: {
     handOver:
       'Free space on the etcd data disk of each master listed in the evidence, then start again. A defragmentation that runs out of space can crash the member.',

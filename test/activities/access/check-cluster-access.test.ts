@@ -8,8 +8,9 @@ import type { ClusterConnection } from '../../../activities/connections/cluster.
 import { requiredPrograms } from '../../../activities/node-scripts/programs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
+import { etcdNode } from '../support/etcd-node.ts';
 import { fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
-import { clusterWith, type FakeNode, fakeNode } from '../support/fakes/node.ts';
+import { clusterWith, type FakeNode } from '../support/fakes/node.ts';
 
 interface Site {
   cluster: ClusterConnection;
@@ -26,7 +27,7 @@ interface Site {
 async function check(t: TestContext, change: (site: Site) => void = () => {}): Promise<Check[]> {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-access-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  const node = fakeNode(t);
+  const node = await etcdNode(t);
   node.write('bin/id', '#!/bin/bash\necho 0\n');
   chmodSync(join(node.root, 'bin/id'), 0o755);
   const api = await fakeApi(t, (call) => site.answer?.(call) ?? respondTo(site, call));
@@ -57,6 +58,10 @@ function respondTo({ allows }: Site, { path, body }: FakeCall): FakeResponse {
   return refused(404, 'the server could not find the requested resource');
 }
 
+function editStatus({ node }: Site, from: string, to: string): void {
+  node.write('fake/http-2379/status', node.read('fake/http-2379/status').replace(from, to));
+}
+
 const problems = (checks: Check[]) => checks.filter(({ state }) => state !== 'good');
 
 /** Asserts that there is exactly one problem, and returns it. */
@@ -72,12 +77,13 @@ describe('checkClusterAccess', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(problems(checks), []);
     assert.deepEqual(
       checks.map(({ name }) => name),
-      ['node/master-1', 'api', 'rights', 'snapshots'],
+      ['node/master-1', 'api', 'rights', 'restore', 'snapshots'],
     );
   });
 
   it('reports only the platform if the inventory names the wrong one', async (t) => {
     const checks = await check(t, (site) => {
+      site.node.remove('etc/kubernetes/static-pod-resources');
       site.node.write('var/lib/kubelet/kubeadm-flags.env', '');
       site.allows = () => false;
     });
@@ -89,10 +95,27 @@ describe('checkClusterAccess', { concurrency: 4, timeout: 300_000 }, () => {
     const checks = await check(t, (site) => {
       site.cluster.platformName = 'kubeadm';
       site.allows = (attributes) => !JSON.stringify(attributes).includes('openshift');
-      site.ssh = `grep -o '^set -- .*' | grep -ow kubeadm | sed 's/^/cpr-missing /'; printf 'cpr-user 0\\ncpr-etcd 0\\n'`;
+      site.ssh = `grep -o '^set -- .*' | grep -ow kubeadm | sed 's/^/cpr-missing /'; printf 'cpr-user 0\\ncpr-done\\n'`;
     });
     assert.equal(onlyProblem(checks).sentence, 'master-1: missing commands: kubeadm');
     assert.ok(!requiredPrograms(platformOf({})).includes('kubeadm'));
+  });
+
+  it('warns about untested versions of etcd, Kubernetes and jq', async (t) => {
+    const checks = await check(t, (site) => {
+      site.cluster.platformName = 'kubeadm';
+      site.ssh = 'cat >/dev/null; echo cpr-user 0; echo cpr-old jq; echo cpr-done';
+      site.answer = ({ path }) => (path === '/version' ? { body: { gitVersion: 'v1.38.0' } } : undefined);
+      editStatus(site, '3.5.16', '3.8.1');
+    });
+    assert.deepEqual(
+      problems(checks).map(({ state, sentence }) => `${state}: ${sentence}`),
+      [
+        'warning: master-1: jq is too old for a restore and for EtcdSpace',
+        'warning: Kubernetes v1.38.0 is outside the tested range, 1.29 to 1.37',
+        'warning: master-1: cpr is tested with etcd 3.5, 3.6 and 3.7, not 3.8',
+      ],
+    );
   });
 
   const hosts: [what: string, ssh: string, expected: RegExp, remedy: RegExp][] = [
@@ -130,7 +153,7 @@ Host key verification failed.' >&2; exit 255`,
     ],
     [
       'a missing command',
-      'cat >/dev/null; echo cpr-user 0; echo cpr-missing jq; echo cpr-missing crictl; echo cpr-etcd 1',
+      'cat >/dev/null; echo cpr-user 0; echo cpr-missing jq; echo cpr-missing crictl; echo cpr-done',
       /missing commands: jq, crictl/,
       /Install/,
     ],
@@ -235,7 +258,7 @@ Host key verification failed.' >&2; exit 255`,
     ],
     [
       'a disk that is too small for the database',
-      (site) => void (site.ssh = 'cat >/dev/null; echo cpr-user 0; echo cpr-etcd 900000000000000'),
+      (site) => editStatus(site, '3051520', '900000000000000'),
       'wrong',
       /free in .*copies, 1676380.7 GiB needed/,
     ],

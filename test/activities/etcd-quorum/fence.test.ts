@@ -20,16 +20,27 @@ describe('fencing, starting and unfencing etcd on a master', { concurrency: 4 },
 
   it('moves nothing while the member has a leader or another etcd is listening', async (t) => {
     const master = preparedMaster(t);
-    master.shell(`curl() { echo '{"leader":"7"}'; }`);
+    master.responds({ leader: '7' });
     await assert.rejects(master.run(fence), /quorum has recovered/);
+    master.responds({ leader: '7', isLearner: true });
     master.shell('ss() { echo LISTEN; }');
     await assert.rejects(master.run(fence), /is listening on port 2380/);
     assert.equal(stateOf(master), 'old none manifest');
   });
 
+  it('does not take a member that cannot be asked for one without a leader', async (t) => {
+    const master = preparedMaster(t);
+    master.responds({}, 403);
+    assert.match((await master.survey()).probeError ?? '', /HTTP 403/);
+    await assert.rejects(master.run(fence), /could not get the status .*HTTP 403/);
+    master.responds({ header: undefined });
+    await assert.rejects(master.run(fence), /unknown format/);
+    assert.equal(stateOf(master), 'old none manifest');
+  });
+
   it('on a returning master, skips a member of the restored cluster and fences any other, even with a leader', async (t) => {
     const master = preparedMaster(t);
-    master.shell(`curl() { echo '{"leader":"7"}'; }`);
+    master.responds({ leader: '7' });
     await master.run(['fence-etcd.sh', '0', 'a1']);
     assert.equal(stateOf(master), 'old none manifest');
     await master.run(['fence-etcd.sh', '0', 'b2']);

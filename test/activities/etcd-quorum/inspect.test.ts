@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { committed, databaseWithKey, entry, heartbeat, logOf } from '../support/etcd-files.ts';
+import {
+  committed,
+  databaseWithKey,
+  entry,
+  frame,
+  heartbeat,
+  logOf,
+  revisionKey,
+} from '../support/etcd-files.ts';
 import { database } from '../support/etcd-node.ts';
 import { member, preparedMaster } from './master.ts';
 
@@ -49,7 +57,59 @@ describe('inspecting a master', { concurrency: 4 }, () => {
     assert.deepEqual([log?.index, until], [7, early]);
   });
 
-  const revision77 = databaseWithKey(Buffer.from(`000000000000004d5f${'00'.repeat(8)}`, 'hex'));
+  const revision77 = databaseWithKey(revisionKey(77));
+
+  const torn = Buffer.concat([entry(2, 6).subarray(0, 10), Buffer.alloc(512)]);
+  for (const [title, records, index, isUnknown] of [
+    ['an entry without a type, as etcd 3.7 writes it', [frame(2, [16, 2, 24, 6])], 6],
+    ['reordered and new fields', [frame(2, [24, 6, 74, 1, 255, 16, 2, 80, 1])], 6],
+    ['a record torn by a crash', [torn], 5],
+    ['a snapshot from the leader', [frame(5, [8, 90, 16, 3])], 90],
+    ['garbage before later entries', [Buffer.alloc(64, 0xa7), entry(2, 9)], undefined],
+    ['a field that overruns its record', [frame(2, [16, 2, 24, 6, 34, 99]), entry(2, 9)], undefined],
+    ['a new record type', [frame(6, []), entry(2, 9)], undefined, true],
+    ['an entry without an index', [frame(2, [16, 2, 40, 6])], undefined, true],
+  ] as const)
+    it(`gives the true last index or none for a WAL with ${title}`, async (t) => {
+      const { log, unknownFormat } = await directoryWith(t, logOf('a1', entry(2, 5), ...records));
+      assert.deepEqual([log?.index, unknownFormat], [index, isUnknown && { clusterId: 'a1' }]);
+    });
+
+  it('does not take a local snapshot in a new WAL file for the end of the log', async (t) => {
+    const { log } = await directoryWith(t, logOf('a1', entry(2, 9)), logOf('a1', frame(5, [8, 7, 16, 2])));
+    assert.equal(log?.index, 9);
+  });
+
+  it('distinguishes a failed read from the end of the WAL', async (t) => {
+    const master = preparedMaster(t);
+    master.shell('basenc() { command basenc "$@" | head -c 100; return 1; }');
+    const { log, unknownFormat } = (await master.survey()).directories[0]!;
+    assert.deepEqual([log, unknownFormat], [undefined, { clusterId: 'a1' }]);
+  });
+
+  it('reads the byte order, format, etcd version and applied index of a database', async (t) => {
+    const master = preparedMaster(t);
+    const read = async (options: Parameters<typeof databaseWithKey>[1]) => {
+      master.write(`${member}/snap/db`, databaseWithKey(revisionKey(77), options));
+      return (await master.survey()).directories[0]!;
+    };
+    const newer = await read({ bigEndian: true, buckets: { cluster: [['clusterVersion', '3.8.0']] } });
+    assert.deepEqual([newer.database?.revision, newer.untestedVersion, newer.log?.index], [77, '3.8', 5]);
+    assert.ok((await read({ format: 3 })).unknownFormat);
+    const ahead = await read({ buckets: { meta: [['consistent_index', revisionKey(6).subarray(0, 8)]] } });
+    assert.deepEqual([ahead.database?.revision, ahead.log], [77, undefined]);
+  });
+
+  it('fails instead of omitting an earlier restore, the boot time or an old jq', async (t) => {
+    const master = preparedMaster(t);
+    master.shell('systemctl() { [ "$3" = UserspaceTimestamp ] || command systemctl "$@"; }');
+    await assert.rejects(master.survey(), /when this node was started/);
+    master.shell('jq() { return 5; }');
+    await assert.rejects(master.survey(), /needs jq 1.6/);
+    master.shell();
+    master.write('var/lib/etcd-recovery/restores/old.revision/file', '');
+    await assert.rejects(master.survey(), /old.revision/);
+  });
 
   it('reports a database as unreadable if its last key is not a revision', async (t) => {
     const master = preparedMaster(t);

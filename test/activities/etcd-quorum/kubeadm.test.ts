@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync } from 'node:fs';
+import { chownSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
@@ -7,6 +7,7 @@ import { matchPeers } from '../../../activities/etcd-quorum/peers.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { databaseWithKey, entry, logOf } from '../support/etcd-files.ts';
+import { serveGateway } from '../support/etcd-gateway.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 
 const node = 'master-1';
@@ -31,6 +32,7 @@ ${flags.map((flag) => `    - ${flag}\n`).join('')}    image: ${image}
 const etcdPod = (...flags: string[]) =>
   pod('registry.k8s.io/etcd:3.5.9-0', '/var/lib/etcd', '/srv/etcd', [
     '--data-dir=/var/lib/etcd',
+    '--listen-peer-urls=https://127.0.0.12:1',
     '--initial-advertise-peer-urls=https://127.0.0.12:1',
     '--initial-cluster=a=https://127.0.0.11:1,b=https://127.0.0.12:1,gone=https://127.0.0.99:1',
     ...flags,
@@ -55,16 +57,12 @@ function master(t: TestContext) {
   );
   on.write(`${member}/snap/db`, database(installed));
   on.write(`${member}/wal/0.wal`, logOf('a1', entry(2, 5)));
-  /** The member leads a cluster of this size, with this many of kubeadm's objects. Without arguments, it is down. */
+  /** The member leads a cluster of this size, with this many of kubeadm's objects. */
   const leads = (members = 0, objects = 0) => {
     const header = '"header":{"cluster_id":"7","member_id":"8","revision":"9","raft_term":"2"}';
     const body = `{${header},"leader":"8","version":"3.5.9","dbSize":"1","members":[${Array(members).fill('{}').join()}]${objects ? `,"count":"${objects}"` : ''}}`;
-    on.write(
-      'fake/die',
-      `[ "$0" = bash ] || return 0\nss() { :; }\ncurl() { ${members ? `[[ $* != */v3/* ]] || echo '${body}'` : 'return 7'}; }\n`,
-    );
+    serveGateway(on, { status: body, list: body, range: body });
   };
-  leads();
   const access = { cluster: clusterWith(node), transport: on.transport, signal: t.signal };
   return {
     ...on,
@@ -114,6 +112,35 @@ describe('a quorum restore on a kubeadm master', { concurrency: 4 }, () => {
     ]);
     assert.deepEqual(otherPeers, [{ host: '127.0.0.99', port: 'refused' }]);
   });
+
+  it('probes a master of the inventory that neither the manifest nor the database lists', async (t) => {
+    const { transport } = master(t);
+    const masters = { [node]: { address: '127.0.0.12' }, 'master-2': { address: '127.0.0.13' } };
+    const access = { cluster: { ...clusterWith(node), masters }, transport, signal: t.signal };
+    const seen = known(await inspectMaster(access, node, { scope: 'member', runId: 'observe' }), '');
+    const [own] = matchPeers(
+      [
+        { name: node, seen },
+        { name: 'master-2', seen: unknown('off', '') },
+      ],
+      masters,
+    );
+    assert.deepEqual(valueOf(own?.seen)?.peers[1], { node: 'master-2', host: '127.0.0.13', port: 'refused' });
+  });
+
+  it(
+    'gives the restored data the owner of the data directory',
+    { skip: process.getuid?.() !== 0 && 'needs root' },
+    async (t) => {
+      const on = master(t);
+      on.write(`${quarantine}/restored/member/wal/0.wal`, 'restored');
+      chownSync(join(on.root, 'srv/etcd'), 997, 996);
+      await on.run('fence-etcd.sh', '1000');
+      await on.run('start-etcd.sh', 'restored');
+      const { uid, gid } = statSync(join(on.root, member, 'wal/0.wal'));
+      assert.deepEqual([uid, gid], [997, 996]);
+    },
+  );
 
   it('reports --force-new-cluster unless it is false', async (t) => {
     const on = master(t);
@@ -180,35 +207,5 @@ describe('a quorum restore on a kubeadm master', { concurrency: 4 }, () => {
     await on.run('start-etcd.sh', 'restored');
     assert.deepEqual([on.read(`${member}/wal/0.wal`), on.read(manifest)], ['restored', etcdPod()]);
     assert.ok(on.calls().includes('systemctl restart --no-block kubelet'));
-  });
-
-  it('refuses an image that cannot restore, by name and before anything is stopped', async (t) => {
-    const on = master(t);
-    const labels = { 'io.kubernetes.pod.namespace': 'kube-system', 'io.kubernetes.pod.name': `etcd-${node}` };
-    on.write(
-      'fake/containers.json',
-      JSON.stringify({
-        containers: [
-          { id: 'c', metadata: { name: 'etcd' }, state: 'CONTAINER_RUNNING', createdAt: '1', labels },
-        ],
-      }),
-    );
-    on.write('fake/inspect/c', '{"info":{"pid":42}}');
-    on.write('proc/42/environ', 'PATH=/sbin:/usr/local/bin\0');
-    for (const program of ['etcd', 'etcdctl']) {
-      on.write(
-        `proc/42/root/usr/local/bin/${program}`,
-        '#!/bin/sh\necho "Usage: snapshot restore --data-dir"\n',
-      );
-      chmodSync(join(on.root, `proc/42/root/usr/local/bin/${program}`), 0o755);
-    }
-    await assert.rejects(
-      on.run('prepare-restore.sh', 'snapshot', '/a.db', 'ab', '9', '1000', 'https://127.0.0.12:1'),
-      /registry.k8s.io\/etcd:3.5.9-0 has no etcdutl or etcdctl that can restore with --bump-revision/,
-    );
-    assert.deepEqual(
-      [member, manifest, 'var/lib/etcd-recovery/run/.tools'].map((path) => on.has(path)),
-      [true, true, false],
-    );
   });
 });

@@ -2,6 +2,7 @@ import type { TestContext } from 'node:test';
 import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { entry, logOf } from '../support/etcd-files.ts';
+import { serveGateway } from '../support/etcd-gateway.ts';
 import { clusterWith, type FakeNode, fakeNode } from '../support/fakes/node.ts';
 
 export const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
@@ -12,8 +13,7 @@ const quarantine = 'var/lib/etcd-quarantine-run';
 export function preparedMaster(t: TestContext) {
   const node = fakeNode(t);
   const { transport } = node;
-  const shell = (text = '') =>
-    node.write('fake/die', `[ "$0" = bash ] || return 0\nss() { :; }\ncurl() { return 7; }\n${text}\n`);
+  const shell = (text = '') => node.write('fake/die', `[ "$0" = bash ] || return 0\nss() { :; }\n${text}\n`);
   shell();
   node.write(`${member}/snap/db`, 'old');
   node.write(`${member}/wal/0.wal`, logOf('a1', entry(2, 5)));
@@ -23,6 +23,13 @@ export function preparedMaster(t: TestContext) {
     ...node,
     /** Runs before each script. */
     shell,
+    /** Makes the member of cluster `a1` respond with this status. */
+    responds: (status: object, httpStatus?: number) =>
+      serveGateway(
+        node,
+        { status: JSON.stringify({ header: { cluster_id: '161', member_id: '8' }, ...status }) },
+        httpStatus,
+      ),
     run: ([script, ...args]: readonly [NodeScriptName, ...string[]]) =>
       transport.run({ node: 'master-1', script, runId: 'run', args: ['master-1', ...args] }),
     survey: () => inspectMaster(access, 'master-1', { scope: 'all', runId: 'observe' }),

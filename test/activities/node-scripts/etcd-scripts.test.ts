@@ -9,6 +9,7 @@ import { parseFreeSpace, parseHost } from '../../../activities/etcd/parse/host.t
 import { parseView } from '../../../activities/etcd/parse/member-view.ts';
 import type { EtcdHost } from '../../../domain/cluster/etcd/observation.ts';
 import { certificate } from '../support/certificates.ts';
+import { serveGateway } from '../support/etcd-gateway.ts';
 import { containersOf, database, etcdNode, manifestOf, writeCertificate } from '../support/etcd-node.ts';
 import { fails } from '../support/failures.ts';
 import type { FakeNode } from '../support/fakes/node.ts';
@@ -45,12 +46,12 @@ async function oneListening(t: TestContext): Promise<{ on: FakeNode; open: strin
   // A TCP server always has an AddressInfo.
   const open = `127.0.0.1:${(listener.address() as AddressInfo).port}`;
   const on = await etcdNode(t);
-  on.write('fake/exec', on.read('fake/exec').replaceAll('127.79.0.12:2379', open));
+  serveGateway(on, { list: on.read('fake/http-2379/list').replaceAll('127.79.0.12:2379', open) });
   return { on, open };
 }
 
 describe('observe-etcd.sh', { concurrency }, () => {
-  it('finds no faults on a healthy master, and queries the member from the etcdctl container', async (t) => {
+  it('finds no faults on a healthy master', async (t) => {
     const on = await etcdNode(t);
     const output = await run(on, 'observe-etcd.sh');
     const host = parseHost(output);
@@ -63,13 +64,30 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.ok(parseFreeSpace(output).freeBytes > 0);
     const view = parseView(output, 'etcdctl');
     assert.equal(view.read.known && view.read.value.healthy, true);
-    assert.match(on.calls()[0] ?? '', /^shell https:\/\/localhost:2379/);
+  });
+
+  it('reports the same member through etcdctl if the gateway is disabled', async (t) => {
+    const on = await etcdNode(t);
+    const expected = parseView(await run(on, 'observe-etcd.sh', ['member']), '');
+    serveGateway(on, { status: '', list: '', alarm: '', range: '' }, 404);
+    assert.deepEqual(parseView(await run(on, 'observe-etcd.sh', ['member']), ''), expected);
+  });
+
+  it('reports a file that cannot be read as unknown, not as damaged', async (t) => {
+    const host = await hostAfter(t, (on) =>
+      on.write('fake/die', 'dd() { echo "dd: Permission denied" >&2; return 1; }'),
+    );
+    assert.partialDeepStrictEqual(host.data, { state: 'unknown', error: 'dd: Permission denied' });
+    assert.deepEqual([host.data.faults, host.databaseDamaged], [[], undefined]);
   });
 
   it('queries only the member when nothing else is needed', async (t) => {
     const on = await etcdNode(t);
     const output = await run(on, 'observe-etcd.sh', ['member']);
-    assert.deepEqual(Object.keys(output).toSorted(), ['containers', 'member', 'memberError']);
+    assert.deepEqual(
+      Object.keys(output).filter((key) => !key.startsWith('member')),
+      ['containers', 'reach'],
+    );
     const full = await run(on, 'observe-etcd.sh');
     assert.deepEqual(parseView(output, 'etcdctl'), parseView(full, 'etcdctl'));
   });
@@ -77,12 +95,9 @@ describe('observe-etcd.sh', { concurrency }, () => {
   it('skips the reachability check for a member without quorum', async (t) => {
     const { on, open } = await oneListening(t);
     on.write('fake/reach', `[{"endpoint":"https://${open}","health":true,"took":"9ms"}]`);
-    on.write(
-      'fake/exec',
-      on.read('fake/exec').replace('@@end read 0 ', '@@end read 1 context deadline exceeded'),
-    );
+    on.remove('fake/http-2379/range');
     const { read, members } = parseView(await run(on, 'observe-etcd.sh'), 'etcdctl');
-    assert.deepEqual(read.known && read.value, { healthy: false, detail: 'context deadline exceeded' });
+    assert.deepEqual(read.known && read.value, { healthy: false, detail: 'connection refused' });
     assert.equal(members.known, true);
     assert.ok(!on.calls().some((call) => call.endsWith('endpoint health')));
   });

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
+import { parse } from 'yaml';
+import { parseHost } from '../../../activities/etcd/parse/host.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { certificate } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
@@ -26,6 +28,12 @@ function run(on: FakeNode, script: NodeScriptName, args: string[] = [], runId = 
 
 const join = (on: FakeNode, role = 'learner', runId = 'r1') =>
   run(on, 'join-etcd.sh', ['start', peerUrl, role, others], runId);
+
+const wouldStartEmpty = async (node: FakeNode) =>
+  'etcdWouldStartEmpty' in (await run(node, 'observe-kubelet.sh', ['5']));
+
+const editKept = (from: string, to: string) => (node: FakeNode) =>
+  node.write('var/lib/etcd-recovery/etcd.yaml', written.replace(from, to));
 
 describe('stopping etcd on kubeadm', { concurrency: 4 }, () => {
   it('leaves the manifest out, even when the rollback asks for it, so that no second cluster starts', async (t) => {
@@ -68,6 +76,9 @@ describe('stopping etcd on kubeadm', { concurrency: 4 }, () => {
       ' path: /var/lib/etcd\n',
       ' path: "/srv/etcd/"  # restored\n',
     ),
+    'the data directory in a JSON manifest': JSON.stringify(
+      parse(written.replaceAll('/var/lib/etcd\n', '/srv/etcd\n')),
+    ),
     'a data directory below its mount': written
       .replace('-dir=/var/lib/etcd', '-dir=/var/lib/etcd/etcd')
       .replace(' path: /var/lib/etcd\n', ' path: /srv\n'),
@@ -79,6 +90,79 @@ describe('stopping etcd on kubeadm', { concurrency: 4 }, () => {
       assert.equal(node.read('srv/etcd/member/wal/0.wal'), 'log');
     });
   }
+});
+
+describe('the layout of etcd on kubeadm', { concurrency: 4 }, () => {
+  const wal = 'var/lib/etcd/member/wal/0.wal';
+  const withWalDirectory = written.replace('    - --name=', '    - --wal-dir=/var/lib/etcd/fast\n$&');
+
+  it('has data only if the directory that etcd reads has a WAL file', async (t) => {
+    const node = master(t, withWalDirectory);
+    assert.equal(await wouldStartEmpty(node), true);
+    node.write('var/lib/etcd/fast/0.wal', 'log');
+    assert.equal(await wouldStartEmpty(node), false);
+    node.write(manifest, written);
+    node.remove(wal);
+    node.write('var/lib/etcd/member/wal/0.tmp', '');
+    assert.equal(await wouldStartEmpty(node), true);
+    await run(node, 'quarantine-etcd.sh');
+    assert.match((await run(node, 'restore-etcd.sh', ['all']))['why']!, /stays stopped/);
+    assert.equal(node.has(manifest), false);
+  });
+
+  it('is reported, and nothing is moved, if the WAL is separate', async (t) => {
+    const node = master(t, withWalDirectory);
+    node.write('var/lib/etcd/fast/0.wal', Buffer.from('040000000000008408041000', 'hex'));
+    const { data } = parseHost(await run(node, 'observe-etcd.sh'));
+    assert.equal(data.walDirectory, '/var/lib/etcd/fast');
+    assert.doesNotMatch(data.faults.join(), /wal|fast/);
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), fails('PreconditionFailed', /keeps its WAL in/));
+    assert.ok(node.has(manifest) && node.has(wal));
+  });
+
+  it('is unknown if the manifest is not understood, which stops every script that depends on it', async (t) => {
+    const node = master(t, written.replace('    - etcd\n', '    - sh\n'));
+    assert.equal(parseHost(await run(node, 'observe-etcd.sh')).data.state, 'unknown');
+    const scripts = [
+      'quarantine',
+      'restore',
+      'fence',
+      'unfence',
+      'start',
+      'join',
+      'release',
+      'snapshot',
+      'survey',
+      'measure',
+      'back-up',
+    ] as const;
+    for (const script of scripts)
+      await assert.rejects(
+        run(node, `${script}-etcd.sh`, ['all', '1', '1']),
+        fails('PreconditionFailed', /etcd.yaml starts etcd through another program/),
+      );
+    assert.ok(node.has(manifest) && node.has(wal));
+  });
+
+  it('is unknown if the manifest cannot be read', async (t) => {
+    const node = master(t);
+    node.remove(manifest);
+    node.write(`${manifest}/file`, '');
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), /etcd.yaml cannot be read/);
+  });
+
+  it('is read again if the manifest changes while the script waits for the lock', async (t) => {
+    const node = master(t);
+    node.write('srv/etcd/member/wal/0.wal', 'log');
+    node.write(
+      'fake/die',
+      `flock() { sed -i 's, path: /var/lib/etcd, path: /srv/etcd,' "$CPR_ROOT/${manifest}"; }`,
+    );
+    await run(node, 'quarantine-etcd.sh');
+    assert.deepEqual([node.has(wal), node.has('srv/etcd/member')], [true, false]);
+    node.write('fake/die', `flock() { echo '#' >>"$CPR_ROOT/${manifest}"; }`);
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), fails('OutcomeUnknown', /keep changing/));
+  });
 });
 
 describe('joining on kubeadm', { concurrency: 4 }, () => {
@@ -109,6 +193,13 @@ describe('joining on kubeadm', { concurrency: 4 }, () => {
     );
   });
 
+  it('does not accept a manifest that reappeared', async (t) => {
+    const node = master(t);
+    await run(node, 'quarantine-etcd.sh');
+    node.write(manifest, written);
+    await assert.rejects(join(node), fails('PreconditionFailed', /was recreated/));
+  });
+
   it('continues from the manifest that an earlier run left out', async (t) => {
     const node = master(t);
     await run(node, 'quarantine-etcd.sh');
@@ -118,6 +209,20 @@ describe('joining on kubeadm', { concurrency: 4 }, () => {
   });
 
   for (const [title, change, role, error] of [
+    [
+      'the peer URL differs',
+      editKept('peer-urls=https://10.78.0.13', '$&0'),
+      'learner',
+      /does not have the peer URL/,
+    ],
+    ['the name is invalid', editKept('--name=master-2', '--name=a b'), 'learner', /not a valid member list/],
+    ['the members cannot be set', editKept('--initial-cluster=', '--other='), 'learner', /can be edited/],
+    [
+      'the run was aborted',
+      (node: FakeNode) => node.write('var/lib/etcd-recovery/r1/aborted', ''),
+      'learner',
+      /aborted/,
+    ],
     ['the old member is still listed', () => {}, 'voter', /a voter is listed/],
     [
       'data has appeared',
@@ -154,5 +259,9 @@ describe('the platform of a node', { concurrency: 4 }, () => {
       'KUBELET_KUBEADM_ARGS="--v=2 --hostname-override cp-7"\n',
     );
     await assert.rejects(run(node, 'quarantine-etcd.sh'), fails('PreconditionFailed', /is named 'cp-7'/));
+    node.write('etc/kubernetes/kubelet.env', 'KUBELET_HOSTNAME="--hostname-override=cp-8"\n');
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), /is named 'cp-8'/);
+    node.write('etc/kubernetes/kubelet.env', 'KUBELET_ARGS="--v=2 \\\n--hostname-override=cp-9 \\\n"\n');
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), /is named 'cp-9'/);
   });
 });

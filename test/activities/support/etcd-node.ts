@@ -1,7 +1,8 @@
 import type { TestContext } from 'node:test';
 import { stringify } from 'yaml';
 import { certificate } from './certificates.ts';
-import { memberOutput } from './etcdctl-output.ts';
+import { serveGateway } from './etcd-gateway.ts';
+import { gatewayResponses, memberOutput } from './etcdctl-output.ts';
 import { fakeNode, type FakeNode } from './fakes/node.ts';
 
 const certs = 'etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs';
@@ -24,6 +25,7 @@ export async function etcdNode(t: TestContext): Promise<FakeNode> {
   containersOf(node, { etcd: 'RUNNING' });
   // The scripts connect to these addresses, so use loopback addresses that nothing listens on.
   node.write('fake/exec', memberOutput().replaceAll('10.79.0.', '127.79.0.'));
+  serveGateway(node, gatewayResponses);
   return node;
 }
 
@@ -75,7 +77,7 @@ export function database(change: (pages: Buffer) => void = () => undefined): Buf
 }
 
 /** 64-bit FNV-1a, as in Go's hash/fnv. */
-function checksum(bytes: Uint8Array): bigint {
+export function checksum(bytes: Uint8Array): bigint {
   return bytes.reduce(
     (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 1_099_511_628_211n),
     14_695_981_039_346_656_037n,

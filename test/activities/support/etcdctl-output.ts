@@ -12,7 +12,17 @@ export const reach =
 
 type Query = 'status' | 'read' | 'members' | 'alarms' | 'reach';
 
-/** Frames the output as `observe-etcd.sh` does, which skips the remaining queries after a failed read. */
+/** The same from etcd's JSON gateway, which quotes 64-bit numbers, by the last part of the path. */
+export const gatewayResponses = Object.fromEntries(
+  Object.entries({
+    status: status.replace(/^.*"Status":(.*)\}\]$/, '$1'),
+    list: members,
+    alarm: alarms,
+    range: read,
+  }).map(([name, body]) => [name, body.replaceAll(/":(\d+)/g, '":"$1"').replaceAll('10.79.0.', '127.79.0.')]),
+);
+
+/** Frames the output as `observe-etcd.sh` of 0.3.0 does, which skips the remaining queries after a failed read. */
 export function memberOutput(
   change: Partial<Record<Query, string | undefined>> = {},
   errors: Partial<Record<Query, string>> = {},

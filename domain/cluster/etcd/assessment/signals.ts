@@ -62,8 +62,9 @@ export function addressSignals(
 type OnNode = { master: Pick<EtcdMaster, 'name' | 'host'> };
 
 export function dataLostSignals({ master }: OnNode): Signal[] {
-  const state = valueOf(master.host)?.data.state ?? 'present';
-  const facts = state === 'present' ? [] : [`${dataPath(master)}/member on ${master.name} is ${state}`];
+  const state = valueOf(master.host)?.data.state;
+  const isLost = state === 'empty' || state === 'missing';
+  const facts = isLost ? [`${dataPath(master)}/member on ${master.name} is ${state}`] : [];
   return [
     ...logSignals(master, ['dataDestroyed', 'startedEmpty']),
     ...signalsFrom('files', master.host, facts),

@@ -10,6 +10,7 @@ import {
   quorumAmong,
   readableDataDirectories,
   restoredAt,
+  whyNotComparable,
 } from '../data-directories.ts';
 import { progressText } from '../facts.ts';
 import { highestRevision, type Inspection, mastersWhere, type ReachableMaster } from '../inspection.ts';
@@ -45,7 +46,7 @@ export function chooseMethod(
   const source = all.find((one) => one.way === (way ?? one.way) && one.node === (node ?? one.node));
   const encrypted = way === undefined ? checkEncryptedCopy(inspection, source) : undefined;
   if (encrypted) return encrypted;
-  if (!source) return ['NothingToRestore', noSourceMessage(all[0])];
+  if (!source) return ['NothingToRestore', noSourceMessage(inspection, all[0])];
   return (
     checkSourceMembers(inspection, source) ??
     checkSource(inspection, source, request) ??
@@ -109,7 +110,8 @@ function checkEncryptedCopy(
   ];
 }
 
-function noSourceMessage(best: SizedSource | undefined): string {
+function noSourceMessage(inspection: Inspection, best: SizedSource | undefined): string {
+  if (whyNotComparable(inspection)) return 'no source matches the requested options';
   if (!best) return 'no master has a readable data directory or snapshot';
   return `no source matches the requested options; the best available source is ${sourceText(best)}`;
 }
@@ -120,14 +122,18 @@ function restoreFrom(inspection: Inspection, chosen: SizedSource, all: SizedSour
   const source = { way, node, path, identity, revision, ...(until && { until }) };
   const others = mastersWhere(inspection, ({ name }) => name !== source.node);
   const known = [highestRevision(inspection), restoredAt(inspection), ...all.map((one) => one.revision)];
+  const notComparable = whyNotComparable(inspection);
   return {
-    because: whyThisSource(chosen, all, inspection.masters.length),
+    because: notComparable
+      ? `This run was asked to use ${sourceText(chosen)}. It may not be the newest data: ${notComparable}.`
+      : whyThisSource(chosen, all, inspection.masters.length),
     first: source.node,
     asTheyAre: [],
     restore: {
       source,
       raisedTo: Math.max(...known) + revisionBump,
       unchecked: uncheckedOf(inspection, chosen),
+      ...(notComparable && { notCompared: true }),
     },
     alarms: chosen.contents?.alarms ?? [],
     // A stopped survivor can no longer be queried, so it is fenced last.

@@ -13,8 +13,15 @@ export interface QuorumParameters extends RunParameters, QuarantineParameters {
   first: string;
   /** The old members that form a quorum. Empty if `restore` is set. */
   asTheyAre: { node: string; path: string }[];
-  /** `raisedTo`: the new cluster's first revision. `unchecked`: what could not be compared with the masters. */
-  restore?: { source: Source; raisedTo: number; unchecked?: string[] };
+  restore?: {
+    source: Source;
+    /** The new cluster's first revision. */
+    raisedTo: number;
+    /** What could not be compared with the masters. */
+    unchecked?: string[];
+    /** Other data may be newer than the source, and than `lastSeen`. */
+    notCompared?: true;
+  };
   /** Masters whose data is quarantined, in this order. */
   fenced: string[];
   /** Unreachable masters. */

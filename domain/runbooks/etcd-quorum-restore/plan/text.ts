@@ -32,7 +32,12 @@ export function whyThisSource(source: Source, all: Source[], masters: number): s
 /** Describes the data loss by revision and time. Promises no more than the source itself shows. */
 export function lossText({ restore, lastSeen }: QuorumParameters): string {
   if (!restore) return 'No acknowledged write is lost.';
-  const { source } = restore;
+  return restore.notCompared
+    ? 'Kept: the writes committed in the chosen source. Lost: any later write. It is unknown how many there are.'
+    : knownLossText(restore.source, lastSeen);
+}
+
+function knownLossText(source: Source, lastSeen: QuorumParameters['lastSeen']): string {
   const [log, rest] =
     source.way === 'copy'
       ? [', plus later entries committed in its log', 'the rest of that log, and ']

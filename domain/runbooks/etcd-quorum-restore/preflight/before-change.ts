@@ -11,14 +11,22 @@ export function checkBeforeFence(
 ): string | undefined {
   const [, found] = checkQuorumIsLost(inspection) ?? checkUnlistedMembers(inspection) ?? [];
   if (found !== undefined) return found;
-  for (const { name, seen } of inspection.masters) {
-    if (seen.known && silent.includes(name)) return `${name} is reachable again and may have newer data`;
-    if (!seen.known && !silent.includes(name)) return seen.why;
-  }
+  const changed = inspection.masters.map((master) => checkReachability(master, silent)).find(Boolean);
+  if (changed !== undefined) return changed;
   const revision = highestRevision(inspection);
   if (revision > lastSeen.revision)
     return `a member is at revision ${revision}, but the plan recorded ${lastSeen.revision}`;
   return signOfLife(inspection, off);
+}
+
+function checkReachability(
+  { name, seen }: Inspection['masters'][number],
+  silent: string[],
+): string | undefined {
+  if (!seen.known) return silent.includes(name) ? undefined : seen.why;
+  if (silent.includes(name)) return `${name} is reachable again and may have newer data`;
+  const { probeError } = seen.value;
+  return probeError && `etcd on ${name} cannot be asked whether it has a leader (${probeError})`;
 }
 
 /** The same check immediately before etcd is started. Also verifies that every fenced master is still fenced. */

@@ -1,4 +1,5 @@
 import { defaultDataDirectory, stoppedManifest } from '../../../cluster/etcd/names.ts';
+import { layoutProblem } from '../../../cluster/etcd/support.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { Platform } from '../../../platform/platform.ts';
 import { listOf, sizeOf } from '../../../text.ts';
@@ -14,15 +15,18 @@ type Obstacle = [is: unknown, what: string];
 function obstaclesOn(master: ReachableMaster, platform: Platform): Obstacle[] {
   const { stalled, host } = master;
   const directory = dataDirectoryOf(master);
+  const layout = layoutProblem(host?.data) ?? '';
   return [
     [stalled === 'runtime', 'the container runtime is not responding (restart it, then the kubelet)'],
     [stalled === 'kubelet', 'the kubelet is hung (`sudo systemctl restart kubelet`)'],
     [!master.kubeletRuns, 'the kubelet is not running (`sudo systemctl start kubelet`)'],
     ...(platform.hasOperators ? [] : manifestFaults(master)),
+    [layout, layout],
     [master.unmounted, `the ${directory} disk is not mounted`],
     [host?.data.writable === false, `${directory} is missing or read-only`],
     [(host?.data.freeBytes ?? 0) < spaceForMember(0), `the ${directory} disk is full`],
     ...configurationFaults(master),
+    [master.probeError, `etcd cannot be asked whether it has a leader (${master.probeError})`],
     [
       !master.hasApiServer && !master.isArbiter,
       `${platform.layout.apiServerManifestName} is not in /etc/kubernetes/manifests`,
@@ -45,24 +49,11 @@ function configurationFaults({ host }: ReachableMaster): Obstacle[] {
 }
 
 /** Without an operator, nothing writes a new manifest. */
-function manifestFaults({
-  installed,
-  host,
-  peerUrl,
-  forcesNewCluster,
-  hasSeparateWal,
-}: ReachableMaster): Obstacle[] {
+function manifestFaults({ installed, host, peerUrl, forcesNewCluster }: ReachableMaster): Obstacle[] {
   return [
     [!installed, `there is no etcd manifest (copy it to ${stoppedManifest}, where it starts nothing)`],
     [host?.manifest.state === 'unparsable', 'the etcd manifest is not a valid pod'],
-    [
-      !peerUrl,
-      'the etcd manifest has no single --initial-advertise-peer-urls in the form that kubeadm writes',
-    ],
-    [
-      hasSeparateWal,
-      'etcd keeps its WAL in --wal-dir, which cpr neither quarantines nor restores (move it to member/wal, and remove the flag)',
-    ],
+    [!peerUrl, 'the etcd manifest has no single --initial-advertise-peer-urls'],
     [
       forcesNewCluster,
       'the etcd manifest has --force-new-cluster, which drops the other members at every start (remove it)',

@@ -1,9 +1,25 @@
+import { restoreToolProblem } from '../../../cluster/etcd/support.ts';
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf } from '../../../text.ts';
+import { whyNotComparable } from '../data-directories.ts';
 import { type Inspection, mastersWhere, ownPath, reachedIn } from '../inspection.ts';
 import { sourceText } from '../plan/text.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import type { SizedSource } from '../sources.ts';
+
+/** Data that cannot be ranked is restored only if a person chose it. Old members that form a quorum rank it themselves. */
+export function checkComparable(
+  inspection: Inspection,
+  request: RecoveryRequest,
+): QuorumPreflightFailure | undefined {
+  const why = whyNotComparable(inspection);
+  if (why === undefined || namesSource(request) || request.restore?.way === 'as-they-are') return undefined;
+  return ['DataNotComparable', `it is unknown which data is newest: ${why}`];
+}
+
+function namesSource({ node, restore = {} }: RecoveryRequest): boolean {
+  return restore.snapshot !== undefined || (restore.way !== undefined && node !== undefined);
+}
 
 /** Checks that these masters can serve the data. `prepare-restore.sh` repeats the check. */
 export function checkSource(
@@ -16,7 +32,21 @@ export function checkSource(
       'ReleaseMismatch',
       `${sourceText(source)} is from a different release than the static pods on that master`,
     ];
-  return checkEncryptionKeys(inspection, source) ?? checkCorruptAlarm(source, request);
+  return (
+    checkEncryptionKeys(inspection, source) ??
+    checkCorruptAlarm(source, request) ??
+    checkRestoreTool(inspection, source)
+  );
+}
+
+/** The programs of an image are visible only where it is running, which may be on another master. */
+function checkRestoreTool(inspection: Inspection, { node }: SizedSource): QuorumPreflightFailure | undefined {
+  const masters = reachedIn(inspection);
+  const image = masters.find(({ name }) => name === node)?.host?.image?.name;
+  const problem = masters
+    .map(({ host }) => host?.image?.name === image && restoreToolProblem(host?.image))
+    .find(Boolean);
+  return problem ? ['EtcdToolMissing', `the data cannot be restored on ${node}: ${problem}`] : undefined;
 }
 
 function checkEncryptionKeys(
@@ -35,10 +65,9 @@ function checkEncryptionKeys(
 /** The alarm shows that members had different data, but not which was wrong, so a person must choose the source. */
 function checkCorruptAlarm(
   source: SizedSource,
-  { node, restore = {} }: RecoveryRequest,
+  request: RecoveryRequest,
 ): QuorumPreflightFailure | undefined {
-  const isNamed = restore.snapshot !== undefined || (restore.way !== undefined && node !== undefined);
-  if (isNamed || !source.contents?.alarms?.includes('CORRUPT')) return undefined;
+  if (namesSource(request) || !source.contents?.alarms?.includes('CORRUPT')) return undefined;
   return [
     'SourceMayBeCorrupt',
     `${sourceText(source)} has the CORRUPT alarm; \`--way ${source.way} --node ${source.node}\` restores it anyway`,

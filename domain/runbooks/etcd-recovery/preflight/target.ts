@@ -8,10 +8,12 @@ import {
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import { operatorUsesMachines } from '../../../cluster/etcd/machines.ts';
-import { factOf, valueOf } from '../../../cluster/reading.ts';
+import type { EtcdImage } from '../../../cluster/etcd/observation.ts';
+import { layoutProblem, snapshotToolProblem } from '../../../cluster/etcd/support.ts';
+import { factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
 import { addsMember, platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
-import { preflightFailure } from '../../../run/refusals.ts';
+import { type PreflightFailure, preflightFailure } from '../../../run/refusals.ts';
 import { sizeOf } from '../../../text.ts';
 import { spaceForMember } from '../../etcd-space/disk-space.ts';
 import { type Strategy } from '../plan/strategy.ts';
@@ -76,6 +78,26 @@ export function checkRepairable(
   );
 }
 
+export function checkLayout({ master: { name, host } }: MemberState): EtcdPreflightFailure | undefined {
+  // An invalid manifest is a fault of its own, with better advice.
+  if (valueOf(host)?.manifest.state === 'unparsable') return undefined;
+  const fact = layoutProblem(valueOf(host)?.data);
+  if (fact === undefined) return undefined;
+  return preflightFailure('EtcdLayoutUnsupported', `on ${name}, ${fact}`, [{ fact, source: host.source }]);
+}
+
+/** Nothing is changed without a verified snapshot, so one of these masters must be able to verify it. */
+export function checkSnapshotTools(
+  masters: [name: string, seen: Reading<{ image?: EtcdImage }>][],
+): PreflightFailure<'EtcdToolMissing'> | undefined {
+  const evidence = masters.flatMap(([name, seen]) => {
+    const problem = snapshotToolProblem(valueOf(seen)?.image);
+    return problem === undefined ? [] : { fact: `${name}: ${problem}`, source: seen.source };
+  });
+  if (evidence.length < masters.length) return undefined;
+  return preflightFailure('EtcdToolMissing', 'no healthy master has etcdutl to verify a snapshot', evidence);
+}
+
 const refusedCauses: Partial<Record<Cause, EtcdRefusal>> = {
   transient: 'MemberTransientlyBad',
   host: 'NotAnEtcdFault',
@@ -133,11 +155,12 @@ function largestDatabase({ clusterView: { survivors } }: Assessment): number {
   return Math.max(0, ...survivors.map(({ master }) => valueOf(master.view.status)?.dbSizeBytes ?? 0));
 }
 
-/** The names of the surviving masters with enough disk space for a snapshot. */
+/** The names of the surviving masters with the tools and enough disk space for a snapshot. */
 export function withSnapshotSpace(assessment: Assessment): string[] {
   const needed = spaceForSnapshot(largestDatabase(assessment));
   return assessment.clusterView.survivors
     .filter(({ master }) => (valueOf(master.room)?.freeBytes ?? 0) >= needed)
+    .filter(({ master }) => snapshotToolProblem(valueOf(master.host)?.image) === undefined)
     .map(({ master }) => master.name);
 }
 

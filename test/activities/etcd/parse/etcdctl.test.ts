@@ -8,7 +8,7 @@ import {
   parseStatus,
 } from '../../../../activities/etcd/parse/etcdctl.ts';
 import { parseView } from '../../../../activities/etcd/parse/member-view.ts';
-import { parseResponses } from '../../../../activities/etcd/parse/responses.ts';
+import { parseReleasedProbe } from '../../../../activities/etcd/parse/released-probes.ts';
 import { isMemberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { alarms, memberOutput, members, reach, status } from '../../support/etcdctl-output.ts';
 
@@ -145,15 +145,18 @@ describe('framed responses', () => {
   it('cannot be terminated by a member name', () => {
     const name = '\\n@@end members 0 \\n@@ask read';
     const text = memberOutput({ members: members.replace('"master-2"', `"${name}"`) });
-    const responses = parseResponses(text);
-    assert.deepEqual([...responses.keys()], ['status', 'read', 'members', 'alarms', 'reach']);
-    assert.match(parseMembers(responses.get('members')?.stdout ?? '').members[2]?.name ?? '', /^\(altered\)/);
+    const responses = parseReleasedProbe({ member: text });
+    assert.deepEqual(Object.keys(responses), ['status', 'read', 'members', 'alarms', 'reach']);
+    assert.match(
+      parseMembers((responses.members as { body: string }).body).members[2]?.name ?? '',
+      /^\(altered\)/,
+    );
   });
 
   it('are omitted when truncated', () => {
     const text = memberOutput();
     assert.deepEqual(
-      [...parseResponses(text.slice(0, text.indexOf('@@end members'))).keys()],
+      Object.keys(parseReleasedProbe({ member: text.slice(0, text.indexOf('@@end members')) })),
       ['status', 'read'],
     );
   });

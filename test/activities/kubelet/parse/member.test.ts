@@ -110,7 +110,7 @@ describe('the etcd member on a master', { concurrency: 4 }, () => {
     const unresponsive = await memberOf(node);
     assert.deepEqual(unresponsive.read.known && unresponsive.read.value, {
       healthy: false,
-      detail: 'no response within 4 s',
+      detail: 'timed out',
     });
     assert.equal(unresponsive.status.known, false);
     const unreachable = await memberOf(withMember(t, {}, 1));

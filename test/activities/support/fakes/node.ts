@@ -42,7 +42,11 @@ export function fakeNode(t: TestContext, name = 'master-1', on: OnPlatform = {})
     transport: fakeSshTransport(
       t,
       name,
-      `export CPR_ROOT='${root}' CPR_BIN='${root}/bin' BASH_ENV='${root}/fake/die'\nexec bash -s`,
+      `export CPR_ROOT='${root}' CPR_BIN='${root}/bin' BASH_ENV='${root}/fake/die'
+      [ ! -e "$CPR_ROOT/fake/full" ] || CPR_BIN=$CPR_BIN/full-disk:$CPR_BIN
+      # bash reads a socket one byte at a time, and a file in blocks.
+      cat >"$0.$$"
+      exec bash -s <"$0.$$"`,
       on,
     ),
     write(file, content) {

@@ -124,7 +124,12 @@ test('a member outside the inventory stops the run only while it is running', ()
 
 const edits: [because: RegExp, edit: (master: EtcdNodeState) => unknown][] = [
   [/--force-new-cluster/, (master) => (master.forcesNewCluster = true)],
-  [/--wal-dir/, (master) => (master.hasSeparateWal = true)],
+  [/--wal-dir/, (master) => (master.host!.data.walDirectory = '/wal')],
+  [
+    /could not be inspected: denied/,
+    (master) => Object.assign(master.host!.data, { state: 'unknown', error: 'denied' }),
+  ],
+  [/cannot be asked whether it has a leader/, (master) => (master.probeError = 'HTTP 403')],
   [/there is no etcd manifest/, (master) => (master.installed = false)],
   [/is not a valid pod/, (master) => (master.host!.manifest.state = 'unparsable')],
   [/--initial-advertise-peer-urls/, (master) => delete master.peerUrl],
@@ -140,3 +145,31 @@ for (const [because, edit] of edits)
     assert.equal(verdict.kind === 'refuse' && verdict.reason, 'MasterUnfit');
     assert.match(verdict.because, because);
   });
+
+test('a WAL in an unknown format is restored only if chosen, and the plan makes no claim about the loss', () => {
+  const inspection = inspectedOnKubeadm('stopped', 'stopped', 'lost');
+  const directory = on(inspection, 1).directories[0]!;
+  Object.assign(directory, { unknownFormat: { clusterId: directory.log!.clusterId }, log: undefined });
+  const refused = decideQuorum(inspection);
+  assert.equal(refused.kind === 'refuse' && refused.reason, 'DataNotComparable');
+  assert.doesNotMatch(JSON.stringify(refused), /damaged/);
+  const request = {
+    cluster: 'prod',
+    requester: 'ada',
+    origin: 'cli',
+    node: 'master-1',
+    restore: { way: 'copy' },
+  } as const;
+  const { pins, because, residualRisk } = quorumPlan(inspection, {}, { request });
+  assert.deepEqual([pins.first, pins.restore?.source.way], ['master-1', 'copy']);
+  assert.match(`${because} ${residualRisk[0]}`, /may not be the newest data.*unknown how many/);
+});
+
+test('members of an untested version can be started as they are, and etcd 3.5 needs no etcdutl', () => {
+  const newer = inspectedOnKubeadm('lost', 'runs', 'stopped');
+  on(newer, 1).directories[0]!.untestedVersion = '3.8';
+  assert.equal(quorumPlan(newer, { way: 'as-they-are', intact: ['master-2'] }).pins.asTheyAre.length, 2);
+  const older = outage();
+  on(older, 1).host!.image = { name: 'etcd:3.5.10-0', programs: ['etcd', 'etcdctl'] };
+  assert.equal(quorumPlan(older).pins.first, 'master-1');
+});

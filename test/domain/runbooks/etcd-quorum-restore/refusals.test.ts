@@ -4,10 +4,6 @@ import { defaultPolicy } from '../../../../domain/run/policy.ts';
 import { type RestoreChoices, validateRestoreChoices } from '../../../../domain/run/restore-choices.ts';
 import type { QuorumDecision } from '../../../../domain/runbooks/etcd-quorum-restore/decide.ts';
 import type { Inspection } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
-import {
-  checkBeforeFence,
-  checkBeforeStart,
-} from '../../../../domain/runbooks/etcd-quorum-restore/preflight/before-change.ts';
 import { quorumRefusals } from '../../../../domain/runbooks/etcd-quorum-restore/refusals.ts';
 import {
   decideQuorum,
@@ -15,7 +11,6 @@ import {
   type MasterState,
   now,
   on,
-  quorumPlan,
   snapshotFile,
 } from '../../../support/etcd/quorum.ts';
 
@@ -152,6 +147,26 @@ const cases: Record<string, Record<string, Case>> = {
       choices: { intact: ['master-0'] },
     },
   },
+  DataNotComparable: {
+    'the data is from an untested etcd': {
+      change: (seen) => (on(seen, 0).directories[0]!.untestedVersion = '3.8'),
+    },
+    'one master has an untested image, and no master was chosen': {
+      change: (seen) => (on(seen, 2).host!.image = { name: 'registry:5000/etcd:4.0.1-0' }),
+      choices: { way: 'survivor' },
+    },
+  },
+  EtcdToolMissing: {
+    'etcd is too old to bump the revision': {
+      change: (seen) => (on(seen, 0).host!.image = { name: 'etcd:3.5.9-0' }),
+    },
+    'another master shows that the image has no etcdutl': {
+      change: (seen) => {
+        on(seen, 0).host!.image = { name: 'etcd:3.6.4-0' };
+        on(seen, 1).host!.image = { name: 'etcd:3.6.4-0', programs: ['etcd', 'etcdctl'] };
+      },
+    },
+  },
   TwoPasts: {
     'one member was restored manually': {
       fates: 'runs stopped lost',
@@ -200,19 +215,6 @@ test('every refusal has a case', () => {
     Object.keys(quorumRefusals).filter((reason) => !(reason in cases)),
     [],
   );
-});
-
-test('the cluster must still match the approved plan just before each change', () => {
-  const { pins } = quorumPlan(inspected('runs', 'lost', 'off'));
-  const written = inspected('runs', 'lost', 'off');
-  assert.equal(checkBeforeFence(written, pins), undefined);
-  on(written, 0).answer!.revision += 1;
-  assert.match(checkBeforeFence(written, pins)!, /revision 80045, but the plan recorded 80044/);
-  assert.match(checkBeforeFence(inspected('runs', 'runs', 'off'), pins)!, /has a leader/);
-  assert.equal(checkBeforeStart(inspected('lost', 'lost', 'off'), pins), undefined);
-  assert.match(checkBeforeStart(inspected('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable again/);
-  assert.match(checkBeforeStart(inspected('lost', 'off', 'off'), pins)!, /master-1 is unreachable/);
-  assert.match(checkBeforeStart(inspected('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
 });
 
 test('misspelled, empty or conflicting choices are rejected', () => {

@@ -97,3 +97,25 @@ test('on kubeadm, the member is removed only while its etcd is known to be stopp
   assert.match(check(unreachable) ?? '', /could start a second cluster/);
   assert.equal(check(onKubeadm(stopped(dataLost()))), undefined);
 });
+
+test('data that cannot be inspected or quarantined as a whole is refused', () => {
+  for (const data of [{ walDirectory: '/wal' }, { state: 'unknown', error: 'Permission denied' }]) {
+    const observation = onKubeadm(dataCorrupt());
+    Object.assign(knownValue(etcdMaster(observation, 'master-2').host).data, data);
+    assert.equal(outcomeOf(decideEtcd(observation)), 'refuse EtcdLayoutUnsupported');
+  }
+});
+
+test('the snapshot is taken on a master whose image can verify it', () => {
+  const image = { name: 'etcd:3.6.4-0', programs: ['etcd', 'etcdctl'] };
+  for (const [without, other] of [
+    ['master-0', 'master-1'],
+    ['master-1', 'master-0'],
+  ] as const) {
+    const observation = onKubeadm(dataLost());
+    knownValue(etcdMaster(observation, without).host).image = image;
+    assert.equal(planFor(observation).pins.executor.node, other);
+    knownValue(etcdMaster(observation, other).host).image = image;
+    assert.equal(outcomeOf(decideEtcd(observation)), 'refuse EtcdToolMissing');
+  }
+});

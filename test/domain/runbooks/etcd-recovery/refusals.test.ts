@@ -161,11 +161,13 @@ for (const { name, reason, observation, decision } of cases) {
 
 test('every refusal of EtcdRecovery is covered by a case above', () => {
   // A snapshot exists only after approval, so SnapshotNotVerified is covered in snapshot.test.ts.
-  // ManualRepairNeeded is covered in kubeadm.test.ts.
+  // The others are covered in kubeadm.test.ts.
   const reached = new Set<string>([
     ...cases.map(({ reason }) => reason),
     'SnapshotNotVerified',
     'ManualRepairNeeded',
+    'EtcdLayoutUnsupported',
+    'EtcdToolMissing',
   ]);
   assert.deepEqual(
     ownRefusals(etcdRefusals).filter((reason) => !reached.has(reason)),

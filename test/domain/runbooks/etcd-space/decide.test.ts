@@ -205,6 +205,11 @@ const refused: [
     (full) =>
       each.forEach((name) => (spaceOf(full, name).freeBytes = spaceForDefragmentation(spaceOf(full, name)))),
   ],
+  [
+    'no image has etcdutl',
+    'EtcdToolMissing',
+    (full) => each.forEach((name) => (spaceOf(full, name).image = { name: 'etcd:3.6.4', programs: [] })),
+  ],
   ['the worker reports no script hashes', 'EvidenceIncomplete', () => {}, { scripts: {} }],
 ];
 
