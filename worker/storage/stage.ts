@@ -1,6 +1,6 @@
 import { authoritiesIn } from '../../activities/backups/authorities.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
-import { count, requireValue } from '../../activities/connections/node/script-values.ts';
+import { count, requireValue, type Values } from '../../activities/connections/node/script-values.ts';
 import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
 import type { NodeScriptCall } from '../../activities/connections/node/transport.ts';
 import { type CopyRecord, isSameCluster } from '../../domain/backups/record.ts';
@@ -34,23 +34,28 @@ export async function checkDestination(
 ): Promise<Destination> {
   try {
     const values = await run(cluster, record, { node, args: ['check'], timeoutMs: 120_000, signal });
-    const trusted = authoritiesIn(requireValue(values, 'authorities'));
-    if (record.backup && trusted.length === 0)
-      return { node, unfit: 'other', reason: `${node} has no etcd CA to compare with the backup's` };
-    if (record.backup && !isSameCluster(record.backup.authorities, trusted))
-      return { node, unfit: 'other-cluster', reason: `etcd on ${node} trusts none of the backup's CAs` };
-    const isThere = values['sha256'] === record.sha256;
-    const [free, needed] = [count(requireValue(values, 'free'), 'free'), spaceForCopy(record.bytes)];
-    if (isThere || free >= needed) return { node, path: requireValue(values, 'path'), isThere };
-    return {
-      node,
-      unfit: 'other',
-      reason: `${node} has ${sizeOf(free)} free in /var/lib, and needs ${sizeOf(needed)}`,
-    };
+    return destinationIn(values, node, record);
   } catch (error) {
     signal.throwIfAborted();
     return { node, unfit: 'other', reason: (error as Error).message };
   }
+}
+
+/** Throws if the script's output is incomplete. */
+export function destinationIn(values: Values, node: string, record: CopyRecord): Destination {
+  const trusted = authoritiesIn(requireValue(values, 'authorities'));
+  if (record.backup && trusted.length === 0)
+    return { node, unfit: 'other', reason: `${node} has no etcd CA to compare with the backup's` };
+  if (record.backup && !isSameCluster(record.backup.authorities, trusted))
+    return { node, unfit: 'other-cluster', reason: `etcd on ${node} trusts none of the backup's CAs` };
+  const isThere = values['sha256'] === record.sha256;
+  const [free, needed] = [count(requireValue(values, 'free'), 'free'), spaceForCopy(record.bytes)];
+  if (isThere || free >= needed) return { node, path: requireValue(values, 'path'), isThere };
+  return {
+    node,
+    unfit: 'other',
+    reason: `${node} has ${sizeOf(free)} free in /var/lib, and needs ${sizeOf(needed)}`,
+  };
 }
 
 /** The file gets its name on the master only if it has the SHA-256 in the record. */
