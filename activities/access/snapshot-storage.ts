@@ -43,5 +43,11 @@ export async function checkSnapshotStorage(
       `Snapshots: ${sizeOf(free)} free in ${directory}, ${sizeOf(needed)} needed`,
       'Free up disk space, or set a different `snapshots.directory`.',
     );
+  if ([recipient, ...(cluster.backups?.extraRecipients ?? [])].every((key) => /^age1tag(pq)?1/.test(key)))
+    return warning(
+      name,
+      'Snapshots: only a hardware key can decrypt them, which `cpr snapshots restore` cannot use',
+      'Add a key from `age-keygen` to `backups.extraRecipients`, or practice a restore with `age -d` (`cpr explain backups`).',
+    );
   return good(name, `Snapshots: ${sizeOf(free)} free in ${directory}`);
 }

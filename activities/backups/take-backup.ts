@@ -28,20 +28,24 @@ export async function takeBackup(
   store: ObjectStore,
   runId: string,
 ): Promise<StoredBackup> {
-  const { name: cluster, snapshots } = access.cluster;
+  const { name: cluster, snapshots, backups } = access.cluster;
   const { attempt } = activityInfo();
   if (attempt > 1)
-    for await (const { path, record, isDamaged } of eachCopy(store, cluster, ['backup']))
-      if (record.run === runId && !isDamaged) return { path, record };
+    for await (const copy of eachCopy(store, cluster, ['backup']))
+      if (copy.key.run === runId && !copy.fault) return { path: copy.path, record: copy.record };
 
   reportWaiting(['choosing a member']);
-  const [{ sources, unfit }, versions] = await Promise.all([
+  const [{ sources, unfit, isPermanent }, versions] = await Promise.all([
     inspectSources(access, runId),
     readVersions(access),
   ]);
   // A retry uses another member, in case the last one is at fault.
   const source = sources[(attempt - 1) % sources.length];
-  if (!source) throw failure('NoBackupSource', `no master can provide a backup: ${unfit.join('; ')}`);
+  if (!source)
+    throw failure(
+      isPermanent ? 'PreconditionFailed' : 'NoBackupSource',
+      `no master can provide a backup: ${unfit.join('; ')}`,
+    );
   let total = 0;
   const onReadBack = (bytes: number) =>
     reportWaiting([`reading the backup back: ${progressOf(bytes, total)}`]);
@@ -52,6 +56,7 @@ export async function takeBackup(
     run: runId,
     time: new Date().toISOString(),
     recipient: snapshots!.recipient,
+    extraRecipients: backups?.extraRecipients ?? [],
   } as const;
   const record = await storeCopy(store, { ...key, onReadBack }, async (write) => {
     const { values, ...snapshot } = await receive(access, source, runId, write);

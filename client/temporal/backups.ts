@@ -36,11 +36,14 @@ export async function backUp(
   const result = await translated({ place, cluster, doing: `back up ${cluster}` }, follow).catch(
     (error: unknown) => {
       if (!isFailure(error, 'RunFailed')) throw error;
+      const advice = ['PreconditionFailed', 'WrongPlatform'].includes(error.text.reason ?? '')
+        ? 'This error is not temporary: `cpr explain backups` lists the requirements and limits.'
+        : 'Fix the reported error and try again.';
       throw failure('BackupFailed', {
         what: `The backup of ${cluster} failed: ${error.message}`,
         where: workflowId,
         reason: error.text.reason,
-        next: `No stored backup was changed. Fix the reported error and try again. \`cpr doctor ${cluster}\` checks the masters and the storage.`,
+        next: `No stored backup was changed. ${advice} \`cpr doctor ${cluster}\` checks the masters and the storage.`,
       });
     },
   );

@@ -89,7 +89,7 @@ groups:
 
       # The findings account for the backup interval. The delay tolerates a short outage of the storage.
       - alert: CprBackupMissing
-        expr: max by (cluster, code) (cpr_findings{code=~"Backup(Failed|Overdue|Untested)"}) > 0
+        expr: max by (cluster, code) (cpr_findings{code=~"Backup(Failed|Overdue|Untested|Unusable)"}) > 0
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -17,6 +17,8 @@ spec:
     metadata:
       labels: { app: cpr-worker }
     spec:
+      # For backups to S3 with an IAM role, create this account as in README.md.
+      # serviceAccountName: cpr-worker
       automountServiceAccountToken: false
       enableServiceLinks: false
       # A running activity gets 10 s to finish, and is handed back to Temporal after another 10 s.

@@ -8,6 +8,8 @@ export interface BackupPolicy {
   everyMs?: number;
   keep: Retention;
   restoreTest: boolean;
+  /** Public keys in addition to `snapshots.recipient`, such as an escrow key. */
+  extraRecipients?: string[];
 }
 
 export const defaultBackupPolicy = { keep: { copies: 28 }, restoreTest: true } satisfies BackupPolicy;
@@ -34,13 +36,17 @@ export interface LatestBackups {
   tested?: string;
   /** Why the newest backup is untested. */
   untestedBecause?: string;
+  /** Present if the last backup that was stored is missing, damaged or unreadable. */
+  unusable?: { run: string; reason: string };
 }
 
 /** What a diagnosis reads about backups. */
-export interface BackupStatus extends Omit<BackupPolicy, 'keep'> {
+export interface BackupStatus extends Omit<BackupPolicy, 'keep' | 'extraRecipients'> {
   latest: Reading<LatestBackups>;
-  /** Present if backups are scheduled and the last one that finished has failed. */
+  /** Present if backups are scheduled and the last one that was not skipped has failed. */
   failure?: { at: string; message: string; workflowId: string };
+  /** Present if that backup was stored instead, but could not delete the expired ones. */
+  notDeleted?: { message: string; workflowId: string };
 }
 
 /** They run on the cluster's queue. */

@@ -14,6 +14,8 @@ export interface CopyRecord {
   node: string;
   /** The age public key that encrypts the copy. */
   recipient: string;
+  /** Other public keys whose private keys also decrypt it. */
+  extraRecipients?: string[];
   /** `sha256` and `bytes` describe the unencrypted snapshot. */
   sha256: string;
   bytes: number;
@@ -69,6 +71,15 @@ export function copyName({ cluster, run, time, kind }: CopyKey): string {
   return `${namePrefix(cluster, kind)}${compact}_${run}${kind === 'backup' ? '.tar' : ''}.age`;
 }
 
+/** The inverse of `copyName`, to the second. Undefined for any other name. */
+export function keyInName(name: string): CopyKey | undefined {
+  const [, prefix, cluster = '', compact = '', run = ''] =
+    /^(backup|etcd)_([^_]+)_(\d{8}T\d{6})Z_([\w-]+)\./.exec(name) ?? [];
+  const time = compact.replace(/(....)(..)(..)T(..)(..)(..)/, '$1-$2-$3T$4:$5:$6.000Z');
+  const key = { cluster, run, time, kind: prefix === 'backup' ? 'backup' : 'snapshot' } as const;
+  return !Number.isNaN(Date.parse(time)) && copyName(key) === name ? key : undefined;
+}
+
 export function isTested({ backup }: CopyRecord): boolean {
   return backup?.test.result === 'passed';
 }
@@ -92,6 +103,7 @@ export function copyRecordIn(text: string): CopyRecord | undefined {
     [cluster, run, time, node, recipient, sha256, fileSha256].every(isText) &&
     [bytes, revision, fileBytes].every((one) => Number.isSafeInteger(one)) &&
     !Number.isNaN(Date.parse(String(time))) &&
+    isTextList(fields['extraRecipients'] ?? []) &&
     (fields['backup'] === undefined || isBackupDetails(fields['backup']));
   // Every field was validated above.
   return isValid ? (fields as unknown as CopyRecord) : undefined;
@@ -110,9 +122,13 @@ function isBackupDetails(value: unknown): boolean {
   const { result, durationMs, reason } = fieldsOf(test) ?? {};
   return (
     [platform, fieldsOf(versions)?.['etcd']].every(isText) &&
-    [authorities, encryptionKeys].every((list) => Array.isArray(list) && list.every(isText)) &&
+    [authorities, encryptionKeys].every(isTextList) &&
     (result === 'passed' ? Number.isSafeInteger(durationMs) : result === 'untested' && isText(reason))
   );
+}
+
+function isTextList(value: unknown): boolean {
+  return Array.isArray(value) && value.every(isText);
 }
 
 function isText(value: unknown): value is string {

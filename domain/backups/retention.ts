@@ -6,14 +6,17 @@ export interface Retention {
   forMs?: number;
 }
 
+/** Otherwise, the first backup after a long outage or a clock jump would delete all the others. */
+const KEPT_AT_ANY_AGE = 5;
+
 /** Selects the intact copies of one cluster to delete. Never includes the newest, or the newest tested backup. */
 export function copiesToRemove(copies: CopyRecord[], keep: Retention, now: string): CopyRecord[] {
   const { copies: count = Infinity, forMs = Infinity } = keep;
   const sorted = copies.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
   const kept = new Set([sorted[0], sorted.find(isTested)]);
-  return sorted.filter(
-    (copy, index) => !kept.has(copy) && (index >= count || Date.parse(now) - Date.parse(copy.time) > forMs),
-  );
+  const isExpired = ({ time }: CopyRecord, index: number) =>
+    index >= count || (index >= KEPT_AT_ANY_AGE && Date.parse(now) - Date.parse(time) > forMs);
+  return sorted.filter((copy, index) => !kept.has(copy) && isExpired(copy, index));
 }
 
 /**

@@ -27,11 +27,13 @@ export function spaceForCopy(databaseBytes: number): number {
 
 /**
  * The masters that can provide a backup, best first: followers, because a leader's disk latency delays every write,
- * then by free space. `unfit` has a reason for each of the others.
+ * then by free space. `unfit` has a reason for each of the others. `isPermanent`: every master refused in a way
+ * that a retry cannot change.
  */
 export function chooseSources(masters: { node: string; seen: Reading<Candidate> }[]): {
   sources: BackupSource[];
   unfit: string[];
+  isPermanent?: true;
 } {
   const responding = masters.flatMap(({ node, seen }) => (seen.known ? [{ ...seen.value, node }] : []));
   // etcd does not know which member is the corrupt one.
@@ -41,6 +43,7 @@ export function chooseSources(masters: { node: string; seen: Reading<Candidate> 
     .filter(({ status }) => !status.learner)
     .toSorted((a, b) => Number(isLeader(a)) - Number(isLeader(b)) || b.spareBytes - a.spareBytes);
   return {
+    ...(masters.every(({ seen }) => isRefusal(seen)) && { isPermanent: true }),
     sources: voters.filter((one) => !faultOf(one)).map((one) => withWitness(one, voters)),
     unfit: masters.flatMap(({ node, seen }) => {
       const fault = seen.known ? faultOf(seen.value) : seen.why;
@@ -49,6 +52,12 @@ export function chooseSources(masters: { node: string; seen: Reading<Candidate> 
       return [!seen.known && fault.startsWith(node) ? fault : `${node}: ${fault}`];
     }),
   };
+}
+
+function isRefusal(seen: Reading<Candidate>): boolean {
+  return (
+    !seen.known && ['PreconditionFailed', 'WrongPlatform', 'NodeScriptFailed'].includes(seen.cause ?? '')
+  );
 }
 
 function isLeader({ memberId, status }: Candidate): boolean {

@@ -51,7 +51,7 @@ export const untested = backupDetails({
 /** Stores a copy of the cluster `lab`. Without `backup`, it is a bare snapshot. */
 export async function storeSample(
   store: ObjectStore,
-  key: { run: string; time: string; cluster?: string },
+  key: { run: string; time: string; cluster?: string; extraRecipients?: string[] },
   { snapshot = snapshotOf(), backup }: { snapshot?: Buffer; backup?: BackupDetails } = {},
 ): Promise<CopyRecord> {
   const kind = backup ? 'backup' : 'snapshot';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { pruneBackups } from '../../activities/backups/prune.ts';
-import { listCopies, nameOf, newestCopy } from '../../activities/connections/storage/copies.ts';
+import { eachCopy, nameOf, newestCopy } from '../../activities/connections/storage/copies.ts';
 import { type ObjectStore, writeText } from '../../activities/connections/storage/object-store.ts';
 import { discardUnfinished, storeCopy } from '../../activities/connections/storage/store-copy.ts';
 import { copyName } from '../../domain/backups/record.ts';
@@ -14,7 +14,10 @@ const onDay = (day: number) => ({
 const key = { cluster: 'lab', kind: 'backup', ...onDay(5) } as const;
 const backup = backupDetails();
 const namesIn = async (store: ObjectStore) => [...(await store.list('')).keys()].toSorted();
-const runsIn = async (store: ObjectStore) => (await listCopies(store, 'lab')).map(({ record }) => record.run);
+const runsIn = async (store: ObjectStore) =>
+  await Array.fromAsync(eachCopy(store, 'lab'), ({ key: { run }, fault }) =>
+    fault ? `${run} ${fault.status}` : run,
+  );
 const prune = (store: ObjectStore, day: number) =>
   pruneBackups(store, { name: 'lab', backups: { keep: { copies: 1 }, restoreTest: true } }, `eb-${day}`);
 
@@ -68,7 +71,7 @@ export function testStore(open: (t: TestContext) => ObjectStore): void {
     // Killed between the record and the removal of the marker.
     const whole = nameOf(await storeSample(store, onDay(3), { backup }));
     await writeText(store, `${whole}.unfinished`, JSON.stringify({ ...key, ...onDay(3) }));
-    assert.deepEqual(await runsIn(store), ['eb-3']);
+    assert.deepEqual(await runsIn(store), ['eb-3', 'eb-2 damaged']);
     await discardUnfinished(store, key);
     assert.deepEqual(await namesIn(store), [foreign, whole, `${whole}.json`, ...stillRunning]);
   });
@@ -81,7 +84,28 @@ export function testStore(open: (t: TestContext) => ObjectStore): void {
     assert.equal((await newestCopy(store, 'lab'))?.record.run, 'eb-2');
     await storeSample(store, onDay(4), { backup: untested });
     assert.deepEqual(await prune(store, 4), { deleted: 1 });
-    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-3', 'eb-2']);
+    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-3 damaged', 'eb-2']);
+  });
+
+  it('keeps the record of a lost backup until it expires, and does not count it', async (t) => {
+    const store = open(t);
+    await storeSample(store, onDay(2), { backup });
+    for (const day of [1, 3]) await store.remove(nameOf(await storeSample(store, onDay(day), { backup })));
+    await storeSample(store, onDay(4), { backup: untested });
+    assert.deepEqual(await prune(store, 4), { deleted: 0 });
+    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-3 missing', 'eb-2']);
+  });
+
+  it('deletes no file for a marker or a record that has another name', async (t) => {
+    const store = open(t);
+    const other = copyName({ ...key, ...onDay(1) });
+    await writeText(store, copyName(key), 'copied here by a person');
+    await writeText(store, `${other}.unfinished`, JSON.stringify(key));
+    const record = await storeSample(store, onDay(9), { backup });
+    await writeText(store, other, 'x'.repeat(record.fileBytes));
+    await writeText(store, `${other}.json`, JSON.stringify(record));
+    await prune(store, 9);
+    assert.deepEqual(await runsIn(store), ['eb-9', 'eb-5 damaged', 'eb-1 damaged']);
   });
 
   it("prunes only this cluster's backups, and only after this run's backup is listed", async (t) => {
@@ -94,7 +118,7 @@ export function testStore(open: (t: TestContext) => ObjectStore): void {
     for (const name of [foreign, `${foreign}.json`]) await writeText(store, name, '{}');
     assert.deepEqual(await prune(store, 9), { deleted: 0 });
     assert.deepEqual(await prune(store, 4), { deleted: 1 });
-    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-2', 'eb-1']);
+    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-2', 'eb-1', 'eb-1 damaged']);
     assert.equal((await namesIn(store)).length, 8);
   });
 }

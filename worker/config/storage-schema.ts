@@ -43,6 +43,10 @@ export const storageKeys = {
       every: duration({ min: '1m', max: '30d' }).exactOptional(),
       keep: keep.prefault(defaultBackupPolicy.keep.copies),
       restoreTest: flag.default(defaultBackupPolicy.restoreTest),
+      extraRecipients: z
+        .array(recipient, 'expected a list of age public keys')
+        .max(10, 'expected at most 10 keys')
+        .exactOptional(),
       s3: s3.exactOptional(),
     })
     .exactOptional(),

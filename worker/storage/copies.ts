@@ -1,10 +1,12 @@
 import { Decrypter } from 'age-encryption';
 import {
-  listCopies,
+  clustersIn,
+  eachCopy,
   nameOf,
   type OnProgress,
   readAndCompare,
   type StoredCopy,
+  type UnusableCopy,
 } from '../../activities/connections/storage/copies.ts';
 import { type ObjectStore, StorageError } from '../../activities/connections/storage/object-store.ts';
 import {
@@ -24,17 +26,21 @@ export interface OpenCopy extends StoredCopy {
   store: ObjectStore;
 }
 
-/** The copies in one location. Disposing of the result closes the store. */
+export type FoundCopy = OpenCopy | UnusableCopy;
+
+/** The copies in one location or, if it has none, the clusters that do. Disposing of the result closes the store. */
 export async function openCopies(
   location: Location,
   cluster: string,
   signal: AbortSignal,
-): Promise<{ where: string; copies: OpenCopy[] } & Disposable> {
+): Promise<{ where: string; copies: FoundCopy[]; otherClusters: string[] } & Disposable> {
   const store = await openStore(location, signal);
   const close = () => store[Symbol.dispose]();
   try {
-    const copies = (await listCopies(store, cluster)).map((copy) => Object.assign(copy, { store }));
-    return { where: store.pathOf(), copies, [Symbol.dispose]: close };
+    const copies = await Array.fromAsync(eachCopy(store, cluster), (copy) => ({ ...copy, store }));
+    // Only a hint, and the credentials may be limited to one cluster's names.
+    const otherClusters = copies.length > 0 ? [] : await clustersIn(store).catch(() => []);
+    return { where: store.pathOf(), copies, otherClusters, [Symbol.dispose]: close };
   } catch (error) {
     close();
     throw error;
@@ -92,7 +98,12 @@ export async function checkCopy(
   identities: string[],
   onProgress: OnProgress,
 ): Promise<CopyCheck> {
-  const fault = await readAndCompare(copy.store, copy.record, (_chunk, bytes) => onProgress(bytes));
+  const fault = await readAndCompare(copy.store, copy.record, (_chunk, bytes) => onProgress(bytes)).catch(
+    (error: unknown) => {
+      if (error instanceof StorageError && error.kind !== 'other') return error.message;
+      throw error;
+    },
+  );
   if (fault !== undefined || identities.length === 0)
     return { opened: false, faults: fault === undefined ? [] : [fault] };
   try {

@@ -7,6 +7,10 @@ export function identitiesIn(bytes: Buffer, path: string): string[] {
     .split('\n')
     .map((line) => line.trim());
   const keys = lines.filter((line) => line.startsWith('AGE-SECRET-KEY-'));
+  if (keys.length === 0 && lines.some((line) => line.startsWith('AGE-PLUGIN-')))
+    throw new Error(
+      `${path} needs an age plugin, which cpr cannot run. Use \`cpr snapshots fetch\` and \`age -d\`: see \`cpr explain backups\`.`,
+    );
   if (keys.length === 0) throw new Error(`${path} contains no age private key (AGE-SECRET-KEY-1…)`);
   if (!keys.every(isIdentity)) throw new Error(`a private key in ${path} is corrupt`);
   return keys;

@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
 import {
+  type CopyKey,
   type CopyKind,
   copyName,
   type CopyRecord,
   copyRecordIn,
+  keyInName,
   keyOf,
   namePrefix,
 } from '../../../domain/backups/record.ts';
@@ -11,12 +13,25 @@ import { type ObjectStore, readText, StorageError } from './object-store.ts';
 
 /** Lists, verifies and deletes encrypted copies. A copy exists once its record, `<name>.json`, is next to it. */
 
+/** A file with a valid record and the size that the record states. */
 export interface StoredCopy {
   path: string;
+  key: CopyKey;
   record: CopyRecord;
-  /** The file's size differs from its record. */
-  isDamaged: boolean;
+  fault?: undefined;
 }
+
+export interface UnusableCopy {
+  path: string;
+  key: CopyKey;
+  record?: CopyRecord;
+  fault: { status: 'missing' | 'damaged' | 'unreadable'; reason: string };
+}
+
+export type ListedCopy = StoredCopy | UnusableCopy;
+
+/** Written before a file and removed after its record. It proves that a file without a record is cpr's own. */
+export const MARKER = '.unfinished';
 
 /** Called with the number of bytes so far. */
 export type OnProgress = (bytes: number) => void;
@@ -24,49 +39,88 @@ export type OnProgress = (bytes: number) => void;
 const MAX_RECORD_BYTES = 64 * 1024;
 const MAX_BATCH = 32;
 
-/** The copies of one cluster, newest first. Reads few more records than are consumed, and skips invalid ones. */
+/** The copies of one cluster, usable or not, newest first. Reads few more records than are consumed. */
 export async function* eachCopy(
   store: ObjectStore,
   cluster: string,
   kinds: readonly CopyKind[] = ['snapshot', 'backup'],
-): AsyncGenerator<StoredCopy> {
+): AsyncGenerator<ListedCopy> {
   const listings = await Promise.all(kinds.map((kind) => store.list(namePrefix(cluster, kind))));
   const sizes = new Map(listings.flatMap((listing) => Array.from(listing)));
-  const names = [...sizes.keys()]
-    .filter((name) => (sizes.get(`${name}.json`) ?? Infinity) <= MAX_RECORD_BYTES)
-    .toSorted((a, b) => timeIn(b).localeCompare(timeIn(a)));
-  for (let batch = 1; names.length > 0; batch = Math.min(2 * batch, MAX_BATCH)) {
-    const reads = names.splice(0, batch).map((name) => readCopy(store, name, sizes.get(name)));
+  const keys = keysIn(sizes).toSorted((a, b) => b.time.localeCompare(a.time));
+  for (let batch = 1; keys.length > 0; batch = Math.min(2 * batch, MAX_BATCH)) {
+    const reads = keys.splice(0, batch).map((key) => readCopy(store, key, sizes));
     yield* (await Promise.all(reads)).filter((copy) => copy !== undefined);
   }
 }
 
+/** Only the usable copies. To choose one for a restore, use `eachCopy`: a newer one may be unusable. */
 export async function listCopies(...query: Parameters<typeof eachCopy>): Promise<StoredCopy[]> {
-  return (await Array.fromAsync(eachCopy(...query))).toSorted(newestFirst);
+  const listed = await Array.fromAsync(eachCopy(...query));
+  return listed.filter((copy) => copy.fault === undefined).toSorted(newestFirst);
 }
 
 export async function newestCopy(store: ObjectStore, cluster: string): Promise<StoredCopy | undefined> {
-  for await (const copy of eachCopy(store, cluster)) if (!copy.isDamaged) return copy;
+  for await (const copy of eachCopy(store, cluster)) if (!copy.fault) return copy;
   return undefined;
 }
 
-export function newestFirst(a: StoredCopy, b: StoredCopy): number {
-  return Date.parse(b.record.time) - Date.parse(a.record.time);
+/** The clusters that have copies in the store. */
+export async function clustersIn(store: ObjectStore): Promise<string[]> {
+  const listings = await Promise.all(['backup_', 'etcd_'].map((prefix) => store.list(prefix)));
+  return listings.flatMap(keysIn).map(({ cluster }) => cluster);
 }
 
-function timeIn(name: string): string {
-  return name.split('_')[2] ?? '';
+export function newestFirst(a: ListedCopy, b: ListedCopy): number {
+  return latestTimeOf(b) - latestTimeOf(a);
 }
 
-async function readCopy(store: ObjectStore, name: string, bytes?: number): Promise<StoredCopy | undefined> {
-  // It may just have been deleted, or belong to another user.
-  const text = await readText(store, `${name}.json`).catch((error: unknown) => {
-    if (error instanceof StorageError && error.kind !== 'other') return '';
-    throw error;
+/** A name has only the second. */
+function latestTimeOf({ key, record }: ListedCopy): number {
+  return record ? Date.parse(record.time) : Date.parse(key.time) + 1000;
+}
+
+/** Either a file or its record shows that there was a copy, except for an upload that never finished. */
+function keysIn(sizes: Map<string, number>): CopyKey[] {
+  const names = new Set([...sizes.keys()].map((name) => name.replace(/\.json$/, '')));
+  return [...names]
+    .filter((name) => sizes.has(`${name}.json`) || !sizes.has(name + MARKER))
+    .flatMap((name) => keyInName(name) ?? []);
+}
+
+async function readCopy(
+  store: ObjectStore,
+  key: CopyKey,
+  sizes: Map<string, number>,
+): Promise<ListedCopy | undefined> {
+  const name = copyName(key);
+  const copy = { path: store.pathOf(name), key };
+  const unusable = (status: UnusableCopy['fault']['status'], reason: string) => ({
+    ...copy,
+    fault: { status, reason },
   });
-  const record = copyRecordIn(text);
-  if (!record || nameOf(record) !== name) return undefined;
-  return { path: store.pathOf(name), record, isDamaged: bytes !== record.fileBytes };
+  const [bytes, recordBytes] = [sizes.get(name), sizes.get(`${name}.json`)];
+  if (recordBytes === undefined) return unusable('damaged', 'its record is missing');
+  const record = recordBytes > MAX_RECORD_BYTES ? undefined : await readRecord(store, name);
+  if (record instanceof StorageError) {
+    const wasJustDeleted = record.kind === 'missing' && (await store.list(name)).size === 0;
+    return wasJustDeleted ? undefined : unusable('unreadable', record.message);
+  }
+  if (!record) return unusable('damaged', 'its record is not valid');
+  if (bytes === undefined) return { ...unusable('missing', 'the file is missing'), record };
+  if (bytes === record.fileBytes) return { ...copy, record };
+  return { ...unusable('damaged', `the file has ${bytes} bytes, expected ${record.fileBytes}`), record };
+}
+
+/** Undefined if the record is not valid. Throws if the storage as a whole fails. */
+async function readRecord(store: ObjectStore, name: string): Promise<CopyRecord | StorageError | undefined> {
+  try {
+    const record = copyRecordIn(await readText(store, `${name}.json`));
+    return record && nameOf(record) === name ? record : undefined;
+  } catch (error) {
+    if (error instanceof StorageError && error.kind !== 'other') return error;
+    throw error;
+  }
 }
 
 export function nameOf(record: CopyRecord): string {

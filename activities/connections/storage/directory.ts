@@ -13,7 +13,8 @@ export function directoryStore(directory: string): ObjectStore {
   const partOf = (name: string) => pathOf(`.${name}.part`);
   const fail = (error: unknown): never => {
     const { code, message } = error as NodeJS.ErrnoException;
-    const kind = code === 'ENOENT' ? 'missing' : code === 'EACCES' ? 'denied' : 'other';
+    const kind =
+      code === 'ENOENT' ? 'missing' : ['EACCES', 'EPERM', 'EROFS'].includes(code ?? '') ? 'denied' : 'other';
     throw new StorageError(`${directory}: ${message}`, kind);
   };
 

@@ -15,8 +15,8 @@ export interface Encryption {
  * Encrypts a stream in the age format (https://c2sp.org/age). The library writes the header. The payload uses Node's
  * ChaCha20-Poly1305, which is seven times as fast as the library's and so keeps up with SSH.
  */
-export async function startEncryption(recipient: string): Promise<Encryption> {
-  const { header, key } = await createHeader(recipient);
+export async function startEncryption(...recipients: string[]): Promise<Encryption> {
+  const { header, key } = await createHeader(recipients);
   let output = [header];
   const chunk = Buffer.alloc(CHUNK_BYTES);
   let [filled, counter] = [0, 0];
@@ -56,10 +56,10 @@ export async function startEncryption(recipient: string): Promise<Encryption> {
 }
 
 /** An empty file consists of the header, the payload's nonce, and the tag of one empty chunk, which is dropped. */
-async function createHeader(recipient: string): Promise<{ header: Uint8Array; key: KeyObject }> {
+async function createHeader(recipients: string[]): Promise<{ header: Uint8Array; key: KeyObject }> {
   let fileKey: Uint8Array | undefined;
   const encrypter = new Encrypter();
-  encrypter.addRecipient(recipient);
+  for (const recipient of recipients) encrypter.addRecipient(recipient);
   // A recipient without a stanza is not in the header, but is given the file key.
   encrypter.addRecipient({
     wrapFileKey(key) {

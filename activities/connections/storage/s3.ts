@@ -1,3 +1,4 @@
+import { getFips, hash } from 'node:crypto';
 import { devNull } from 'node:os';
 import { PassThrough, type Readable } from 'node:stream';
 import {
@@ -11,6 +12,7 @@ import {
 import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { Upload } from '@aws-sdk/lib-storage';
 import { type Bucket, type ObjectStore, type ObjectWriter, StorageError } from './object-store.ts';
+import { regionOf } from './s3-region.ts';
 import { writeTo } from './write-to.ts';
 
 /** S3 allows 10,000 parts, so an object can have 48 GiB. Each part in flight is held in memory. */
@@ -25,9 +27,12 @@ export function s3Store(settings: Bucket, signal?: AbortSignal): ObjectStore {
   const options = signal ? { abortSignal: signal } : {};
   const target = (name: string) => ({ Bucket: bucket, Key: prefix + name });
   const pathOf = (name = '') => `s3://${bucket}/${prefix}${name}`;
-  const fail = (error: unknown): never => {
-    throw storageError(error, pathOf(), settings);
-  };
+  const failTo =
+    (operation: string, name: string) =>
+    (error: unknown): never => {
+      const { reason, kind } = explain(error, settings);
+      throw new StorageError(`${pathOf(name)}: cannot ${operation}: ${reason}`, kind);
+    };
   const end = () => client.destroy();
   // Uploads take no signal for their requests.
   signal?.addEventListener('abort', end, { once: true });
@@ -45,24 +50,30 @@ export function s3Store(settings: Bucket, signal?: AbortSignal): ObjectStore {
     const listing = new ListMultipartUploadsCommand({ Bucket: from, Prefix: Key });
     for (const { Key: key, UploadId } of (await client.send(listing, options)).Uploads ?? [])
       if (key === Key)
-        await client.send(new AbortMultipartUploadCommand({ ...target(name), UploadId }), options);
+        await client
+          .send(new AbortMultipartUploadCommand({ ...target(name), UploadId }), options)
+          .catch(unlessGone);
   }
 
   return {
     pathOf,
-    list: (start) => list(start).catch(fail),
-    create: (name) => Promise.resolve(startUpload(client, target(name), fail)),
+    list: (start) => list(start).catch(failTo('list', '')),
+    create: (name) => Promise.resolve(startUpload(client, target(name), failTo('write', name))),
     async *read(name) {
       try {
         const { Body } = await client.send(new GetObjectCommand(target(name)), options);
         // In Node, the body is the HTTP response.
         yield* withoutStall(Body as Readable);
       } catch (error) {
-        fail(error);
+        failTo('read', name)(error);
       }
     },
-    remove: (name) => client.send(new DeleteObjectCommand(target(name)), options).then(() => {}, fail),
-    removeUnfinished: (name) => removeUnfinished(name).catch(fail),
+    remove: (name) =>
+      client
+        .send(new DeleteObjectCommand(target(name)), options)
+        .then(() => {}, unlessGone)
+        .catch(failTo('delete', name)),
+    removeUnfinished: (name) => removeUnfinished(name).catch(failTo('abort unfinished uploads', name)),
     [Symbol.dispose]() {
       signal?.removeEventListener('abort', end);
       end();
@@ -70,9 +81,15 @@ export function s3Store(settings: Bucket, signal?: AbortSignal): ObjectStore {
   };
 }
 
-function createClient({ endpoint, region, credentials }: Bucket): S3Client {
-  return new S3Client({
-    region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
+/** Unlike Amazon S3, Google Cloud Storage responds with 404 when a missing object is deleted. */
+function unlessGone(error: SdkError): void {
+  if (error.$metadata?.httpStatusCode !== 404 || error.name === 'NoSuchBucket') throw error;
+}
+
+function createClient(settings: Bucket): S3Client {
+  const { endpoint, credentials } = settings;
+  const client = new S3Client({
+    region: regionOf(settings, process.env),
     followRegionRedirects: true,
     ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
     ...(credentials !== undefined && {
@@ -88,6 +105,16 @@ function createClient({ endpoint, region, credentials }: Bucket): S3Client {
     responseChecksumValidation: 'WHEN_REQUIRED',
     requestHandler: { connectionTimeout: 10_000, socketTimeout: STALL_MS },
   });
+  // A bucket with Object Lock retention rejects an upload without a checksum. FIPS mode has no MD5.
+  client.middlewareStack.add(
+    (next) => (args) => {
+      const { body, headers } = args.request as { body: unknown; headers: Record<string, string> };
+      if (body instanceof Uint8Array && !getFips()) headers['content-md5'] = hash('md5', body, 'base64');
+      return next(args);
+    },
+    { step: 'build' },
+  );
+  return client;
 }
 
 function startUpload(
@@ -140,21 +167,22 @@ interface SdkError extends NodeJS.ErrnoException {
   $metadata?: { httpStatusCode?: number };
 }
 
-function storageError(error: unknown, where: string, { endpoint, credentials }: Bucket): StorageError {
+function explain(
+  error: unknown,
+  { endpoint, credentials }: Bucket,
+): { reason: string; kind?: StorageError['kind'] } {
   const { name, message, code, $metadata } = error as SdkError;
   const status = $metadata?.httpStatusCode;
   const source = credentials ?? 'the environment';
-  if (name === 'NoSuchKey') return new StorageError(`${where}: no such object`, 'missing');
-  if (name === 'NoSuchBucket') return new StorageError(`${where}: the bucket does not exist`, 'denied');
+  if (name === 'NoSuchKey') return { reason: 'no such object', kind: 'missing' };
+  if (name === 'NoSuchBucket') return { reason: 'the bucket does not exist', kind: 'denied' };
   if (name === 'CredentialsProviderError')
-    return new StorageError(`${where}: no S3 credentials were found in ${source}`, 'denied');
+    return { reason: `no S3 credentials were found in ${source}`, kind: 'denied' };
   if (status === 401 || status === 403)
-    return new StorageError(
-      `${where}: access denied with the credentials in ${source} (${name}: ${message})`,
-      'denied',
-    );
-  if (status !== undefined) return new StorageError(`${where}: HTTP ${status}, ${name}: ${message}`);
-  return new StorageError(
-    `${where}: the connection to ${endpoint ?? 'Amazon S3'} failed: ${message || code}`,
-  );
+    return {
+      reason: `access denied with the credentials in ${source} (${name}: ${message})`,
+      kind: 'denied',
+    };
+  if (status !== undefined) return { reason: `HTTP ${status}, ${name}: ${message}` };
+  return { reason: `the connection to ${endpoint ?? 'Amazon S3'} failed: ${message || code}` };
 }

@@ -6,7 +6,7 @@ import {
   type CopyRecord,
   namePrefix,
 } from '../../../domain/backups/record.ts';
-import { type OnProgress, readAndCompare } from './copies.ts';
+import { MARKER, type OnProgress, readAndCompare } from './copies.ts';
 import { startEncryption } from './encrypt.ts';
 import { type ObjectStore, readText, StorageError, writeText } from './object-store.ts';
 
@@ -15,8 +15,10 @@ export type CopyContent = (
   write: (plain: Uint8Array) => Promise<void>,
 ) => Promise<Pick<CopyRecord, 'node' | 'sha256' | 'bytes' | 'revision' | 'backup'>>;
 
-/** Written before a file and removed after its record. It proves that a file without a record is cpr's own. */
-const MARKER = '.unfinished';
+type Recipients = Pick<CopyRecord, 'recipient' | 'extraRecipients'>;
+
+/** A bucket that forbids deletion has a marker for every backup. */
+const MAX_FAILED_REMOVALS = 10;
 /** Longer than any upload is allowed to take. */
 const ABANDONED_MS = 24 * 3600_000;
 const BATCH_BYTES = 512 * 1024;
@@ -24,7 +26,7 @@ const BATCH_BYTES = 512 * 1024;
 /** Encrypts as it streams, so no plaintext reaches the store. The record is written once the file has been read back. */
 export async function storeCopy(
   store: ObjectStore,
-  { recipient, onReadBack, ...key }: CopyKey & { recipient: string; onReadBack?: OnProgress },
+  { recipient, extraRecipients = [], onReadBack, ...key }: CopyKey & Recipients & { onReadBack?: OnProgress },
   content: CopyContent,
 ): Promise<CopyRecord> {
   const name = copyName(key);
@@ -32,7 +34,15 @@ export async function storeCopy(
   await writeText(store, name + MARKER, JSON.stringify(key));
   try {
     const { cluster, run, time } = key;
-    const record = { cluster, run, time, recipient, ...(await encryptInto(store, name, recipient, content)) };
+    const stored = await encryptInto(store, name, [recipient, ...extraRecipients], content);
+    const record = {
+      cluster,
+      run,
+      time,
+      recipient,
+      ...(extraRecipients.length > 0 && { extraRecipients }),
+      ...stored,
+    };
     const fault = await readAndCompare(store, record, (_chunk, bytes) => onReadBack?.(bytes));
     if (fault !== undefined) throw new StorageError(`${store.pathOf(name)} was stored incorrectly: ${fault}`);
     await writeText(store, `${name}.json`, `${JSON.stringify(record, undefined, 2)}\n`);
@@ -43,8 +53,8 @@ export async function storeCopy(
   }
 }
 
-async function encryptInto(store: ObjectStore, name: string, recipient: string, content: CopyContent) {
-  const encryption = await startEncryption(recipient);
+async function encryptInto(store: ObjectStore, name: string, recipients: string[], content: CopyContent) {
+  const encryption = await startEncryption(...recipients);
   await using writer = await store.create(name);
   const hash = createHash('sha256');
   let [fileBytes, batched] = [0, 0];
@@ -68,25 +78,34 @@ async function encryptInto(store: ObjectStore, name: string, recipient: string, 
   return { ...described, fileSha256: hash.digest('hex'), fileBytes };
 }
 
-/** Removes what earlier attempts of this run left behind, and what other runs left more than a day before `time`. */
-export async function discardUnfinished(
-  store: ObjectStore,
-  { cluster, kind, run, time }: CopyKey,
-): Promise<void> {
-  for (const [marker, bytes] of await store.list(namePrefix(cluster, kind))) {
-    const key =
-      marker.endsWith(MARKER) && bytes < 1024 ? copyKeyIn(await readText(store, marker)) : undefined;
-    if (!key || copyName(key) + MARKER !== marker) continue;
-    if (key.run === run || Date.parse(time) - Date.parse(key.time) > ABANDONED_MS)
-      await settle(store, copyName(key));
+/**
+ * Removes what earlier attempts of this run left behind, and what other runs left more than a day before `current`.
+ * Never throws: leftovers only take up space, and must not prevent a backup.
+ */
+export async function discardUnfinished(store: ObjectStore, current: CopyKey): Promise<void> {
+  let failures = 0;
+  for (const [name, bytes] of await store.list(namePrefix(current.cluster, current.kind)).catch(() => [])) {
+    if (!name.endsWith(MARKER) || bytes >= 1024) continue;
+    try {
+      await discardIfAbandoned(store, name, current);
+    } catch {
+      if (++failures === MAX_FAILED_REMOVALS) return;
+    }
   }
+}
+
+async function discardIfAbandoned(store: ObjectStore, marker: string, { run, time }: CopyKey): Promise<void> {
+  const key = copyKeyIn(await readText(store, marker));
+  if (!key || copyName(key) + MARKER !== marker) return;
+  if (key.run === run || Date.parse(time) - Date.parse(key.time) > ABANDONED_MS)
+    await settle(store, copyName(key));
 }
 
 /** Removes the marker, and the file too unless it has a record. */
 async function settle(store: ObjectStore, name: string): Promise<void> {
   if (!(await store.list(name)).has(`${name}.json`)) {
-    await store.removeUnfinished(name);
-    await store.remove(name);
+    // These need different permissions.
+    await store.removeUnfinished(name).finally(() => store.remove(name));
   }
   await store.remove(name + MARKER);
 }

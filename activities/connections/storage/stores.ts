@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../cluster.ts';
-import { newestCopy, newestFirst, type StoredCopy } from './copies.ts';
+import { eachCopy, type ListedCopy, newestFirst, type StoredCopy } from './copies.ts';
 import { directoryStore } from './directory.ts';
 import type { Bucket, ObjectStore } from './object-store.ts';
 
@@ -24,17 +24,22 @@ export async function openStore(location: Location, signal?: AbortSignal): Promi
   return (await import('./s3.ts')).s3Store(location, signal);
 }
 
-/** The newest intact copy anywhere. Storage that fails or takes longer than `withinMs` is left out. */
+/**
+ * The newest copy anywhere. Throws if that is unknown: a storage fails or takes longer than `withinMs`, or the newest
+ * copy is unusable.
+ */
 export async function newestStored(
   cluster: Storage & { name: string },
   withinMs: number,
 ): Promise<StoredCopy | undefined> {
-  const signal = AbortSignal.timeout(withinMs);
-  const found = await Promise.allSettled(
-    allLocations(cluster).map(async (location) => {
-      using store = await openStore(location, signal);
-      return await newestCopy(store, cluster.name);
+  const found = await Promise.all(
+    allLocations(cluster).map(async (location): Promise<ListedCopy[]> => {
+      using store = await openStore(location, AbortSignal.timeout(withinMs));
+      const { done, value } = await eachCopy(store, cluster.name).next();
+      return done ? [] : [value];
     }),
   );
-  return found.flatMap((one) => (one.status === 'fulfilled' && one.value) || []).toSorted(newestFirst)[0];
+  const [newest] = found.flat().toSorted(newestFirst);
+  if (newest?.fault) throw new Error(`the copy of run ${newest.key.run} is unusable: ${newest.fault.reason}`);
+  return newest;
 }

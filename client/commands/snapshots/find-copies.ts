@@ -7,6 +7,7 @@ import { asPrefix, bucketName } from '../../../worker/config/storage-schema.ts';
 import {
   allLocations,
   CopyFault,
+  type FoundCopy,
   type Location,
   newestFirst,
   type OnProgress,
@@ -25,6 +26,7 @@ import { showWaiting } from '../../terminal/show-waiting.ts';
 export interface CopyOptions {
   from?: string;
   endpoint?: string;
+  region?: string;
   run?: string;
 }
 
@@ -33,7 +35,9 @@ export interface FoundCopies extends Disposable {
   /** The directories and buckets that were read. */
   where: string;
   /** Newest first. */
-  copies: OpenCopy[];
+  copies: FoundCopy[];
+  /** The clusters in the locations that have no copy of this one. */
+  otherClusters: string[];
 }
 
 /** The cluster's inventory entry. */
@@ -66,6 +70,7 @@ export async function findCopies(
     cluster,
     where: listOf(found.map(({ where }) => where)),
     copies: found.flatMap(({ copies }) => copies).toSorted(newestFirst),
+    otherClusters: [...new Set(found.flatMap(({ otherClusters }) => otherClusters))].toSorted(),
     [Symbol.dispose]: () => owned.dispose(),
   };
 }
@@ -73,11 +78,12 @@ export async function findCopies(
 async function locationsOf(
   context: Context,
   cluster: string,
-  { from, endpoint }: CopyOptions,
+  { from, endpoint, region }: CopyOptions,
 ): Promise<Location[]> {
-  if (from?.startsWith('s3://')) return [bucketAt(from, endpoint, context.io.env)];
-  if (endpoint !== undefined)
-    throw failure('BadUsage', { what: '--endpoint requires --from s3://BUCKET/PREFIX.' });
+  if (from?.startsWith('s3://')) return [bucketAt(from, endpoint, region, context.io.env)];
+  for (const [flag, value] of Object.entries({ endpoint, region }))
+    if (value !== undefined)
+      throw failure('BadUsage', { what: `--${flag} requires --from s3://BUCKET/PREFIX.` });
   if (from === '' || from?.includes('://'))
     throw failure('BadUsage', { what: '--from must be a directory or s3://BUCKET/PREFIX.' });
   if (from !== undefined) return [resolve(from)];
@@ -89,7 +95,12 @@ async function locationsOf(
   });
 }
 
-function bucketAt(url: string, given: string | undefined, env: NodeJS.ProcessEnv): Location {
+function bucketAt(
+  url: string,
+  given: string | undefined,
+  region: string | undefined,
+  env: NodeJS.ProcessEnv,
+): Location {
   const [bucket = '', ...path] = url.slice('s3://'.length).split('/');
   const endpoint = given ?? env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'];
   if (!bucketName.test(bucket))
@@ -98,18 +109,28 @@ function bucketAt(url: string, given: string | undefined, env: NodeJS.ProcessEnv
     throw failure('BadUsage', {
       what: 'The S3 endpoint must be a URL that starts with https:// or http://.',
     });
-  return { bucket, prefix: asPrefix(path.join('/')), ...(endpoint !== undefined && { endpoint }) };
+  return {
+    bucket,
+    prefix: asPrefix(path.join('/')),
+    ...(endpoint !== undefined && { endpoint }),
+    ...(region && { region }),
+  };
+}
+
+/** A sentence to append when nothing was found, in case the cluster's name is wrong. */
+export function otherClustersNote({ copies, otherClusters }: FoundCopies): string {
+  return copies.length > 0 || otherClusters.length === 0
+    ? ''
+    : ` There are copies of ${oneLine(listOf(otherClusters))}.`;
 }
 
 /** The copies of `run`, or all of them. Throws if there are none. */
-export function selectCopies(
-  { cluster, where, copies }: FoundCopies,
-  run?: string,
-): [OpenCopy, ...OpenCopy[]] {
-  const [first, ...others] = copies.filter(({ record }) => run === undefined || record.run === run);
+export function selectCopies(found: FoundCopies, run?: string): [FoundCopy, ...FoundCopy[]] {
+  const { cluster, where, copies } = found;
+  const [first, ...others] = copies.filter(({ key }) => run === undefined || key.run === run);
   if (first) return [first, ...others];
   throw failure('NoSnapshot', {
-    what: `No copy of ${cluster}${run === undefined ? '' : ` from run ${run}`} was found in ${where}.`,
+    what: `No copy of ${cluster}${run === undefined ? '' : ` from run ${run}`} was found in ${where}.${otherClustersNote(found)}`,
     next: `Run \`cpr snapshots list ${cluster}\` on the worker's host, or name another location with --from.`,
   });
 }
@@ -117,12 +138,12 @@ export function selectCopies(
 /** Never falls back to an older copy by itself, because that would lose more data than the user expects. */
 export async function chooseCopy(found: FoundCopies, run?: string, identities?: string[]): Promise<OpenCopy> {
   const [copy] = selectCopies(found, run);
-  const { recipient } = copy.record;
-  if (copy.isDamaged) throw unusable(copy, 'its size does not match its record');
-  if (!identities || (await recipientsOf(identities)).includes(recipient)) return copy;
+  if (copy.fault) throw unusable(copy, copy.fault.reason);
+  const recipients = [copy.record.recipient, ...(copy.record.extraRecipients ?? [])];
+  if (!identities || (await recipientsOf(identities)).some((own) => recipients.includes(own))) return copy;
   throw failure('SnapshotUnusable', {
     what: `${copy.path} is encrypted for a different key.`,
-    next: `Pass the private key of ${shownRecipient(recipient)}.`,
+    next: `Pass the private key of ${recipients.map(shownRecipient).join(' or ')}.`,
   });
 }
 
@@ -153,10 +174,10 @@ export function whileReading<T>(
   });
 }
 
-function unusable({ path, record }: OpenCopy, why: string): Error {
+function unusable({ path, key }: FoundCopy, why: string): Error {
   return failure('SnapshotUnusable', {
     what: `Cannot use ${path}: ${oneLine(why)}.`,
-    next: `Run \`cpr snapshots verify ${record.cluster}\` to see which copies are intact, and select one with --run.`,
+    next: `Run \`cpr snapshots verify ${key.cluster}\` to see which copies are intact, and select one with --run.`,
   });
 }
 

@@ -1,32 +1,48 @@
 import type { BackupResult } from '../../../domain/backups/backup.ts';
 import { type CopyRecord, isTested } from '../../../domain/backups/record.ts';
 import { formatDuration, sizeOf } from '../../../domain/text.ts';
-import type { CopyCheck, OpenCopy } from '../../../worker/storage/copies.ts';
+import type { CopyCheck, FoundCopy } from '../../../worker/storage/copies.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { labeled } from '../../render/labeled.ts';
 import { joinNonEmpty, oneLine, plural, table, WIDE, wrap } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import type { FoundCopies } from './find-copies.ts';
+import { type FoundCopies, otherClustersNote } from './find-copies.ts';
 
-export function renderCopies({ cluster, where, copies }: FoundCopies, { now, wide }: View): string {
-  if (copies.length === 0) return wrap(`No snapshot copies of ${cluster} found in ${where}.`);
+/** With the wrong permissions, every copy has the same fault. */
+const MAX_REASONS = 3;
+
+export function renderCopies(found: FoundCopies, { now, wide }: View): string {
+  const { cluster, where, copies } = found;
+  if (copies.length === 0)
+    return wrap(`No snapshot copies of ${cluster} found in ${where}.${otherClustersNote(found)}`);
   const head = ['TAKEN', 'REVISION', 'SIZE', 'STATUS', 'RUN', ...(wide ? ['NODE', 'FILE'] : [])];
   const rows = copies.map((copy) => {
-    const { time, revision, bytes, run, node } = copy.record;
+    const { key, record, path } = copy;
+    const content = record ? [String(record.revision), sizeOf(record.bytes)] : ['?', '?'];
     // With the date in every row.
-    const cells = [formatTime(time, 0), String(revision), sizeOf(bytes), statusOf(copy), run];
-    return wide ? cells.concat(node, copy.path) : cells;
+    const cells = [formatTime(key.time, 0), ...content, statusOf(copy), key.run];
+    return wide ? cells.concat(record?.node ?? '?', path) : cells;
   });
-  const backups = copies
-    .filter(({ record, isDamaged }) => record.backup && !isDamaged)
-    .map(({ record }) => record);
+  const backups = copies.flatMap((copy) => (!copy.fault && copy.record.backup ? [copy.record] : []));
   const latest = { newest: backups[0]?.time, tested: backups.find(isTested)?.time };
-  return `${table(head, rows, 2 * WIDE)}\n\n${describeBackups(latest, now)}.`;
+  const faults = copies.flatMap(({ key, fault }) =>
+    fault ? [wrap(`✗ ${key.run}: ${oneLine(fault.reason)}`)] : [],
+  );
+  return joinNonEmpty([
+    `${table(head, rows, 2 * WIDE)}\n`,
+    ...faults.slice(0, MAX_REASONS),
+    faults.length > MAX_REASONS
+      ? `\`cpr snapshots verify\` explains all ${faults.length} unusable copies.`
+      : '',
+    // An unreadable copy may be a tested backup.
+    copies.some(({ fault }) => fault?.status === 'unreadable') ? '' : `${describeBackups(latest, now)}.`,
+  ]);
 }
 
-function statusOf({ record, isDamaged }: OpenCopy): string {
-  if (isDamaged) return 'damaged';
+function statusOf(copy: FoundCopy): string {
+  if (copy.fault) return copy.fault.status;
+  const { record } = copy;
   if (!record.backup) return 'snapshot only';
   return isTested(record) ? 'tested' : 'untested';
 }

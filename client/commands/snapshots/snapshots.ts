@@ -38,7 +38,8 @@ function addCopyOptions(command: CprCommand, run?: string): CprCommand {
       '--from <location>',
       "Directory or s3://bucket/prefix to read, instead of the inventory's storage",
     )
-    .option('--endpoint <url>', 'S3 endpoint for --from (default: AWS_ENDPOINT_URL, or Amazon S3)');
+    .option('--endpoint <url>', 'S3 endpoint for --from (default: AWS_ENDPOINT_URL, or Amazon S3)')
+    .option('--region <name>', 'S3 region for --from (default: as for the AWS CLI, or us-east-1)');
 }
 
 const runText = 'Use the copy made by this run (default: the latest copy)';
@@ -68,7 +69,9 @@ const declareSchedule: Declare = (snapshots) => {
 const declareList: Declare = (snapshots) => {
   addCopyOptions(subcommand(snapshots, 'list'))
     .summary('List backups and snapshot copies')
-    .description("List a cluster's backups and snapshot copies, newest first. Nothing is decrypted.")
+    .description(
+      "List a cluster's backups and snapshot copies, newest first. Nothing is decrypted.\n\nExits with code 3 if a copy is missing, damaged or unreadable.",
+    )
     .examples(
       ['cpr snapshots list prod-eu-1', 'List the copies, newest first'],
       [
@@ -88,7 +91,7 @@ const declareVerify: Declare = (snapshots) => {
   )
     .summary('Verify that stored copies are intact')
     .description(
-      "Verify each of a cluster's copies against its metadata. With the private key, also decrypt each copy, without writing it to disk, and check the size, SHA-256 and integrity trailer of the snapshot.\n\nExits with code 3 if a copy is corrupt.",
+      "Verify each of a cluster's copies against its metadata. With the private key, also decrypt each copy, without writing it to disk, and check the size, SHA-256 and integrity trailer of the snapshot.\n\nExits with code 3 if a copy is missing, damaged or unreadable.",
     )
     .examples(
       ['cpr snapshots verify prod-eu-1', 'Verify the copies against their metadata'],

@@ -71,6 +71,33 @@ export const backupFindings = {
     },
   },
 
+  BackupUnusable: {
+    headline: 'the latest etcd backup is unusable',
+    find: ({ observation: { backups, cluster } }) => {
+      const { unusable } = valueOf(backups?.latest) ?? {};
+      if (!backups || !unusable) return undefined;
+      return {
+        severity: 'warning',
+        sentence: `the latest etcd backup, ${unusable.run}, is unusable: ${unusable.reason}`,
+        evidence: [{ fact: unusable.reason, source: backups.latest.source }],
+        fix: `Run \`cpr snapshots verify ${cluster}\` to check the others, and \`cpr snapshots create ${cluster}\` to take a new one.`,
+      };
+    },
+  },
+
+  BackupRetentionFailed: {
+    headline: 'expired etcd backups cannot be deleted',
+    find: ({ observation: { backups } }) =>
+      backups?.notDeleted && {
+        severity: 'warning',
+        sentence: `expired etcd backups were not deleted: ${backups.notDeleted.message}`,
+        evidence: [
+          { fact: backups.notDeleted.message, source: `Temporal: ${backups.notDeleted.workflowId}` },
+        ],
+        fix: 'Allow deletion. If a lifecycle rule expires the backups instead, set `backups.keep` to a longer age than the rule.',
+      },
+  },
+
   NoRecentSnapshot: {
     headline: 'there is no recent etcd snapshot',
     find: ({ observation: { newestSnapshot, backups, cluster, at, installation } }) => {

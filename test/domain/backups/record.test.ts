@@ -17,6 +17,11 @@ describe('the record of a copy', () => {
     'without a hash': JSON.stringify({ ...copy(1), sha256: undefined }),
     'with an invalid time': JSON.stringify(copy(1, { time: 'yesterday' })),
     'with a string as the size': JSON.stringify({ ...copy(1), bytes: '20512' }),
+    'with extra recipients that are not a list': JSON.stringify({ ...copy(1), extraRecipients: 1 }),
+    'with a backup that has no CAs': JSON.stringify({
+      ...copy(1),
+      backup: { ...backupDetails(), authorities: 'ca' },
+    }),
     'with a backup that has no test result': JSON.stringify({
       ...copy(1),
       backup: { ...backupDetails(), test: {} },

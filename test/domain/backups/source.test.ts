@@ -60,6 +60,22 @@ describe('the source of a backup', () => {
     );
   });
 
+  it('is missing for good only if every master refuses', () => {
+    for (const [cause, expected] of [
+      ['PreconditionFailed', true],
+      ['WrongPlatform', true],
+      ['NodeScriptFailed', true],
+      ['NodeUnreachable', undefined],
+      [undefined, undefined],
+    ] as const) {
+      const masters = ['PreconditionFailed', cause].map((one) => ({
+        node: 'a',
+        seen: unknown('no', 'ssh', one),
+      }));
+      assert.equal(chooseSources(masters).isPermanent, expected, cause);
+    }
+  });
+
   it('is no member at all under the CORRUPT alarm, but any under NOSPACE', () => {
     assert.deepEqual([under('CORRUPT'), under('NOSPACE')], [[], ['b/a', 'a/b']]);
   });

@@ -47,3 +47,11 @@ test('untested backups are reported once the last tested one is overdue, unless 
 test('without a schedule, an old backup is only a note', () => {
   assert.deepEqual([codesFor(testedAt(47), {}), codesFor(testedAt(49), {})], [[], ['NoRecentSnapshot']]);
 });
+
+test('an unusable backup and a failed deletion are reported, although a recent backup exists', () => {
+  assert.deepEqual(codesFor({ ...testedAt(7), unusable: { run: 'eb-2', reason: 'the file is missing' } }), [
+    'BackupUnusable',
+  ]);
+  const notDeleted = { message: 'access denied', workflowId: 'backup/lab/on-demand' };
+  assert.deepEqual(codesFor(testedAt(1), { everyMs, notDeleted }), ['BackupRetentionFailed']);
+});

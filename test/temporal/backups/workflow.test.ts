@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
@@ -30,7 +30,8 @@ after(() => temporal.close());
 const { pem } = await certificate('CN=etcd-ca');
 const nodes = ['master-0', 'master-1', 'master-2'];
 
-type Send = (call: NodeStreamCall) => Promise<unknown>;
+/** May return the result of the restore test. `check` runs when a master is inspected. */
+type Send = ((call: NodeStreamCall) => Promise<{ untested: string } | void>) & { check?: () => void };
 const sendArchive = async ({ body }: NodeStreamCall, snapshot = snapshotOf()) => {
   const archive = await archiveOf(snapshot);
   await body(archive, archive.length);
@@ -41,6 +42,7 @@ function mastersThat(send: Send): NodeTransport {
   const members = nodes.map((name, index) => ({ ID: index + 1, name, clientURLs: [`https://${name}:2379`] }));
   return {
     async run({ node, script }) {
+      send.check?.();
       if (script !== 'check-backup-source.sh') throw failure('NodeUnreachable', 'not part of this test');
       const header = { cluster_id: 7, member_id: nodes.indexOf(node) + 1, revision: 4711 };
       const status = [{ Status: { header, version: '3.6.5', leader: 1, dbSize: 200_000 } }];
@@ -52,8 +54,12 @@ function mastersThat(send: Send): NodeTransport {
       };
     },
     async stream(call) {
-      await send(call);
-      const tested = { untested: '', hash: '123', testMs: '2000', compared: call.args![4]! };
+      const tested = (await send(call)) ?? {
+        untested: '',
+        hash: '123',
+        testMs: '2000',
+        compared: call.args![4]!,
+      };
       return { ...tested, revision: '4711', encryptionKeys: 'aescbc:1', authorities: pem };
     },
   };
@@ -144,12 +150,56 @@ test('a failed backup deletes nothing, and is a finding until one succeeds', (t)
     assert.deepEqual([code, /integrity trailer/.test(text), files()], [exitCodes.error, true, stored]);
     await untilFindings(cpr, 'BackupFailed');
     await recordLast(temporal.client, 'EtcdBackup', 'backup-failed');
+    await cpr('pause --reason=maintenance');
+    assert.equal((await cpr('snapshots create')).code, exitCodes.refused);
+    await cpr('resume --reason=done');
+    await untilFindings(cpr, 'BackupFailed');
     isBroken = false;
     await cpr('snapshots create');
     await untilFindings(cpr);
   };
   return withSite(t, send, work, '{ every: 6h, keep: 1 }');
 });
+
+test('a permanent refusal is not retried', (t) => {
+  const check = t.mock.fn(() => {
+    throw failure('PreconditionFailed', 'etcd is external');
+  });
+  return withSite(
+    t,
+    Object.assign(async () => {}, { check }),
+    async ({ cpr }) => {
+      assert.match((await cpr('snapshots create')).text, /etcd is external.*not temporary/);
+      // One attempt, and the cleanup.
+      assert.equal(check.mock.callCount(), 2 * nodes.length);
+    },
+  );
+});
+
+const withoutEtcdutl: Send = (call) => sendArchive(call).then(() => ({ untested: 'there is no etcdutl' }));
+
+test('a backup that cannot be tested is stored with the reason', (t) =>
+  withSite(t, withoutEtcdutl, async ({ cpr, files }) => {
+    const { code, text } = await cpr('snapshots create');
+    assert.match(text, /stored, but untested.*Skipped: there is no etcdutl/s);
+    assert.deepEqual([code, files().length], [exitCodes.findings, 2]);
+  }));
+
+test('a lost backup and a failed deletion are findings', (t) =>
+  withSite(
+    t,
+    sendArchive,
+    async ({ cpr }) => {
+      const { path } = JSON.parse((await cpr('snapshots create -o json')).text);
+      rmSync(path);
+      await untilFindings(cpr, 'BackupOverdue', 'BackupUnusable');
+      // Not even root can delete this as a file.
+      mkdirSync(path);
+      assert.equal((await cpr('snapshots create')).code, exitCodes.done);
+      await untilFindings(cpr, 'BackupRetentionFailed');
+    },
+    '{ every: 6h, keep: 1 }',
+  ));
 
 test('a recovery stops a running backup, and a pause keeps one from starting', (t) => {
   const started = Promise.withResolvers<void>();
