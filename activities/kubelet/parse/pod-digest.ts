@@ -3,13 +3,18 @@ import canonicalize from 'canonicalize';
 
 /** What the kubelet and the API server fill in when they create a mirror pod, by field name. */
 const defaults: Record<string, unknown> = {
+  apiVersion: 'v1',
+  defaultMode: 0o644,
+  divisor: '0',
   dnsPolicy: 'ClusterFirst',
   enableServiceLinks: true,
   failureThreshold: 3,
   imagePullPolicy: 'IfNotPresent',
+  initialDelaySeconds: 0,
   periodSeconds: 10,
   preemptionPolicy: 'PreemptLowerPriority',
   protocol: 'TCP',
+  readOnly: false,
   restartPolicy: 'Always',
   schedulerName: 'default-scheduler',
   scheme: 'HTTP',
@@ -19,6 +24,7 @@ const defaults: Record<string, unknown> = {
   terminationMessagePolicy: 'File',
   timeoutSeconds: 1,
   type: '',
+  value: '',
 };
 
 interface Pod {
