@@ -1,5 +1,5 @@
 import type { Reading } from '../../domain/cluster/reading.ts';
-import { type Detection, detectPlatform } from '../../domain/platform/detect.ts';
+import { detectFencing, type Detection, detectPlatform } from '../../domain/platform/detect.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import {
   type InspectedMaster,
@@ -11,7 +11,8 @@ import { parseNode } from '../cluster/parse-objects.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
-import { listApiServerPods, listSomeNodes, readVersion } from '../connections/objects/reads.ts';
+import { readInfrastructure } from '../connections/objects/platform-reads.ts';
+import { listApiServerPods, listSomeNodes, orUndefined, readVersion } from '../connections/objects/reads.ts';
 import { observeNodeInstallation } from '../kubelet/observe-kubelet.ts';
 import { verbatim } from '../redact.ts';
 
@@ -26,7 +27,7 @@ export async function readDetection(api: Kubernetes): Promise<Detection | undefi
     listSomeNodes(api),
     listApiServerPods(api),
   ]);
-  return detectPlatform({
+  const found = detectPlatform({
     version: verbatim(gitVersion, 100),
     nodes: nodes.map((node) => ({
       name: verbatim(node.metadata?.name ?? '', 253),
@@ -42,16 +43,24 @@ export async function readDetection(api: Kubernetes): Promise<Detection | undefi
         : [],
     ),
   });
+  if (found?.platformName !== 'openshift') return found;
+  const masters = new Set(
+    nodes.filter((node) => parseNode(node).isMaster).map(({ metadata }) => metadata?.name),
+  );
+  if (masters.size !== 2) return found;
+  const infrastructure = await orUndefined(readInfrastructure(api));
+  return detectFencing(infrastructure?.status?.controlPlaneTopology, 'GET infrastructures/cluster') ?? found;
 }
 
-/** Asks the API only if no master can tell, so a working installation costs no request. */
+/** Asks the API only if the masters cannot tell, so a usual installation costs no request. */
 export async function readInstallation(
   { cluster }: Pick<ClusterAccess, 'cluster'>,
   masters: InspectedMaster[],
   detect: () => Promise<Detection | undefined>,
 ): Promise<Found> {
   const found = installationOf(cluster, masters);
-  if (found.installation?.mismatch || masters.some(isRecognized)) return found;
+  const mayHaveFencing = platformOf(cluster).hasOperators && Object.keys(cluster.masters).length === 2;
+  if (found.installation?.mismatch || (masters.some(isRecognized) && !mayHaveFencing)) return found;
   return installationOf(cluster, masters, await detect());
 }
 

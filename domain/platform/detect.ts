@@ -19,6 +19,15 @@ export type Detection = { evidence: Evidence[] } & (
 
 export const unknownDistribution = 'an unknown or hosted Kubernetes distribution';
 
+/** Pacemaker runs etcd and the kubelets there. `node-scripts/lib/platform.sh` reports the same words. */
+export const twoNodesWithFencing = 'two-node OpenShift with fencing';
+
+/** `topology`: the `controlPlaneTopology` of OpenShift's Infrastructure. */
+export function detectFencing(topology: string | undefined, source: string): Detection | undefined {
+  if (topology !== 'DualReplica') return undefined;
+  return { runs: twoNodesWithFencing, evidence: [{ fact: `controlPlaneTopology is ${topology}`, source }] };
+}
+
 type Sign = (signs: PlatformSigns) => Evidence | undefined;
 
 function versionHas(suffix: string): Sign {

@@ -1,5 +1,5 @@
 import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
-import type { Detection } from './detect.ts';
+import { type Detection, twoNodesWithFencing } from './detect.ts';
 import { platformOf } from './index.ts';
 import { type OnPlatform, platformNames } from './platform.ts';
 
@@ -39,7 +39,10 @@ export function installationOf(
   masters: InspectedMaster[],
   detected?: Detection,
 ): Pick<WithInstallation, 'installation'> {
-  const found = masters.some(isRecognized) ? undefined : (reportedByScripts(masters) ?? detected);
+  const reported = reportedByScripts(masters) ?? detected;
+  // Such a master has all of OpenShift's usual files.
+  const hasFencing = reported && 'runs' in reported && reported.runs === twoNodesWithFencing;
+  const found = masters.some(isRecognized) && !hasFencing ? undefined : reported;
   if (found && found.platformName !== platformOf(inventory).name)
     return { installation: { mismatch: found } };
   const [externalEtcd, upgrade] = [externalEtcdOn(masters), upgradeOn(masters)];
@@ -55,7 +58,7 @@ function reportedByScripts(masters: InspectedMaster[]): Detection | undefined {
   const evidence = masters.flatMap(({ node }) =>
     !node.known && node.cause === 'WrongPlatform' ? { fact: node.why, source: node.source } : [],
   );
-  const [, runs] = /this node runs (\w+),/.exec(evidence[0]?.fact ?? '') ?? [];
+  const [, runs] = /this node runs ([\w -]+),/.exec(evidence[0]?.fact ?? '') ?? [];
   if (runs === undefined) return undefined;
   const platformName = platformNames.find((name) => name === runs);
   return platformName ? { platformName, evidence } : { runs, evidence };
@@ -103,7 +106,8 @@ export function describeMismatch(cluster: string, inventory: OnPlatform, found: 
   return `the cluster ${cluster} runs ${actual}, but the inventory says ${listed}`;
 }
 
-export const supportedPlatforms = 'cpr supports OpenShift and kubeadm clusters whose masters are Nodes.';
+export const supportedPlatforms =
+  'cpr supports OpenShift and kubeadm clusters whose masters are Nodes, without Pacemaker.';
 
 export function fixForMismatch(cluster: string, { platformName }: Detection): string {
   return platformName

@@ -3,6 +3,7 @@ import { verbatim } from '../../activities/redact.ts';
 import { clientSigner, nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
+import { detectFencing } from '../../domain/platform/detect.ts';
 import type { Collected } from '../read/collect.ts';
 import { observationTime } from '../read/time.ts';
 import { observeFunctions } from './functions.ts';
@@ -18,8 +19,10 @@ export function observationOf(collected: Collected): Observation {
   const names = infrastructure?.status ?? {};
   const logs = [...collected.kubeletLogs.values()].flatMap((hosts) => Array.from(hosts.values()));
   const at = observationTime(collected.times, logs);
+  const mismatch = detectFencing(infrastructure?.status?.controlPlaneTopology, sources.Infrastructure);
   return {
     cluster: nameOfCluster(names),
+    ...(mismatch && { installation: { mismatch } }),
     origin: 'must-gather',
     at,
     // The API must have been reachable, or there would be no must-gather.
