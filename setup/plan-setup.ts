@@ -6,7 +6,7 @@ import type { Platform, PlatformName } from '../domain/platform/platform.ts';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
 import { buildCaBundle } from './cluster/ca-bundle.ts';
-import { chooseAddresses, type ClusterInfo, inspectCluster } from './cluster/inspect.ts';
+import { chooseAddresses, type ClusterInfo, inspectCluster, readChangedApiPorts } from './cluster/inspect.ts';
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { identifyPlatform } from './cluster/platform.ts';
@@ -77,6 +77,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
       ...userIn(request, written),
     },
     masters,
+    apiPorts: await readChangedApiPorts(api, listed),
     ...backups.entry,
   };
   return {

@@ -20,8 +20,8 @@ export interface ClusterConnection extends OnPlatform {
   nodeAccess?: 'ssh' | 'pod';
   /** `image` is pinned by digest. Defaults to the image of the etcd pods. */
   nodePod?: { image: string };
-  /** Addresses by Node name. */
-  masters: Record<string, { address: string }>;
+  /** By Node name. `apiPort` is the port of the master's own API server, if it is not the default. */
+  masters: Record<string, { address: string; apiPort?: number }>;
   policy: Policy;
   etcd: EtcdPolicy;
   /** Where encrypted copies of etcd snapshots are stored. If absent, none are stored and no member is replaced. */

@@ -1,4 +1,6 @@
+import { isIP } from 'node:net';
 import { parseNode } from '../../activities/cluster/parse-objects.ts';
+import { apiPortOf } from '../../activities/connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import { listAll } from '../../activities/connections/objects/lists.ts';
 import type { NodeObject, ObjectMeta } from '../../activities/connections/objects/objects.ts';
@@ -8,7 +10,12 @@ import {
   listNodeHealthChecks,
   readClusterVersion,
 } from '../../activities/connections/objects/platform-reads.ts';
-import { listFullNodes, orUndefined, readVersion } from '../../activities/connections/objects/reads.ts';
+import {
+  listApiServerPods,
+  listFullNodes,
+  orUndefined,
+  readVersion,
+} from '../../activities/connections/objects/reads.ts';
 import { parseRemediators } from '../../activities/platform/parse-platform.ts';
 import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
@@ -125,14 +132,32 @@ export function chooseAddresses(
   const chosen = Object.entries(masters).map(([name, addresses]) => {
     const before = written[name]?.address;
     if (before !== undefined && addresses.includes(before)) return [name, before] as const;
-    const [first, second] = addresses;
-    if (first !== undefined && second === undefined) return [name, first] as const;
+    const [first] = addresses;
+    // A dual-stack Node has one address of each family, and lists the primary one first.
+    const isUnambiguous = new Set(addresses.map((address) => isIP(address))).size === addresses.length;
+    if (first !== undefined && isUnambiguous) return [name, first] as const;
     throw setupRefused(
       `${name} has ${first ? `several internal addresses: ${addresses.join(', ')}` : 'no internal address'}.`,
       `Set \`masters.${name}.address\` for this cluster in the inventory to the node's SSH address, then run the command again.`,
     );
   });
   return Object.fromEntries(chosen);
+}
+
+/** The API servers' ports that differ from the inventory, by node name. A master without a mirror pod keeps its port. */
+export async function readChangedApiPorts(
+  api: Kubernetes,
+  written?: { masters: Record<string, { apiPort?: number }> },
+): Promise<Record<string, number>> {
+  const ports = (await listApiServerPods(api)).flatMap(
+    ({ metadata: { name = '', namespace, annotations = {} } = {} }) => {
+      const node = name.replace(/^kube-apiserver-/, '');
+      const endpoint = annotations['kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint'] ?? '';
+      const [, port] = /:(\d+)$/.exec(endpoint) ?? [];
+      return namespace === 'kube-system' && port !== undefined ? [[node, Number(port)] as const] : [];
+    },
+  );
+  return Object.fromEntries(ports.filter(([node, port]) => port !== apiPortOf(written?.masters[node])));
 }
 
 function labelsOf(objects: { metadata?: ObjectMeta }[]): Record<string, string>[] {

@@ -18,7 +18,7 @@ import type { WrittenText } from './written-text.ts';
  */
 
 type Path = readonly string[];
-export type Value = string | { [key: string]: Value };
+export type Value = string | number | { [key: string]: Value };
 
 const defaultIndent = 2;
 
@@ -79,14 +79,14 @@ function isEmpty({ value }: Pair): boolean {
 }
 
 function replaceScalar(text: WrittenText, node: unknown, value: Value, path: Path): WrittenText {
-  if (!isScalar(node) || !node.range || typeof value !== 'string' || node.anchor) throw unexpected(path);
+  if (!isScalar(node) || !node.range || typeof value === 'object' || node.anchor) throw unexpected(path);
   const scalar = new Scalar(value);
   if (node.type === 'QUOTE_DOUBLE' || node.type === 'QUOTE_SINGLE') scalar.type = node.type;
   return text.replace(node.range[0], node.range[1], stringify(scalar, { lineWidth: 0 }).trimEnd());
 }
 
 function fillPair(text: WrittenText, map: YAMLMap, pair: Pair, value: Value): WrittenText {
-  if (map.flow || typeof value === 'string') {
+  if (map.flow || typeof value !== 'object') {
     const colon = text.plain.indexOf(':', endOfKey(pair)) + 1;
     return text.replace(colon, colon, ` ${inFlow(value)}`);
   }

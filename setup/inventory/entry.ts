@@ -17,6 +17,8 @@ export interface Entry {
   ssh: { config?: string; user?: string };
   /** Addresses by node name. */
   masters: Record<string, string>;
+  /** By node name. */
+  apiPorts?: Record<string, number>;
   snapshots?: { directory?: string; recipient: string };
   backups?: { every: string };
 }
@@ -52,7 +54,7 @@ export function describeEntry(bytes: Buffer | undefined, name: string, entry: En
   return [
     ...differing.map(([path, value]) => {
       const before = valueAt(written, path);
-      const was = typeof before === 'string' ? ` (was ${before})` : '';
+      const was = typeof before === 'string' || typeof before === 'number' ? ` (was ${before})` : '';
       return `${path.join('.')}: ${value}${was}`;
     }),
     ...gone.map((path) => `${path.join('.')}: removed`),
@@ -73,8 +75,11 @@ function entryText(name: string, entry: Entry): string {
   return setIn(writtenTextOf(), ['clusters', name], nestedEntry(entry)).plain.trimEnd();
 }
 
-function nestedEntry({ platform, api, ssh, masters, snapshots, backups }: Entry) {
-  const addresses = Object.entries(masters).map(([name, address]) => [name, { address }] as const);
+function nestedEntry({ platform, api, ssh, masters, apiPorts = {}, snapshots, backups }: Entry) {
+  const addresses = Object.entries(masters).map(([name, address]) => {
+    const apiPort = apiPorts[name];
+    return [name, { address, ...(apiPort !== undefined && { apiPort }) }] as const;
+  });
   return {
     ...(platform && { platform }),
     ...(Object.keys(api).length > 0 ? { api: { ...api } } : {}),
@@ -86,7 +91,7 @@ function nestedEntry({ platform, api, ssh, masters, snapshots, backups }: Entry)
 }
 
 interface Differences {
-  differing: [string[], string][];
+  differing: [string[], string | number][];
   /** Masters in the entry that are not in the cluster. */
   gone: string[][];
 }
@@ -99,9 +104,9 @@ function differencesOf(written: Record<string, unknown> | undefined, entry: Entr
   };
 }
 
-/** Each string in `value`, with its path. */
-function leavesOf(value: Value, path: string[] = []): [string[], string][] {
-  if (typeof value === 'string') return [[path, value]];
+/** Each scalar in `value`, with its path. */
+function leavesOf(value: Value, path: string[] = []): [string[], string | number][] {
+  if (typeof value !== 'object') return [[path, value]];
   return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
 }
 

@@ -82,6 +82,10 @@ const master = z.strictObject({
   address: z
     .string('expected an IP address')
     .refine((written) => isIP(written) !== 0, 'expected an IP address'),
+  apiPort: z
+    .int('expected a port number')
+    .refine((port) => port >= 1 && port <= 65_535, 'expected a port number')
+    .exactOptional(),
 });
 
 const platform = z.enum(platformNames, 'expected `openshift` or `kubeadm`');

@@ -4,7 +4,10 @@ import type { NodeTransport } from '../node/transport.ts';
 import type { FallbackRoute } from './failover.ts';
 import { connectKubernetes, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
 
-export const API_PORT = 6443;
+export function apiPortOf(master: { apiPort?: number } | undefined): number {
+  return master?.apiPort ?? 6443;
+}
+
 /** How long later activities reuse a fallback route before they try the endpoint again. */
 const ROUTE_CACHE_MS = 30_000;
 
@@ -45,7 +48,7 @@ export function connectTo(
   const masters = Object.keys(cluster.masters).map((name) => ({
     name,
     serverNames,
-    dial: () => dial(name, API_PORT),
+    dial: () => dial(name, apiPortOf(cluster.masters[name])),
   }));
   return connectKubernetes({ ...cluster.api, ...options, masters, memory: routeCacheFor(cluster) });
 }

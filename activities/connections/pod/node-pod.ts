@@ -12,18 +12,29 @@ export const nodePodContainer = 'shell';
 const nodeLabel = 'control-plane-recovery/node';
 const managedBy = 'app.kubernetes.io/managed-by';
 
-/** The kubelet stops the pod after this time, even if this worker is gone. */
-const POD_LIFE_S = 900;
-export const POD_LIFE_MS = POD_LIFE_S * 1000;
+/** The shortest lifetime, which lets several scripts share a pod. */
+export const POD_LIFE_S = 900;
 const START_MS = 20_000;
 const POLL_MS = 300;
-/** A pod this old is removed even if its kubelet has not stopped it. */
-const STALE_AFTER_MS = POD_LIFE_MS + 60_000;
+/** This long after its deadline, a pod is removed even if its kubelet has not stopped it. */
+const OVERDUE_MS = 60_000;
 
 const podsPath = `/api/v1/namespaces/${nodePodNamespace}/pods`;
 
+interface PodRequest {
+  name: string;
+  node: string;
+  image: string;
+  /** The kubelet stops the pod after this time, even if this worker is gone. */
+  lifeSeconds: number;
+}
+
 interface NodePod extends PodObject {
-  spec?: { nodeName?: string; containers?: { name?: string; image?: string }[] };
+  spec?: {
+    nodeName?: string;
+    activeDeadlineSeconds?: number;
+    containers?: { name?: string; image?: string }[];
+  };
   status?: PodObject['status'] & { reason?: string; message?: string };
 }
 
@@ -32,11 +43,7 @@ interface NodePod extends PodObject {
  * on stdin. Throws `NodeUnreachable` if the kubelet does not start the pod. After any error the caller must remove the
  * pod, because it may exist even if the response was lost.
  */
-export async function startNodePod(
-  api: Kubernetes,
-  pod: { name: string; node: string; image: string },
-  signal: AbortSignal,
-): Promise<void> {
+export async function startNodePod(api: Kubernetes, pod: PodRequest, signal: AbortSignal): Promise<void> {
   await api.post(podsPath, podFor(pod));
   const { status } = await poll(() => api.get<NodePod>(`${podsPath}/${pod.name}`), {
     until: (found) => found.status?.phase === 'Running' || found.status?.phase === 'Failed',
@@ -72,12 +79,14 @@ export async function removeNodePod(api: Kubernetes, name: string): Promise<void
 export async function removeStalePods(api: Kubernetes, node: string, now: number): Promise<void> {
   const query = { labelSelector: `${managedBy}=control-plane-recovery,${nodeLabel}=${node}`, limit: '100' };
   const { items = [] } = await api.get<ObjectList<NodePod>>(podsPath, query);
-  for (const { metadata, status } of items) {
-    const age = now - Date.parse(metadata?.creationTimestamp ?? '');
-    const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-    if (metadata?.name !== undefined && (hasEnded || age > STALE_AFTER_MS))
-      await removeNodePod(api, metadata.name);
-  }
+  for (const pod of items)
+    if (pod.metadata?.name !== undefined && isStale(pod, now)) await removeNodePod(api, pod.metadata.name);
+}
+
+function isStale({ metadata, spec, status }: NodePod, now: number): boolean {
+  const age = now - Date.parse(metadata?.creationTimestamp ?? '');
+  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  return hasEnded || age > (spec?.activeDeadlineSeconds ?? POD_LIFE_S) * 1000 + OVERDUE_MS;
 }
 
 const pinned = /@sha256:[0-9a-f]{64}$/;
@@ -119,7 +128,7 @@ function rank({ spec }: NodePod, node: string): number {
   return spec?.nodeName === node ? 0 : 1;
 }
 
-function podFor({ name, node, image }: { name: string; node: string; image: string }): object {
+function podFor({ name, node, image, lifeSeconds }: PodRequest): object {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -134,7 +143,7 @@ function podFor({ name, node, image }: { name: string; node: string; image: stri
       hostNetwork: true,
       hostPID: true,
       restartPolicy: 'Never',
-      activeDeadlineSeconds: POD_LIFE_S,
+      activeDeadlineSeconds: lifeSeconds,
       terminationGracePeriodSeconds: 0,
       automountServiceAccountToken: false,
       enableServiceLinks: false,
@@ -144,7 +153,7 @@ function podFor({ name, node, image }: { name: string; node: string; image: stri
           name: nodePodContainer,
           image,
           imagePullPolicy: 'IfNotPresent',
-          command: ['/bin/sh', '-c', `exec sleep ${POD_LIFE_S}`],
+          command: ['/bin/sh', '-c', `exec sleep ${lifeSeconds}`],
           securityContext: { privileged: true, runAsUser: 0 },
           resources: { requests: { cpu: '10m', memory: '16Mi' } },
           volumeMounts: [{ name: 'host', mountPath: '/host' }],

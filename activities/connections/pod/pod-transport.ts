@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { platformOf } from '../../../domain/platform/index.ts';
-import { API_PORT, withApi } from '../api/cluster-api.ts';
+import { apiPortOf, withApi } from '../api/cluster-api.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import { createScriptTransport } from '../node/script-transport.ts';
 import type { NodeTransport } from '../node/transport.ts';
 import {
   nodePodContainer,
   nodePodNamespace,
-  POD_LIFE_MS,
+  POD_LIFE_S,
   readPinnedImage,
   removeNodePod,
   removeStalePods,
@@ -23,12 +23,13 @@ const SPARE_MS = 60_000;
 
 interface RunningPod {
   name: string;
-  startedAt: number;
+  /** By `performance.now()`. */
+  usableUntil: number;
   users: number;
   idle?: NodeJS.Timeout;
 }
 
-/** The pods of this process, by cluster and master. */
+/** The newest pod of this process, by cluster and master. */
 const pods = new Map<string, Promise<RunningPod>>();
 
 /**
@@ -40,17 +41,18 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
   const dial = (node: string, port: number) => connect(port, masterOf(cluster, node).address);
   const accessWith = (signal: AbortSignal) => ({ cluster, transport: { dial }, signal });
 
-  async function startPod(node: string, signal: AbortSignal): Promise<RunningPod> {
+  async function startPod(node: string, needsMs: number, signal: AbortSignal): Promise<RunningPod> {
+    const lifeSeconds = Math.max(POD_LIFE_S, Math.ceil((needsMs + 2 * SPARE_MS) / 1000));
     const name = `node-${randomBytes(8).toString('hex')}`;
     await withApi(accessWith(signal), async (api) => {
       await removeStalePods(api, node, Date.now() + api.clockOffsetMs());
       const image = cluster.nodePod?.image ?? (await readPinnedImage(api, node, platformOf(cluster)));
-      await startNodePod(api, { name, node, image }, signal).catch(async (error: unknown) => {
+      await startNodePod(api, { name, node, image, lifeSeconds }, signal).catch(async (error: unknown) => {
         await removePod(name);
         throw error;
       });
     });
-    return { name, startedAt: performance.now(), users: 0 };
+    return { name, usableUntil: performance.now() + lifeSeconds * 1000 - SPARE_MS, users: 0 };
   }
 
   /** Uses its own signal, because the activity's may already be aborted. */
@@ -59,29 +61,30 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
     await withApi(accessWith(AbortSignal.timeout(30_000)), (api) => removeNodePod(api, name)).catch(() => {});
   }
 
-  async function discard(key: string, pod: RunningPod): Promise<void> {
-    clearTimeout(pod.idle);
-    pods.delete(key);
+  async function discard(pod: RunningPod): Promise<void> {
+    pod.usableUntil = Number.NEGATIVE_INFINITY;
     await removePod(pod.name);
   }
 
+  /** A pod that would end too early is left to its current scripts, and removed once it is idle. */
   async function podFor(
     key: string,
     node: string,
     needsMs: number,
     signal: AbortSignal,
   ): Promise<RunningPod> {
-    const existing = await pods.get(key)?.catch(() => undefined);
-    const maxAgeMs = POD_LIFE_MS - needsMs - SPARE_MS;
-    if (existing && (existing.users > 0 || performance.now() - existing.startedAt < maxAgeMs))
-      return existing;
-    if (existing) await discard(key, existing);
-    const starting = pods.get(key) ?? startPod(node, signal);
+    const newest = pods.get(key);
+    const existing = await newest?.catch(() => undefined);
+    if (existing && performance.now() + needsMs < existing.usableUntil) return existing;
+    const started = pods.get(key);
+    if (started !== newest) {
+      // Another script was first. If its pod cannot start, a second one would fail too.
+      await started;
+      return podFor(key, node, needsMs, signal);
+    }
+    const starting = startPod(node, needsMs, signal);
     pods.set(key, starting);
-    return await starting.catch((error: unknown) => {
-      pods.delete(key);
-      throw error;
-    });
+    return starting;
   }
 
   const scripts = createScriptTransport(cluster, 'a pod', async ({ node }, text, limits) => {
@@ -102,11 +105,11 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
       };
       const result = await execBounded(target, text, limits);
       // After a failure the next script gets a new pod.
-      if (result.cut !== undefined || result.code !== 0) pod.startedAt = Number.NEGATIVE_INFINITY;
+      if (result.cut !== undefined || result.code !== 0) pod.usableUntil = Number.NEGATIVE_INFINITY;
       return result;
     } finally {
       pod.users -= 1;
-      if (pod.users === 0) pod.idle = setTimeout(() => void discard(key, pod), idleMs);
+      if (pod.users === 0) pod.idle = setTimeout(() => void discard(pod), idleMs);
     }
   });
 
@@ -120,7 +123,7 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
     const { address } = masterOf(cluster, detour.master);
     const host = address.includes(':') ? `[${address}]` : address;
     return {
-      server: `https://${host}:${API_PORT}`,
+      server: `https://${host}:${apiPortOf(cluster.masters[detour.master])}`,
       tlsServerName: platformOf(cluster).layout.localServerNames[0],
     };
   }

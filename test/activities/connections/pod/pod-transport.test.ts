@@ -173,6 +173,13 @@ describe('the pod transport', { concurrency: 4 }, () => {
     assert.equal(made().length, 1);
   });
 
+  it('gives a long script a pod that outlives it, even while another pod is busy', async (t) => {
+    const { transport, made, existing } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
+    await Promise.all([transport.run(call), transport.run({ ...call, timeoutMs: 10_800_000 })]);
+    assert.match(JSON.stringify(made()), /"activeDeadlineSeconds":10920,.*sleep 10920/);
+    await until(() => existing().length === 0);
+  });
+
   it('refuses an image without a digest', async (t) => {
     const { transport, made } = await kubelet(t, 'exit 1', { change: onlyTags });
     await assert.rejects(transport.run(call), fails('PreconditionFailed'));
@@ -206,7 +213,8 @@ describe('the pod transport', { concurrency: 4 }, () => {
   });
 
   it('deletes pods left by killed workers, but not pods that may be in use', async (t) => {
-    const left = [podOf('ended', 'Failed', 20), podOf('stuck', 'Running', 30), podOf('in-use', 'Running', 5)];
+    const backup = { ...podOf('in-use', 'Running', 30), spec: { activeDeadlineSeconds: 10_920 } };
+    const left = [podOf('ended', 'Failed', 20), podOf('stuck', 'Running', 30), backup];
     const { transport, existing, api } = await kubelet(t, [nonce, begin, result('ok')].join('\n'), { left });
     await transport.run(call);
     await until(() => existing().length === 1);
