@@ -6,7 +6,8 @@ import type { ControlPlaneFunctions } from '../../domain/cluster/functions.ts';
 import type { ControlPlaneCertificate } from '../../domain/cluster/host.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import { readingOf } from './objects.ts';
+import { mastersIn } from './masters.ts';
+import { nodeNamed, readingOf } from './objects.ts';
 
 const EVENT_WINDOW_MS = 30 * 60_000;
 
@@ -19,18 +20,39 @@ export function observeFunctions(collected: Collected, at: string): ControlPlane
       parseWarningEvents(events, Date.parse(at) - EVENT_WINDOW_MS),
       'namespaces/*/core/events.yaml',
     ),
-    certificates: readingOf(collected, 'Secret', (secrets) => secrets.flatMap(certificateIn)),
+    certificates: readingOf(collected, 'Secret', (secrets) =>
+      secretsInUse(secrets, collected).flatMap(certificateIn),
+    ),
     ...(alerts && { alerts: known(alerts, 'monitoring') }),
     ...(gatherError !== undefined && { gatherError: known(gatherError, 'must-gather.logs') }),
   };
 }
 
-/** The copies for old revisions, such as `etcd-client-7`, are never rotated. */
+/** Secrets with a copy per revision, which can outlive the original. */
+const revisioned =
+  /^(?:(?:etcd|kubelet)-client|serving-cert|localhost-recovery-serving-certkey|.+-client-cert-key)$/;
+
+/** The operators rotate neither the copies for old revisions nor the certificates of removed masters. */
+function secretsInUse(secrets: SecretObject[], collected: Collected): SecretObject[] {
+  const names = secrets.map(({ metadata }) => metadata?.name ?? '');
+  const masters = mastersIn(collected);
+  // With Nodes missing or renamed in the archive, a removed master cannot be told from a current one.
+  const knowsMasters =
+    masters.length >= 3 &&
+    masters.every((master) => nodeNamed(collected, master) && names.includes(`etcd-peer-${master}`));
+  return secrets.filter(({ metadata: { name = '' } = {} }) => {
+    const [, node] = /^etcd-(?:peer|serving-metrics|serving)-(.+)/.exec(name) ?? [];
+    if (node !== undefined) return !knowsMasters || masters.includes(node);
+    const [, original] = /^(.+)-[1-9]\d*$/.exec(name) ?? [];
+    return original === undefined || !(names.includes(original) || revisioned.test(original));
+  });
+}
+
 function certificateIn({ metadata }: SecretObject): ControlPlaneCertificate | [] {
   const { name = '', namespace = '', annotations = {} } = metadata ?? {};
   const [notBefore = '', notAfter = ''] = ['before', 'after'].map((end) =>
     timeOf(annotations[`auth.openshift.io/certificate-not-${end}`]),
   );
-  if (notBefore === '' || notAfter === '' || /-\d+$/.test(name)) return [];
+  if (notBefore === '' || notAfter === '') return [];
   return { name: verbatim(`${namespace}/${name}`, 300), validity: { notBefore, notAfter } };
 }

@@ -53,7 +53,13 @@ export function observeMaster(collected: Collected, name: string, at: string): M
 /** A live observation takes the heartbeat from the Lease, and the pressure conditions from the node script. */
 function parseGatheredNode(node: NodeObject): NodeStatus {
   const heartbeatAt = timeOf(conditionOf(node.status?.conditions, 'Ready')?.lastHeartbeatTime);
-  return { ...parseNode(node), ...(heartbeatAt !== '' && { heartbeatAt }), pressure: parsePressure(node) };
+  const pressure = parsePressure(node);
+  const isReported =
+    pressure.length > 0 ||
+    ['DiskPressure', 'MemoryPressure'].every(
+      (type) => conditionOf(node.status?.conditions, type)?.status === 'False',
+    );
+  return { ...parseNode(node), ...(heartbeatAt !== '' && { heartbeatAt }), ...(isReported && { pressure }) };
 }
 
 function parsed<T, U>(reading: Reading<T>, parse: (value: T) => U): Reading<U> {

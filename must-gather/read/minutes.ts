@@ -21,12 +21,17 @@ export function minutesBetween(earlier: string, later: string): number {
   return ((to - from) / 60_000 + minutesOfYear) % minutesOfYear;
 }
 
-/** A line's time in ms, using the year that puts it closest to `otherMs`. */
-export function timeNear(minute: string, otherMs: number): number {
-  const year = new Date(otherMs).getUTCFullYear();
-  const times = [year - 1, year, year + 1]
-    .map((one) => Date.parse(`${one}-${minute.replace(' ', 'T')}:00Z`))
-    .filter((time) => !Number.isNaN(time));
-  const [nearest = otherMs] = times.sort((one, other) => Math.abs(one - otherMs) - Math.abs(other - otherMs));
+/** A log can end after the time recorded for its archive: collection takes a while, and a zip file has no time zone. */
+export const LOG_LEAD_MS = 24 * 3_600_000;
+
+/** A line's time in ms, using the year that puts it closest to `otherMs` but not after `latestMs`. */
+export function timeNear(minute: string, otherMs: number, latestMs = otherMs + LOG_LEAD_MS): number {
+  const nearMs = Math.min(otherMs, latestMs);
+  const year = new Date(nearMs).getUTCFullYear();
+  // February 29 can be four years ago, and parses as March 1 in the other years.
+  const times = [1, 0, -1, -2, -3, -4]
+    .map((offset) => Date.parse(`${year + offset}-${minute.replace(' ', 'T')}:00Z`))
+    .filter((time) => time <= latestMs && new Date(time).getUTCDate() === Number(minute.slice(3, 5)));
+  const [nearest = nearMs] = times.sort((one, other) => Math.abs(one - nearMs) - Math.abs(other - nearMs));
   return nearest;
 }

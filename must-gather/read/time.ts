@@ -1,5 +1,5 @@
 import type { KubeletLog } from './kubelet-log.ts';
-import { timeNear } from './minutes.ts';
+import { LOG_LEAD_MS, timeNear } from './minutes.ts';
 
 export interface Times {
   /** When collection finished, according to the must-gather, in ISO 8601. Empty if unknown, as is `newestAt`. */
@@ -39,10 +39,16 @@ function later(one: string, other: string): string {
  * When the cluster was observed, in ISO 8601. All ages are relative to this time, never to the current clock. If the
  * must-gather has no timestamp file, the latest time found in its contents is used.
  */
-export function observationTime({ gatheredAt, newestAt, writtenMs }: Times, logs: KubeletLog[]): string {
+export function observationTime(
+  { gatheredAt, newestAt, writtenMs }: Times,
+  logs: Pick<KubeletLog, 'newest'>[],
+  nowMs = Date.now(),
+): string {
   if (gatheredAt !== '') return new Date(gatheredAt).toISOString();
   const seenMs = newestAt === '' ? writtenMs : Date.parse(newestAt);
-  const loggedMs = logs.map(({ newest }) => timeNear(newest, seenMs));
+  // A line is older than its file, unless the file's time was reset.
+  const latestMs = writtenMs < seenMs ? nowMs : Math.min(nowMs, writtenMs + LOG_LEAD_MS);
+  const loggedMs = logs.map(({ newest }) => timeNear(newest, seenMs, latestMs));
   // Files extracted from an archive can be much newer than their contents.
   const all = newestAt === '' && loggedMs.length > 0 ? loggedMs : [seenMs, ...loggedMs];
   return new Date(Math.max(...all)).toISOString();
