@@ -97,5 +97,6 @@ async function withPressure(
   const pressure = await readUnlessBrief(session, `GET nodes/${name}`, async (api) =>
     parsePressure(await reads.readNode(api, name)),
   );
-  return mapReading(reading, (own) => ({ ...own, host: { ...own.host, pressure: valueOf(pressure) ?? [] } }));
+  const found = pressure.known ? { pressure: pressure.value } : { hasUnknownPressure: true as const };
+  return mapReading(reading, (own) => ({ ...own, host: { ...own.host, ...found } }));
 }

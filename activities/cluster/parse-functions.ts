@@ -6,7 +6,7 @@ import { conditionOf, timeOf } from './parse-objects.ts';
 export function parseUnavailableApis(services: ApiServiceObject[]): UnavailableApi[] {
   return services.flatMap(({ metadata, status }) => {
     const available = conditionOf(status?.conditions, 'Available');
-    if (available?.status !== 'False') return [];
+    if (!available || available.status === 'True') return [];
     const since = timeOf(available.lastTransitionTime);
     return {
       name: verbatim(metadata?.name ?? '', 253),

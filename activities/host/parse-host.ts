@@ -10,16 +10,19 @@ import { parseHostUnit } from './parse-units.ts';
 export function parseHost(values: Values, call: { sentMs: number; receivedMs: number }): HostState {
   const endedMs = epochMs(values, 'endedAt');
   const runtime = redact(requireValue(values, 'runtimeName'), 40);
+  const ports = parsePorts(values['ports']);
   return {
     clockAheadMs: { min: endedMs - call.receivedMs, max: epochMs(values, 'startedAt') - call.sentMs },
     fileSystems: parseFileSystems(values),
+    ...(values['unmeasuredDisk'] !== undefined && { hasUnmeasuredDisk: true }),
     ...parseMemory(values['memory'] ?? ''),
     pressure: (values['conditions'] ?? '').split(' ').filter((type) => /^\w+Pressure$/.test(type)),
     units: {
       kubelet: parseHostUnit(values, 'kubelet', 'kubelet', endedMs),
       runtime: parseHostUnit(values, 'runtime', runtime, endedMs),
     },
-    listening: Object.keys(controlPlanePorts)
+    ports,
+    listening: Object.keys(ports)
       .map(Number)
       .filter((port) => values['listening']?.includes(`:${port} `)),
     ...parseProbes(values),
@@ -27,13 +30,29 @@ export function parseHost(values: Values, call: { sentMs: number; receivedMs: nu
   };
 }
 
+function parsePorts(written: string | undefined): typeof controlPlanePorts {
+  if (written === undefined) return controlPlanePorts;
+  const [, client, peer, api] = /^(\d+) (\d+) (\d+)$/.exec(written) ?? [];
+  if (!client || !peer || !api)
+    throw new Error(`ports: expected three numbers, got '${redact(written, 60)}'`);
+  return {
+    [Number(client)]: 'etcd client',
+    [Number(peer)]: 'etcd peer',
+    [Number(api)]: 'API server',
+    10250: 'kubelet',
+  };
+}
+
 /** Merges directories that are on the same file system. */
 function parseFileSystems(values: Values): FileSystem[] {
   const byId = new Map<string, FileSystem>();
   for (const key of numbered(values, 'disk')) {
-    const [id = '', ...fields] = requireValue(values, key).split(' ');
+    const line = requireValue(values, key);
+    if (!/^\S+(?: \d+){4} \//.test(line))
+      throw new Error(`${key}: expected sizes and a path, got '${redact(line, 100)}'`);
+    const [id = '', ...fields] = line.split(' ');
     const [totalBytes = 0, freeBytes = 0, totalInodes = 0, freeInodes = 0] = fields.map(Number);
-    const path = redact(fields[4] ?? '', 100);
+    const path = redact(fields.slice(4).join(' '), 100);
     const sizes = { totalBytes, freeBytes, totalInodes, freeInodes, ...parseLargest(values, key) };
     // Some file systems have no ID.
     const identity = `${id} ${totalBytes}`;

@@ -30,6 +30,7 @@ export function parsePrograms(values: Values, units: HostState['units']): Progra
   };
   return {
     at: new Date(untilMs).toISOString(),
+    ...(values['unreadLogs'] !== undefined && { hasUnreadLogs: true }),
     ...(listed === undefined
       ? {}
       : { containers: linesOf(listed).map((line) => parseContainer(line, exits)) }),
@@ -102,6 +103,10 @@ function containerLogsIn(text: string): ErrorLog[] {
 function unitLogsIn(journal: string): ErrorLog[] {
   const [kubelet, runtime] = [createErrorLog('kubelet'), createErrorLog('runtime')];
   for (const { atMs, from, text } of parseJournal(journal))
-    recordError(/^(crio|containerd)$/.test(from) ? runtime : kubelet, new Date(atMs).toISOString(), text);
+    recordError(
+      /^(crio|containerd|cri-dockerd)$/.test(from) ? runtime : kubelet,
+      new Date(atMs).toISOString(),
+      text,
+    );
   return [kubelet, runtime];
 }

@@ -11,20 +11,32 @@ list_containers &
 probe &
 probing=$!
 
-runtime=containerd
-if command -v crio >/dev/null; then runtime=crio; fi
+# Docker installs containerd too.
+installed_runtime() {
+    if command -v crio >/dev/null; then echo crio
+    elif command -v cri-dockerd >/dev/null; then echo cri-docker
+    else echo containerd; fi
+}
+runtime=$(installed_runtime)
 say runtimeName "$runtime"
 say_unit kubelet kubelet "$unit"
 say_unit runtime "$runtime" "$(exec systemctl show "$runtime" -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)"
 say_output journal recent_journal
 if [ -r "$root/proc/meminfo" ]; then say_file memory "$root/proc/meminfo"; fi
+say ports "${etcd_url##*:} $peer_port ${local_api##*:}"
 say listening "$(exec ss -Hltn 2>/dev/null)"
 
 file_systems() {
     local directories=() directory number=0 id size blocks free inodes free_inodes
     local -A searched=()
-    for directory in /var/lib/{etcd,kubelet,containers,containerd} /var/log{,/pods,/kube-apiserver} /etc/kubernetes; do
-        if [ -d "$root$directory" ]; then directories+=("$root$directory"); fi
+    local etcd_directories=("$data") wal_directory
+    if [ -n "${etcd_flag[wal-dir]:-}" ]; then
+        on_host wal_directory "${etcd_flag[wal-dir]}"
+        etcd_directories+=("$wal_directory")
+    fi
+    for directory in "${etcd_directories[@]}" "$root${kubelet_flag[root-dir]:-/var/lib/kubelet}" \
+        "$root"/var/lib/{containers,containerd,docker} "$root"/var/log{,/pods,/kube-apiserver} "$root/etc/kubernetes"; do
+        if [ -d "$directory" ]; then directories+=("$directory"); fi
     done
     while read -r id size blocks free inodes free_inodes directory; do
         say "disk.$number" "$id $((size * blocks)) $((size * free)) $inodes $free_inodes ${directory#"$root"}"
@@ -36,11 +48,12 @@ file_systems() {
         fi
         number=$((number + 1))
     done < <(exec timeout 3 stat -fc '%i %S %b %a %c %d %n' -- "${directories[@]}")
+    [ "$number" = ${#directories[@]} ] || say unmeasuredDisk yes
 }
 # A large file system is only searched in part.
 search() { timeout 2 find "$(stat -c %m -- "$1")" -xdev "${@:2}" 2>/dev/null || :; } # DIRECTORY EXPRESSION...
 # etcd's own files are left out, so that nobody deletes them.
-largest_files() { search "$1" -type f -size +1024k -not -path '*/etcd/member/*' -printf '%s %p\n' | sort -rn | awk 'NR <= 3'; }
+largest_files() { search "$1" -type f -size +1024k -not -path '*/member/*' -not -name '*.wal' -printf '%s %p\n' | sort -rn | awk 'NR <= 3'; }
 fullest_directories() { search "$1" -printf '%h\n' | awk '{ n[$0]++ } END { for (d in n) print n[d], d }' | sort -rn | awk 'NR <= 3'; }
 file_systems
 
@@ -77,6 +90,7 @@ wait "$probing" || fail 'could not probe the control plane'
 cat "$work/probes/values" >>"$work/values"
 # Read after the probes, so that the logs explain a probe that failed.
 say_output logs container_errors
+[ ! -e "$work/unread-logs" ] || say unreadLogs yes
 wait
 say_containers
 now endedAt

@@ -18,7 +18,16 @@ const connectionErrors =
   'connection refused|connection reset|connection lost|no route to host|timeout|deadline exceeded|context canceled|EOF|GOAWAY|is shutting down|request timed out|leader changed|no leader';
 const staleWatch = 'too old resource version|has been compacted|Too large resource version';
 
+/** Operations on one pod, container or volume. The operation is matched too, because a long message loses its last fields. */
+const aboutWorkload = [
+  /\bpod=|\bpod "|Pod"|container "|\b(?:podSandboxID|containerID|containerName)=/,
+  /\b(?:Create|Start|Stop|Remove|Checkpoint)Container\b|UpdateContainerResources|\bExecSync\b/,
+  /Container creation error|[Cc]ontainer start failed|start failed in pod|&Container\{|Error syncing pod|[Mm]ountVolume\./,
+];
+
+/** The first match decides. */
 const errorClasses = {
+  conversion: { programs: ['kube-apiserver', ...controllers], pattern: /conversion webhook for / },
   webhook: { programs: ['kube-apiserver'], pattern: /Failed calling webhook, failing closed/ },
   storage: {
     programs: ['kube-apiserver'],
@@ -43,8 +52,7 @@ const errorClasses = {
   resources: {
     programs: ['etcd', 'kube-apiserver', ...controllers, 'kubelet', 'runtime'],
     pattern: /no space left on device|too many open files|read-only file system|cannot allocate memory/,
-    // These concern one workload's volume or container.
-    except: /\bpod=|\bpod "|Pod"|container "/,
+    except: new RegExp(aboutWorkload.map(({ source }) => source).join('|')),
   },
   sandbox: {
     programs: ['kubelet'],

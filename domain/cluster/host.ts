@@ -7,9 +7,13 @@ export interface HostState {
   /** The node's clock minus the cpr worker's. A range, because the time spent in transit is unknown. */
   clockAheadMs: { min: number; max: number };
   fileSystems: FileSystem[];
+  /** A file system did not respond, or the location of etcd's data is unknown. */
+  hasUnmeasuredDisk?: true;
   memory?: { totalBytes: number; availableBytes: number };
   /** The Node's pressure conditions that are True, such as `DiskPressure`. */
   pressure: string[];
+  /** The Node could not be read, so `pressure` is empty. */
+  hasUnknownPressure?: true;
   units: { kubelet: HostUnit; runtime: HostUnit };
   /** The health endpoints of the controller manager and the scheduler. */
   health: Partial<Record<Component, Health>>;
@@ -17,6 +21,8 @@ export interface HostState {
   failingReadyChecks: string[];
   /** A read of the Node through the local API server. Absent without a usable kubelet certificate or a response. */
   localRead?: Health;
+  /** What each port is for, from this master's manifests. Older scripts do not say; see `controlPlanePorts`. */
+  ports?: Record<number, PortRole>;
   /** The control plane ports that are open on this master. */
   listening: number[];
   /** Connections to the other masters. Empty if the local etcd member did not list them. */
@@ -50,7 +56,10 @@ export interface HostUnit extends KubeletUnit {
   error?: string;
 }
 
-export const controlPlanePorts: Record<number, string> = {
+export type PortRole = 'etcd client' | 'etcd peer' | 'API server' | 'kubelet';
+
+/** The defaults. */
+export const controlPlanePorts: Record<number, PortRole> = {
   2379: 'etcd client',
   2380: 'etcd peer',
   6443: 'API server',

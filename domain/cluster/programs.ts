@@ -22,6 +22,8 @@ export interface Programs {
   containers?: ContainerState[];
   /** Recent warnings and errors, with repetitions merged. */
   errors: LoggedError[];
+  /** Reading a log failed or timed out, so `errors` may be incomplete. */
+  hasUnreadLogs?: true;
 }
 
 export interface ContainerState {

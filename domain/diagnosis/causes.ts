@@ -68,6 +68,17 @@ function isInScope(cause: Finding, { node }: Finding): boolean {
   return cause.node === undefined || cause.node === node;
 }
 
-function rank({ severity }: Finding): number {
-  return ['critical', 'warning', 'info'].indexOf(severity);
+/** Among warnings, a component that is failing now precedes what may fail later, such as an expiring certificate. */
+const failingNow = [
+  'ApiServerUnhealthy',
+  'NodeNotReady',
+  'SignerDown',
+  'SchedulerDown',
+  'StaticPodFailing',
+  'AdmissionFailing',
+  'ComponentErrors',
+];
+
+function rank({ severity, code }: Finding): number {
+  return { critical: 0, warning: failingNow.includes(code) ? 1 : 2, info: 3 }[severity];
 }

@@ -1,9 +1,9 @@
-import { isLeaseFresh } from '../cluster/kubelet/identity.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components } from '../cluster/programs.ts';
-import { known, type Reading, unknown, valueOf } from '../cluster/reading.ts';
+import { unknown, valueOf } from '../cluster/reading.ts';
 import { timedOut } from '../cluster/timed-out.ts';
 import { platformOf } from '../platform/index.ts';
+import * as evidence from './check-evidence.ts';
 import type { Finding, FindingCode } from './finding.ts';
 import { etcdMemberFaults } from './possible-causes.ts';
 import { faultOf } from './programs.ts';
@@ -24,8 +24,6 @@ export interface HealthVerdict {
   healthy: boolean;
 }
 
-type Readings = (Reading<unknown> | undefined)[];
-
 interface CheckDefinition {
   /** Whether the cluster has this part. Defaults to always. */
   appliesTo?: (observation: Observation) => boolean;
@@ -33,32 +31,14 @@ interface CheckDefinition {
   /** Also fails the check, if there is a fault that another check reports. */
   failsIf?: (master: MasterObservation) => boolean;
   /** The check can pass only if all of these are known. */
-  needs: (observation: Observation) => Readings;
-}
-
-function onMasters(pick: (master: MasterObservation) => Readings): CheckDefinition['needs'] {
-  return ({ masters }) => (masters.length === 0 ? [undefined] : masters.flatMap(pick));
-}
-
-/** Known only if the reading is known and contains the required evidence. */
-function having<T>(reading: Reading<T> | undefined, has: (value: T) => unknown, otherwise: string) {
-  return reading?.known && !has(reading.value) ? unknown(otherwise, reading.source) : reading;
-}
-
-/** An archive has no host state, but its Nodes have the kubelet's pressure conditions. */
-const resources = onMasters(({ host, node }) => [
-  host ?? having(node, ({ pressure }) => pressure, 'not reported'),
-]);
-
-function hasLocalEtcd({ installation }: Observation): boolean {
-  return !installation?.externalEtcd;
+  needs: evidence.Needs;
 }
 
 /** In dependency order. */
 const definitions = {
-  disks: { failsWith: ['DiskFull', 'DiskReadOnly', 'EtcdDiskSlow'], needs: resources },
-  memory: { failsWith: ['NodeUnderPressure'], needs: resources },
-  clocks: { failsWith: ['ClockSkew'], needs: onMasters(({ host }) => [host]) },
+  disks: { failsWith: ['DiskFull', 'DiskReadOnly', 'EtcdDiskSlow'], needs: evidence.disks },
+  memory: { failsWith: ['NodeUnderPressure'], needs: evidence.memory },
+  clocks: { failsWith: ['ClockSkew'], needs: evidence.onMasters(({ host }) => [host]) },
   kubelets: {
     failsWith: [
       'ContainerRuntimeFailing',
@@ -73,27 +53,16 @@ const definitions = {
       'NodeNotReady',
       'NodeStatusStale',
     ],
-    needs: (observation) =>
-      onMasters(({ node, kubelet }) => (observation.origin ? [node] : [node, kubelet]))(observation),
+    needs: evidence.kubelets,
   },
   'static pods': {
     failsWith: ['StaticPodFailing', 'MirrorPodMissing', 'ApiServerUnhealthy', 'ComponentErrors'],
     failsIf: (master) => components.some((component) => faultOf(master, component)),
-    needs: onMasters(({ programs }) => [
-      having(programs, ({ containers }) => containers, 'no containers are listed'),
-    ]),
+    needs: evidence.staticPods,
   },
   connections: {
     failsWith: ['ConnectionFailing', 'PodLogsUnavailable', 'ApiEndpointDown', 'NodeUnreachable'],
-    needs: (observation) =>
-      onMasters(({ host }) => [
-        having(
-          host,
-          ({ connections }) =>
-            connections.length > 0 || observation.masters.length === 1 || !hasLocalEtcd(observation),
-          'etcd listed no peers',
-        ),
-      ])(observation),
+    needs: evidence.connections,
   },
   certificates: {
     failsWith: [
@@ -104,15 +73,10 @@ const definitions = {
       'KubeletCertificateEnding',
       'ClusterWasOff',
     ],
-    needs: (observation) =>
-      observation.origin
-        ? [observation.functions?.certificates]
-        : onMasters(({ host }) => [
-            having(host, ({ certificates }) => certificates.length, 'none were found'),
-          ])(observation),
+    needs: evidence.certificates,
   },
   etcd: {
-    appliesTo: hasLocalEtcd,
+    appliesTo: evidence.hasLocalEtcd,
     failsWith: [
       ...etcdMemberFaults,
       'EtcdMemberUnhealthy',
@@ -123,10 +87,11 @@ const definitions = {
       'EtcdQuorumLost',
       'EtcdNoLeader',
     ],
-    needs: onMasters(({ etcd }) => [etcd]),
+    failsIf: ({ etcd }) => valueOf(etcd)?.healthy === false,
+    needs: evidence.etcd,
   },
   'etcd members': {
-    appliesTo: hasLocalEtcd,
+    appliesTo: evidence.hasLocalEtcd,
     failsWith: [
       'EtcdMemberWithoutNode',
       'EtcdMemberNotRejoined',
@@ -134,7 +99,7 @@ const definitions = {
       'EtcdSplit',
       'MastersMoved',
     ],
-    needs: ({ masters }) => [masters.find(({ member }) => member?.members.known)?.member?.members],
+    needs: evidence.etcdMembers,
   },
   'API reads': {
     failsWith: ['ApiUnreachable', 'ApiRequestsFailing'],
@@ -142,42 +107,38 @@ const definitions = {
   },
   'API writes': {
     failsWith: ['WritesRefused', 'EtcdOutOfSpace', 'EtcdQuorumLost', 'EtcdNoLeader'],
-    needs: (observation) => [recentWrite(observation)],
+    needs: evidence.apiWrites,
   },
   admission: {
     failsWith: ['AdmissionFailing', 'PodsDenied'],
-    needs: ({ masters }) => [
-      masters.find(admitsPods)?.host ?? having(masters[0]?.host, () => false, 'no dry run was admitted'),
-    ],
+    needs: evidence.admission,
   },
   'aggregated APIs': {
     failsWith: ['AggregatedApiUnavailable'],
     needs: ({ functions }) => [functions?.unavailableApis],
   },
-  'controller manager': { failsWith: ['SignerDown'], needs: ({ signer }) => [signer] },
-  scheduler: { failsWith: ['SchedulerDown'], needs: ({ functions }) => [functions?.scheduler] },
+  'controller manager': { failsWith: ['SignerDown'], needs: ({ signer }) => evidence.leaderIn(signer) },
+  scheduler: {
+    failsWith: ['SchedulerDown'],
+    needs: ({ functions }) => evidence.leaderIn(functions?.scheduler),
+  },
   operators: {
     appliesTo: (observation) => platformOf(observation).hasOperators,
     failsWith: ['OperatorDegraded', 'UpdateStuck', 'ConfigurationStuck'],
-    needs: ({ platform }) => [platform.clusterOperators],
+    needs: evidence.operators,
   },
 } satisfies Record<string, CheckDefinition>;
 
 export type CheckName = keyof typeof definitions;
 
-function admitsPods({ host }: MasterObservation): boolean {
-  return valueOf(host)?.admission.some(({ outcome }) => outcome === 'admitted') === true;
-}
-
-function renewsLease({ node, kubelet }: MasterObservation): boolean {
-  return kubelet.known && isLeaseFresh(valueOf(node)?.leaseRenewedAt, kubelet.value.nodeTime);
-}
-
-/** Every kubelet writes its Lease every ten seconds, so cpr does not have to write anything itself. */
-function recentWrite({ masters, signer }: Observation): Reading<unknown> {
-  if (masters.some(renewsLease)) return known(true, 'node Leases');
-  return having(signer, ({ alive }) => alive, 'no Lease was renewed recently')!;
-}
+/** These are only notes during an update, but the part is still not working. */
+const toleratedInUpdate: FindingCode[] = [
+  'NodeNotReady',
+  'ApiServerUnhealthy',
+  'StaticPodFailing',
+  'AggregatedApiUnavailable',
+  'OperatorDegraded',
+];
 
 /** Runs the functional checks. A cluster is healthy only if it has no fault and enough checks pass. */
 export function verdictOf(observation: Observation, findings: Finding[]): HealthVerdict {
@@ -189,9 +150,7 @@ export function verdictOf(observation: Observation, findings: Finding[]): Health
     .map(([name, definition]) => runCheck(name as CheckName, definition, observation, findings));
   const checks = results.map(({ check }) => check);
   if (hasFault) return { checks, verdict: 'unhealthy', healthy: false };
-  const healthy = observation.origin
-    ? coversControlPlane(checks, observation)
-    : isEnough(results, observation, findings);
+  const healthy = observation.origin ? coversControlPlane(checks) : isEnough(results, observation, findings);
   return { checks, verdict: healthy ? 'healthy' : 'inconclusive', healthy };
 }
 
@@ -214,7 +173,7 @@ function runCheck(
   const own = findings.filter(({ code }) => failsWith.includes(code));
   if (own.some(isFault) || (findings.some(isFault) && observation.masters.some(failsIf)))
     return { check: { name, status: 'fail' } };
-  if (own.some(({ cause }) => cause))
+  if (own.some(({ cause, code }) => cause ?? toleratedInUpdate.includes(code)))
     return { check: { name, status: 'unknown', reason: 'a rollout is in progress' }, isExcused: true };
   const missing = needs(observation).flatMap((reading) =>
     reading?.known ? [] : (reading ?? unknown('no data', '')),
@@ -222,7 +181,8 @@ function runCheck(
   const [first] = missing;
   if (!first) return { check: { name, status: 'pass' } };
   const isForbidden = missing.every(({ cause }) => cause === 'ApiForbidden');
-  const reason = observation.origin ? 'not in the archive' : isForbidden ? 'no permission' : first.why;
+  const isNotGathered = observation.origin && !('isInsufficient' in first);
+  const reason = isNotGathered ? 'not in the archive' : isForbidden ? 'no permission' : first.why;
   return { check: { name, status: 'unknown', reason }, isExcused: isForbidden };
 }
 
@@ -235,9 +195,6 @@ function isEnough(results: CheckResult[], { cost }: Observation, findings: Findi
 }
 
 /** No archive has evidence for every check, but it must show at least one part of the control plane at work. */
-function coversControlPlane(checks: Check[], { masters }: Observation): boolean {
-  const passes = (wanted: CheckName) =>
-    checks.some(({ name, status }) => name === wanted && status === 'pass');
-  const hasKubeletLogs = masters.length > 0 && masters.every(({ kubeletLog }) => kubeletLog?.known);
-  return passes('operators') || passes('static pods') || hasKubeletLogs;
+function coversControlPlane(checks: Check[]): boolean {
+  return checks.some(({ name, status }) => status === 'pass' && ['operators', 'static pods'].includes(name));
 }

@@ -41,7 +41,7 @@ const truths: Record<string, Truth> = {
   'an installation on a single node, whose API server has just restarted': {
     archive: 'ocp413-single-node-apiserver-restart',
     wrong: [],
-    notes: ['UpdateUnderWay', 'NodeNotReady', 'ApiServerUnhealthy'],
+    notes: ['UpdateUnderWay', 'NodeNotReady', 'ApiServerUnhealthy', 'OperatorDegraded'],
   },
   'an update that hangs since a master has no network plugin': {
     archive: 'ocp414-update-master-without-cni',
@@ -59,7 +59,7 @@ const truths: Record<string, Truth> = {
   'nodes that look lost, though etcd was away for two minutes': {
     archive: 'okd412-etcd-outage-all-nodes-unknown',
     wrong: [['NodesLostTogether', /something that they share, such as the API, etcd/]],
-    notes: ['UpdateUnderWay'],
+    notes: ['UpdateUnderWay', 'OperatorDegraded'],
     effects: ['NodeNotReady', 'WorkersNotReady'],
   },
 };

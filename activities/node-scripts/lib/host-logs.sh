@@ -50,7 +50,7 @@ container_errors() {
         [ -z "$newest" ] || files+=("$newest")
     done
     [ ${#files[@]} != 0 ] || return 0
-    { tail -vc 524288 -- "${files[@]}" || :; } | awk '
+    { tail -vc 524288 -- "${files[@]}" || : >"$work/unread-logs"; } | awk '
         function flush(i) { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400]; n = 0 }
         /^==> / { flush(); print; next }
         $4 ~ /^([WEF][0-9]|[{]"level":"[wefp])/ { kept[n++ % 400] = substr($0, 1, 1500) }
@@ -58,7 +58,7 @@ container_errors() {
 }
 
 recent_journal() {
-    { timeout 3 journalctl -u kubelet -u "$runtime" --since '2 minutes ago' -o short-unix -q --no-pager 2>/dev/null || :; } |
+    { timeout 3 journalctl -u kubelet -u "$runtime" --since '2 minutes ago' -o short-unix -q --no-pager 2>/dev/null || : >"$work/unread-logs"; } |
         awk '$4 ~ /^[WEF][0-9]/ || / level=[wefp]/ { kept[n++ % 400] = substr($0, 1, 1500) }
             END { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400] }'
 }

@@ -8,7 +8,7 @@ say_answer() { # KEY NAME
 
 # Runs in the background, and collects its results in $work/probes/values.
 probe() {
-    local as_etcd=() as_kubelet=() first=(readyz controller scheduler) second=() peers=() name url uid=''
+    local as_etcd=() as_kubelet=() first=(readyz controller scheduler) second=() peers=() name url uid='' image=''
     work=$work/probes
     mkdir "$work"
     : >"$work/values"
@@ -41,13 +41,22 @@ probe() {
         say conditions "$name"
         say read.code '200 exit 0'
     elif [ ${#as_kubelet[@]} != 0 ]; then say_answer read node; fi
-    [ -z "$uid" ] || ask_admission_later
+    [ -z "$uid" ] || find_probe_image
+    [ -z "$image" ] || ask_admission_later
     answer_of members
     [ "$status" != 200 ] || ask_peers_later
     [ ${#second[@]} = 0 ] || ask_together "${second[@]}"
     for name in readyz controller scheduler; do say_answer "$name" "$name"; done
-    if [ -n "$uid" ]; then say_answer admission.0 default; say_answer admission.1 kube-system; fi
+    if [ -n "$image" ]; then say_answer admission.0 default; say_answer admission.1 kube-system; fi
     say_peers
+}
+
+# A registry allow-list must accept the control plane's images. Any image in the manifest will do, since none is pulled.
+find_probe_image() { # sets image
+    local pattern=$'("image"|\n[ -]*image): *["\']?([A-Za-z0-9][A-Za-z0-9._/:@-]*)'
+    [ -r "$api_manifest" ] || return 0
+    text_of "$api_manifest"
+    if [[ $text =~ $pattern ]]; then image=${BASH_REMATCH[2]}; fi
 }
 
 # A dry run passes through admission and stores nothing. cpr may not create pods, but a kubelet may create mirror pods.
@@ -55,7 +64,7 @@ ask_admission_later() {
     local namespace
     printf '%s' '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"cpr-admission-check","annotations":{"kubernetes.io/config.mirror":"dry-run"},
         "ownerReferences":[{"apiVersion":"v1","kind":"Node","name":"'"$node"'","uid":"'"$uid"'","controller":true}]},
-        "spec":{"nodeName":"'"$node"'","containers":[{"name":"pause","image":"registry.k8s.io/pause:3.10",
+        "spec":{"nodeName":"'"$node"'","containers":[{"name":"check","image":"'"$image"'",
         "resources":{"limits":{"cpu":"100m","memory":"64Mi"}},"securityContext":{"runAsNonRoot":true,"allowPrivilegeEscalation":false,
         "capabilities":{"drop":["ALL"]},"seccompProfile":{"type":"RuntimeDefault"}}}]}}' >"$work/pod.json"
     for namespace in default kube-system; do

@@ -1,6 +1,8 @@
 import type { AdmissionProbe } from '../../cluster/host.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
+import { shortListOf } from '../../text.ts';
 import { type FindingDefinition, isUpdating, isWithinMinutes, type Occurrence } from '../definition.ts';
 import { eventsIn, loggedBy, loggedFact } from '../own-errors.ts';
 import { etcdOutages } from '../possible-causes.ts';
@@ -35,6 +37,24 @@ export const admissionFindings = {
     find: ({ observation }) => deniedProbe(observation),
   },
 
+  ConversionWebhookFailing: {
+    headline: 'the conversion webhook of a CRD is failing',
+    causedBy: [...etcdOutages, 'NodesLostTogether'],
+    commands: ['kubectl describe crd <name>'],
+    find: ({ observation: { masters } }) => {
+      const errors = masters.flatMap((master) =>
+        persistentErrorsOf(master, 'conversion').map((error) => loggedFact(master, error)),
+      );
+      if (errors.length === 0) return undefined;
+      return {
+        severity: 'warning',
+        sentence: `the conversion webhook of ${shortListOf([...new Set(errors.map(crdIn))])} is failing, so these custom resources cannot be listed`,
+        evidence: errors.slice(1),
+        errors: errors.slice(0, 1),
+      };
+    },
+  },
+
   AggregatedApiUnavailable: {
     headline: 'an aggregated API is unavailable',
     causedBy: [...etcdOutages, 'NodesLostTogether'],
@@ -58,6 +78,13 @@ export const admissionFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** Only the watch cache logs the CRD's name. Other errors have its group and kind. */
+function crdIn({ fact }: Evidence): string {
+  const [, name] = /cacher \(([a-z0-9.-]+)\)/.exec(fact) ?? [];
+  const [, group, kind] = /conversion webhook for ([^/ ]+)\/\w+, Kind=(\w+)/.exec(fact) ?? [];
+  return name ?? (kind === undefined ? 'a CRD' : `${kind}.${group}`);
+}
 
 /** These follow from admission only if it rejects Lease renewals. */
 const leaseFindings = [
@@ -161,13 +188,13 @@ function reportedFailure(observation: Observation): Occurrence | undefined {
   };
 }
 
-/** A policy may rightly deny the probe's pod, but in kube-system it would also deny the control plane's. */
+/** A policy may rightly deny the probe's pod, but in the control plane's namespace it would also deny mirror pods. */
 function deniedProbe(observation: Observation): Occurrence | undefined {
   const denied = probesOf(observation).filter(({ outcome }) => outcome === 'denied');
   const first = denied.find(({ namespace }) => namespace === 'kube-system') ?? denied[0];
   if (!first) return undefined;
   const errors = factsOf([first]);
-  const isSystem = first.namespace === 'kube-system';
+  const isSystem = first.namespace === platformOf(observation).layout.schedulerNamespace;
   return {
     severity: isSystem ? 'warning' : 'info',
     headline: `admission denies pods in ${first.namespace}`,

@@ -19,7 +19,7 @@ import {
   restarts,
   runtimeOutages,
 } from '../possible-causes.ts';
-import { failedContainerOf, isCrashLooping } from '../programs.ts';
+import { failedContainerOf, isCrashLooping, mainContainerOf, secondsSince } from '../programs.ts';
 import { isKubeletCrashLooping } from './units.ts';
 
 /** Findings about the API and the API servers. */
@@ -41,10 +41,7 @@ export const apiFindings = {
     ],
     program: 'kube-apiserver',
     find: unhealthy('apiServer', 'the API server', (master, context) =>
-      isApiServerStarting(master, context.observation) &&
-      !isCrashLooping(failedContainerOf(master, 'kube-apiserver'))
-        ? startupSeverity(context)
-        : 'critical',
+      isRestarting(master, context) ? startupSeverity(context) : 'critical',
     ),
   },
 
@@ -106,6 +103,18 @@ export const apiFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** The pod's status also changes when an API server that has run for days loses etcd. */
+function isRestarting(master: MasterObservation, { observation }: DiagnosisContext): boolean {
+  const hasLostEtcd =
+    secondsSince(mainContainerOf(master, 'kube-apiserver')?.startedAt, master) > 60 &&
+    valueOf(master.host)?.failingReadyChecks.some((name) => name.startsWith('etcd'));
+  return (
+    !hasLostEtcd &&
+    isApiServerStarting(master, observation) &&
+    !isCrashLooping(failedContainerOf(master, 'kube-apiserver'))
+  );
+}
 
 const failedLocalReads = onEachMaster(({ master, kubelet }, { observation }) => {
   const read = valueOf(master.host)?.localRead;

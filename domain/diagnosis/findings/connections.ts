@@ -1,5 +1,5 @@
 import { isAboutConnection } from '../../cluster/error-classes.ts';
-import { type Connection, controlPlanePorts } from '../../cluster/host.ts';
+import { type Connection, controlPlanePorts, type PortRole } from '../../cluster/host.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
@@ -102,7 +102,8 @@ function betweenMasters({ observation: { masters } }: DiagnosisContext): Occurre
   );
   const ports = [...new Set(failed.map(({ port }) => port))].sort((left, right) => left - right);
   const routes = node === undefined ? 'between several masters' : routesOf(node, failed);
-  const which = listOf(ports.map((port) => `${port} (${controlPlanePorts[port]})`));
+  const roles = ports.map((port) => masters.map((master) => roleOf(port, master)).find(Boolean));
+  const which = listOf(ports.map((port, index) => `${port} (${roles[index]})`));
   return [
     {
       severity: 'critical',
@@ -110,7 +111,7 @@ function betweenMasters({ observation: { masters } }: DiagnosisContext): Occurre
       sentence: `connections to port ${which} fail ${routes}, although the target is listening`,
       evidence: [],
       errors: failed.map(connectionFact),
-      ...(ports.every((port) => port > 2380) && {
+      ...(!roles.some((role) => role?.startsWith('etcd')) && {
         doesNotExplain: ['EtcdMemberUnhealthy', 'EtcdNoLeader', 'ApiServerUnhealthy'],
       }),
     },
@@ -135,14 +136,21 @@ function isServing(target: MasterObservation, { port, failure }: FailedConnectio
   return respondsLocally === true || failure.kind !== 'stalled';
 }
 
+function roleOf(port: number, { host }: MasterObservation): PortRole | undefined {
+  return (valueOf(host)?.ports ?? controlPlanePorts)[port];
+}
+
 function serverOn(master: MasterObservation, port: number) {
-  if (port === 10250)
+  const role = roleOf(port, master);
+  if (role === 'kubelet')
     return {
       startedAt: valueOf(master.host)?.units.kubelet.startedAt,
       respondsLocally: valueOf(master.kubelet)?.healthz === 'answers',
     };
   const [component, health] =
-    port === 6443 ? (['kube-apiserver', master.apiServer] as const) : (['etcd', master.etcd] as const);
+    role === 'API server'
+      ? (['kube-apiserver', master.apiServer] as const)
+      : (['etcd', master.etcd] as const);
   return {
     startedAt: mainContainerOf(master, component)?.startedAt,
     respondsLocally: valueOf(health)?.healthy,
@@ -150,7 +158,8 @@ function serverOn(master: MasterObservation, port: number) {
 }
 
 /** A kubelet keeps its established connection, so it works until it has to reconnect. */
-const toApiEndpoint = onEachMaster(({ master, kubelet }, { observation: { api, masters } }) => {
+const toApiEndpoint = onEachMaster(({ master, kubelet }, { observation }) => {
+  const { api, masters } = observation;
   const { accepted, detail = '' } = valueOf(master.kubelet)?.identity ?? {};
   const areServersHealthy = masters.every(({ apiServer }) => valueOf(apiServer)?.healthy);
   if (!master.host || kubelet.standing !== 'healthy' || accepted !== 'unknown') return undefined;
@@ -161,6 +170,6 @@ const toApiEndpoint = onEachMaster(({ master, kubelet }, { observation: { api, m
     sentence: `the kubelet on ${master.name} still renews its Lease, but a new connection with its kubeconfig fails`,
     evidence: [],
     errors: evidenceFrom(master.kubelet.source, [detail]),
-    commands: ['sudo grep server: /var/lib/kubelet/kubeconfig', 'sudo iptables -S'],
+    commands: [`sudo grep server: ${platformOf(observation).layout.kubeletKubeconfig}`, 'sudo iptables -S'],
   };
 });

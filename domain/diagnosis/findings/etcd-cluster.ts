@@ -67,6 +67,10 @@ export const etcdClusterFindings = {
       return {
         severity: 'critical',
         sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so etcd cannot start there: it is configured for the old addresses`,
+        ...(moved.length === 1 && {
+          headline: 'the master has a new address, but etcd still uses the old one',
+          sentence: `${moved[0]?.name} has a new address, so etcd cannot start: it is configured for the old address`,
+        }),
         evidence: moved.map(({ name, host }) => ({
           fact: `etcd on ${name} logs: 'expected … IP to be <new>, got <old>'`,
           source: host?.source ?? '',
@@ -130,6 +134,10 @@ export const etcdClusterFindings = {
       return {
         severity: 'critical',
         sentence: `the etcd data on ${names} is missing or unreadable, and quorum requires ${quorumOf(members.length)} of ${members.length} members`,
+        ...(members.length === 1 && {
+          headline: 'etcd cannot read its data',
+          sentence: `the data of the only etcd member, on ${names}, is missing or unreadable`,
+        }),
         evidence: dataFaultEvidence(broken),
         remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
         repairFirst: true,
@@ -150,6 +158,10 @@ export const etcdClusterFindings = {
       return {
         severity: 'critical',
         sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isConfirmed ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
+        ...(members.length === 1 && {
+          headline: 'etcd is down',
+          sentence: `the only etcd member, on ${members[0]?.name}, is down. Do not remove its data`,
+        }),
         evidence: [
           ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
           ...dataFaultEvidence(down),
@@ -182,6 +194,9 @@ export const etcdClusterFindings = {
       return {
         severity: 'critical',
         sentence: `the etcd members on ${listOf(leaderless.map(({ name }) => name))} are running but have no leader: they cannot reach each other in time`,
+        ...(members.length === 1 && {
+          sentence: `the etcd member on ${members[0]?.name} is running but has not become the leader`,
+        }),
         evidence: leaderless.flatMap(revisionFacts),
         working: healthyComponents(observation, 'etcd'),
       };

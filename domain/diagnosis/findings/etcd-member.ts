@@ -92,21 +92,23 @@ const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
 function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
   const find = (context: DiagnosisContext) => {
-    if (!context.etcd) return dataFaults(context, cause);
     const isRepairable = platformOf(context.observation).hasOperators || isRepairedByReplacement(cause);
-    return memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined);
+    return [
+      ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),
+      ...dataFaults(context, cause),
+    ];
   };
   const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
   return { headline, causedBy: ['EtcdSplit', ...expiry], program: 'etcd', find };
 }
 
-/** Without the operator, members cannot be mapped to masters, but each master's files still show data faults. */
+/** The assessment names at most one member, and none if it lacks evidence. Each master's files still show data faults. */
 function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] {
   if (quorumLoss(context)) return [];
   return context.members.flatMap((member): Occurrence[] => {
     const fault = dataFaultOf(member);
-    if (fault?.cause !== wanted) return [];
+    if (fault?.cause !== wanted || member.name === context.etcd?.fault?.node) return [];
     const sentence = `the etcd member on ${member.name} ${wanted === 'data-lost' ? 'has lost' : 'cannot read'} its data`;
     return [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence }];
   });

@@ -56,10 +56,11 @@ export const operatorFindings = {
         isSingleNode
           ? masters[0]?.name
           : (nodeIn(message, context) ?? (perMasterOperators.includes(name) ? only : undefined));
-      return [...Map.groupBy(degraded, nodeOf)].map(([node, operators]) => {
+      const faults = [...Map.groupBy(degraded, nodeOf)].map(([node, operators]) => {
         const found = degradedFinding(operators, platform.clusterOperators.source);
         return node === undefined ? found : Object.assign(found, { node });
       });
+      return [...faults, ...updatingOperators(context)];
     },
   },
 } satisfies Record<string, FindingDefinition>;
@@ -80,10 +81,37 @@ function depthOf({ name }: ClusterOperator): number {
   return coreOperators.includes(name) ? coreOperators.indexOf(name) : coreOperators.length;
 }
 
-function unhealthyOperators(context: DiagnosisContext): ClusterOperator[] {
-  return (existing(context.observation.platform.clusterOperators) ?? [])
-    .filter((operator) => (operator.degraded || !operator.available) && !isExpected(operator, context))
+function failingOperators({ observation }: DiagnosisContext): ClusterOperator[] {
+  return (existing(observation.platform.clusterOperators) ?? [])
+    .filter(({ degraded, available }) => degraded || !available)
     .toSorted((left, right) => depthOf(left) - depthOf(right));
+}
+
+/** Without those that EtcdDiskSlow or an update explains. */
+function unhealthyOperators(context: DiagnosisContext): ClusterOperator[] {
+  return failingOperators(context).filter(
+    (one) => !isBeingUpdated(one, context) && !(one.name === 'etcd' && slowDiskPattern.test(one.message)),
+  );
+}
+
+function updatingOperators(context: DiagnosisContext): Occurrence[] {
+  const operators = failingOperators(context).filter((one) => isBeingUpdated(one, context));
+  if (operators.length === 0) return [];
+  const states = Map.groupBy(operators, ({ available }) => (available ? 'degraded' : 'unavailable'));
+  const summary = [...states]
+    .map(
+      ([state, own]) =>
+        `${shortListOf(own.map(({ name }) => name))} ${own.length === 1 ? 'is' : 'are'} ${state}`,
+    )
+    .join('; ');
+  return [
+    {
+      severity: 'info',
+      headline: `during the update, ${summary}`,
+      sentence: `during the update, ${summary}. An operator that stays so for ${updaterTimeoutMinutes} minutes is a fault`,
+      evidence: operatorFacts(operators, context.observation.platform.clusterOperators.source),
+    },
+  ];
 }
 
 function operatorFacts(operators: ClusterOperator[], source: string): Evidence[] {
@@ -115,9 +143,8 @@ function degradedFinding(operators: ClusterOperator[], source: string): Occurren
   };
 }
 
-/** True if a more specific finding covers the operator, or an update is replacing or installing it. */
-function isExpected({ name, message, since }: ClusterOperator, context: DiagnosisContext): boolean {
-  if (name === 'etcd' && slowDiskPattern.test(message)) return true;
+/** An update may be replacing or installing it. */
+function isBeingUpdated({ since }: ClusterOperator, context: DiagnosisContext): boolean {
   const { platform, at } = context.observation;
   return (
     isUpdating(context) &&

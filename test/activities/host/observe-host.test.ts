@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { stringify } from 'yaml';
 import { observeHost } from '../../../activities/host/observe-host.ts';
 import { parseProbes } from '../../../activities/host/parse-probes.ts';
 import { certificate } from '../support/certificates.ts';
@@ -23,7 +27,58 @@ function exited(id: string, pod: string, attempt: number) {
 const pathOf = (revision: number) =>
   `/etc/kubernetes/static-pod-resources/kube-apiserver-pod-${revision}/secrets/etcd-client/tls.crt`;
 
+const podOf = (name: string, ...flags: string[]) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  spec: {
+    containers: [
+      {
+        name,
+        image: `mirror.example:5000/${name}@sha256:0a`,
+        command: [name, ...flags],
+        volumeMounts: [{ name: 'data', mountPath: '/data' }],
+      },
+    ],
+    volumes: [{ name: 'data', hostPath: { path: '/mnt/fast disk' } }],
+  },
+});
+
 describe('observing a host', { concurrency: 4 }, () => {
+  it('uses the directories and ports in the manifests', async (t) => {
+    const node = fakeNode(t, 'master-1', { platformName: 'kubeadm' });
+    node.write(
+      'etc/kubernetes/manifests/etcd.yaml',
+      stringify(podOf('etcd', '--data-dir=/data/db', '--wal-dir=/data/log')),
+    );
+    node.write(
+      'etc/kubernetes/manifests/kube-apiserver.yaml',
+      stringify(podOf('kube-apiserver', '--secure-port=8443')),
+    );
+    for (const name of ['db', 'log']) node.write(`mnt/fast disk/${name}/file`, '');
+    const { fileSystems, ports, hasUnmeasuredDisk } = (await observe(node, t.signal)).host;
+    assert.deepEqual(fileSystems[0]?.paths.slice(0, 2), ['/mnt/fast disk/db', '/mnt/fast disk/log']);
+    assert.deepEqual([ports?.[8443], hasUnmeasuredDisk], ['API server', undefined]);
+  });
+
+  for (const [format, write] of Object.entries({ JSON: JSON.stringify, YAML: stringify }))
+    it(`probes admission with the image of a ${format} manifest`, async (t) => {
+      const node = fakeNode(t);
+      node.write('etc/kubernetes/manifests/kube-apiserver-pod.yaml', write(podOf('kube-apiserver')));
+      const { pem } = await certificate('O=system:nodes, CN=system:node:master-1');
+      node.write('var/lib/kubelet/pki/kubelet-client-current.pem', pem);
+      node.write('fake/accepted-certificates', new X509Certificate(pem).serialNumber);
+      node.write('fake/http-6443', 'ok');
+      node.write(
+        'fake/die',
+        `[[ $0 != */curl ]] || find "$CPR_ROOT/run" -name pod.json -exec cp {} "$CPR_ROOT/fake" ';'`,
+      );
+      await observe(node, t.signal);
+      assert.equal(
+        JSON.parse(node.read('fake/pod.json')).spec.containers[0].image,
+        'mirror.example:5000/kube-apiserver@sha256:0a',
+      );
+    });
+
   it('reports why the newest instance of a static pod’s container exited, and ignores other pods', async (t) => {
     const node = fakeNode(t);
     const containers = [
@@ -66,6 +121,16 @@ describe('observing a host', { concurrency: 4 }, () => {
     );
     assert.ok(host.fileSystems[0]!.paths.includes('/var/lib/kubelet'));
     assert.ok(host.clockAheadMs.min <= 0 && host.clockAheadMs.max >= 0);
+  });
+
+  it('says so if the journal or a file system does not respond', async (t) => {
+    const node = fakeNode(t);
+    node.write('fake/journalctl-fails', '');
+    writeFileSync(join(node.root, 'bin/stat'), '#!/bin/sh\n[ "$1" != -fc ] && exec /usr/bin/stat "$@"', {
+      mode: 0o755,
+    });
+    const { host, programs } = await observe(node, t.signal);
+    assert.deepEqual([host.hasUnmeasuredDisk, programs.hasUnreadLogs], [true, true]);
   });
 
   it('retries a controller that does not respond', async (t) => {

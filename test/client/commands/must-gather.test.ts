@@ -33,8 +33,8 @@ describe('cpr diagnose of a must-gather', () => {
 
   it('does not report healthy on incomplete data, and shows how to collect the rest', async (t) => {
     const { code, out } = await cpr(`diagnose ${await inArchive(t, filesWithoutFinding())}`);
-    assert.equal(code, 0);
-    assert.match(out, /no faults found/);
+    assert.equal(code, 3);
+    assert.match(out, /inconclusive/);
     assert.doesNotMatch(out, /healthy/);
     assert.match(
       out,

@@ -5,8 +5,9 @@ import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { timedOut } from '../../../domain/cluster/timed-out.ts';
 import { verdictOf } from '../../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { knownValue } from '../../support/etcd/observations.ts';
 import { rollOutRevision } from '../../support/faults/platform.ts';
-import { crash, forDiagnosis, hostOf } from '../../support/hosts.ts';
+import { crash, forDiagnosis, hostOf, logError, programsOf } from '../../support/hosts.ts';
 import { healthyObservation, masterOf, masters } from '../../support/observations.ts';
 
 /** The verdict, the checks that did not pass, and the findings. */
@@ -101,4 +102,91 @@ test('a timeout keeps the faults that were found before it', () => {
 
 test('an observation from a release without functional checks is judged by its findings', () => {
   assert.deepEqual(verdictOf(healthyObservation(), []), { verdict: 'healthy', healthy: true });
+});
+
+const unread = unknown('unread', 'ssh');
+const memberOf = (observation: Observation) => masterOf(observation, 'master-2').member!;
+const gaps: [check: string, change: (observation: Observation) => unknown][] = [
+  ['disks: not measured on master-1', (seen) => (hostOf(seen).hasUnmeasuredDisk = true)],
+  ['disks: not measured on master-2', (seen) => (hostOf(seen, 'master-2').fileSystems = [])],
+  ['memory: not measured on master-1', (seen) => delete hostOf(seen).memory],
+  ['connections: unread', (seen) => (masterOf(seen, 'master-2').podLogs = unread)],
+  [
+    'connections: a probe from master-1 failed',
+    (seen) => {
+      hostOf(seen, 'master-0').listening = [];
+      hostOf(seen).connections[0]!.failure = { kind: 'refused', error: 'refused' };
+    },
+  ],
+  ['memory: not measured on master-2', (seen) => (hostOf(seen, 'master-2').hasUnknownPressure = true)],
+  ['static pods: logs could not be read on master-1', (seen) => (programsOf(seen).hasUnreadLogs = true)],
+  [
+    'scheduler: its Lease shows no leader',
+    (seen) => (knownValue(seen.functions!.scheduler).leaseRenewedAt = ''),
+  ],
+  ['etcd: unread', (seen) => (memberOf(seen).alarms = unread)],
+  ['etcd members: unread', (seen) => (memberOf(seen).self = unread)],
+];
+for (const [check, change] of gaps)
+  test(`a check does not pass without its evidence (${check})`, () =>
+    assert.deepEqual(judge(change).checks, [check]));
+
+for (const [program, operation, verdict] of [
+  ['kubelet', 'CreateContainer in sandbox from runtime service failed', 'healthy'],
+  ['runtime', 'Container creation error', 'healthy'],
+  ['kubelet', 'Failed to save checkpoint', 'unhealthy'],
+] as const)
+  test(`a read-only path in "${operation}" leaves the cluster ${verdict}`, () => {
+    assert.equal(
+      judge((seen) => logError(seen, program, `${operation}: read-only file system`)).verdict,
+      verdict,
+    );
+  });
+
+for (const [platformName, severity] of [
+  ['openshift', 'info'],
+  ['kubeadm', 'warning'],
+] as const)
+  test(`a denial in kube-system has the severity ${severity} on ${platformName}`, () => {
+    const { findings } = judge((seen) => {
+      seen.platformName = platformName;
+      hostOf(seen).admission[1]!.outcome = 'denied';
+    });
+    assert.equal(findings.find(({ code }) => code === 'PodsDenied')?.severity, severity);
+  });
+
+for (const [failing, severity] of [
+  ['etcd', 'critical'],
+  ['informer-sync', 'warning'],
+] as const)
+  test(`an API server that fails its ${failing} check is ${severity}, and precedes an expiring certificate`, () => {
+    const { findings } = judge((seen) => {
+      const master = masterOf(seen, 'master-1');
+      master.apiServer = known({ healthy: false, detail: '500' }, 'ssh');
+      for (const pod of knownValue(master.mirrorPods)) pod.statusTime = seen.at;
+      hostOf(seen).failingReadyChecks = [failing];
+      const inDays = (days: number) => new Date(Date.parse(seen.at) + days * 86_400_000).toISOString();
+      hostOf(seen).certificates = [
+        {
+          name: 'apiserver.crt',
+          role: 'apiserver',
+          signedBy: 'local CA',
+          validity: { notBefore: inDays(-346), notAfter: inDays(19) },
+        },
+      ];
+    });
+    assert.deepEqual(
+      findings.map((one) => `${one.code} ${one.severity}`),
+      [`ApiServerUnhealthy ${severity}`, 'ControlPlaneCertificatesExpiring warning'],
+    );
+  });
+
+test('a failed connection to a custom port is attributed to the API server', () => {
+  const { findings } = judge((seen) => {
+    Object.assign(hostOf(seen, 'master-0'), { ports: { 443: 'API server' }, listening: [443] });
+    hostOf(seen).connections = [
+      { to: 'master-0', port: 443, failure: { kind: 'refused', error: 'refused' } },
+    ];
+  });
+  assert.match(findings[0]?.sentence ?? '', /port 443 \(API server\)/);
 });

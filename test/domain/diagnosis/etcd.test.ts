@@ -177,3 +177,22 @@ test('no runbook is offered for two unhealthy members', () => {
   const found = findings(etcd);
   assert.ok(found.every(({ remedy }) => 'page' in remedy));
 });
+
+test('lost data is reported even if a second member did not respond to the detailed observation', () => {
+  const found = findings(memberDown(dataLost(), 'master-1'));
+  assert.ok(found.some(({ code, node }) => code === 'EtcdMemberDataLost' && node === 'master-2'));
+});
+
+test('the findings of a single master do not speak of a majority', () => {
+  const observation = healthyObservation();
+  observation.masters = [masterOf(observation, 'master-2')];
+  observation.masters[0]!.etcd = known({ healthy: false, detail: '503' }, '');
+  observation.signer = unknown('connection refused', 'GET');
+  const found = diagnose(observation, noOpenRuns, dataLost()).filter(
+    ({ node, code }) => !node && code.startsWith('Etcd'),
+  );
+  assert.deepEqual(
+    found.map(({ headline }) => headline),
+    ['etcd cannot read its data', 'etcd is down'],
+  );
+});

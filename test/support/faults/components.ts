@@ -72,6 +72,17 @@ export const componentFaults: Fault[] = [
     (observation) => answerProbes(observation, { outcome: 'timed out' }, ['master-1']),
   ],
   [
+    'the conversion webhook of one CRD is gone',
+    ['ConversionWebhookFailing'],
+    (observation) =>
+      logError(
+        observation,
+        'kube-apiserver',
+        'cacher (widgets.example.net): unexpected ListAndWatch error: failed to list example.net/v1, Kind=Widget: conversion webhook for example.net/v2, Kind=Widget failed: service "hook" not found',
+      ),
+    /webhook of widgets\.example\.net/,
+  ],
+  [
     'a quota denies pods in kube-system',
     ['PodsDenied'],
     (observation) =>

@@ -1,0 +1,173 @@
+import type { LeaderLease } from '../cluster/functions.ts';
+import { isLeaseFresh } from '../cluster/kubelet/identity.ts';
+import type { MasterObservation, Observation } from '../cluster/observation.ts';
+import { components } from '../cluster/programs.ts';
+import { known, type Reading, unknown, valueOf } from '../cluster/reading.ts';
+import { operatorNames } from './impact.ts';
+import { mainContainerOf } from './programs.ts';
+
+/** What each check needs in order to pass. The absence of a finding is not enough. */
+
+/** `isInsufficient`: it was read, but does not show that the part works. */
+type Readings = ((Reading<unknown> & { isInsufficient?: true }) | undefined)[];
+export type Needs = (observation: Observation) => Readings;
+
+export function onMasters(pick: (master: MasterObservation, observation: Observation) => Readings): Needs {
+  return (observation) =>
+    observation.masters.length === 0
+      ? [undefined]
+      : observation.masters.flatMap((master) => pick(master, observation));
+}
+
+/** Known only if the reading is known and contains the required evidence. */
+function having<T>(
+  reading: Reading<T> | undefined,
+  has: (value: T) => unknown,
+  otherwise: string,
+): Readings[number] {
+  return reading?.known && !has(reading.value)
+    ? { ...unknown(otherwise, reading.source), isInsufficient: true }
+    : reading;
+}
+
+export function hasLocalEtcd({ installation }: Observation): boolean {
+  return !installation?.externalEtcd;
+}
+
+/** An archive has no host state, but its Nodes have the kubelet's pressure conditions. */
+function pressureOn({ node }: MasterObservation): Readings[number] {
+  return having(node, ({ pressure, ready }) => pressure && ready !== 'Unknown', 'not reported');
+}
+
+export const disks = onMasters((master) => [
+  having(
+    master.host,
+    ({ fileSystems, hasUnmeasuredDisk }) => fileSystems.length > 0 && !hasUnmeasuredDisk,
+    `not measured on ${master.name}`,
+  ) ?? pressureOn(master),
+]);
+
+export const memory = onMasters((master) => [
+  having(master.host, (host) => host.memory && !host.hasUnknownPressure, `not measured on ${master.name}`) ??
+    pressureOn(master),
+]);
+
+export const kubelets = onMasters(({ name, node, kubelet, host }, { origin }) => [
+  having(node, ({ ready }) => ready === 'True', `${name} is not Ready`),
+  ...(origin
+    ? []
+    : [
+        kubelet,
+        having(
+          host,
+          ({ units }) => units.runtime.activeState === 'active',
+          `no running container runtime was identified on ${name}`,
+        ),
+      ]),
+]);
+
+export const staticPods = onMasters((master, observation) => {
+  const expected = components.filter((component) =>
+    component === 'etcd' ? hasLocalEtcd(observation) : !valueOf(master.node)?.isArbiter,
+  );
+  if (observation.origin && !valueOf(master.programs)?.containers) return [undefined];
+  return [
+    having(master.programs, ({ containers }) => containers, 'no containers are listed'),
+    having(
+      master.programs,
+      ({ hasUnreadLogs }) => !hasUnreadLogs,
+      `logs could not be read on ${master.name}`,
+    ),
+    ...expected.map((component) =>
+      having(
+        master.programs,
+        () => mainContainerOf(master, component)?.running,
+        `${component} was not seen running`,
+      ),
+    ),
+  ];
+});
+
+export const connections = onMasters(({ name, host, node, podLogs }, observation) => {
+  const hasPeers = observation.masters.length > 1 && hasLocalEtcd(observation);
+  // An arbiter has no API server to connect to.
+  const isArbiter = (to: string) =>
+    observation.masters.some((one) => one.name === to && valueOf(one.node)?.isArbiter);
+  return [
+    having(host, (own) => !hasPeers || own.connections.length > 0, 'etcd listed no peers'),
+    having(
+      host,
+      (own) => own.connections.every(({ to, failure }) => !failure || isArbiter(to)),
+      `a probe from ${name} failed`,
+    ),
+    ...(valueOf(node)?.isArbiter ? [] : [having(podLogs, ({ healthy }) => healthy, `no logs from ${name}`)]),
+  ];
+});
+
+export const certificates: Needs = (observation) =>
+  observation.origin
+    ? [having(observation.functions?.certificates, ({ length }) => length, 'none were found')]
+    : onMasters(({ host }) => [having(host, (own) => own.certificates.length, 'none were found')])(
+        observation,
+      );
+
+export const etcd = onMasters((master, { origin }) => {
+  const isHealthy = (reading: MasterObservation['etcd'] | undefined) =>
+    having(reading, ({ healthy }) => healthy, `not healthy on ${master.name}`);
+  return [isHealthy(master.etcd), ...(origin ? [] : [isHealthy(master.member?.read), master.member?.alarms])];
+});
+
+/** The list still has a member whose machine is gone, so each master's member must also identify itself. */
+export const etcdMembers = onMasters(({ name, member }, { masters }) => {
+  const list = masters.find((one) => one.member?.members.known)?.member?.members;
+  const votes = (memberId: string) => valueOf(list)?.some(({ id, learner }) => id === memberId && !learner);
+  return [
+    having(list, ({ length }) => length <= masters.length, 'there are more members than masters'),
+    having(member?.self, ({ memberId }) => votes(memberId), `${name} is not a voting member`),
+  ];
+});
+
+/** Every kubelet writes its Lease every ten seconds, so cpr does not have to write anything itself. */
+export const apiWrites: Needs = ({ masters, signer }) => [
+  masters.some(renewsLease)
+    ? known(true, 'node Leases')
+    : having(signer, ({ alive }) => alive, 'no Lease was renewed recently'),
+];
+
+function renewsLease({ node, kubelet }: MasterObservation): boolean {
+  return kubelet.known && isLeaseFresh(valueOf(node)?.leaseRenewedAt, kubelet.value.nodeTime);
+}
+
+export function leaderIn(lease: Reading<LeaderLease> | undefined): Readings {
+  return [
+    having(
+      lease,
+      ({ leaseHolder, leaseRenewedAt }) => leaseHolder && leaseRenewedAt,
+      'its Lease shows no leader',
+    ),
+  ];
+}
+
+export const admission: Needs = ({ masters }) => [
+  masters.find(admitsPods)?.host ?? having(masters[0]?.host, () => false, 'no dry run was admitted'),
+];
+
+function admitsPods({ host }: MasterObservation): boolean {
+  return valueOf(host)?.admission.some(({ outcome }) => outcome === 'admitted') === true;
+}
+
+/** `oc adm inspect` collects only the operators that it was asked for. */
+export const operators: Needs = ({ platform: { clusterOperators }, origin }) => [
+  ...(origin ? Object.values(operatorNames) : []).map((wanted) =>
+    having(
+      clusterOperators,
+      (all) => all !== 'none' && all.some(({ name }) => name === wanted),
+      `${wanted} is not in the archive`,
+    ),
+  ),
+  having(
+    clusterOperators,
+    (all) => all === 'none' || all.every(({ available, degraded }) => available && !degraded),
+    'some are degraded or unavailable',
+  ),
+];
