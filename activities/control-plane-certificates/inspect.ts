@@ -53,7 +53,7 @@ function parseInspection(
   return {
     certificates: parseCertificateFiles(requireValue(values, 'certificates')),
     faults: parseFaults(values),
-    startedAt: parseStarts(values['created'] ?? '', node),
+    ...parseContainers(values, node),
     ...(version !== undefined && { kubeadm: version }),
     versions: [...new Set(tags)],
     clockErrorMs: Math.max(
@@ -63,6 +63,17 @@ function parseInspection(
     ),
     freeBytes: count(requireValue(values, 'freeBytes'), 'freeBytes'),
   };
+}
+
+function parseContainers(values: Values, node: string): Pick<InspectedMaster, 'startedAt' | 'mounts' | 'runtimeError'> {
+  const { runtimeError } = values;
+  if (runtimeError !== undefined) return { startedAt: {}, runtimeError: redact(runtimeError, 200) };
+  const mounts = linesOf(requireValue(values, 'mounts')).map((line) => {
+    const [, container, role] = /^([\w.-]+\/[\w.-]+\/[\w-]+) ([a-z.-]+)$/.exec(line) ?? [];
+    if (container === undefined || role === undefined) throw new Error(`unexpected mount: ${redact(line, 200)}`);
+    return { container, role };
+  });
+  return { startedAt: parseStarts(requireValue(values, 'created'), node), mounts };
 }
 
 function parseFaults(values: Values): string[] {

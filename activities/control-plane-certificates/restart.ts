@@ -1,3 +1,4 @@
+import { containersOn } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { listOf } from '../../domain/text.ts';
 import { poll } from '../../lib/wait.ts';
 import { requireValue } from '../connections/node/script-values.ts';
@@ -13,16 +14,17 @@ const SCRIPT_MS = 100_000;
 
 export const restartControlPlane: RenewalActivity<'restartControlPlane'> = async (
   access,
-  { pins: { runId, mode }, node, timeoutMs },
+  { pins: { runId, mode, masters }, node, timeoutMs },
 ) => {
   const stopped: string[] = [];
   const advance = async () => {
     // The script decides, because only the node knows whether an earlier attempt has already stopped anything.
     const others = mode === 'urgent' ? 'well' : await checkOtherMasters(access, node);
-    const { values } = await runScript(access, { node, runId }, 'restart-control-plane.sh', [others], {
+    const args = [others, ...containersOn(masters, node)];
+    const { values } = await runScript(access, { node, runId }, 'restart-control-plane.sh', args, {
       timeoutMs: SCRIPT_MS,
     });
-    stopped.push(...(requireValue(values, 'stopped').match(/[a-z-]+/g) ?? []));
+    stopped.push(...(requireValue(values, 'stopped').match(/[\w./-]+/g) ?? []));
     return redact(requireValue(values, 'waiting'), 500);
   };
   reportWaiting([`the components on ${node} are restarting`]);

@@ -1,3 +1,4 @@
+import { containersOn } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import {
   type ObservedLease,
@@ -32,7 +33,7 @@ export const proveCertificatesInUse: RenewalActivity<'proveCertificatesInUse'> =
           observeLeases(requireValue(values, 'leases'), performance.now()),
         ),
         ...nodes.map(async (node) =>
-          parseRenewed((await runScript(access, { node, runId }, 'check-renewal.sh')).values, node),
+          parseRenewed((await runScript(access, { node, runId }, 'check-renewal.sh', containersOn(masters, node))).values, node),
         ),
       ]);
       if (!hasControllerActed)

@@ -6,6 +6,7 @@ shift
 expect_node "$node"
 lock
 if [ -e "$run_dir/backup" ]; then say changed no; end ok; fi
+require_certificate_paths
 find_certificates
 all=()
 for role; do files_of_role "$role"; all+=("${files[@]}"); done

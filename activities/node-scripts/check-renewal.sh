@@ -1,5 +1,5 @@
-# check-renewal.sh NODE: reports the certificates that etcd and the API server present, the ones that their manifests
-# name, and the containers that predate the renewal. Read-only, takes no lock.
+# check-renewal.sh NODE [CONTAINER...]: reports the certificates that etcd and the API server present, the ones that their
+# manifests name, and which components and CONTAINERs predate the renewal. Read-only, takes no lock.
 # uses: container kubeadm-pki renewal
 node=$1
 expect_node "$node"
@@ -28,8 +28,8 @@ fi
 
 list_running || runtime_failed
 faults=''
-for component in "${static_pods[@]}"; do
-    [ -f "$manifests/$component.yaml" ] || continue
+for component in "${static_pods[@]}" "${@:2}"; do
+    [[ $component == */* || -f $manifests/$component.yaml ]] || continue
     if predates_renewal "$component"; then faults+="$component has not restarted"$'\n'
     elif ! is_healthy "$component"; then faults+="$component is not healthy: $reason"$'\n'; fi
 done

@@ -13,13 +13,23 @@ for component in "${present[@]}"; do probe "$component" & done
 say externalEtcd "$external_etcd"
 
 if [ "${2:-}" != health ]; then
+    require_certificate_paths
     print_certificates >"$work/certificates"
     say certificates "$(<"$work/certificates")"
     if command -v kubeadm >/dev/null; then say kubeadm "$(timeout 10 kubeadm version -o short 2>/dev/null || :)"; fi
-    say images "$(cat "$manifests"/kube-{apiserver,controller-manager,scheduler}.yaml 2>/dev/null | grep -E '^[ -]*image:' || :)"
+    images=''
+    for component in kube-apiserver kube-controller-manager kube-scheduler; do
+        read_manifest "$manifests/$component.yaml"
+        images+=${pod_setting[image]:-}$'\n'
+    done
+    say images "$images"
     say freeBytes "$(free_bytes "$root/var/lib")"
-    if created=$(cri_list 8 containers '.[] | select(.state == "CONTAINER_RUNNING") | "\(.labels["io.kubernetes.pod.name"]) \(.createdAt)"'); then
+    if created=$(cri_list 8 containers '.[] | select(.state == "CONTAINER_RUNNING") | "\(.labels["io.kubernetes.pod.name"]) \(.createdAt)"') &&
+        mounted_certificates=$(print_mounted_certificates); then
         say created "$created"
+        say mounts "$mounted_certificates"
+    else
+        say runtimeError "$(last_error)"
     fi
 fi
 wait

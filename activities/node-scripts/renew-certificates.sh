@@ -7,6 +7,7 @@ roles=("$@")
 expect_node "$node"
 lock
 [ -d "$run_dir/backup" ] || precondition "this run has no backup in ${run_dir#"$root"}"
+require_certificate_paths
 find_certificates
 copy=$work/root renewed=$run_dir/renewed
 

@@ -35,6 +35,7 @@ look_at_unit
 # The kubelet may have received its certificate or been restarted since it was observed.
 if openssl x509 -in "$current" -noout -checkend 0 >/dev/null 2>&1 || { is_done && [ "${is[ActiveState]}" = active ]; }; then say changed no; end ok; fi
 if is_done; then await_start no; fi
+refuse_empty_etcd
 prove_means bootstrap
 printf '%s\n' "$seen" >"$mark.new"
 mv "$mark.new" "$mark"

@@ -16,7 +16,7 @@ export const signerOf: Readonly<Record<string, string>> = {
   'super-admin.conf': 'ca',
 };
 
-/** No component uses these, so their expiry is not an outage. */
+/** None of kubeadm's components uses these. A renewal discovers other static pods that do. */
 const forPeople = new Set(['admin.conf', 'super-admin.conf', 'etcd-healthcheck-client']);
 
 export const dayMs = 86_400_000;

@@ -15,6 +15,7 @@ export function renderPlan(plan: Plan, digest: string): string {
   return [
     ...head,
     ...steps,
+    ...otherScriptLines(plan),
     'Success criteria:',
     ...bullets(plan.proof),
     'Residual risks:',
@@ -46,14 +47,26 @@ function riskCell({ risk, pointOfNoReturn }: PlanStep): string {
 
 /** What an approval covers in addition to the steps. */
 export function planNotes(plan: Plan): string {
-  const scripts = plan.steps.flatMap(({ script }) => (script ? [script] : []));
-  const named = [...new Map(scripts.map((script) => [script.name, script])).values()];
+  const named = pinnedScripts(plan);
   const parts = ['Success criteria:', '', list(plan.proof.map((one) => safe(one)))];
   if (named.length > 0) {
-    const lines = named.map(({ name, sha256 }) => `${code(name)} SHA-256 ${code(sha256)}`);
-    parts.push('', 'Scripts that run as root on the node:', '', list(lines));
+    const lines = named.map(([name, sha256]) => `${code(name)} SHA-256 ${code(sha256)}`);
+    parts.push('', 'Scripts that may run as root on the node:', '', list(lines));
   }
   return parts.join('\n');
+}
+
+/** A step names only its main script, not those for its checks or its rollback. */
+function pinnedScripts({ steps, pins }: Plan): [name: string, sha256: string][] {
+  const ofSteps = steps.flatMap(({ script }) => (script ? [[script.name, script.sha256] as const] : []));
+  return Object.entries({ ...Object.fromEntries(ofSteps), ...pins.scripts });
+}
+
+function otherScriptLines(plan: Plan): string[] {
+  const names = pinnedScripts(plan)
+    .map(([name]) => name)
+    .filter((name) => !plan.steps.some(({ script }) => script?.name === name));
+  return names.length === 0 ? [] : wrapped(`Other scripts that the approval covers: ${names.join(', ')}`);
 }
 
 function changeText({ what, from, to }: Change): string {

@@ -1,3 +1,4 @@
+import { pauseConfirmation } from '../platform/cluster-api.ts';
 import type { Plan, PlanStep } from '../run/plan.ts';
 import type { PlanSummary } from '../run/runbook.ts';
 import { findStep } from '../run/step.ts';
@@ -16,7 +17,8 @@ export function summaryOf(plan: Plan): PlanSummary {
     success: `Success criteria: ${proof.join('; ')}.`,
     afterwards: '',
   };
-  return { ...summary, steps: Object.fromEntries(plan.steps.map(({ id }) => [id, titleOf(plan, id)])) };
+  const impact = plan.residualRisk.includes(pauseConfirmation) ? `${pauseConfirmation} ${summary.impact}` : summary.impact;
+  return { ...summary, impact, steps: Object.fromEntries(plan.steps.map(({ id }) => [id, titleOf(plan, id)])) };
 }
 
 /** The name of a step on every screen. For a step unknown to this version, it is the plan's description. */

@@ -1,5 +1,7 @@
+import type { Managed } from '../platform/cluster-api.ts';
+
 /** Per-cluster settings for etcd recoveries. Durations are in milliseconds. */
-export interface EtcdPolicy {
+export interface EtcdPolicy extends Managed {
   /** How long a fault must be observed before it counts. The operator needs up to two minutes to detect one. */
   seenForMs: number;
   /** How long quorum must be lost, with every master up, before a restore. Longer than a restart takes. */

@@ -1,3 +1,4 @@
+import { type Managed, pauseConfirmation } from '../platform/cluster-api.ts';
 import { describeMismatch, supportedPlatforms, type WithInstallation } from '../platform/installation.ts';
 import type { Plan } from './plan.ts';
 import { createRefusers, type Refusal } from './refusals.ts';
@@ -38,7 +39,7 @@ export function decideOnPlatform(
       `${runbook.name} does not apply, because etcd does not run on the masters`,
       externalEtcd,
     );
-  const verdict = runbook.decide(input as never, digestOf);
+  const verdict = withConfirmation(runbook.decide(input as never, digestOf), input.policy, digestOf);
   // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
   if (!upgrade || verdict.kind === 'refuse' || !runbook.yieldsToUpgrade?.(input as never)) return verdict;
   return refuse(
@@ -46,4 +47,10 @@ export function decideOnPlatform(
     'an upgrade of the control plane is in progress or was interrupted',
     upgrade,
   );
+}
+
+function withConfirmation(verdict: Verdict, policy: Managed | undefined, digestOf: (plan: Plan) => string): Verdict {
+  if (verdict.kind !== 'proceed' || policy?.managedBy === undefined) return verdict;
+  const plan = { ...verdict.plan, residualRisk: [pauseConfirmation, ...verdict.plan.residualRisk] };
+  return { ...verdict, plan, digest: digestOf(plan) };
 }

@@ -1,3 +1,5 @@
+import type { Managed } from '../platform/cluster-api.ts';
+
 /**
  * Which approvals count in this cluster. `signed`: only those signed by an allowed signer. `open`: any approval with a
  * name that reaches Temporal. `none` (not set in the inventory): runs observe and plan, but never make changes.
@@ -5,7 +7,7 @@
 export type ApprovalMode = 'none' | 'open' | 'signed';
 
 /** Per-cluster settings from the inventory. Durations are in milliseconds. */
-export interface Policy {
+export interface Policy extends Managed {
   approvals: ApprovalMode;
   /** The approval window. A run that is not approved in time ends without making changes. */
   gateDeadlineMs: number;

@@ -9,18 +9,39 @@ declare -A file_of=() path_of=(
 kubeconfig_roles=(admin.conf super-admin.conf controller-manager.conf scheduler.conf)
 
 find_certificates() { # sets file_of by role, for the files that exist
-    local -A flag=() mounted=()
+    local -A flag=() mounted=() pod_setting=()
     local directory=/etc/kubernetes/pki role
     read_manifest "$api_manifest"
     # kubeadm's certificatesDir is recorded only in the cluster, which may be down.
     case ${flag[kubelet-client-certificate]:-} in */apiserver-kubelet-client.crt) directory=${flag[kubelet-client-certificate]%/*} ;; esac
     on_host directory "$directory"
     for role in "${!path_of[@]}"; do file_of[$role]=$directory/${path_of[$role]}; done
+    follow_flag apiserver tls-cert-file
+    follow_flag front-proxy-client proxy-client-cert-file
+    follow_flag apiserver-etcd-client etcd-certfile
+    follow_flag etcd-ca etcd-cafile
+    read_manifest "$manifest"
+    follow_flag etcd-ca trusted-ca-file
+    follow_flag etcd-server cert-file
+    follow_flag etcd-peer peer-cert-file
+    [ -f "${file_of[etcd-healthcheck-client]}" ] || file_of[etcd-healthcheck-client]=${file_of[etcd-server]%/*}/healthcheck-client.crt
     for role in "${kubeconfig_roles[@]}"; do file_of[$role]=$root/etc/kubernetes/$role; done
     file_of[kubelet]=$current
     # kubeadm before 1.17 embedded the first master's certificate, and upgrades keep it.
     if embedded_in "$kubeconfig"; then file_of[kubelet]=$kubeconfig; fi
     for role in "${!file_of[@]}"; do [ -f "${file_of[$role]}" ] || unset "file_of[$role]"; done
+}
+# A manifest may name a certificate outside certificatesDir. A file with another name is not kubeadm's.
+follow_flag() { # ROLE FLAG
+    local file=${flag[$2]:-}
+    [ "${file##*/}" = "${path_of[$1]##*/}" ] || return 0
+    on_host file "$file"
+    file_of[$1]=$file
+}
+# Otherwise, find_certificates falls back to the default paths, where the files may be unused copies.
+require_certificate_paths() {
+    require_manifest "$api_manifest"
+    require_manifest "$manifest"
 }
 embedded_in() { # KUBECONFIG: sets embedded to its client certificate in base64, or returns 1
     local line

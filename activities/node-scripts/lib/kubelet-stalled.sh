@@ -27,20 +27,21 @@ look_at_unit() { # UNIT; sets is, by property
 }
 is_stopped() { case ${is[ActiveState]:-} in inactive | failed) return 0 ;; *) return 1 ;; esac; }
 
-# Sets runtime_unit to the installed runtime. If both are installed, the kubelet unit's After= decides.
+# Sets runtime_unit to the unit behind the kubelet's endpoint, or to empty if it is unknown or not installed.
 find_runtime() {
-    local name after there=()
-    runtime_unit=''
-    for name in crio containerd; do
-        look_at_unit "$name"
-        case ${is[LoadState]:-} in loaded | masked) there+=("$name") ;; esac
-    done
-    if [ ${#there[@]} -le 1 ]; then runtime_unit=${there[0]:-}; return 0; fi
-    after=" $(systemctl show kubelet -p After --value) "
-    for name in "${there[@]}"; do
-        case $after in *" $name.service "*) runtime_unit+=$name ;; esac
-    done
-    [ "$runtime_unit" != criocontainerd ] || runtime_unit=''
+    runtime_unit=$(runtime_unit || runtime_of_stopped_kubelet) || return 0
+    look_at_unit "$runtime_unit"
+    case ${is[LoadState]:-} in
+    loaded | masked) ;;
+    *) runtime_unit='' ;;
+    esac
+}
+# OpenShift has the kubelet's flags in the unit itself.
+runtime_of_stopped_kubelet() {
+    local words
+    read -ra words < <(exec systemctl show kubelet -p ExecStart) || return
+    note_kubelet_flags "${words[@]}"
+    runtime_unit
 }
 
 # Each prints answers, refused, silent, or an error message. Any response on port 10248 means the kubelet is not hung.

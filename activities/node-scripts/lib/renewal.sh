@@ -13,13 +13,47 @@ files_of_role() { # ROLE: sets files to the files that its renewal replaces
 }
 
 declare -A running=() is_young=()
-list_running() { # sets running to the container ID of each component that runs, and is_young
+# A component is known by its name, and any other container as NAMESPACE/POD/CONTAINER.
+container_key='def key: "\(.labels["io.kubernetes.pod.namespace"])/\(.labels["io.kubernetes.pod.name"])/\(.metadata.name)" as $path
+    | .metadata.name | if $path == "kube-system/\(.)-\($node)/\(.)"
+        and (. == "etcd" or . == "kube-apiserver" or . == "kube-controller-manager" or . == "kube-scheduler") then . else $path end;'
+list_running() { # sets running to the ID of each container that runs, and is_young
     local list component id young
-    list=$(cri_list 8 containers '.[] | select(.state == "CONTAINER_RUNNING" and .labels["io.kubernetes.pod.namespace"] == "kube-system"
-        and .labels["io.kubernetes.pod.name"] == "\(.metadata.name)-\($node)") | "\(.metadata.name) \(.id) \(now - (.createdAt | tonumber) / 1e9 < 600)"' --arg node "$node") || return
+    list=$(cri_list 8 containers "$container_key"'.[] | select(.state == "CONTAINER_RUNNING")
+        | "\(key) \(.id) \(now - (.createdAt | tonumber) / 1e9 < 600)"' --arg node "$node") || return
     running=()
     while read -r component id young; do [ -z "$component" ] || running[$component]=$id is_young[$component]=$young; done <<<"$list"
 }
+
+# Prints "NAMESPACE/POD/CONTAINER ROLE" for each certificate that another static pod mounts, such as kube-vip. An exited
+# container counts if it is its pod's newest: it has crashed, whereas an older one may be an init container.
+print_mounted_certificates() {
+    local sandboxes containers name id mounts mount role
+    sandboxes=$(cri_list 8 pods 'map(select(.annotations["kubernetes.io/config.source"] == "file") | .id)') || return
+    containers=$(cri_list 8 containers "$container_key"'map(select(.podSandboxId == $sandboxes[]))
+        | group_by(.labels | [.["io.kubernetes.pod.namespace"], .["io.kubernetes.pod.name"]])[]
+        | max_by(.createdAt | tonumber).id as $newest | .[] | select(.state == "CONTAINER_RUNNING" or .id == $newest)
+        | "\(key) \(.id)"' --arg node "$node" --argjson sandboxes "$sandboxes") || return
+    while read -r name id; do
+        [[ $name == */* ]] || continue
+        mounts=$(cri 8 inspect "$id" | jq -nr 'input.status.mounts[].hostPath') || return
+        while IFS= read -r mount; do
+            for role in "${!file_of[@]}"; do
+                if is_within "${file_of[$role]}" "$root$mount"; then echo "$name $role"; fi
+            done
+        done <<<"$mounts"
+    done <<<"$containers"
+}
+# A mount of the whole host does not count, because it says nothing about the use of a certificate.
+is_within() { # FILE MOUNT
+    local path=$1
+    while [[ $path == "$root"/* ]]; do
+        [ ! "$path" -ef "$2" ] || return 0
+        path=${path%/*}
+    done
+    return 1
+}
+
 # The renewal records which containers were running, so this depends on no clock.
 predates_renewal() { # COMPONENT
     local id
@@ -27,9 +61,14 @@ predates_renewal() { # COMPONENT
     return 1
 }
 
-is_healthy() { # COMPONENT or kubelet: if not, sets reason
+is_healthy() { # COMPONENT, CONTAINER or kubelet: if not, sets reason
     local url port status client=${file_of[apiserver-kubelet-client]:-}
     case $1 in
+    */*)
+        reason='it is not running'
+        list_running || runtime_failed
+        [ -n "${running[$1]:-}" ]
+        return ;;
     etcd) url=$etcd_readyz ;;
     kube-apiserver) url=$local_api/readyz ;;
     kube-controller-manager) component_url url "$1" 10257; url+=/healthz ;;

@@ -1,3 +1,4 @@
+import { preflightFailure } from '../../run/refusals.ts';
 import { warningDays } from '../../cluster/kubeadm-certificates.ts';
 import { isTokenExpired } from '../../cluster/own-token.ts';
 import { factOf } from '../../cluster/reading.ts';
@@ -14,7 +15,7 @@ import { evidenceOf, isExpired, isUrgent, needsRenewal, renewalOf } from './need
 import type { CertificatesInspection, Master } from './observation.ts';
 import type { MasterRenewal, RenewalParameters } from './parameters.ts';
 import { planRenewal } from './plan.ts';
-import { checkAllHealthy, checkClock, checkRenewable, checkTools } from './preflight.ts';
+import { checkAllHealthy, checkClock, checkRenewable, checkRuntime, checkTools } from './preflight.ts';
 import { refuse, refuseFor, type RenewalPreflightFailure } from './refusals.ts';
 import { renewalSteps } from './steps/index.ts';
 
@@ -32,7 +33,7 @@ export interface RenewalDecision extends DecisionInput {
  * 5. All masters are healthy (`OtherMasterUnknown`, `OtherMasterUnhealthy`), unless the renewal is urgent.
  * 6. Each planned master has disk space (`NoRoomForBackup`) and the right kubeadm (`KubeadmMissing`, `KubeadmMismatch`),
  *    its etcd would not start empty (`EtcdWouldStartEmpty`), and a kubelet that restarts would not replace a static
- *    pod (`ManifestChanged`).
+ *    pod (`ManifestChanged`). Its containers are known (`EvidenceIncomplete`).
  * 7. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
@@ -90,7 +91,7 @@ function propose(
     return renewal ? [{ master, renewal }] : [];
   });
   const failure =
-    firstOf(planned, ({ master, renewal }) => checkTools(master, renewal) ?? checkPods(question, renewal)) ??
+    firstOf(planned, ({ master, renewal }) => checkTools(master, renewal) ?? checkPods(question, renewal) ?? checkRuntime(master)) ??
     checkScriptHashes(scriptsOf(renewalSteps), { scripts, runId });
   if (failure) return refuseFor(failure);
   const { cluster, ownToken, masters } = observation;
@@ -109,6 +110,10 @@ function propose(
 
 function checkPods({ observation }: RenewalDecision, { node, kubelet }: MasterRenewal) {
   const target = observation.masters.find(({ name }) => name === node);
+  if (kubelet && target?.kubelet.known === false) {
+    const because = `the static pods on ${node} are unknown, and a restarted kubelet might replace them`;
+    return preflightFailure('EvidenceIncomplete', because, [factOf(target.kubelet, node, () => '')]);
+  }
   return target && (checkEtcdData({ target }) ?? (kubelet ? checkManifests({ target }) : undefined));
 }
 
@@ -122,6 +127,8 @@ function nothingDue({ masters }: CertificatesInspection, reached: Master[]): Ref
   const evidence = reached.flatMap(evidenceOf);
   const empty = reached.find(({ certificates }) => certificates.length === 0);
   if (empty) return refuse('EvidenceIncomplete', `no certificates were found on ${empty.name}`, evidence);
+  const failure = firstOf(reached, checkRuntime);
+  if (failure) return refuseFor(failure);
   return refuse('CertificatesValid', `no certificate expires within ${warningDays} days`, evidence);
 }
 

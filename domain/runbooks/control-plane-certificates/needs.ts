@@ -49,7 +49,9 @@ export function renewalOf(master: Master, nowMs: number): MasterRenewal | undefi
   const kubelet = current?.validity ? isDue(current, nowMs) : isIncluded || isStranded(master);
   if (!isIncluded && !kubelet) return undefined;
   const certificates = isIncluded ? own.map(({ role = '' }) => role).toSorted() : [];
-  return { node: master.name, certificates, kubelet };
+  const mounts = (master.mounts ?? []).filter(({ role }) => certificates.includes(role));
+  const containers = [...new Set(mounts.map(({ container }) => container))].toSorted();
+  return { node: master.name, certificates, kubelet, ...(containers.length > 0 && { containers }) };
 }
 
 function wasNotRestarted({ certificates, startedAt }: Master): boolean {

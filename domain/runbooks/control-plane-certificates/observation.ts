@@ -14,6 +14,10 @@ export interface InspectedMaster {
   faults: string[];
   /** When each running component started, ISO 8601. */
   startedAt: Partial<Record<Component, string>>;
+  /** The certificates that other static pods mount. `container` is `namespace/pod/container`. */
+  mounts?: { container: string; role: string }[];
+  /** Why `startedAt` and `mounts` are unknown. */
+  runtimeError?: string;
   /** Its version. Absent if kubeadm is not installed or does not run. */
   kubeadm?: string;
   /** The distinct Kubernetes versions in the static pod manifests. */

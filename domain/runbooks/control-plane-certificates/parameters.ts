@@ -5,6 +5,8 @@ export interface MasterRenewal {
   /** By their names in `kubeadm certs renew`. Empty if only the kubelet needs a certificate. */
   certificates: string[];
   kubelet: boolean;
+  /** The containers of other static pods that mount one of these certificates, as `namespace/pod/container`. */
+  containers?: string[];
 }
 
 export interface RenewalParameters extends RunParameters {
@@ -28,4 +30,8 @@ export type RenewalPlan = Plan<'ControlPlaneCertificates', RenewalParameters>;
 
 export function renewalDirectory(runId: string): string {
   return `/var/lib/certificate-recovery/${runId}`;
+}
+
+export function containersOn(masters: MasterRenewal[], node: string): string[] {
+  return masters.find((master) => master.node === node)?.containers ?? [];
 }

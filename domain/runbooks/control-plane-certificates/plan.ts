@@ -63,6 +63,12 @@ const impacts: Record<RenewalParameters['mode'], string> = {
     'Expect downtime: the API may be unavailable until the restarts finish. They do not wait for a healthy control plane. Workloads keep running.',
 };
 
+function otherRestarts({ masters }: RenewalParameters): string[] {
+  const names = new Set(masters.flatMap(({ containers = [] }) => containers.map((one) => one.replace(/.*\//, ''))));
+  if (names.size === 0) return [];
+  return [`Static pods that mount a renewed file also restart, and are briefly unavailable: ${listOf([...names])}.`];
+}
+
 function endingCas({ reached, nowMs }: Surroundings): string[] {
   const ending = reached
     .flatMap(({ certificates }) => certificates)
@@ -97,7 +103,7 @@ export function summaryOfRenewal({ because, pins }: RenewalPlan) {
     problem: because,
     plan: `Back up the certificates, renew them, and restart the control plane${pins.masters.length > 1 ? ' one master at a time' : ''}.`,
     done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,
-    impact: impacts[pins.mode],
+    impact: [impacts[pins.mode], ...otherRestarts(pins)].join(' '),
     success: 'Recovered when the new certificates are served, the Leases are renewed and a controller acts.',
     afterwards: 'Replace your copies of /etc/kubernetes/admin.conf, such as ~/.kube/config.',
   };

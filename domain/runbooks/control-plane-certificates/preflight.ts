@@ -46,6 +46,13 @@ export function checkRenewable({ name, certificates, source }: Master, nowMs: nu
   return failure('ExternalCa', `${external.name} cannot be renewed on ${name}: ${why}`, fact);
 }
 
+/** Only the runtime shows which containers use an old certificate. */
+export function checkRuntime({ name, runtimeError, source }: Master): CheckResult {
+  if (runtimeError === undefined) return undefined;
+  const because = `the containers on ${name} could not be inspected`;
+  return preflightFailure('EvidenceIncomplete', because, [{ fact: runtimeError, source }]);
+}
+
 /** The files are small, but a disk with less free space than this must be fixed first. */
 const minFreeBytes = 16 * 1024 * 1024;
 

@@ -32,12 +32,6 @@ function apiFails(on: StalledNode, code: number, message: string): void {
 const crioIs = (LoadState: string) => (on: StalledNode) =>
   on.set('crio', { LoadState, ActiveState: 'inactive' });
 
-/** Both runtimes are installed, and the kubelet starts after these units. */
-const twoRuntimes = (after: string) => (on: StalledNode) => {
-  on.set('containerd', { LoadState: 'loaded', ActiveState: 'active' });
-  on.set('kubelet', { After: after });
-};
-
 describe('examine-kubelet.sh', { concurrency: 4 }, () => {
   it('reports a healthy node as responsive, and changes nothing', async (t) => {
     const on = await stalledNode(t);
@@ -105,11 +99,12 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(off.runtime, { unit: 'crio', state: 'stopped' });
   });
 
-  it('picks the runtime that the kubelet starts after, if there are two', async (t) => {
-    const one = await examined(t, twoRuntimes('basic.target containerd.service system.slice'));
-    assert.equal(one.runtime.unit, 'containerd');
-    const both = await examined(t, twoRuntimes('containerd.service crio.service'));
-    assert.equal(both.runtime.unit, '');
+  it('does not take cri-dockerd for the containerd that Docker installs', async (t) => {
+    const { runtime } = await examined(t, (on) => {
+      for (const unit of ['containerd', 'cri-docker']) on.set(unit, { LoadState: 'loaded', ActiveState: 'active' });
+      on.write('var/lib/kubelet/config.yaml', 'containerRuntimeEndpoint: unix:///run/cri-dockerd.sock');
+    });
+    assert.equal(runtime.unit, 'cri-docker');
   });
 
   for (const [code, message, fault] of [

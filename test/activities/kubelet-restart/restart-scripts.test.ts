@@ -10,6 +10,7 @@ import {
   stalledNode,
   type StalledNode,
   stopped,
+  useEndpoint,
 } from './stalled-node.ts';
 
 const restart = (on: StalledNode, attempt = '1', others = 'well') =>
@@ -98,6 +99,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
       /kubelet.service does not exist/,
       (on) => on.set('kubelet', { LoadState: 'not-found' }),
     ],
+    ['its port is closed', /neither stopped nor hung: refused/, (on) => [on.remove('fake/hangs-10248'), on.remove('fake/http-10248')]],
     ['the API server is unreachable', /would not help/, (on) => on.remove('fake/http-6443')],
     [
       'the certificate is rejected',
@@ -192,9 +194,20 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     await refuses(unlisted, /could not determine whether restarting/, restartRuntime);
     const below = await nodeWithProcess('crio-helper');
     below.write('sys/fs/cgroup/system.slice/crio.service/below/cgroup.procs', '72\n');
-    below.write('proc/72/comm', 'conmon\n');
+    below.write('proc/72/comm', 'containerd-shim\n');
     await refuses(below, /: restarting crio would kill its containers: its KillMode/, restartRuntime);
   });
+
+  for (const [what, message, change] of [
+    ['is unknown', /could not determine the container runtime/, (on) => useEndpoint(on, 'other')],
+    ['has no unit', /could not determine the container runtime/, (on) => useEndpoint(on, 'containerd')],
+    ['refuses connections', /neither stopped nor hung/, (on) => on.write('fake/runtime', 'refused')],
+  ] as [string, RegExp, (on: StalledNode) => void][])
+    it(`refuses if the runtime ${what}`, async (t) => {
+      const on = await stalledNode(t, runtimeHung);
+      change(on);
+      await refuses(on, message, restartRuntime);
+    });
 
   it('refuses if the unit is masked or another master is unhealthy', async (t) => {
     const masked = await stalledNode(t, (on) =>

@@ -92,6 +92,7 @@ export async function stalledNode(
     ControlGroup: '/system.slice/crio.service',
   };
   on.set('kubelet', { ...running, MainPID: PID, Environment: `KUBELET_NODE_NAME=${node}` });
+  useEndpoint(on, 'crio');
   on.set('crio', { ...running, MainPID: '70' });
   for (const path of ['var/log', 'sys/fs/cgroup/system.slice/crio.service'])
     mkdirSync(join(fake.root, path), { recursive: true });
@@ -120,3 +121,8 @@ export const stopped = (on: StalledNode): void => {
 
 /** The runtime takes longer than any crictl timeout. */
 export const runtimeHung = (on: FakeNode): void => on.write('fake/runtime', '3600');
+
+export function useEndpoint(on: StalledNode, socket: string): void {
+  const command = `/usr/bin/kubelet --container-runtime-endpoint=/run/${socket}.sock`;
+  on.set('kubelet', { ExecStart: `{ path=/usr/bin/kubelet ; argv[]=${command} ; ignore_errors=no }` });
+}

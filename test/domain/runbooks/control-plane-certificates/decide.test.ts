@@ -101,6 +101,13 @@ describe('ControlPlaneCertificates plans', () => {
     assert.doesNotMatch(residualRisk.join('\n'), /The CA|token/);
   });
 
+  it('a restart of the containers that mount a renewed file', async () => {
+    const mounts = [{ container: 'a/b/kube-vip', role: 'admin.conf' }, { container: 'a/b/proxy', role: 'ca' }];
+    const { pins, steps } = await planFor(20, ({ on }) => (on(0).mounts = mounts));
+    assert.deepEqual(pins.masters[0]?.containers, ['a/b/kube-vip']);
+    assert.equal(steps[2]?.changes[1]?.what, 'the container a/b/kube-vip');
+  });
+
   it('a rolling renewal even hours before expiry, if all masters are healthy', async () => {
     assert.equal((await planFor(0.1)).pins.mode, 'rolling');
   });
@@ -197,6 +204,12 @@ const refusals: [reason: string, when: string, days: number, change?: (fixture: 
   ['CertificatesValid', 'with 31 days left', 31],
   ['NodeUnreachable', 'if nothing else is due', 200, ({ cutOff }) => cutOff(1)],
   ['EvidenceIncomplete', 'without any certificate', 200, ({ on }) => (on(1).certificates = [])],
+  ['EvidenceIncomplete', 'if the containers are unknown', 20, ({ on }) => (on(1).runtimeError = 'down')],
+  ['EvidenceIncomplete', 'if restarts are unknown', 200, ({ on }) => (on(1).runtimeError = 'down')],
+  ['EvidenceIncomplete', 'if a kubelet to restart is unknown', -1, ({ set, observation }) => {
+    set(0, /^kubelet$/, { days: -1 });
+    observation.masters[0]!.kubelet = unknown('timed out', 'ssh');
+  }],
   ['ClockWrong', 'with six minutes of skew', -1, ({ on }) => (on(1).clockErrorMs = 360_000)],
   [
     'CertificateUnreadable',
