@@ -65,12 +65,16 @@ function parseInspection(
   };
 }
 
-function parseContainers(values: Values, node: string): Pick<InspectedMaster, 'startedAt' | 'mounts' | 'runtimeError'> {
+function parseContainers(
+  values: Values,
+  node: string,
+): Pick<InspectedMaster, 'startedAt' | 'mounts' | 'runtimeError'> {
   const { runtimeError } = values;
   if (runtimeError !== undefined) return { startedAt: {}, runtimeError: redact(runtimeError, 200) };
   const mounts = linesOf(requireValue(values, 'mounts')).map((line) => {
     const [, container, role] = /^([\w.-]+\/[\w.-]+\/[\w-]+) ([a-z.-]+)$/.exec(line) ?? [];
-    if (container === undefined || role === undefined) throw new Error(`unexpected mount: ${redact(line, 200)}`);
+    if (container === undefined || role === undefined)
+      throw new Error(`unexpected mount: ${redact(line, 200)}`);
     return { container, role };
   });
   return { startedAt: parseStarts(requireValue(values, 'created'), node), mounts };

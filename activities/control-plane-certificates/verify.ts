@@ -1,5 +1,5 @@
-import { containersOn } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
+import { containersOn } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import {
   type ObservedLease,
   type RenewedMaster,
@@ -33,7 +33,11 @@ export const proveCertificatesInUse: RenewalActivity<'proveCertificatesInUse'> =
           observeLeases(requireValue(values, 'leases'), performance.now()),
         ),
         ...nodes.map(async (node) =>
-          parseRenewed((await runScript(access, { node, runId }, 'check-renewal.sh', containersOn(masters, node))).values, node),
+          parseRenewed(
+            (await runScript(access, { node, runId }, 'check-renewal.sh', containersOn(masters, node)))
+              .values,
+            node,
+          ),
         ),
       ]);
       if (!hasControllerActed)

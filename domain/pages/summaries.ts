@@ -17,8 +17,14 @@ export function summaryOf(plan: Plan): PlanSummary {
     success: `Success criteria: ${proof.join('; ')}.`,
     afterwards: '',
   };
-  const impact = plan.residualRisk.includes(pauseConfirmation) ? `${pauseConfirmation} ${summary.impact}` : summary.impact;
-  return { ...summary, impact, steps: Object.fromEntries(plan.steps.map(({ id }) => [id, titleOf(plan, id)])) };
+  const impact = plan.residualRisk.includes(pauseConfirmation)
+    ? `${pauseConfirmation} ${summary.impact}`
+    : summary.impact;
+  return {
+    ...summary,
+    impact,
+    steps: Object.fromEntries(plan.steps.map(({ id }) => [id, titleOf(plan, id)])),
+  };
 }
 
 /** The name of a step on every screen. For a step unknown to this version, it is the plan's description. */

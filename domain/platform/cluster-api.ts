@@ -7,7 +7,9 @@ export interface Managed {
 export function managerOf(masters: { metadata?: { annotations?: Record<string, string> } }[]): Managed {
   const keys = masters.flatMap(({ metadata }) => Object.keys(metadata?.annotations ?? {}));
   const has = (prefix: string) => keys.some((key) => key.startsWith(prefix));
-  return has('cluster.x-k8s.io/') && !has('machineconfiguration.openshift.io/') ? { managedBy: 'cluster-api' } : {};
+  return has('cluster.x-k8s.io/') && !has('machineconfiguration.openshift.io/')
+    ? { managedBy: 'cluster-api' }
+    : {};
 }
 
 /** cpr has no access to the management cluster, so approvers confirm this. */

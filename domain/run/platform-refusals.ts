@@ -49,7 +49,11 @@ export function decideOnPlatform(
   );
 }
 
-function withConfirmation(verdict: Verdict, policy: Managed | undefined, digestOf: (plan: Plan) => string): Verdict {
+function withConfirmation(
+  verdict: Verdict,
+  policy: Managed | undefined,
+  digestOf: (plan: Plan) => string,
+): Verdict {
   if (verdict.kind !== 'proceed' || policy?.managedBy === undefined) return verdict;
   const plan = { ...verdict.plan, residualRisk: [pauseConfirmation, ...verdict.plan.residualRisk] };
   return { ...verdict, plan, digest: digestOf(plan) };

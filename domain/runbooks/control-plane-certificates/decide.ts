@@ -1,4 +1,3 @@
-import { preflightFailure } from '../../run/refusals.ts';
 import { warningDays } from '../../cluster/kubeadm-certificates.ts';
 import { isTokenExpired } from '../../cluster/own-token.ts';
 import { factOf } from '../../cluster/reading.ts';
@@ -8,6 +7,7 @@ import type { Plan } from '../../run/plan.ts';
 import { checkEtcdData, checkManifests } from '../../run/preflight/masters.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { scriptsOf } from '../../run/step.ts';
 import type { Refuse, Verdict } from '../../run/verdict.ts';
@@ -91,8 +91,11 @@ function propose(
     return renewal ? [{ master, renewal }] : [];
   });
   const failure =
-    firstOf(planned, ({ master, renewal }) => checkTools(master, renewal) ?? checkPods(question, renewal) ?? checkRuntime(master)) ??
-    checkScriptHashes(scriptsOf(renewalSteps), { scripts, runId });
+    firstOf(
+      planned,
+      ({ master, renewal }) =>
+        checkTools(master, renewal) ?? checkPods(question, renewal) ?? checkRuntime(master),
+    ) ?? checkScriptHashes(scriptsOf(renewalSteps), { scripts, runId });
   if (failure) return refuseFor(failure);
   const { cluster, ownToken, masters } = observation;
   const pins: RenewalParameters = {

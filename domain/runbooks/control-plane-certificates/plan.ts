@@ -64,9 +64,13 @@ const impacts: Record<RenewalParameters['mode'], string> = {
 };
 
 function otherRestarts({ masters }: RenewalParameters): string[] {
-  const names = new Set(masters.flatMap(({ containers = [] }) => containers.map((one) => one.replace(/.*\//, ''))));
+  const names = new Set(
+    masters.flatMap(({ containers = [] }) => containers.map((one) => one.replace(/.*\//, ''))),
+  );
   if (names.size === 0) return [];
-  return [`Static pods that mount a renewed file also restart, and are briefly unavailable: ${listOf([...names])}.`];
+  return [
+    `Static pods that mount a renewed file also restart, and are briefly unavailable: ${listOf([...names])}.`,
+  ];
 }
 
 function endingCas({ reached, nowMs }: Surroundings): string[] {

@@ -24,8 +24,7 @@ export function kubeadmMaster(t: TestContext): KubeadmMaster {
   on.write('var/lib/etcd/member/wal/0.wal', '');
   on.write('bin/crictl', stop + on.read('bin/crictl'));
   chmodSync(join(on.root, 'bin/crictl'), 0o755);
-  for (const name of components)
-    on.write(`etc/kubernetes/manifests/${name}.yaml`, `    image: k8s/${name}:v1.34.3\n`);
+  for (const name of components) writeManifest(on, name);
   for (const port of [2381, 6443, 10_248, 10_257, 10_259]) on.write(`fake/http-${port}`, 'ok');
   const containers = components.map((name) => ({
     id: `old-${name}`,
@@ -37,4 +36,15 @@ export function kubeadmMaster(t: TestContext): KubeadmMaster {
   on.write('fake/containers.json', JSON.stringify({ containers }));
   const cluster = { ...clusterWith(node), platformName: 'kubeadm' as const };
   return { ...on, access: { cluster, transport: on.transport, signal: t.signal } };
+}
+
+export function writeManifest(on: FakeNode, name: string, ...flags: string[]): void {
+  const container = {
+    name,
+    image: `k8s/${name}:v1.34.3`,
+    command: [name, ...(name === 'etcd' ? ['--data-dir=/var/lib/etcd'] : []), ...flags],
+    volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd' }],
+  };
+  const spec = { containers: [container], volumes: [{ name: 'data', hostPath: { path: '/var/lib/etcd' } }] };
+  on.write(`etc/kubernetes/manifests/${name}.yaml`, JSON.stringify({ spec }));
 }

@@ -4,7 +4,7 @@ import type { ClusterConnection } from '../../../activities/connections/cluster.
 import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 import { failure } from '../../../activities/failure.ts';
 import { examineKubelets } from '../../../activities/kubelet-restart/examine-kubelets.ts';
-import { restartStalledKubelet } from '../../../activities/kubelet-restart/restart.ts';
+import { restartRuntime, restartStalledKubelet } from '../../../activities/kubelet-restart/restart.ts';
 import { fakeApi, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
@@ -119,6 +119,12 @@ describe('restarting a master’s kubelet', () => {
     assert.match(sentence, /stack traces of the hung kubelet are in the journal/);
     return called.find(({ script }) => script === 'restart-stalled-kubelet.sh')?.args?.[2];
   }
+
+  it('also checks the other masters before restarting the runtime', async (t) => {
+    const { clusterAccess, called } = await clusterOf(t, []);
+    await assert.rejects(restartRuntime(clusterAccess, run));
+    assert.match(called.at(-1)?.args?.[2] ?? '', /could not check the health of master-1/);
+  });
 
   it('passes the health of the other masters to the script', async (t) => {
     assert.equal(await healthArgument(t, {}), 'well');

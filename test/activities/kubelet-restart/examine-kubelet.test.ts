@@ -101,7 +101,8 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
 
   it('does not take cri-dockerd for the containerd that Docker installs', async (t) => {
     const { runtime } = await examined(t, (on) => {
-      for (const unit of ['containerd', 'cri-docker']) on.set(unit, { LoadState: 'loaded', ActiveState: 'active' });
+      for (const unit of ['containerd', 'cri-docker'])
+        on.set(unit, { LoadState: 'loaded', ActiveState: 'active' });
       on.write('var/lib/kubelet/config.yaml', 'containerRuntimeEndpoint: unix:///run/cri-dockerd.sock');
     });
     assert.equal(runtime.unit, 'cri-docker');

@@ -99,7 +99,11 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
       /kubelet.service does not exist/,
       (on) => on.set('kubelet', { LoadState: 'not-found' }),
     ],
-    ['its port is closed', /neither stopped nor hung: refused/, (on) => [on.remove('fake/hangs-10248'), on.remove('fake/http-10248')]],
+    [
+      'its port is closed',
+      /neither stopped nor hung: refused/,
+      (on) => [on.remove('fake/hangs-10248'), on.remove('fake/http-10248')],
+    ],
     ['the API server is unreachable', /would not help/, (on) => on.remove('fake/http-6443')],
     [
       'the certificate is rejected',

@@ -95,6 +95,43 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     assert.deepEqual(on.approved, []);
   });
 
+  it('are not restarted if etcd loses its majority after the first check', async (t) => {
+    const on = await waitingCluster(t, ['master-0', 'master-1', 'master-2']);
+    await on.file('master-0', 'rival');
+    const usual = on.cluster.interfere;
+    on.cluster.interfere = (call) => {
+      if (call.path.includes('certificatesigningrequests'))
+        for (const kubelet of Object.values(on.kubelets)) kubelet.etcd = 'unhealthy';
+      return usual(call);
+    };
+    assert.match((await on.approve(['master-0'])).left[0]?.because ?? '', /0 of 3 etcd members/);
+    assert.equal(on.kubelets['master-0']?.restarts, 0);
+  });
+
+  it('get no approval for a CSR that no longer matches when it is reread', async (t) => {
+    const on = await waitingCluster(t, ['worker-0']);
+    const usual = on.cluster.interfere;
+    on.cluster.interfere = (call) => {
+      if (call.path.endsWith('/worker-0-1')) on.cluster.csrs[0]!.spec!.username = 'other';
+      return usual(call);
+    };
+    await on.approve(['worker-0']);
+    assert.deepEqual(on.approved, ['worker-0-2', 'worker-0-serving']);
+  });
+
+  for (const [message, activeState, type] of [
+    [/is not running/, 'inactive', 'Pending'],
+    [/is Denied/, 'active', 'Denied'],
+    [/not signed/, 'active', 'Approved'],
+  ] as const)
+    it(`are left alone if the kubelet is ${activeState} and its unsigned CSR is ${type}`, async (t) => {
+      const on = await waitingCluster(t, ['worker-0']);
+      on.kubelets['worker-0']!.activeState = activeState;
+      on.cluster.csrs[0]!.status = { conditions: [{ type, status: 'True' }] };
+      assert.match((await on.approve(['worker-0'])).left[0]?.because ?? '', message);
+      assert.deepEqual([on.approved, on.kubelets['worker-0']?.restarts], [[], 0]);
+    });
+
   it('wait until a busy API server responds again', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const usual = on.cluster.interfere;

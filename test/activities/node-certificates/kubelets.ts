@@ -20,6 +20,7 @@ export interface FakeKubelet {
   serving?: string;
   restarts: number;
   isGone?: true;
+  activeState?: string;
   /** The kubelet cannot reach the API server, even with a certificate. */
   isCutOff?: true;
   cannotAsk?: true;
@@ -107,7 +108,7 @@ export async function waitingCluster(
     }
     return {
       nodeTime: new Date().toISOString(),
-      unit: `ActiveState=active\nInvocationID=${kubelet.invocation}\nExecMainStartTimestamp=${systemd(kubelet.startedAt)}`,
+      unit: `ActiveState=${kubelet.activeState ?? 'active'}\nInvocationID=${kubelet.invocation}\nExecMainStartTimestamp=${systemd(kubelet.startedAt)}`,
       ...(hasClient
         ? { clientPem: await certificateOf(node), clientSerial: kubelet.client }
         : { clientPem: '', clientSerial: 'none', bootstrap: kubelet.cannotAsk ? 'rejected' : 'yes' }),

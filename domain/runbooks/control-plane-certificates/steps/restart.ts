@@ -1,5 +1,5 @@
-import { containersOn } from '../parameters.ts';
 import type { RenewalStep } from '../context.ts';
+import { containersOn } from '../parameters.ts';
 import { inputOf } from './renew.ts';
 
 /** kubeadm's startup probes allow a component this long. */
@@ -12,15 +12,18 @@ export const restart: RenewalStep = {
   text: ({ pins }, node) => ({
     sentence: `Restart the control plane on ${node}${pins.mode === 'rolling' ? ', once all other masters are healthy' : ''}`,
     target: node,
-    changes: [{
-      what: 'the containers of the API server, etcd, the controller manager and the scheduler',
-      from: 'started before the renewal, or not running',
-      to: 'started with the new certificates; the manifests and etcd data are unchanged',
-    }, ...containersOn(pins.masters, node).map((container) => ({
-      what: `the container ${container}`,
-      from: 'mounts a certificate that this run replaces',
-      to: 'started with the new certificate',
-    }))],
+    changes: [
+      {
+        what: 'the containers of the API server, etcd, the controller manager and the scheduler',
+        from: 'started before the renewal, or not running',
+        to: 'started with the new certificates; the manifests and etcd data are unchanged',
+      },
+      ...containersOn(pins.masters, node).map((container) => ({
+        what: `the container ${container}`,
+        from: 'mounts a certificate that this run replaces',
+        to: 'started with the new certificate',
+      })),
+    ],
     undo: 'not needed: the kubelet starts each container again',
     proof: 'all components on this master are healthy',
     skipMeans: `${node} is not verified, and may keep using its old certificates until its components restart`,

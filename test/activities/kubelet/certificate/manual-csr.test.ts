@@ -1,6 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { fileKubeletRequest } from '../../../../activities/kubelet/certificate/manual-csr.ts';
+import { type ClusterAccess, withApi } from '../../../../activities/connections/api/cluster-api.ts';
+import { approveCsr, waitUntilIssued } from '../../../../activities/kubelet/certificate/approve-csr.ts';
+import {
+  installKubeletCertificate,
+  signKubeletCertificate,
+} from '../../../../activities/kubelet/certificate/install-certificate.ts';
+import {
+  approveOwnRequest,
+  fileKubeletRequest,
+  makeKubeletKey,
+} from '../../../../activities/kubelet/certificate/manual-csr.ts';
 import { bootstrapRequester, manualCsrName } from '../../../../domain/cluster/kubelet/names.ts';
 import type { ManualCsrInput } from '../../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { fails } from '../../support/failures.ts';
@@ -36,4 +46,47 @@ describe('fileKubeletRequest', () => {
       await assert.rejects(filing, fails('CsrDenied', new RegExp(`already exists and is ${state}`)));
     });
   }
+});
+
+describe('the rechecks of a manual CSR', () => {
+  const name = manualCsrName(input.runId, input.node);
+  const own = { ...input, name, uid: `uid-${name}` };
+  const replaced = { ...own, uid: 'earlier' };
+  const cases: [RegExp, (access: ClusterAccess) => Promise<unknown>, key?: string][] = [
+    [/no public key hash/, (access) => makeKubeletKey(access, own), ''],
+    [/the key differs/, (access) => fileKubeletRequest(access, own), 'other'],
+    [/created: a different public key/, (access) => fileKubeletRequest(access, own)],
+    [
+      /created: .+, a different public key/,
+      (access) => approveOwnRequest(access, { ...own, csr: { ...own.csr, requester: 'other' } }, 'me'),
+    ],
+    [/no longer exists/, (access) => installKubeletCertificate(access, { ...own, runId: 'other' })],
+    [/was replaced/, (access) => installKubeletCertificate(access, replaced)],
+    [/has no certificate/, (access) => installKubeletCertificate(access, own)],
+    [/no longer matches/, (access) => withApi(access, (api) => approveCsr(api, own, () => false, 'me'))],
+    [
+      /gone no longer exists/,
+      (access) => withApi(access, (api) => approveCsr(api, { ...own, name: 'gone' }, () => true, 'me')),
+    ],
+    [
+      /deleted or replaced/,
+      (access) => withApi(access, (api) => waitUntilIssued(api, replaced, access.signal)),
+    ],
+    [
+      /did not report when/,
+      (access) =>
+        signKubeletCertificate(access, { ...own, issuer: { path: '', sha256: '' }, kubeconfigSha256: '' }),
+    ],
+  ];
+  for (const [message, act, publicKeySha256 = input.publicKeySha256] of cases)
+    it(message.source, async (t) => {
+      const cluster = await fakeCluster(t);
+      cluster.csrs = [await kubeletCsr(name)];
+      const transport = stubTransport(async ({ script }) => {
+        assert.notEqual(script, 'install-certificate.sh');
+        return { publicKeySha256 };
+      });
+      await assert.rejects(act({ cluster: cluster.connection, transport, signal: t.signal }), { message });
+      assert.ok(cluster.api.calls.every(({ method }) => method === 'GET'));
+    });
 });

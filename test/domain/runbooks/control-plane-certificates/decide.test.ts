@@ -18,6 +18,7 @@ import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
 const inDays = (days: number) => Date.parse(observedAt) + days * dayMs;
 
 interface Fixture {
+  scripts: Record<string, string>;
   observation: Observation;
   on: (index: number) => InspectedMaster;
   /** Changes the certificates whose role matches, on one master. */
@@ -37,7 +38,9 @@ async function decide(days: number, change: (fixture: Fixture) => unknown = () =
     assert.ok(seen.known);
     return seen.value;
   };
+  const [policy, scripts] = [cluster.policy, scriptHashes()];
   change({
+    scripts,
     observation,
     on,
     set(index, role, { days: left, ...fields }) {
@@ -54,7 +57,6 @@ async function decide(days: number, change: (fixture: Fixture) => unknown = () =
         if (member?.members.known) member.members.value.length = count;
     },
   });
-  const [policy, scripts] = [cluster.policy, scriptHashes()];
   const input = {
     observation,
     closer,
@@ -102,7 +104,10 @@ describe('ControlPlaneCertificates plans', () => {
   });
 
   it('a restart of the containers that mount a renewed file', async () => {
-    const mounts = [{ container: 'a/b/kube-vip', role: 'admin.conf' }, { container: 'a/b/proxy', role: 'ca' }];
+    const mounts = [
+      { container: 'a/b/kube-vip', role: 'admin.conf' },
+      { container: 'a/b/proxy', role: 'ca' },
+    ];
     const { pins, steps } = await planFor(20, ({ on }) => (on(0).mounts = mounts));
     assert.deepEqual(pins.masters[0]?.containers, ['a/b/kube-vip']);
     assert.equal(steps[2]?.changes[1]?.what, 'the container a/b/kube-vip');
@@ -206,10 +211,17 @@ const refusals: [reason: string, when: string, days: number, change?: (fixture: 
   ['EvidenceIncomplete', 'without any certificate', 200, ({ on }) => (on(1).certificates = [])],
   ['EvidenceIncomplete', 'if the containers are unknown', 20, ({ on }) => (on(1).runtimeError = 'down')],
   ['EvidenceIncomplete', 'if restarts are unknown', 200, ({ on }) => (on(1).runtimeError = 'down')],
-  ['EvidenceIncomplete', 'if a kubelet to restart is unknown', -1, ({ set, observation }) => {
-    set(0, /^kubelet$/, { days: -1 });
-    observation.masters[0]!.kubelet = unknown('timed out', 'ssh');
-  }],
+  [
+    'EvidenceIncomplete',
+    'if a kubelet to restart is unknown',
+    -1,
+    ({ set, observation }) => {
+      set(0, /^kubelet$/, { days: -1 });
+      observation.masters[0]!.kubelet = unknown('timed out', 'ssh');
+    },
+  ],
+  ['EvidenceIncomplete', 'for an old observation', 20, ({ observation }) => (observation.at = '2000-01-01')],
+  ['EvidenceIncomplete', 'without a script hash', 20, ({ scripts }) => delete scripts['renew-kubelet.sh']],
   ['ClockWrong', 'with six minutes of skew', -1, ({ on }) => (on(1).clockErrorMs = 360_000)],
   [
     'CertificateUnreadable',

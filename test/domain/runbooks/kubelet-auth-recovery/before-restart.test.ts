@@ -32,6 +32,14 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
     },
     /certificates cannot be signed/,
   ],
+  [
+    'the runtime cannot list its pods',
+    (seen) => {
+      kubeletOf(seen, 'master-1').runtime = 'silent';
+      return seen;
+    },
+    /its static pods are unknown/,
+  ],
   ['the API is unreachable', apiUnreachable, /./],
   [
     'one of the node’s manifests has been moved away',
