@@ -15,7 +15,13 @@ const others = [
   { name: 'daemon', source: 'api' },
   { name: 'exporter', hostPath: '/' },
   { name: 'kube-scheduler' },
-].map((one) => Object.assign({ pod: one.name, state: 'RUNNING', hostPath: admin, source: 'file' }, one));
+].map(({ name, pod = name, state = 'RUNNING', hostPath = admin, source = 'file' }) => ({
+  name,
+  pod,
+  state,
+  hostPath,
+  source,
+}));
 
 function withOtherPods(t: TestContext): KubeadmMaster {
   const on = kubeadmMaster(t);

@@ -24,7 +24,15 @@ const authority = (days: number) =>
     notAfter: new Date(Date.now() + days * dayMs),
     extensions: [new BasicConstraintsExtension(true)],
   });
-const manifest = (...flags: string[]) => `spec:\n${flags.map((flag) => `    - --${flag}\n`).join('')}`;
+const manifest = (...flags: string[]) =>
+  JSON.stringify({
+    spec: {
+      containers: [
+        { args: flags.map((flag) => `--${flag}`), volumeMounts: [{ name: 'srv', mountPath: '/srv' }] },
+      ],
+      volumes: [{ name: 'srv', hostPath: { path: '/srv' } }],
+    },
+  });
 
 function run(on: FakeNode, script: NodeScriptName, ...args: string[]) {
   return on.transport.run({ node, script, runId: 'r1', args: [node, ...args], timeoutMs: 60_000 });
