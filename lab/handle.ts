@@ -42,6 +42,8 @@ export interface Lab {
   etcdOperator: EtcdOperator;
   /** "v1.34.4". */
   kubernetesVersion: string;
+  /** Installed with `cpr lab up --customized`. */
+  customized: boolean;
   apiUrl: string;
   /** As a member of system:masters. */
   api: Api;
@@ -85,6 +87,7 @@ export interface LabState {
   worker?: boolean;
   /** Default: three. */
   masters?: MasterCount;
+  customized?: boolean;
   startedAt: string;
   platform: Platform;
   etcdOperator: EtcdOperator;
@@ -142,7 +145,7 @@ export function mastersOf(state: LabState | undefined): string[] {
 /** The masters and their load balancer, if they have one. */
 export function nodesOf(state: LabState | undefined): string[] {
   const masters = mastersOf(state);
-  return [...new Set([...masters, endpointNode(masters)])];
+  return [...new Set([...masters, endpointNode(masters, state?.customized)])];
 }
 
 function workersOf(state: LabState | undefined): string[] {
@@ -163,10 +166,10 @@ export function readState(settings: LabSettings): LabState | undefined {
 
 /** Needs only the lab's files, not a running lab. */
 export function labOf(settings: LabSettings, state: LabState): Lab {
-  const { foundations, platform, etcdOperator } = state;
+  const { foundations, platform, etcdOperator, customized = false } = state;
   const pki = openPki(settings);
   const masters = mastersOf(state);
-  const endpoint = endpointNode(masters);
+  const endpoint = endpointNode(masters, customized);
   const sh: Lab['sh'] = (node, argv, options) => inNode(settings, node, argv, options);
   return {
     name: settings.name,
@@ -178,6 +181,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     platform,
     etcdOperator,
     kubernetesVersion: foundations.kubernetesVersion,
+    customized,
     apiUrl: apiUrl(settings, endpoint),
     api: openApi(settings, pki.read(SERVER_CA), pairOf(pki, 'admin'), { endpoint }),
     pki,
@@ -185,7 +189,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     sh,
     ssh: (node, argv, options) => ssh(settings, node, argv, options),
     kubectl: (args, options) => kubectl(settings, foundations, args, options),
-    etcdctl: (node, args, options) => etcdctl(sh, node, etcdCredentialOf(platform, node), args, options),
+    etcdctl: (node, args, options) => etcdctl(sh, node, etcdCredentialOf(state, node), args, options),
     auditEvents: (filter) => auditEvents(sh, masters, filter),
     containers: (node) => containers(sh, node),
   };

@@ -14,6 +14,11 @@ export function hasOperators(platform: Platform): platform is '4.16' | 'main' {
 export const MASTER_COUNTS = [1, 3] as const;
 export type MasterCount = (typeof MASTER_COUNTS)[number];
 
+/** Only the kubeadm lab can run another version than the default. */
+export const KUBERNETES_MINORS = ['1.29', '1.34', '1.37'] as const;
+export type KubernetesMinor = (typeof KUBERNETES_MINORS)[number];
+export const DEFAULT_KUBERNETES = '1.34';
+
 /** The cluster-etcd-operator implementation. `none` runs no operator, so that a real one can take over. */
 export const ETCD_OPERATORS = ['stand-in', 'none'] as const;
 export type EtcdOperator = (typeof ETCD_OPERATORS)[number];

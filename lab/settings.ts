@@ -52,9 +52,9 @@ export function addressOf(settings: LabSettings, node: string): string {
   return `${settings.subnet}.${11 + index}`;
 }
 
-/** The node that serves the API endpoint. A single master needs no load balancer. */
-export function endpointNode(masters: readonly string[]): string {
-  return masters.length === 1 ? MASTERS[0] : INFRA;
+/** The node that serves the API endpoint. A single master has a load balancer only if it is customized. */
+export function endpointNode(masters: readonly string[], customized = false): string {
+  return masters.length === 1 && !customized ? MASTERS[0] : INFRA;
 }
 
 export function apiIntName(settings: LabSettings): string {

@@ -5,6 +5,7 @@ import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
 import { notReady } from './cluster/api/health.ts';
 import { makePki } from './cluster/certificates/cluster-pki.ts';
+import { closeUndocumentedPorts } from './cluster/firewall.ts';
 import { install } from './cluster/install.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { clean, isAnythingLeft } from './down.ts';
@@ -23,8 +24,10 @@ import { withLock } from './host/lock.ts';
 import { during, type Progress, type TaskOptions } from './host/progress.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
 import { succeeds } from './host/wait.ts';
+import { customizedFiles } from './kubeadm/customized.ts';
 import { kubeadmFiles } from './kubeadm/files.ts';
 import { installWithKubeadm } from './kubeadm/install.ts';
+import { minorOf } from './kubeadm/releases.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';
@@ -33,22 +36,17 @@ import { untilOperatorSettled } from './operator/settled.ts';
 import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
-import type { EtcdOperator, MasterCount, Platform } from './platforms.ts';
+import type { EtcdOperator } from './platforms.ts';
 import { labSettings, type LabSettings } from './settings.ts';
+import { type LabVariant, whyUnsupported } from './variant.ts';
 import { withWorker } from './worker.ts';
 
-export interface UpOptions {
+export interface UpOptions extends LabVariant {
   progress: Progress;
   /** On abort (Ctrl-C), the partial lab is torn down before the promise rejects. */
   signal?: AbortSignal | undefined;
-  /** Default: the running lab's platform, or `none` for a new lab. */
-  platform?: Platform | undefined;
-  /** Default: the running lab's number, or three for a new lab. One requires kubeadm. */
-  masters?: MasterCount | undefined;
   /** Default: the running lab's etcd operator, or the stand-in for a new lab. */
   etcdOperator?: EtcdOperator | undefined;
-  /** Adds a worker node, including to a running lab. Default: unchanged. */
-  worker?: boolean | undefined;
   /** Called if Kubernetes is not cached. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
   /** Delays for a new lab, applied from its first rollout. */
@@ -64,26 +62,17 @@ const OVERLAYFS_MAGIC = 0x79_4c_76_30;
  * Starts Ready masters behind one endpoint, which takes about a minute once the artifacts are cached. Returns a
  * running lab unchanged, and removes a partially started lab first.
  */
-export async function labUp({
-  progress,
-  signal,
-  platform,
-  masters,
-  etcdOperator,
-  worker = false,
-  chooseSource,
-  delays,
-}: UpOptions): Promise<Lab> {
+export async function labUp(options: UpOptions): Promise<Lab> {
+  const { progress, signal, platform, kubernetes, customized, etcdOperator, worker, chooseSource, delays } =
+    options;
+  const masters = customized ? 1 : options.masters;
   const settings = labSettings();
-  if (masters === 1 && platform !== 'kubeadm') throw new Error('Only the kubeadm lab can have one master.');
-  const unsupportedReason = unsupportedHostReason(thisMachine());
+  const unsupportedReason = whyUnsupported(options)?.what ?? unsupportedHostReason(thisMachine());
   if (unsupportedReason) throw new Error(unsupportedReason);
   return withLock(settings.dir, { what: 'lab up', progress, signal }, async () => {
     const running = await openLab(settings);
     if (running && (await isIntact(running))) {
-      requireUnchanged('platform', running.platform, platform);
-      requireUnchanged('--masters', String(running.masters.length), masters?.toString());
-      requireUnchanged('the etcd operator', running.etcdOperator, etcdOperator);
+      requireSameLab(running, options);
       await startPlatform(running);
       const ready = await notReady(running.api, [...running.masters, ...running.workers]);
       progress.say(`The lab is already up${ready === true ? '' : `; ${ready}`}.`);
@@ -94,12 +83,13 @@ export async function labUp({
       const what = 'partially started lab removed';
       await during(progress, what, () => clean(settings));
     }
-    const foundations = await ensureFoundations({ progress, signal, chooseSource, platform });
+    const foundations = await ensureFoundations({ progress, signal, chooseSource, platform, kubernetes });
     const state: LabState = {
       phase: 'starting',
       startedAt: new Date().toISOString(),
       platform: platform ?? 'none',
       ...(masters && { masters }),
+      ...(customized && { customized }),
       etcdOperator: etcdOperator ?? 'stand-in',
       foundations,
     };
@@ -117,7 +107,16 @@ function requireUniqueName(settings: LabSettings): void {
   );
 }
 
-/** A running lab cannot change its platform, size or etcd operator, because the old objects would remain. */
+/** A running lab cannot change its installation, because the old objects would remain. */
+function requireSameLab(running: Lab, wanted: UpOptions): void {
+  requireUnchanged('platform', running.platform, wanted.platform);
+  requireUnchanged('--masters', String(running.masters.length), wanted.masters?.toString());
+  requireUnchanged('Kubernetes', minorOf(running.kubernetesVersion), wanted.kubernetes);
+  requireUnchanged('--customized', String(running.customized), wanted.customized?.toString());
+  requireUnchanged('the etcd operator', running.etcdOperator, wanted.etcdOperator);
+  if (running.customized && wanted.worker) throw new Error('A customized lab cannot have a worker node.');
+}
+
 function requireUnchanged(what: string, actual: string, wanted: string | undefined): void {
   if (wanted === undefined || wanted === actual) return;
   throw new Error(
@@ -183,6 +182,7 @@ async function makeNodes(settings: LabSettings, state: LabState): Promise<void> 
     const files = pki
       ? filesOf({ settings, images: foundations, platform }, pki, node)
       : kubeadmFiles(settings, node);
+    if (state.customized) files.push(...customizedFiles(settings, node, foundations.pauseImage));
     createNode(settings, node, foundations, files);
   }
 }
@@ -194,6 +194,7 @@ async function installLikeOpenShift(
 ): Promise<Lab> {
   const lab = labOf(settings, state);
   writeAdminKubeconfig(lab);
+  await closeUndocumentedPorts(lab);
   await install(lab, progress, signal);
   await installPlatform(lab, progress, signal);
   return lab;

@@ -9,7 +9,8 @@ import {
 import type { TaskOptions } from '../host/progress.ts';
 import { ensureCommands, LAB_COMMANDS } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
-import type { Platform } from '../platforms.ts';
+import { RELEASES } from '../kubeadm/releases.ts';
+import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform } from '../platforms.ts';
 import { ensureImages } from './images.ts';
 import { ensureBase, ensureDebian } from './root.ts';
 
@@ -35,7 +36,7 @@ export interface Foundations {
   /**
    * Referenced by digest, as in an OpenShift release: `lab.local/etcd@sha256:…`. Has busybox, etcd, etcdctl, etcdutl
    * and etcd-readyz in /usr/bin. No entry point: the pod supplies its own script. For kubeadm, it has only the
-   * three etcd commands, in /usr/local/bin.
+   * commands of the official image.
    */
   etcdImage: string;
   /**
@@ -48,8 +49,9 @@ export interface Foundations {
 export interface FoundationOptions extends TaskOptions {
   /** Called if Kubernetes is not cached, before any slow work starts. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
-  /** `main` and `kubeadm` run etcd 3.6; the others run Debian's etcd 3.5. */
+  /** `main` and `kubeadm` run the etcd of their Kubernetes version; the others run Debian's etcd 3.5. */
   platform?: Platform | undefined;
+  kubernetes?: KubernetesMinor | undefined;
 }
 
 interface Tools {
@@ -62,13 +64,14 @@ interface Tools {
 export async function ensureFoundations(options: FoundationOptions): Promise<Foundations> {
   const { progress, platform, chooseSource = (preferred) => preferred ?? 'build' } = options;
   await ensureCommands(LAB_COMMANDS, progress, options.signal);
-  const source = await sourceOfKubernetes(chooseSource, options);
+  const minor = options.kubernetes ?? DEFAULT_KUBERNETES;
+  const source = minor === DEFAULT_KUBERNETES ? await sourceOfKubernetes(chooseSource, options) : undefined;
   let tools: Promise<Tools> | undefined;
   // Compile during the downloads, so that a missing compiler or network is reported in the first minute.
   const [debian, toolDirs, kubernetes] = await together<[string, Tools, Kubernetes]>(options.signal, [
     (signal) => ensureDebian({ progress, signal }),
     (signal) => {
-      tools = ensureTools(platform, { progress, signal });
+      tools = ensureTools(platform, minor, { progress, signal });
       return tools;
     },
     async (signal) => {
@@ -77,7 +80,7 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
         // Concurrent builds would compile their shared packages twice.
         await tools;
       }
-      return ensureKubernetes(source, { progress, signal });
+      return ensureKubernetes(minor, source, { progress, signal });
     },
   ]);
   const parts = { debian, binDir: kubernetes.dir, ...toolDirs, ...options };
@@ -86,13 +89,15 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
   return { baseRoot, binDir: kubernetes.dir, kubernetesVersion: kubernetes.version, ...images };
 }
 
-async function ensureTools(platform: Platform | undefined, options: TaskOptions): Promise<Tools> {
+async function ensureTools(
+  platform: Platform | undefined,
+  minor: KubernetesMinor,
+  options: TaskOptions,
+): Promise<Tools> {
+  const etcd = platform === 'main' || platform === 'kubeadm' ? RELEASES[minor].etcd : '3.5';
   return {
     crictlDir: await ensureBuilt(await crictlBuild(), options),
     toolsDir: await ensureBuilt(await toolsBuild(), options),
-    etcdDir:
-      platform === 'main' || platform === 'kubeadm'
-        ? await ensureBuilt(await etcdBuild(), options)
-        : undefined,
+    etcdDir: etcd === '3.5' ? undefined : await ensureBuilt(await etcdBuild(etcd), options),
   };
 }

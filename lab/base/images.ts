@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
 import { mustRun } from '../host/run.ts';
+import { releaseOf } from '../kubeadm/releases.ts';
 import type { Platform } from '../platforms.ts';
 import { packImage } from './oci.ts';
 import { PAUSE_IMAGE } from './recipe.ts';
@@ -31,7 +32,6 @@ interface ImagesOptions extends TaskOptions {
 const LAYOUT = 'layout-3';
 /** The prefix of all image names. No registry exists. */
 export const REGISTRY = 'lab.local';
-const KUBEADM_PAUSE_IMAGE = `${REGISTRY}/pause:3.10.1`;
 export const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 /** Maps each command to its name in a Go build. */
 const ETCD = { etcd: 'server', etcdctl: 'etcdctl', etcdutl: 'etcdutl' };
@@ -101,8 +101,8 @@ async function pack(dir: string, options: ImagesOptions): Promise<void> {
   await writeFile(join(dir, 'etcd.version'), `${etcd.version}\n`);
 }
 
-function pauseImageOf({ platform }: ImagesOptions): string {
-  return platform === 'kubeadm' ? KUBEADM_PAUSE_IMAGE : PAUSE_IMAGE;
+function pauseImageOf(options: ImagesOptions): string {
+  return options.platform === 'kubeadm' ? `${REGISTRY}/pause:${releaseOf(options).pauseTag}` : PAUSE_IMAGE;
 }
 
 async function copyEtcd(bin: string, { debian, etcdDir, signal }: ImagesOptions): Promise<Etcd> {
@@ -135,7 +135,7 @@ function openShiftImages(
   ];
 }
 
-/** Like the images on registry.k8s.io, with the names that kubeadm expects: no shell, and no other commands. */
+/** Like the images on registry.k8s.io, with the names that kubeadm expects and no other commands. */
 function kubeadmImages({ debian, binDir, kubernetesVersion, signal }: ImagesOptions, etcd: Etcd): Image[] {
   const components = CONTROL_PLANE.map((name) => ({
     name: `${REGISTRY}/${name}:${kubernetesVersion}`,
@@ -146,7 +146,14 @@ function kubeadmImages({ debian, binDir, kubernetesVersion, signal }: ImagesOpti
       await cp(join(binDir, name), join(rootfs, 'usr/local/bin', name));
     },
   }));
-  const fill = (rootfs: string) => cp(etcd.bin, join(rootfs, 'usr/local/bin'), { recursive: true });
+  const fill = async (rootfs: string) => {
+    await cp(etcd.bin, join(rootfs, 'usr/local/bin'), { recursive: true });
+    if (!etcd.version.startsWith('3.5.')) return;
+    // The official 3.5 images have a shell without utilities, and no etcdutl.
+    await rm(join(rootfs, 'usr/local/bin/etcdutl'));
+    await cp(join(debian, 'usr/bin/dash'), join(rootfs, 'bin/sh'));
+    await addLibc(debian, rootfs, signal);
+  };
   const name = `${REGISTRY}/etcd:${etcd.version}-0`;
   return [...components, { name, file: 'etcd', entrypoint: '/usr/local/bin/etcd', fill }];
 }

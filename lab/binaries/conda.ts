@@ -1,5 +1,6 @@
 import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { exists } from '../../lib/files.ts';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
 import { thisMachine } from '../host/requirements.ts';
@@ -25,6 +26,24 @@ const KUBERNETES: CondaBuild = {
   commands: KUBERNETES_COMMANDS,
 };
 
+const KUBERNETES_1_29: CondaBuild = {
+  version: '1.29.4',
+  build: 'hca7a7c1_0',
+  packages: {
+    'kubernetes-client': 'ca4a46621883ace084fc4ce3ccc36850f15f0e860b1e997f04aa88b3aeb664c9',
+    'kubernetes-node': '1b2c35e8f021cb8aa0f98c54456645bb42dd646ad32a060bf58ab0fb7942db6b',
+    'kubernetes-server': '5faca8d0481bde579f00d1fda0b4a97e0b33f36526a9ea1188a75a0fbfe381d3',
+  },
+  commands: KUBERNETES_COMMANDS,
+};
+
+export const CONDA_TEMPORAL: CondaBuild = {
+  version: '1.7.0',
+  build: 'h643be8f_0',
+  packages: { 'temporalio-cli': 'e9f74c86435a94c29c3dd4118c68743d0e6ab871fb58a1413899a79a3b97eb72' },
+  commands: ['temporal'],
+};
+
 const SEAWEEDFS: CondaBuild = {
   version: '4.18',
   build: 'hfc2019e_0',
@@ -34,8 +53,8 @@ const SEAWEEDFS: CondaBuild = {
 
 export const CONDA_KUBERNETES = `v${KUBERNETES.version}`;
 
-export function condaDir(): string {
-  return join(cacheDir(), 'bin', `kubernetes-${CONDA_KUBERNETES}-${KUBERNETES.build}-${keyOf(...KUBERNETES_COMMANDS)}`);
+export function condaDir({ version, build }: CondaBuild = KUBERNETES): string {
+  return join(cacheDir(), 'bin', `kubernetes-v${version}-${build}-${keyOf(...KUBERNETES_COMMANDS)}`);
 }
 
 /** conda-forge has the server packages for x86-64 only. */
@@ -48,6 +67,16 @@ export function ensureFromConda(options: TaskOptions): Promise<string> {
   return ensure(`Kubernetes ${CONDA_KUBERNETES}`, KUBERNETES, condaDir(), options);
 }
 
+/** conda-forge is the lab's only source of this version. */
+export async function ensureOldestKubernetes(options: TaskOptions): Promise<{ dir: string; version: string }> {
+  const version = `v${KUBERNETES_1_29.version}`;
+  const dir = condaDir(KUBERNETES_1_29);
+  if (!canUseConda() && !(await exists(dir)))
+    throw new Error(`Kubernetes ${version} comes from conda-forge, for x86-64 only. Put micromamba on the PATH, or choose another version.`);
+  await ensure(`Kubernetes ${version}`, KUBERNETES_1_29, dir, options);
+  return { dir, version };
+}
+
 /** Installs SeaweedFS, the S3 server for tests, if it is missing. Returns its command. */
 export async function ensureSeaweedFs(options: TaskOptions): Promise<string> {
   const directory = join(cacheDir(), 'bin', `seaweedfs-${SEAWEEDFS.version}-${SEAWEEDFS.build}`);
@@ -56,11 +85,16 @@ export async function ensureSeaweedFs(options: TaskOptions): Promise<string> {
 
 function ensure(what: string, wanted: CondaBuild, directory: string, { progress, signal }: TaskOptions): Promise<string> {
   const build = (out: string) =>
-    during(progress, `Installing ${what} from conda-forge`, () => install(wanted, out, signal), { usually: '20 s' });
+    during(progress, `Installing ${what} from conda-forge`, () => installFromConda(wanted, out, { signal }), { usually: '20 s' });
   return buildOnce(directory, build, { what, progress, signal, needs: 1_500_000_000 });
 }
 
-async function install({ version, build, packages, commands }: CondaBuild, out: string, signal: AbortSignal | undefined): Promise<void> {
+/** Puts the commands of the build into `out`. */
+export async function installFromConda(
+  { version, build, packages, commands }: CondaBuild,
+  out: string,
+  { signal, env = {} }: { signal?: AbortSignal | undefined; env?: NodeJS.ProcessEnv | undefined },
+): Promise<void> {
   // A private root prefix leaves the user's own environments and package cache alone.
   const root = join(out, 'mamba');
   const prefix = join(root, 'environment');
@@ -70,6 +104,7 @@ async function install({ version, build, packages, commands }: CondaBuild, out: 
     await mustRun(['micromamba', 'create', '--root-prefix', root, '--prefix', prefix, ...flags, ...specs], {
       dieWithParent: true,
       signal,
+      env,
     });
     for (const [name, expected] of Object.entries(packages)) {
       const record = await readFile(join(prefix, 'conda-meta', `${name}-${version}-${build}.json`), 'utf8');

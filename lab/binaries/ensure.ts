@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type TaskOptions } from '../host/progress.ts';
+import { DEFAULT_KUBERNETES } from '../platforms.ts';
 import { buildFlags, goBuild, type GoBuild, requiredVersion } from './go.ts';
 import { ensureGo } from './toolchain.ts';
 
@@ -13,10 +14,10 @@ export interface CachedBuild extends GoBuild {
   usually: string;
 }
 
-const KUBERNETES = join(import.meta.dirname, 'kubernetes');
+const KUBERNETES = { '1.34': join(import.meta.dirname, 'kubernetes'), '1.37': join(import.meta.dirname, 'kubernetes-1.37') };
 const TOOLS = join(import.meta.dirname, 'tools');
 const CRICTL = join(import.meta.dirname, 'crictl');
-const ETCD = join(import.meta.dirname, 'etcd');
+const ETCD = { '3.6': join(import.meta.dirname, 'etcd'), '3.7': join(import.meta.dirname, 'etcd-3.7') };
 const TEMPORAL = join(import.meta.dirname, 'temporal');
 const TEMPORAL_SERVER = join(import.meta.dirname, 'temporal-server');
 
@@ -32,15 +33,15 @@ export const KUBERNETES_COMMANDS = [
 /** The lab's own binaries: the pause container and the etcd readiness server on port 9980. */
 const OWN_COMMANDS = ['pause', 'etcd-readyz'] as const;
 
-export async function kubernetesVersion(): Promise<string> {
-  return requiredVersion(await readFile(join(KUBERNETES, 'go.mod'), 'utf8'), 'k8s.io/kubernetes');
+export async function kubernetesVersion(minor: keyof typeof KUBERNETES = DEFAULT_KUBERNETES): Promise<string> {
+  return requiredVersion(await readFile(join(KUBERNETES[minor], 'go.mod'), 'utf8'), 'k8s.io/kubernetes');
 }
 
-export async function kubernetesBuild(): Promise<CachedBuild> {
-  const version = await kubernetesVersion();
+export async function kubernetesBuild(minor: keyof typeof KUBERNETES = DEFAULT_KUBERNETES): Promise<CachedBuild> {
+  const version = await kubernetesVersion(minor);
   return cachedBuild(`kubernetes-${version}`, {
     what: `Kubernetes ${version}`,
-    module: KUBERNETES,
+    module: KUBERNETES[minor],
     packages: KUBERNETES_COMMANDS.map((name) => `k8s.io/kubernetes/cmd/${name}`),
     variables: versionVariables(version),
     mainModule: `k8s.io/kubernetes@${version}`,
@@ -76,12 +77,12 @@ export async function crictlBuild(): Promise<CachedBuild> {
   });
 }
 
-/** etcd 3.6, which Debian does not package. Go names the etcd binary `server`, after its module. */
-export async function etcdBuild(): Promise<CachedBuild> {
-  const version = requiredVersion(await readFile(join(ETCD, 'go.mod'), 'utf8'), 'go.etcd.io/etcd/server/v3');
+/** An etcd that Debian does not package. Go names the etcd binary `server`, after its module. */
+export async function etcdBuild(minor: keyof typeof ETCD): Promise<CachedBuild> {
+  const version = requiredVersion(await readFile(join(ETCD[minor], 'go.mod'), 'utf8'), 'go.etcd.io/etcd/server/v3');
   return cachedBuild(`etcd-${version}`, {
     what: `etcd ${version}`,
-    module: ETCD,
+    module: ETCD[minor],
     packages: ['server', 'etcdctl', 'etcdutl'].map((name) => `go.etcd.io/etcd/${name}/v3`),
     variables: {},
     usually: '1 min on 2 cores',

@@ -1,7 +1,8 @@
 import { exists } from '../../lib/files.ts';
 import { messageOf } from '../host/message.ts';
 import { during, type Step, type TaskOptions } from '../host/progress.ts';
-import { canUseConda, CONDA_KUBERNETES, condaDir, ensureFromConda } from './conda.ts';
+import type { KubernetesMinor } from '../platforms.ts';
+import { canUseConda, CONDA_KUBERNETES, condaDir, ensureFromConda, ensureOldestKubernetes } from './conda.ts';
 import { fetchModules } from './go.ts';
 import { ensureBuilt, kubernetesBuild, kubernetesVersion } from './ensure.ts';
 import { ensureRelease, releaseDir } from './release.ts';
@@ -36,13 +37,15 @@ export async function sourceOfKubernetes(choose: ChooseSource, options: TaskOpti
   }
 }
 
-export async function ensureKubernetes(source: Source, options: TaskOptions): Promise<Kubernetes> {
+/** `source` applies to the default version. The others have one source each. */
+export async function ensureKubernetes(minor: KubernetesMinor, source: Source | undefined, options: TaskOptions): Promise<Kubernetes> {
+  if (minor === '1.29') return ensureOldestKubernetes(options);
   if (source === 'conda') return { dir: await ensureFromConda(options), version: CONDA_KUBERNETES };
-  const version = await kubernetesVersion();
+  const version = await kubernetesVersion(minor);
   const dir =
     source === 'download'
       ? await ensureRelease(version, options)
-      : await ensureBuilt(await kubernetesBuild(), options);
+      : await ensureBuilt(await kubernetesBuild(minor), options);
   return { dir, version };
 }
 

@@ -3,45 +3,57 @@ import { stringify } from 'yaml';
 import { REGISTRY } from '../base/images.ts';
 import { labKubeletSettings } from '../cluster/node-files/kubelet.ts';
 import { AUDIT_DIR, AUDIT_LOG } from '../cluster/node-files/paths.ts';
-import { addressOf, apiIntName, INFRA, type LabSettings } from '../settings.ts';
-import { AUDIT_POLICY } from './paths.ts';
+import { addressOf, apiIntName, endpointNode, INFRA, type LabSettings } from '../settings.ts';
+import { CUSTOM_CONFIG } from './customized.ts';
+import { AUDIT_POLICY, INIT_NODE, type Installation, layoutOf } from './paths.ts';
+import { releaseOf } from './releases.ts';
 
-const apiVersion = 'kubeadm.k8s.io/v1beta4';
-const nodeRegistration = { criSocket: 'unix:///run/containerd/containerd.sock', imagePullPolicy: 'Never' };
+interface Variant extends Installation {
+  kubernetesVersion: string;
+}
 
-export interface ClusterInput {
+export interface ClusterInput extends Variant {
   settings: LabSettings;
   masters: readonly string[];
-  kubernetesVersion: string;
+  etcdVersion: string;
 }
 
 /** The file for `kubeadm init --config`. `certificateKey` encrypts the CAs that the other masters download. */
 export function initConfig(cluster: ClusterInput, cgroupDriver: string, certificateKey: string): string {
   const kubelet = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
   return documents(
-    { apiVersion, kind: 'InitConfiguration', nodeRegistration, certificateKey },
+    {
+      apiVersion: apiVersionOf(cluster),
+      kind: 'InitConfiguration',
+      nodeRegistration: nodeRegistration(cluster),
+      certificateKey,
+      // The lab has no images for these add-ons.
+      skipPhases: ['addon/coredns', 'addon/kube-proxy'],
+      ...(cluster.customized && CUSTOM_CONFIG.init),
+    },
     clusterConfiguration(cluster),
     { ...kubelet, ...labKubeletSettings(cgroupDriver) },
   );
 }
 
-function clusterConfiguration({ settings, masters, kubernetesVersion }: ClusterInput): object {
+function clusterConfiguration(cluster: ClusterInput): object {
+  const { settings, masters, etcdVersion, customized } = cluster;
+  const args = {
+    'audit-policy-file': AUDIT_POLICY,
+    'audit-log-path': AUDIT_LOG,
+    ...(customized && CUSTOM_CONFIG.apiServerArgs),
+  };
   return {
-    apiVersion,
-    kind: 'ClusterConfiguration',
-    // Without a version, kubeadm asks the internet for the newest.
-    kubernetesVersion,
+    ...commonConfiguration(cluster),
     imageRepository: REGISTRY,
-    ...(masters.length > 1 && { controlPlaneEndpoint: `${addressOf(settings, INFRA)}:6443` }),
-    // The lab has no images for these add-ons.
-    dns: { disabled: true },
-    proxy: { disabled: true },
+    ...(endpointNode(masters, customized) === INFRA && {
+      controlPlaneEndpoint: `${addressOf(settings, INFRA)}:6443`,
+    }),
+    ...(hasV1beta4(cluster) && { dns: { disabled: true }, proxy: { disabled: true } }),
+    etcd: { local: { imageTag: `${etcdVersion}-0`, dataDir: layoutOf(cluster).etcdData } },
     apiServer: {
       certSANs: [apiIntName(settings)],
-      extraArgs: [
-        { name: 'audit-policy-file', value: AUDIT_POLICY },
-        { name: 'audit-log-path', value: AUDIT_LOG },
-      ],
+      extraArgs: hasV1beta4(cluster) ? Object.entries(args).map(([name, value]) => ({ name, value })) : args,
       extraVolumes: [
         {
           name: 'audit-policy',
@@ -66,26 +78,54 @@ interface JoinInput {
 }
 
 /** The file for `kubeadm join --config`. */
-export function joinConfig({ apiUrl, ca, token, certificateKey }: JoinInput): string {
+export function joinConfig(variant: Variant, { apiUrl, ca, token, certificateKey }: JoinInput): string {
   const publicKey = new X509Certificate(ca).publicKey.export({ type: 'spki', format: 'der' });
   const caCertHashes = [`sha256:${createHash('sha256').update(publicKey).digest('hex')}`];
   return documents({
-    apiVersion,
+    apiVersion: apiVersionOf(variant),
     kind: 'JoinConfiguration',
     discovery: { bootstrapToken: { apiServerEndpoint: new URL(apiUrl).host, token, caCertHashes } },
     ...(certificateKey && { controlPlane: { certificateKey } }),
-    nodeRegistration,
+    nodeRegistration: nodeRegistration(variant),
   });
 }
 
 /** The file for commands that issue certificates. With it, kubeadm asks neither the API nor the internet. */
-export function signingConfig(kubernetesVersion: string, validSeconds: number): string {
+export function signingConfig(variant: Variant, validSeconds: number): string {
   return documents({
-    apiVersion,
-    kind: 'ClusterConfiguration',
-    kubernetesVersion,
-    certificateValidityPeriod: `${validSeconds}s`,
+    ...commonConfiguration(variant),
+    ...(hasV1beta4(variant) && { certificateValidityPeriod: `${validSeconds}s` }),
   });
+}
+
+function commonConfiguration(variant: Variant): object {
+  return {
+    apiVersion: apiVersionOf(variant),
+    kind: 'ClusterConfiguration',
+    // Without a version, kubeadm asks the internet for the newest.
+    kubernetesVersion: variant.kubernetesVersion,
+    ...(variant.customized && CUSTOM_CONFIG.certificates),
+  };
+}
+
+function nodeRegistration(variant: Variant): object {
+  return {
+    criSocket: 'unix:///run/containerd/containerd.sock',
+    imagePullPolicy: 'Never',
+    ignorePreflightErrors: releaseOf(variant).ignorePreflightErrors,
+    ...(variant.customized && {
+      name: INIT_NODE,
+      ignorePreflightErrors: CUSTOM_CONFIG.ignorePreflightErrors,
+    }),
+  };
+}
+
+function apiVersionOf(variant: Variant): string {
+  return `kubeadm.k8s.io/${releaseOf(variant).configApi}`;
+}
+
+export function hasV1beta4(variant: Variant): boolean {
+  return releaseOf(variant).configApi === 'v1beta4';
 }
 
 function documents(...objects: object[]): string {

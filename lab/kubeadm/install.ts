@@ -12,7 +12,7 @@ import { cgroupDriver, hierarchies } from '../node/cgroups.ts';
 import { inNode } from '../node/node.ts';
 import { type LabSettings, WORKER } from '../settings.ts';
 import { initConfig, joinConfig } from './config.ts';
-import { INIT_NODE, PKI, SUPER_ADMIN_CONF } from './paths.ts';
+import { INIT_NODE, layoutOf, SUPER_ADMIN_CONF } from './paths.ts';
 import { kubeadm } from './run.ts';
 
 const PODS_PER_MASTER = 4;
@@ -27,11 +27,11 @@ export async function installWithKubeadm(
   const { progress, signal } = options;
   const masters = mastersOf(state);
   const certificateKey = randomBytes(32).toString('hex');
-  const cluster = { settings, masters, kubernetesVersion: state.foundations.kubernetesVersion };
+  const cluster = { settings, masters, ...state.foundations, customized: state.customized };
   const config = initConfig(cluster, cgroupDriver(hierarchies()), certificateKey);
   const upload = masters.length > 1 ? ['--upload-certs'] : [];
   await setUp(settings, INIT_NODE, ['init', ...upload], config, options);
-  await copyCredentials(settings);
+  await copyCredentials(settings, layoutOf(state).pki);
   const lab = labOf(settings, state);
   writeAdminKubeconfig(lab);
   const wait = (text: string, probe: () => Promise<true | string>, usually: string) =>
@@ -47,7 +47,8 @@ export async function installWithKubeadm(
   await together<void[]>(signal, joins);
   await wait('cpr service account and inventory', () => makeIdentity(lab, signal).then(() => true), '2 s');
   await wait('nodes Ready', () => notReady(lab.api, masters), '5 s');
-  await wait('mirror pods Ready', () => missingMirrorPods(lab.api, masters.length * PODS_PER_MASTER), '10 s');
+  const pods = masters.length * PODS_PER_MASTER + (lab.customized ? 1 : 0);
+  await wait('mirror pods Ready', () => missingMirrorPods(lab.api, pods), '10 s');
   await wait('kubelets reachable', () => unreachableKubelets(lab), '1 s');
   return lab;
 }
@@ -69,7 +70,7 @@ async function join(lab: Lab, node: string, options: TaskOptions, certificateKey
   const token = (
     await kubeadm(lab.settings, INIT_NODE, ['token', 'create'], { signal: options.signal })
   ).trim();
-  const config = joinConfig({ apiUrl: lab.apiUrl, ca: lab.pki.read(SERVER_CA), token, certificateKey });
+  const config = joinConfig(lab, { apiUrl: lab.apiUrl, ca: lab.pki.read(SERVER_CA), token, certificateKey });
   await setUp(lab.settings, node, ['join'], config, options);
 }
 
@@ -104,21 +105,21 @@ async function setUp(
  * Copies what the lab and its tests need to the host, under the names that the OpenShift-like labs use. The copies stay
  * valid when a fault replaces the certificates on the nodes.
  */
-async function copyCredentials(settings: LabSettings): Promise<void> {
+async function copyCredentials(settings: LabSettings, pki: string): Promise<void> {
   const read = async (path: string) => {
     const { code, stdout, stderr } = await inNode(settings, INIT_NODE, ['cat', path]);
     if (code !== 0) throw new Error(`Cannot read ${path} on ${INIT_NODE}: ${stderr.trim()}`);
     return stdout;
   };
   const admin = credentialIn(await read(SUPER_ADMIN_CONF));
-  const ca = await read(`${PKI}/ca.crt`);
+  const ca = await read(`${pki}/ca.crt`);
   storePki(settings, {
     [SERVER_CA]: ca,
     'csr-signer.crt': ca,
     'admin.crt': admin.cert,
     'admin.key': admin.key,
-    'etcd-signer.crt': await read(`${PKI}/etcd/ca.crt`),
-    'etcd-client.crt': await read(`${PKI}/apiserver-etcd-client.crt`),
-    'etcd-client.key': await read(`${PKI}/apiserver-etcd-client.key`),
+    'etcd-signer.crt': await read(`${pki}/etcd/ca.crt`),
+    'etcd-client.crt': await read(`${pki}/apiserver-etcd-client.crt`),
+    'etcd-client.key': await read(`${pki}/apiserver-etcd-client.key`),
   });
 }

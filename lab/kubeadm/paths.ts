@@ -7,7 +7,6 @@ export const INIT_NODE = MASTERS[0];
 
 /** kubeadm's file layout on a master. All paths are absolute. */
 const KUBERNETES = '/etc/kubernetes';
-export const PKI = `${KUBERNETES}/pki`;
 export const ADMIN_CONF = `${KUBERNETES}/admin.conf`;
 /** Exists only on the master that ran `kubeadm init`. */
 export const SUPER_ADMIN_CONF = `${KUBERNETES}/super-admin.conf`;
@@ -18,13 +17,29 @@ export const BOOTSTRAP_KUBELET_CONF = `${KUBERNETES}/bootstrap-kubelet.conf`;
 export const ETCD_MANIFEST = `${MANIFESTS}/etcd.yaml`;
 export const AUDIT_POLICY = `${KUBERNETES}/audit-policy.yaml`;
 
-const ETCD_CLIENT = {
-  ca: `${PKI}/etcd/ca.crt`,
-  cert: `${PKI}/etcd/healthcheck-client.crt`,
-  key: `${PKI}/etcd/healthcheck-client.key`,
-};
+interface Layout {
+  pki: string;
+  etcdData: string;
+}
 
-/** The TLS files that etcdctl uses on a master of this platform. */
-export function etcdCredentialOf(platform: Platform, node: string): ReturnType<typeof etcdCredential> {
-  return platform === 'kubeadm' ? ETCD_CLIENT : etcdCredential(node);
+const DEFAULT_LAYOUT: Layout = { pki: `${KUBERNETES}/pki`, etcdData: '/var/lib/etcd' };
+export const CUSTOM_LAYOUT: Layout = { pki: `${KUBERNETES}/ssl`, etcdData: '/data/etcd' };
+
+/** A lab, or its recorded state. */
+export interface Installation {
+  customized?: boolean | undefined;
+}
+
+export function layoutOf({ customized }: Installation): Layout {
+  return customized ? CUSTOM_LAYOUT : DEFAULT_LAYOUT;
+}
+
+/** The TLS files that etcdctl uses on a master of this lab. */
+export function etcdCredentialOf(
+  lab: Installation & { platform: Platform },
+  node: string,
+): ReturnType<typeof etcdCredential> {
+  if (lab.platform !== 'kubeadm') return etcdCredential(node);
+  const dir = `${layoutOf(lab).pki}/etcd`;
+  return { ca: `${dir}/ca.crt`, cert: `${dir}/healthcheck-client.crt`, key: `${dir}/healthcheck-client.key` };
 }

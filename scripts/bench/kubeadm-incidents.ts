@@ -60,7 +60,7 @@ export const kubeadmIncidents: Readonly<Record<string, Incident>> = {
 
 /** Runs a script in which `etcdctl` is the one in etcd's container. */
 export function onMember(lab: Lab, node: string, script: string): Promise<void> {
-  const { ca, cert, key } = etcdCredentialOf(lab.platform, node);
+  const { ca, cert, key } = etcdCredentialOf(lab, node);
   const command = `crictl exec "$(crictl ps -q --name ^etcd$)" etcdctl --cacert ${ca} --cert ${cert} --key ${key}`;
   return asRoot(lab, node, `etcdctl() { ${command} "$@"; }; ${script}`);
 }

@@ -1,12 +1,16 @@
 import { Option } from 'commander';
 import {
+  DEFAULT_KUBERNETES,
   ETCD_OPERATORS,
   type EtcdOperator,
   hasOperators,
+  KUBERNETES_MINORS,
+  type KubernetesMinor,
   MASTER_COUNTS,
   type Platform,
   PLATFORMS,
 } from '../../../lab/platforms.ts';
+import { type LabVariant, whyUnsupported } from '../../../lab/variant.ts';
 import type { Declare } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
@@ -57,6 +61,16 @@ const declareUp: Declare = (lab) => {
     )
     .addOption(
       new Option(
+        '--kubernetes <version>',
+        `Kubernetes version (default: ${DEFAULT_KUBERNETES}); the others require --platform kubeadm`,
+      ).choices(KUBERNETES_MINORS),
+    )
+    .option(
+      '--customized',
+      'Install one master with non-default paths, ports and keys; requires --platform kubeadm',
+    )
+    .addOption(
+      new Option(
         '--operator <operator>',
         'etcd operator to run for the platform; use none to let a real operator take over',
       ).choices(ETCD_OPERATORS),
@@ -71,6 +85,7 @@ const declareUp: Declare = (lab) => {
       ['cpr dev', 'Then, in another terminal, start a Temporal server and a worker'],
     )
     .handle(async (context, options: UpCommandOptions) => {
+      requireKnownVariant(options);
       requirePlatformFor(options);
       requireLabSupport('LabFailed');
       const { labUp } = await import('../../../lab/lab.ts');
@@ -79,10 +94,8 @@ const declareUp: Declare = (lab) => {
         labUp({
           progress: progressOf(context),
           signal: io.signal,
-          platform: options.platform,
-          masters: MASTER_COUNTS.find((count) => String(count) === options.masters),
+          ...variantOf(options),
           etcdOperator: options.operator,
-          worker: options.worker,
           chooseSource: chooseSource(io, options),
         }),
       );
@@ -95,16 +108,34 @@ const declareUp: Declare = (lab) => {
 interface UpCommandOptions extends SourceOptions {
   platform?: Platform;
   masters?: string;
+  kubernetes?: KubernetesMinor;
+  customized?: boolean;
   operator?: EtcdOperator;
   worker?: boolean;
 }
 
-function requirePlatformFor({ platform = 'none', masters, operator }: UpCommandOptions): void {
-  if (masters === '1' && platform !== 'kubeadm')
+function variantOf({ platform, masters, kubernetes, customized, worker }: UpCommandOptions): LabVariant {
+  return {
+    platform,
+    masters: MASTER_COUNTS.find((count) => String(count) === masters),
+    kubernetes,
+    customized,
+    worker,
+  };
+}
+
+function requireKnownVariant(options: UpCommandOptions): void {
+  const unsupported = whyUnsupported(variantOf(options));
+  if (unsupported) throw failure('BadUsage', unsupported);
+  const { kubernetes = DEFAULT_KUBERNETES, download, build } = options;
+  if (kubernetes !== DEFAULT_KUBERNETES && (download || build))
     throw failure('BadUsage', {
-      what: '--masters 1 requires --platform kubeadm: the OpenShift-like labs have three masters.',
-      next: 'Run `cpr lab up --platform kubeadm --masters 1`.',
+      what: `--download and --build apply only to Kubernetes ${DEFAULT_KUBERNETES}: the lab has one source for ${kubernetes}.`,
+      next: `Run \`cpr lab up --platform kubeadm --kubernetes ${kubernetes}\`.`,
     });
+}
+
+function requirePlatformFor({ platform = 'none', operator }: UpCommandOptions): void {
   if (operator === undefined || hasOperators(platform)) return;
   throw failure('BadUsage', {
     what:

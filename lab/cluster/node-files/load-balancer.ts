@@ -21,16 +21,21 @@ export interface Endpoint {
   masters?: readonly string[];
   /** Drops one in N new connections. */
   dropsOneIn?: number;
+  /** The port of the API servers. */
+  port?: number;
+  /** False checks only the TLS handshake, for API servers that reject anonymous requests. */
+  checksReadiness?: boolean;
 }
 
 /** Uses the masters' current addresses. */
 export function haproxyConfig(
   settings: LabSettings,
-  { masters = MASTERS, dropsOneIn }: Endpoint = {},
+  { masters = MASTERS, dropsOneIn, port = 6443, checksReadiness = true }: Endpoint = {},
 ): string {
   const drop =
     dropsOneIn === undefined ? '' : `    tcp-request connection reject if { rand(${dropsOneIn}) 0 }\n`;
-  const servers = masters.map((node) => `    server ${node} ${currentAddress(settings, node)}:6443`);
+  const servers = masters.map((node) => `    server ${node} ${currentAddress(settings, node)}:${port}`);
+  const check = checksReadiness ? '    option httpchk GET /readyz\n' : '';
   return `global
     maxconn 2000
     log /dev/log local0
@@ -48,8 +53,7 @@ frontend api
 ${drop}    default_backend masters
 backend masters
     balance roundrobin
-    option httpchk GET /readyz
-    default-server check check-ssl verify none inter 1s fall 2 rise 2 on-marked-down shutdown-sessions
+${check}    default-server check check-ssl verify none inter 1s fall 2 rise 2 on-marked-down shutdown-sessions
 ${servers.join('\n')}
 `;
 }

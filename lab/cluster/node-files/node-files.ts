@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { currentAddress } from '../../node/address.ts';
 import { cgroupDriver, hierarchies } from '../../node/cgroups.ts';
 import type { NodeFile } from '../../node/files.ts';
@@ -57,7 +57,11 @@ export function masterFiles(input: ManifestInput, pki: ClusterPki, node: string)
   return [
     ...secretFiles(input.settings, pki),
     ...kubeletFiles(pki, node),
-    ...manifests.map(([file, content]) => secret(`${paths.MANIFESTS}/${file}`, content)),
+    ...manifests.flatMap(([file, content]) => [
+      secret(`${paths.MANIFESTS}/${file}`, content),
+      // OpenShift's installer keeps a copy in the revision's directory, from which cluster-restore.sh takes it.
+      secret(`${paths.RESOURCES}/${basename(file, '.yaml')}-1/${file}`, content),
+    ]),
     ...rootShellFiles(node),
   ];
 }
@@ -113,7 +117,11 @@ function etcdFiles(pki: ClusterPki): NodeFile[] {
     ),
     ...names
       .flatMap((name) => [`${name}.crt`, `${name}.key`])
-      .map((file) => secret(`${paths.ETCD_SECRETS}/${file}`, pki.read(file))),
+      .flatMap((file) =>
+        [paths.ETCD_SECRETS, `${paths.ETCD_POD}/secrets/etcd-all-certs`].map((dir) =>
+          secret(`${dir}/${file}`, pki.read(file)),
+        ),
+      ),
   ];
 }
 

@@ -7,6 +7,7 @@ export const API_POD = `${RESOURCES}/kube-apiserver-pod-1`;
 export const KCM_CERTS = `${RESOURCES}/kube-controller-manager-certs`;
 export const KCM_POD = `${RESOURCES}/kube-controller-manager-pod-1`;
 export const SCHEDULER_POD = `${RESOURCES}/kube-scheduler-pod-1`;
+export const ETCD_POD = `${RESOURCES}/etcd-pod-1`;
 export const ETCD_CERTS = `${RESOURCES}/etcd-certs`;
 export const ETCD_CA = `${ETCD_CERTS}/configmaps/etcd-all-bundles/server-ca-bundle.crt`;
 export const ETCD_SECRETS = `${ETCD_CERTS}/secrets/etcd-all-certs`;

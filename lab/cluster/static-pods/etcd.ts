@@ -3,6 +3,7 @@ import {
   ETCD_BOOTSTRAP_MARK,
   ETCD_CA,
   ETCD_CERTS,
+  ETCD_POD,
   ETCD_SECRETS,
   etcdCredential,
   RESOURCES,
@@ -36,7 +37,7 @@ export function etcdPod({ settings, images, platform }: ManifestInput, node: str
     namespace: 'openshift-etcd',
     labels: { app: 'etcd', 'k8s-app': 'etcd', etcd: 'true' },
     gracePeriod: 10,
-    volumes: { resources: RESOURCES, 'data-dir': '/var/lib/etcd' },
+    volumes: { resources: RESOURCES, 'resource-dir': ETCD_POD, 'data-dir': '/var/lib/etcd' },
     initContainers: [ensureEnvVars(node, common)],
     containers: [
       {

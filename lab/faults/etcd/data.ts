@@ -9,9 +9,8 @@ import { rejoin } from '../shared/etcd-rejoin.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { on, repairing } from '../shared/node-health.ts';
 
-/** Shell command for a node whose etcd is stopped. */
-export const OVERWRITE_DATABASE =
-  'dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4096 count=16 conv=notrunc,fsync status=none';
+/** Shell command for a node whose etcd is stopped. Its optional argument is the data directory. */
+export const OVERWRITE_DATABASE = `dd if=/dev/urandom of="\${1:-/var/lib/etcd}/member/snap/db" bs=4096 count=16 conv=notrunc,fsync status=none`;
 
 /** etcd refuses to start a member that has no data but is still in its peers' member list. */
 export const etcdDataLost: Fault = dataFault({

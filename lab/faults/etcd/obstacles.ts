@@ -68,7 +68,7 @@ async function raise(lab: Lab, node: string): Promise<void> {
   const [, memberID] = /"MemberID" : (\d+)/.exec(status) ?? [];
   if (memberID === undefined) throw new Error(`${node}: no member ID in the endpoint status: ${status}`);
   const body = JSON.stringify({ action: 'ACTIVATE', memberID, alarm: 'NOSPACE' });
-  const { ca, cert, key } = etcdCredentialOf(lab.platform, node);
+  const { ca, cert, key } = etcdCredentialOf(lab, node);
   const tls = ['--cacert', ca, '--cert', cert, '--key', key];
   const post = async (port: number) => {
     const url = `https://localhost:${port}/v3/maintenance/alarm`;

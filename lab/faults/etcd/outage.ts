@@ -1,6 +1,7 @@
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting, succeeds } from '../../host/wait.ts';
+import { layoutOf } from '../../kubeadm/paths.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { endBackOff } from '../kubeadm/control-plane.ts';
 import {
@@ -65,7 +66,7 @@ export function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
       await during(progress, `${damaged.join(', ')}: etcd data damaged`, async () => {
         await whileStopped(lab, damaged, etcdManifest(lab, name, signal), async (master) => {
           await backUpData(lab, name, master);
-          await on(lab, master, 'sh', '-c', spoil);
+          await on(lab, master, 'sh', '-c', spoil, 'sh', layoutOf(lab).etcdData);
         });
       });
       const text = 'etcd has no quorum, and the API is down';

@@ -1,18 +1,20 @@
 import { X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { formatDuration } from '../../../domain/text.ts';
 import { CONTROL_PLANE } from '../../base/images.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting, succeeds, waitUntil } from '../../host/wait.ts';
-import { signingConfig } from '../../kubeadm/config.ts';
-import { PKI } from '../../kubeadm/paths.ts';
+import { hasV1beta4, signingConfig } from '../../kubeadm/config.ts';
+import { layoutOf } from '../../kubeadm/paths.ts';
 import { kubeadm } from '../../kubeadm/run.ts';
 import { waitForSsh } from '../../node/ssh.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { isOwnIdentity } from '../shared/kubelet-credential.ts';
 import { restartKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { journalShows } from '../shared/node-files.ts';
-import { leaseOf, on, renewsItsLease } from '../shared/node-health.ts';
+import { isApiServerReady, leaseOf, on, renewsItsLease } from '../shared/node-health.ts';
 import { powerOff, switchOn } from '../shared/power.ts';
 import { restartContainers, STATIC_PODS, untilAllHealthy } from './control-plane.ts';
 import {
@@ -113,8 +115,8 @@ async function restartWithShortValidity(lab: Lab, options: FaultOptions): Promis
   for (const seconds of SHORT_SECONDS) {
     const expiry = Date.now() + seconds * 1000;
     const since = await renewAndRestart(lab, seconds, CONTROL_PLANE, options);
-    // Each kubelet uses its own API server, so the leases show that both are running.
     const probe = async () => {
+      await Promise.all(lab.masters.map((master) => isApiServerReady(lab, master)));
       const leases = await Promise.all(lab.masters.map((master) => renewsItsLease(lab, master, since)));
       return leases.find((renewed) => renewed !== true) ?? true;
     };
@@ -128,7 +130,9 @@ async function restartWithShortValidity(lab: Lab, options: FaultOptions): Promis
 
 async function allExpired(lab: Lab): Promise<true | string> {
   for (const master of lab.masters) {
-    const { validTo } = new X509Certificate(await on(lab, master, 'cat', `${PKI}/apiserver.crt`));
+    const { validTo } = new X509Certificate(
+      await on(lab, master, 'cat', `${layoutOf(lab).pki}/apiserver.crt`),
+    );
     // Certificates have whole seconds, and are valid through the last one.
     if (Date.parse(validTo) + 1000 > Date.now()) return `${master}: valid until ${validTo}`;
   }
@@ -164,8 +168,11 @@ async function renew(
   seconds: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const config = signingConfig(lab.kubernetesVersion, seconds);
+  const config = signingConfig(lab, seconds);
   await kubeadm(lab.settings, master, ['certs', 'renew', 'all'], { config, signal });
+  if (hasV1beta4(lab) || seconds === YEAR_SECONDS) return;
+  const script = await readFile(join(import.meta.dirname, 'set-expiry.sh'), 'utf8');
+  await on(lab, master, 'bash', '-c', script, 'set-expiry', String(seconds));
 }
 
 /** Nodes and pods look healthy even if the controllers cannot authenticate, so also check their leases. */

@@ -2,6 +2,7 @@ import { isReady, type PodObject } from '../../cluster/api/objects.ts';
 import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { ETCD_MANIFEST } from '../../kubeadm/paths.ts';
+import { releaseOf } from '../../kubeadm/releases.ts';
 import { kubeadm } from '../../kubeadm/run.ts';
 import { peerUrlOf, removeMember } from '../shared/etcd-members.ts';
 import { overwrite } from '../shared/node-files.ts';
@@ -18,7 +19,9 @@ export async function rejoinWithKubeadm(lab: Lab, node: string, signal?: AbortSi
   });
   // The load balancer may still select the API server that was just stopped.
   const join = async () => {
-    await kubeadm(lab.settings, node, ['join', 'phase', 'etcd-join', '--control-plane'], { signal });
+    await kubeadm(lab.settings, node, ['join', 'phase', ...releaseOf(lab).etcdJoinPhase, '--control-plane'], {
+      signal,
+    });
     return true as const;
   };
   await waitUntil(`${node}: member added`, join, { withinMs: 3 * 60_000, everyMs: 2000, signal });

@@ -18,7 +18,7 @@ import { etcdSplit } from './split.ts';
 
 /** With kubeadm, an API server uses only its own member, and a master's kubelet only its own API server. */
 const MEMBER_DOWN =
-  "the node's API server is not ready, and the Node becomes Unknown after 45 s while its mirror pods stay Running; " +
+  "the node's API server is not ready, and since Kubernetes 1.33 the Node becomes Unknown after 45 s while its mirror pods stay Running; " +
   'two of three members are healthy, and the API is available.';
 
 /** The faults of a kubeadm lab of any size. */

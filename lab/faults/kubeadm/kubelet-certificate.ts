@@ -95,7 +95,7 @@ export async function issueKubeletCertificate(
     `--client-name=system:node:${node}`,
     `--validity-period=${seconds}s`,
   ];
-  const config = signingConfig(lab.kubernetesVersion, seconds);
+  const config = signingConfig(lab, seconds);
   const { cert, key } = credentialIn(await kubeadm(lab.settings, signer, args, { config, signal }));
   await putCertificate(lab, node, `${cert}${key}`);
 }

@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Lab } from '../../handle.ts';
 import { mustRun } from '../../host/run.ts';
+import { ETCD_DISK } from '../../kubeadm/customized.ts';
 import { nodeDir } from '../../settings.ts';
 import { isEtcdHealthy } from './etcd-members.ts';
 import { deleteSavedFiles, savedDir } from './saved-files.ts';
@@ -54,7 +55,7 @@ function dataBackupDir(lab: Lab, fault: string, node: string): string {
   return join(savedDir(lab, dataOf(fault), node), 'etcd');
 }
 
-/** Host path of the node's `/var/lib/etcd`. */
-function etcdData({ settings }: Lab, node: string): string {
-  return join(nodeDir(settings, node), 'data/etcd');
+/** Host path of the node's etcd data directory. */
+function etcdData({ settings, customized }: Lab, node: string): string {
+  return join(nodeDir(settings, node), 'data', customized ? ETCD_DISK : 'etcd');
 }

@@ -60,7 +60,9 @@ export async function renewsItsLease(lab: Lab, node: string, since: Date): Promi
 }
 
 export async function isApiServerReady(lab: Lab, node: string): Promise<true> {
-  await on(lab, node, 'curl', '-fsSk', '--noproxy', '*', '-m', '5', 'https://localhost:6443/readyz');
+  // The customized lab's only API server rejects anonymous requests.
+  if (lab.customized) await lab.api.get('/readyz');
+  else await on(lab, node, 'curl', '-fsSk', '--noproxy', '*', '-m', '5', 'https://localhost:6443/readyz');
   return true;
 }
 

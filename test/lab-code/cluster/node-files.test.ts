@@ -31,6 +31,14 @@ test("every file referenced by a master's static pods or kubeconfigs is written 
   for (const path of named) assert.ok(written.has(path), path);
 });
 
+test('every manifest names a revision directory that has a copy of it, as a backup requires', () => {
+  for (const text of manifests()) {
+    const [directory, name] = /static-pod-resources\/([a-z-]+-pod)-\d+/.exec(text) ?? [];
+    const copy = files.find(({ path }) => path === `etc/kubernetes/${directory}/${name}.yaml`);
+    assert.equal(copy && 'content' in copy && copy.content, text);
+  }
+});
+
 test("the pods use OpenShift's names and namespaces", () => {
   const pods = manifests().map((text) => parse(text) as { metadata: { namespace: string; name: string } });
   assert.deepEqual(
