@@ -80,7 +80,8 @@ export function removalController(operator: Operator): (view: View) => Promise<v
       operator.ownStatus.report(syncCondition('ClusterMemberRemovalController', undefined));
     } catch (error) {
       failures += 1;
-      notBefore = Date.now() + Math.min(1000 * 2 ** failures, LONGEST_BACKOFF_MS);
+      notBefore =
+        Date.now() + Math.min(1000 * 2 ** failures, LONGEST_BACKOFF_MS) * operator.delays().operatorLagFactor;
       const message = messageOf(error);
       operator.ownStatus.report(syncCondition('ClusterMemberRemovalController', message));
       throw error;
