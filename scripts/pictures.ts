@@ -56,7 +56,7 @@ async function screenshotPlan({ temporal, cluster }: DemoEnvironment): Promise<s
     await mkdir(pictures, { recursive: true });
     await using browser = await launchBrowser(temporal.uiUrl, pictures);
     const page = await browser.openRun(run.workflowId, run.runId);
-    await page.metadata();
+    await page.metadata('waiting for approval');
     await page.screenshot('run');
     return digest.slice(0, SHORT_DIGEST);
   } finally {

@@ -6,6 +6,7 @@ import {
 } from '../lab-long/etcd-quorum/support/restore-fixture.ts';
 import { requireHealthyEtcd } from '../lab-long/support/etcd-cases.ts';
 import { assertEtcdHealthy } from '../lab-long/support/etcd-health.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { testPrepareRestore } from '../lab/support/prepare-restore.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
 import { startWriter } from '../lab/support/writer.ts';
@@ -29,4 +30,5 @@ test('EtcdQuorumRestore restores from the only survivor while every mutating act
   await assertDataLossMatchesPlan(t, writer, pins);
   await assertEtcdHealthy(lab);
   assertRepeated([worker], ['prepareRestore', 'fenceMasters', 'startQuorum', 'bringApiBack', 'admitNext']);
+  await assertHealthyAndClean(fixture);
 });

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
+import { backUp, untilNothingLeft } from '../lab-long/backups/support/backup-lab.ts';
 import { recoverFrom } from '../lab-long/support/etcd-cases.ts';
 import { openEtcdFixture } from '../lab-long/support/etcd-recoveries.ts';
 import { ownLab } from '../lab-long/support/own-lab.ts';
 import { whileBroken } from '../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
 import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
@@ -36,6 +38,7 @@ test('KubeletAuthRecovery repairs an anonymous kubelet', async (t) => {
     [worker],
     ['backUpKubelet', 'installBootstrapCredential', 'restartKubelet', 'approveKubeletCsr'],
   );
+  await assertHealthyAndClean(fixture);
 });
 
 test('EtcdRecovery replaces a member that lost its data, although the worker is killed after the removal', async (t) => {
@@ -51,4 +54,11 @@ test('EtcdRecovery replaces a member that lost its data, although the worker is 
     },
   });
   assertRepeated(workers, ['takeSnapshot', 'copySnapshot', 'pauseRemediators', 'removeMember']);
+});
+
+test('the recovered cluster gets a tested backup', async () => {
+  if (!fixture.hasWorker()) await fixture.startWorker();
+  const { record } = await backUp(fixture);
+  assert.equal(record.backup?.test.result, 'passed');
+  await untilNothingLeft(lab);
 });

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { type RecoveryResult, resolveStepUpdate } from '../../workflows/messages.ts';
 import { requireHealthy, whileBroken, withFault } from '../lab/support/broken.ts';
 import { writesByCpr } from '../lab/support/checks/audit.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
 import { healthCheckWorkflow } from '../lab/support/health-check.ts';
 import { approve } from '../lab/support/lab-fixture.ts';
@@ -82,6 +83,7 @@ test('with a flapping API endpoint, a recovery succeeds, makes each change once,
     );
     assert.equal(approvals.length, 1, writes.join());
   });
+  await assertHealthyAndClean(fixture);
 });
 
 /**

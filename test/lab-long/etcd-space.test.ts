@@ -8,6 +8,7 @@ import { waitUntil } from '../../lab/host/wait.ts';
 import type { Platform } from '../../lab/platforms.ts';
 import { type HealthCheckResult, recoveryWorkflowId, resolveStepUpdate } from '../../workflows/messages.ts';
 import { requireHealthy } from '../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
@@ -77,6 +78,7 @@ test('etcd full of history is diagnosed and recovered with one approval, althoug
   const { acknowledged, lost } = await writer.finish();
   assert.ok(acknowledged > 0);
   assert.deepEqual(lost, []);
+  await assertHealthyAndClean(fixture);
 });
 
 test('a large database without an alarm is refused', async () => {
@@ -115,6 +117,7 @@ test('etcd full of live objects: the run blocks and lists the largest resource t
     assert.equal(outcome.status, 'healed', outcome.sentence);
     await assertAcceptsWrites();
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('etcd full and kubelet certificates expired: two runbooks run in sequence without an abort', async (t) => {
@@ -141,6 +144,7 @@ test('etcd full and kubelet certificates expired: two runbooks run in sequence w
   await assertAcceptsWrites();
   await full.healByForce(lab, 'master-1', options);
   await expired.healByForce(lab, 'master-1', options);
+  await assertHealthyAndClean(fixture);
 });
 
 test('etcd full with a member down: the documented manual procedure works', async () => {

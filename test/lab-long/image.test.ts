@@ -9,6 +9,7 @@ import { buildWorkerImage } from '../../scripts/image/build.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { whileBroken } from '../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { cpr } from '../lab/support/cpr.ts';
 import { waitForResult } from '../lab/support/lab-fixture.ts';
 import { untilApprovalRequest } from '../temporal/support/recoveries.ts';
@@ -63,4 +64,5 @@ test('the worker image completes a recovery as a non-root user that can write on
     });
     assert.deepEqual([...new Set(workers)], [`cpr-worker/${hostNode}/`], 'no other worker took part');
   });
+  await assertHealthyAndClean(fixture);
 });

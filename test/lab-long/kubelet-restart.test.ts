@@ -6,6 +6,7 @@ import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { labUp } from '../../lab/lab.ts';
 import { requireHealthy, whileBroken, withFault } from '../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { journalEntries, kubeletStarts, nodeNow } from '../lab/support/checks/times.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
@@ -88,6 +89,7 @@ for (const { fault, node, script, acts } of cases) {
       assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1, 'number of kubelet starts');
       assert.deepEqual(await containersOn(node), containers, 'every container kept running');
     });
+    await assertHealthyAndClean(fixture);
   });
 }
 
@@ -124,6 +126,7 @@ test('a stopped container runtime is started together with the kubelet', async (
       'active\nactive',
     );
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('a masked kubelet is not changed', async () => {

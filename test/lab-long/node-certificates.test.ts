@@ -11,6 +11,7 @@ import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { requireHealthy, withFault } from '../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { kubeletStarts } from '../lab/support/checks/times.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
@@ -70,6 +71,7 @@ test('a cluster that was off for weeks is recovered with one approval, despite a
   } finally {
     await fault.healByForce(lab, 'master-0', options);
   }
+  await assertHealthyAndClean(fixture);
 });
 
 test('200 nodes among 2,000 stale CSRs get their certificates without slowing down other API clients', async (t) => {

@@ -9,25 +9,22 @@ import { faultNamed } from '../../lab/faults/index.ts';
 import { isEtcdHealthy } from '../../lab/faults/shared/etcd-members.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { labDown, labUp, openLab } from '../../lab/lab.ts';
+import { labDown, labUp } from '../../lab/lab.ts';
 import { ETCD, type EtcdResource } from '../../lab/operator/own-status.ts';
 import { type MachineObject, MACHINES } from '../../lab/platform/machines.ts';
 import { CLUSTER_VERSIONS } from '../../lab/platform/objects/cluster.ts';
 import { isPlatformRunning, stopPlatform } from '../../lab/platform/process.ts';
 import { setRelease } from '../../lab/platform/release.ts';
 import { hostState } from '../lab/support/checks/host-state.ts';
+import { ownLab } from './support/own-lab.ts';
 
-/** Needs a dedicated lab because the tests take ten minutes. */
-process.env['CPR_LAB_NAME'] ??= 'platform';
-process.env['CPR_LAB_SUBNET'] ??= '10.95.0';
-assert.ok(!(await openLab()), 'these tests take their lab down, so they do not use a running one');
 const NODE = 'master-2';
 const INFRASTRUCTURE = '/apis/config.openshift.io/v1/infrastructures/cluster';
 const POOL = '/apis/machineconfiguration.openshift.io/v1/machineconfigpools/master';
 const options = { progress: silentProgress() };
 const host = await hostState();
-const lab = await labUp({ ...options, platform: '4.16' });
-after(() => labDown(options));
+const { lab, close, wasRunning } = await ownLab('platform', '10.95.0', '4.16');
+after(close);
 
 test('the cluster reports release 4.16, and the release can be changed', async () => {
   const version = () =>
@@ -153,12 +150,16 @@ test('etcd-address-change: reverting the fault restores the original address and
   assert.equal(await isEtcdHealthy(lab, NODE), true);
 });
 
-test('lab down stops the platform and restores the machine to its previous state', async () => {
-  await labDown(options);
-  assert.equal(isPlatformRunning(lab.settings), false);
-  assert.ok(!existsSync(lab.dir));
-  assert.deepEqual(await hostState(), host);
-});
+test(
+  'lab down stops the platform and restores the machine to its previous state',
+  { skip: wasRunning && 'the lab was already running' },
+  async () => {
+    await labDown(options);
+    assert.equal(isPlatformRunning(lab.settings), false);
+    assert.ok(!existsSync(lab.dir));
+    assert.deepEqual(await hostState(), host);
+  },
+);
 
 function statusOf(address: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {

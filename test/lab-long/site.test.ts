@@ -15,6 +15,7 @@ import { sendRequest } from '../client/triggers/support/serve.ts';
 import { installed, type Installed, packed, root } from '../installed/support/install.ts';
 import { removeAccount, writeAdminKubeconfig } from '../lab/support/administrator.ts';
 import { whileBroken } from '../lab/support/broken.ts';
+import { assertNoLeftovers } from '../lab/support/checks/end-state.ts';
 import { until } from '../temporal/support/processes.ts';
 import { launch, spawnWorker, type WorkerProcess } from '../temporal/support/worker-process.ts';
 import { ownFixture } from './support/kubelet-lab.ts';
@@ -110,6 +111,9 @@ it('after setup from a package and an admin kubeconfig, an alert leads to one pl
     notifications.map(({ event }) => event),
     ['test', 'approval-needed', 'ended'],
   );
+  // The site has its own inventory and worker.
+  await cpr(['diagnose', cluster]);
+  await assertNoLeftovers(lab);
 });
 
 /** Adds the settings that setup leaves to the user: approvers, notifiers, callers and the snapshot recipient. */

@@ -7,6 +7,7 @@ import type { Cleanup } from '../../workflows/runbooks/cleanup.ts';
 import { until } from '../temporal/support/processes.ts';
 import type { Recovery } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { type Baseline, captureBaseline, faultsOf } from './support/checks/node-checks.ts';
 import { kubeletStarts } from './support/checks/times.ts';
 import { reached } from './support/interrupt/reached.ts';
@@ -58,6 +59,7 @@ test('terminated after the bootstrap step: all leftovers are reported, a new rec
     await until(async () => codes(await check()).length === 0, 60);
     assert.deepEqual(await outcomesOnNode(), ['cleaned up', 'healed']);
     assert.deepEqual(await faultsOf(fixture.lab, node, healthy, approvedAt), []);
+    await assertHealthyAndClean(fixture);
   }));
 
 test('terminated after the restart, with the CSR approved manually: the health check proposes Cleanup, which finalizes the credentials', () =>
@@ -83,6 +85,7 @@ test('terminated after the restart, with the CSR approved manually: the health c
       1,
       'Cleanup does not restart the kubelet',
     );
+    await assertHealthyAndClean(fixture);
   }));
 
 /** Approves a recovery and terminates it right after this script finishes. Returns the approval time. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { requireHealthy, whileBroken } from './support/broken.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import {
   captureBaseline,
   faultsOf,
@@ -68,6 +69,7 @@ test('the incident is diagnosed and recovered after approval without disrupting 
       `only ${acknowledged} writes were acknowledged, too few to detect a problem`,
     );
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('if the certificate is removed again, the kubelet submits a CSR with the durable bootstrap kubeconfig', async () => {

@@ -7,6 +7,7 @@ import { abortUpdate, resolveStepUpdate } from '../../workflows/messages.ts';
 import { refusalOf, untilState } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
 import { writesByCpr } from './support/checks/audit.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from './support/checks/node-checks.ts';
 import { journalEntries, kubeletStarts } from './support/checks/times.ts';
 import { reached } from './support/interrupt/reached.ts';
@@ -84,6 +85,7 @@ test('after the restart, an abort is refused, a rival CSR blocks the step, and a
       await faultNamed('rival-csr').healByForce(lab, node, { progress: silentProgress() });
     }
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('a hung SSH connection times out, and the node counts as not inspected', async () => {

@@ -4,6 +4,7 @@ import type { Recovery } from '../temporal/support/recoveries.ts';
 import type { WorkerProcess } from '../temporal/support/worker-process.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
 import { writesByCpr } from './support/checks/audit.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from './support/checks/node-checks.ts';
 import { journalEntries, kubeletStarts, writtenAt } from './support/checks/times.ts';
 import { type ApiProxy, startApiProxy } from './support/interrupt/api-proxy.ts';
@@ -73,6 +74,7 @@ async function recoverWithTwoWorkers(
     assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
     await assertEachChangeOnce(approvedAt);
   });
+  await assertHealthyAndClean(fixture);
 }
 
 async function assertEachChangeOnce(since: number): Promise<void> {

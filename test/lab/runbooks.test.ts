@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
 import { type Runbook, startRecovery } from '../temporal/support/recoveries.ts';
 import { requireHealthy, withFault } from './support/broken.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { kubeletStarts } from './support/checks/times.ts';
 import { approve, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 import { assertRepeated, repeating } from './support/repeat.ts';
@@ -31,6 +32,7 @@ test('KubeletRestart restarts a hung kubelet exactly once', async () => {
     await requireHealthy(lab);
   });
   assertRepeated([worker], ['keepKubeletTraces', 'restartStalledKubelet']);
+  await assertHealthyAndClean(fixture);
 });
 
 test('NodeCertificates recovers masters whose certificates expired while they were off', async () => {
@@ -40,6 +42,7 @@ test('NodeCertificates recovers masters whose certificates expired while they we
     await requireHealthy(lab);
   });
   assertRepeated([worker], ['approveNodes']);
+  await assertHealthyAndClean(fixture);
 });
 
 test('EtcdSpace clears the NOSPACE alarm and loses no acknowledged write', async (t) => {
@@ -55,4 +58,5 @@ test('EtcdSpace clears the NOSPACE alarm and loses no acknowledged write', async
   assert.ok(acknowledged > 0);
   assert.deepEqual(lost, []);
   assertRepeated([worker], ['saveEtcdSnapshot', 'compactEtcd', 'defragmentNext', 'disarmNoSpace']);
+  await assertHealthyAndClean(fixture);
 });

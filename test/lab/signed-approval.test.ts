@@ -9,6 +9,7 @@ import { keyRing, type KeyRing } from '../support/signing-keys.ts';
 import { untilApprovalRequest, untilState } from '../temporal/support/recoveries.ts';
 import { whileBroken } from './support/broken.ts';
 import { type Browser, launchBrowser } from './support/browser.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { cpr } from './support/cpr.ts';
 import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
@@ -66,14 +67,14 @@ test('two people approve with their own keys, in the CLI and the Web UI, and oth
 
     const { runId } = await recovery.describe();
     const page = await browser.openRun(recovery.workflowId, runId);
-    const seen = await page.metadata();
+    const seen = await page.metadata('waiting for approval');
     await page.screenshot('6-signed-waiting');
     assert.ok(seen.includes(keys.fingerprint('ada')), `the page shows the key fingerprint:\n${seen}`);
 
     const printed = JSON.parse(await cpr(fixture, [...approval('grace'), '--print'])) as { reason: string };
     await page.sendSignal('vote', { ...printed, reason: 'altered on the way' });
     await untilState(recovery, ({ refused }) => refused.some(({ why }) => why.startsWith('BadSignature')));
-    await page.metadata();
+    await page.metadata('waiting for approval');
     await page.screenshot('7-altered-approval-refused');
     const { refusal } = await page.sendUpdate('vote', printed);
     assert.equal(refusal, undefined);
@@ -89,6 +90,7 @@ test('two people approve with their own keys, in the CLI and the Web UI, and oth
     );
     const report = await recovery.query(reportQuery);
     for (const name of ['ada', 'grace']) assert.ok(report.includes(keys.fingerprint(name)), report);
-    await page.metadata();
+    await page.metadata('recovered');
     await page.screenshot('8-signed-healed');
+    await assertHealthyAndClean(fixture);
   }));

@@ -6,6 +6,7 @@ import { makeUpgradedCopy } from '../activities/support/upgraded-copy.ts';
 import { abort } from '../temporal/support/approvals/commands.ts';
 import type { Recovery } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from './support/checks/node-checks.ts';
 import { journalEntries, kubeletStarts } from './support/checks/times.ts';
 import { reached } from './support/interrupt/reached.ts';
@@ -35,6 +36,7 @@ test('the next release completes a run with the node scripts that were approved'
     assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1);
     assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('the next release rolls back a run with the node scripts that were approved', () =>

@@ -9,6 +9,7 @@ import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-
 import { untilApprovalRequest } from '../temporal/support/recoveries.ts';
 import { whileBroken } from './support/broken.ts';
 import { type Browser, launchBrowser, type RunPage } from './support/browser.ts';
+import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { cpr } from './support/cpr.ts';
 import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
@@ -33,7 +34,7 @@ after(async () => {
 test('the Web UI shows the plan, explains an invalid approval, and accepts an approval through "Send an Update"', () =>
   whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, page, nonce } = await waitingRun();
-    const seen = await page.metadata();
+    const seen = await page.metadata(nonce);
     await page.screenshot('1-waiting');
     for (const text of ['waiting for approval', 'More Actions', nonce, 'point of no return']) {
       assert.ok(seen.includes(text), `the page shows "${text}":\n${seen}`);
@@ -53,7 +54,7 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
       `the first line shows the expected input:\n${refusal}`,
     );
 
-    await page.metadata();
+    await page.metadata(nonce);
     const { refusal: second } = await page.sendUpdate('vote', {
       ...approvalPayloadIn(seen),
       by: 'ada',
@@ -64,16 +65,17 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
     const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(outcome.votes[0]?.by, 'ada');
-    assert.match(await page.metadata(), /recovered/);
+    await page.metadata('recovered');
     await page.screenshot('3-healed');
     await page.history();
     await page.screenshot('4-history');
+    await assertHealthyAndClean(fixture);
   }));
 
 test('the Web UI accepts an approval through "Send a Signal"', () =>
   whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
-    const { recovery, page } = await waitingRun();
-    const approval = approvalPayloadIn(await page.metadata());
+    const { recovery, page, nonce } = await waitingRun();
+    const approval = approvalPayloadIn(await page.metadata(nonce));
     await page.sendSignal('vote', {
       ...approval,
       by: 'grace',
@@ -84,6 +86,7 @@ test('the Web UI accepts an approval through "Send a Signal"', () =>
     const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(outcome.votes[0]?.by, 'grace');
+    await assertHealthyAndClean(fixture);
   }));
 
 /** Starts a run from the CLI, waits for its approval request, and opens it in the browser. */

@@ -4,11 +4,12 @@ import { isOwnIdentity } from '../../lab/faults/shared/kubelet-credential.ts';
 import { testBackups } from '../lab-long/backups/support/backup-lab.ts';
 import { openKubeadmLab } from '../lab-long/kubeadm/support/kubeadm-lab.ts';
 import { repair } from '../lab-long/kubeadm/support/kubelets.ts';
+import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
 
 // The real recovery in `npm test`, through the `cpr` command. Every mutating activity runs twice.
 const kubeadm = await openKubeadmLab(1, {}, repeating);
-const { lab, apply, expectCauses } = kubeadm;
+const { lab, apply } = kubeadm;
 const node = 'master-0';
 
 test('KubeletAuthRecovery replaces a lost client certificate on a single kubeadm master', async (t) => {
@@ -23,7 +24,7 @@ test('KubeletAuthRecovery replaces a lost client certificate on a single kubeadm
   );
   assert.ok(await isOwnIdentity(lab, node));
   assert.deepEqual(await lab.containers(node), containers, 'every container kept running');
-  await expectCauses();
+  await assertHealthyAndClean(kubeadm.fixture);
 });
 
 testBackups(kubeadm.fixture);

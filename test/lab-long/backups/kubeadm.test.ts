@@ -7,6 +7,7 @@ import { exitCodes } from '../../../client/exit-codes.ts';
 import { crashContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { isApiServerReady } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { cpr, runCpr } from '../../lab/support/cpr.ts';
 import { startS3Server } from '../../support/s3-server.ts';
 import { openKubeadmLab } from '../kubeadm/support/kubeadm-lab.ts';
@@ -117,6 +118,7 @@ test('after all data is lost, one command and an approval restore a scheduled ba
   });
   await kubeadm.complete(t);
   await assertRestored(fixture);
+  await assertHealthyAndClean(fixture);
 });
 
 test('the documented restore without cpr works, also after /etc/kubernetes is lost', async () => {

@@ -1,6 +1,7 @@
 import { after, test } from 'node:test';
 import { eraseData } from '../../../lab/faults/shared/data-backup.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { startS3Server } from '../../support/s3-server.ts';
 import { openRestoreFixture } from '../etcd-quorum/support/restore-fixture.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
@@ -27,4 +28,5 @@ test('after all data is lost, one command and two approvals restore a scheduled 
   await restore.expectOutcome(t, 'healed');
   await assertRestored(fixture);
   await assertEtcdHealthy(lab);
+  await assertHealthyAndClean(fixture);
 });

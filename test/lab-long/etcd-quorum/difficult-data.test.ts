@@ -5,6 +5,7 @@ import { on } from '../../../lab/faults/shared/node-health.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { startRollout } from '../../../lab/faults/shared/rollout.ts';
 import { changeDelays, readDelays, resetDelays } from '../../../lab/platform/delays.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { runCpr } from '../../lab/support/cpr.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { enableEncryption, setEncryptionKey } from '../support/encryption.ts';
@@ -98,6 +99,7 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
     btoa('value'),
   );
   await assertEtcdHealthy(lab);
+  await assertHealthyAndClean(fixture);
 });
 
 test('every WAL is damaged: the newest database is restored, not the older backup', async (t) => {
@@ -122,6 +124,7 @@ test('every WAL is damaged: the newest database is restored, not the older backu
   await lab.kubectl(['get', 'configmap', 'after-the-backup']);
   await assertDataLossMatchesPlan(t, writer, pins);
   await assertEtcdHealthy(lab);
+  await assertHealthyAndClean(fixture);
 });
 
 test('if the kubelet certificates have also expired, the other members join after NodeCertificates', async (t) => {
@@ -134,4 +137,5 @@ test('if the kubelet certificates have also expired, the other members join afte
   await restore.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
   await restore.expectOutcome(t, 'healed');
   await untilThreeVoters(lab, 'master-1', 20);
+  await assertHealthyAndClean(fixture);
 });

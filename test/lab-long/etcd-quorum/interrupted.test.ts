@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
@@ -92,4 +93,5 @@ test('killing the worker, SSH or Temporal at each step up to the first write sti
   for (const change of ['prepared a restore', 'moved /var/lib/etcd/member', 'moved the selected data to'])
     assert.equal(journal.split(`run ${pins.runId}: ${change}`).length - 1, 1, change);
   assert.doesNotMatch(await on(lab, 'master-0', 'ls', '-a', '/etc/kubernetes/manifests'), /cpr/);
+  await assertHealthyAndClean(fixture);
 });

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { lowerQuota, restoreQuota } from '../../../lab/faults/etcd/full.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { etcdClient, startWriter } from '../../lab/support/writer.ts';
 import { requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
@@ -111,6 +112,7 @@ test('EtcdSpace recovers etcd at a quota of 2 GiB', async (t) => {
   await restore.expectOutcome(t, 'healed');
   for (const node of lab.masters) assert.ok((await fileBytes(node)) < 1.7 * GiB, node);
   await put('history');
+  await assertHealthyAndClean(fixture);
 });
 
 test('EtcdQuorumRestore restores more than 2 GiB', async (t) => {
@@ -129,4 +131,5 @@ test('EtcdQuorumRestore restores more than 2 GiB', async (t) => {
   await restore.expectOutcome(t, 'healed');
   await assertDataLossMatchesPlan(t, writer, pins);
   await assertEtcdHealthy(lab);
+  await assertHealthyAndClean(fixture);
 });

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { runCpr } from '../../lab/support/cpr.ts';
 import { reached } from '../../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
@@ -10,6 +11,7 @@ import { startWriter } from '../../lab/support/writer.ts';
 import { checkOutRelease, noRelease } from '../../support/released.ts';
 import { requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
+import { removeRetained } from '../support/leftovers.ts';
 import { assertDataLossMatchesPlan, openRestoreFixture } from './support/restore-fixture.ts';
 
 /** The last release whose quarantine is inside the data directory. */
@@ -45,5 +47,7 @@ test(
     await assertEtcdHealthy(lab);
     const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
     assert.ok(stdout.includes(`/var/lib/etcd/quarantine-${pins.runId}`), 'the old quarantine is found');
+    await removeRetained(lab);
+    await assertHealthyAndClean(fixture);
   },
 );

@@ -6,6 +6,7 @@ import { type EtcdMember, parseMembers } from '../../../lab/faults/shared/etcd-m
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { changeDelays, DEFAULT_DELAYS, readDelays } from '../../../lab/platform/delays.ts';
 import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { approve, waitForResult } from '../../lab/support/lab-fixture.ts';
 import { recoverFrom, requireHealthyEtcd, requireSteady, whileEtcdBroken } from '../support/etcd-cases.ts';
@@ -59,6 +60,7 @@ test('if the member is manually removed and re-added during the run, the run suc
     assert.deepEqual(await memberIdsExcept(NODE), others);
     await assertNothingLeft(lab, before, report);
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('the run reports that it is waiting for a lagging Machine, and continues once the Machine is updated', async (t) => {

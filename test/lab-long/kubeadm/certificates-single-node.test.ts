@@ -6,6 +6,7 @@ import { powerOff, switchOn } from '../../../lab/faults/shared/power.ts';
 import { waitForSsh } from '../../../lab/node/ssh.ts';
 import { ownToken } from '../../activities/support/own-tokens.ts';
 import { whileBroken } from '../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { assertRenewed, proposeRenewal } from './support/certificates.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 
@@ -38,6 +39,7 @@ test('a kubelet that lost its certificate before a reboot gets one, although no 
     await proposeRenewal(t, kubeadm, 'urgent');
     await complete(t);
   });
+  await assertHealthyAndClean(kubeadm.fixture);
 });
 
 test("a renewal works with cpr's own token expired, and says how to replace it", async (t) => {
@@ -49,4 +51,6 @@ test("a renewal works with cpr's own token expired, and says how to replace it",
     const { outcome } = await complete(t);
     assert.match(outcome.handOver ?? '', new RegExp(`token has expired.*cpr setup ${lab.name}`));
   });
+  await kubeadm.restartWorker();
+  await assertHealthyAndClean(kubeadm.fixture);
 });

@@ -13,14 +13,12 @@ test('lost data on the init node is repaired, although the worker is killed afte
   await expectCauses('EtcdMemberDataLost master-0');
   t.diagnostic(await cpr(fixture, ['diagnose', lab.name], exitCodes.findings));
   await replaceMember(t, kubeadm, 'master-0', { script: 'change-member', when: 'ended' });
-  await expectCauses();
 });
 
 test('lost data on a joined node is repaired, although the worker is killed while the learner starts', async (t) => {
   await apply('etcd-data-lost', 'master-1');
   await expectCauses('EtcdMemberDataLost master-1');
   await replaceMember(t, kubeadm, 'master-1', { script: 'join-etcd', when: 'begun' });
-  await expectCauses();
 });
 
 test('a new run completes one that was terminated after it added the learner', async (t) => {
@@ -34,7 +32,6 @@ test('a new run completes one that was terminated after it added the learner', a
   assert.equal(await sh('master-2', 'crictl ps -aq --name ^etcd$'), '');
   await expectCauses('EtcdMemberNotRejoined master-2', 'EtcdDataKept master-2');
   await replaceMember(t, kubeadm, 'master-2');
-  await expectCauses();
 });
 
 test('a member that formed its own cluster is diagnosed, and replaced once it is stopped as advised', async (t) => {
@@ -47,5 +44,4 @@ test('a member that formed its own cluster is diagnosed, and replaced once it is
   await sh('master-0', split!.commands!.join('\n'));
   await expectCauses('EtcdMemberNotRejoined master-0');
   await replaceMember(t, kubeadm, 'master-0');
-  await expectCauses();
 });

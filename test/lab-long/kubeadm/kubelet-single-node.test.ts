@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { whileBroken } from '../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 import { repair, testKubeletIncidents } from './support/kubelets.ts';
 
@@ -19,8 +20,8 @@ test('a kubelet that was given a copy of admin.conf gets its own identity back',
   );
   await expectCauses(`AdminCredentialOnNode ${node}`);
   await repair(t, kubeadm, ['KubeletAuthRecovery', node]);
-  await expectCauses();
   assert.equal(await sh(node, adminFiles), before);
+  await assertHealthyAndClean(kubeadm.fixture);
 });
 
 test('a hung containerd is restarted', async (t) => {
@@ -29,6 +30,7 @@ test('a hung containerd is restarted', async (t) => {
     const { acts } = await repair(t, kubeadm, ['KubeletRestart', node]);
     assert.ok(acts.includes('restarted containerd'));
   });
+  await assertHealthyAndClean(kubeadm.fixture);
 });
 
 test('the leftovers of a terminated run are cleaned up', async (t) => {
@@ -37,4 +39,5 @@ test('the leftovers of a terminated run are cleaned up', async (t) => {
   await expectCauses(`UnfinishedRecoveryOnNode ${node}`);
   await repair(t, kubeadm, ['Cleanup', node]);
   assert.equal(await sh(node, `ls ${files} 2>/dev/null || :`), '');
+  await assertHealthyAndClean(kubeadm.fixture);
 });

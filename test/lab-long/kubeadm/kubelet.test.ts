@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 import { repair, testKubeletIncidents } from './support/kubelets.ts';
 
@@ -19,10 +20,12 @@ test('after a power loss that emptied the certificate and kubelet.conf, the mast
   await expectCauses('KubeletClientCredentialLost master-1');
   const { acts } = await repair(t, kubeadm, ['KubeletAuthRecovery', 'master-1']);
   assert.match(acts.join('\n'), /kubelet\.conf now references/);
+  await assertHealthyAndClean(kubeadm.fixture);
 });
 
 test('a kubelet that did not start after a reboot is started, although its own API server is down', async (t) => {
   await sh('master-1', stopEverything);
   await expectCauses('KubeletStopped master-1');
   await repair(t, kubeadm, ['KubeletRestart', 'master-1']);
+  await assertHealthyAndClean(kubeadm.fixture);
 });

@@ -7,6 +7,7 @@ import {
 import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
 import { crashContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { cpr } from '../../lab/support/cpr.ts';
 import type { Breakpoint } from '../../lab/support/interrupt/ssh-shim.ts';
 import { watchClusters } from '../etcd-quorum/support/clusters.ts';
@@ -42,7 +43,7 @@ test('the init node loses power after its learner was added, and starts no clust
     await propose(t, 'EtcdRecovery');
     assert.equal(await losePowerAt(t, 'master-0', { script: 'add-learner', when: 'ended' }), 'add-member');
   });
-  await expectCauses();
+  await assertHealthyAndClean(fixture);
 });
 
 test('a master loses power during a renewal, and no other master is restarted until it is back', async (t) => {
@@ -73,4 +74,5 @@ test('the init node misses a restore, returns with its old data, and joins the n
     await expectCauses();
   });
   assert.equal((await clusters.finish()).length, 1);
+  await assertHealthyAndClean(fixture);
 });

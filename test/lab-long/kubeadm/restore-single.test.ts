@@ -4,11 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 
-const { lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(1, {
+const { fixture, lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(1, {
   votes: { quorumRestore: 1 },
 });
 const bash = (script: string) => sh('master-0', script);
@@ -35,6 +36,7 @@ test('the database is corrupt, and the worker is killed twice: one person restor
   assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
   await assertDataLossMatchesPlan(t, writer, pins);
   assert.doesNotMatch(await bash('ls -a /etc/kubernetes/manifests /var/lib/etcd-recovery/*/'), /cpr|tools/);
+  await assertHealthyAndClean(fixture);
 });
 
 test('etcd is full: the plan states the downtime, and no write is lost', async (t) => {
@@ -44,6 +46,7 @@ test('etcd is full: the plan states the downtime, and no write is lost', async (
     assert.match(plan?.residualRisk.join() ?? '', /Downtime/);
     await complete(t);
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('etcd starts empty in a custom directory with a custom peer port: a named snapshot is restored there', async (t) => {
@@ -63,4 +66,5 @@ test('etcd starts empty in a custom directory with a custom peer port: a named s
   await lab.kubectl(['get', 'configmap', 'in-the-backup']);
   await bash(`test -d /srv/etcd-quarantine-${pins.runId}/member`);
   assert.match(await lab.etcdctl('master-0', ['member', 'list']), /master-0, https:\/\/[\d.]+:12380,/);
+  await assertHealthyAndClean(fixture, '/srv/etcd');
 });

@@ -5,12 +5,13 @@ import type { QuorumPlan } from '../../../domain/runbooks/etcd-quorum-restore/pl
 import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { watchClusters } from '../etcd-quorum/support/clusters.ts';
 import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 
-const { lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(3);
+const { fixture, lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(3);
 
 test('quorum is lost, and the worker is killed three times: one cluster accepts writes, and the init node joins it', async (t) => {
   const writer = await startWriter(lab);
@@ -32,6 +33,7 @@ test('quorum is lost, and the worker is killed three times: one cluster accepts 
     await sh('master-0', 'cat /etc/kubernetes/manifests/etcd.yaml'),
     /--initial-cluster-state=existing/,
   );
+  await assertHealthyAndClean(fixture);
 });
 
 test('a member lost its data and leads an empty cluster, and another is corrupt: the third is restored', async (t) => {
@@ -57,6 +59,7 @@ test('a member lost its data and leads an empty cluster, and another is corrupt:
   await complete(t);
   await lab.kubectl(['get', 'configmap', 'before-the-outage']);
   await assertDataLossMatchesPlan(t, writer, pins);
+  await assertHealthyAndClean(fixture);
 });
 
 test('etcd is full, and the worker is killed during defragmentation: no write is lost', async (t) => {
@@ -65,4 +68,5 @@ test('etcd is full, and the worker is killed during defragmentation: no write is
     await propose(t, 'EtcdSpace');
     await complete(t, { script: 'defragment-etcd', when: 'begun' });
   });
+  await assertHealthyAndClean(fixture);
 });

@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { resolveStepUpdate } from '../../../workflows/messages.ts';
 import { requireHealthy, whileBroken } from '../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { fingerprint } from '../../lab/support/checks/fingerprint.ts';
 import { captureBaseline, faultsOf } from '../../lab/support/checks/node-checks.ts';
 import { journalEntries, kubeletStarts } from '../../lab/support/checks/times.ts';
@@ -80,6 +81,7 @@ async function assertRecoversDespite(
     const once = messages.filter((message) => !message.startsWith('replaced /etc/kubernetes/kubeconfig'));
     assert.deepEqual([...new Set(once)], once, 'each change is logged once');
   });
+  await assertHealthyAndClean(fixture);
 }
 
 test("the kubelet exits while approval is pending, as it does every five minutes: the plan stays valid, and only the CSR after the run's restart is approved", async (t) => {
@@ -105,6 +107,7 @@ test("the kubelet exits while approval is pending, as it does every five minutes
     assert.equal(state.gate?.digest, first?.digest, 'the plan has not changed');
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
   });
+  await assertHealthyAndClean(fixture);
 });
 
 test('without space for the backup, the run blocks with a clear error and continues once space is freed', async () => {
@@ -132,6 +135,7 @@ test('without space for the backup, the run blocks with a clear error and contin
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
   });
+  await assertHealthyAndClean(fixture);
 });
 
 /** Each case must leave the node unchanged and suggest a next step. */

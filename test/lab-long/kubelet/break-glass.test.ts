@@ -7,6 +7,7 @@ import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { requireHealthy, whileBroken } from '../../lab/support/broken.ts';
 import { writesByCpr } from '../../lab/support/checks/audit.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf, pendingCsrsSince } from '../../lab/support/checks/node-checks.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { untilApprovalRequest } from '../../temporal/support/recoveries.ts';
@@ -72,6 +73,7 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
   } finally {
     for (const name of names.toReversed()) await faultNamed(name).healByForce(lab, node, options);
   }
+  await assertHealthyAndClean(fixture);
 });
 
 test('if cpr may not approve CSRs, two approvers grant a temporary cluster-admin bootstrap kubeconfig, and the same run removes it', async (t) => {
@@ -99,6 +101,7 @@ test('if cpr may not approve CSRs, two approvers grant a temporary cluster-admin
   } finally {
     await grantCsrApprovalTo('cpr');
   }
+  await assertHealthyAndClean(fixture);
 });
 
 /** Grants the permission to approve kubelet CSRs to this service account only. */

@@ -7,6 +7,7 @@ import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { fingerprint } from '../../lab/support/checks/fingerprint.ts';
 import { captureBaseline, faultsOf, pendingCsrsSince } from '../../lab/support/checks/node-checks.ts';
 import { kubeletStarts } from '../../lab/support/checks/times.ts';
@@ -137,4 +138,5 @@ async function assertRecovers(
     const starts = (await kubeletStarts(lab, node, at)).length;
     assert.equal(starts, restarts, 'number of kubelet starts');
   });
+  await assertHealthyAndClean(fixture);
 }

@@ -5,6 +5,7 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf, lastMirrorPodAt } from '../../lab/support/checks/node-checks.ts';
 import { etcdLeader } from '../../lab/support/etcd-leader.ts';
 import { healthCheckWorkflow, isFault } from '../../lab/support/health-check.ts';
@@ -93,6 +94,7 @@ test('the original incident: one diagnosis reports the cause and its consequence
   t.diagnostic(`the writer: ${acknowledged} writes acknowledged`);
   assert.deepEqual({ failed, lost }, { failed: [], lost: [] });
   assert.equal(await etcdLeader(lab), leader, 'etcd has the same leader');
+  await assertHealthyAndClean(fixture);
 });
 
 async function operatorsAreHealthy(): Promise<true | string> {

@@ -5,6 +5,7 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from '../../lab/support/checks/node-checks.ts';
 import { etcdLeader } from '../../lab/support/etcd-leader.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
@@ -63,4 +64,5 @@ test('all three kubelet certificates expired: consecutive runs recover the maste
   assert.deepEqual({ failed, lost }, { failed: [], lost: [] });
   assert.ok(acknowledged > 200, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
   assert.equal(await etcdLeader(lab), leader, 'etcd has the same leader');
+  await assertHealthyAndClean(fixture);
 });

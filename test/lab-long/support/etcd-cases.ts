@@ -8,6 +8,7 @@ import { silentProgress } from '../../../lab/host/progress.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { listMachines, MACHINES } from '../../../lab/platform/machines.ts';
 import { type RecoveryResult, stateQuery } from '../../../workflows/messages.ts';
+import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { approve, approveRequest, type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
@@ -77,6 +78,9 @@ export async function recoverFrom(
   await assertCertificatesHaveAddress(lab, node);
   await assertNothingLeft(lab, before, result.report);
   assert.equal(result.state.refusedCount, 0);
+  // After an address change, OpenShift's kube-apiserver operator does this.
+  await updateEtcdServers(lab);
+  await assertHealthyAndClean(fixture);
   of.kept?.(await retainedPaths(lab));
   await removeRetained(lab);
   return result;

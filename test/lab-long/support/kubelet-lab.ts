@@ -2,29 +2,25 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { planOf } from '../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
-import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
-import type { MasterCount, Platform } from '../../../lab/platforms.ts';
+import type { Lab } from '../../../lab/lab.ts';
+import type { Platform } from '../../../lab/platforms.ts';
 import { voteUpdate } from '../../../workflows/messages.ts';
 import { whileBroken, withFault } from '../../lab/support/broken.ts';
 import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
 import { type Recovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
+import { ownLab } from './own-lab.ts';
 
 /** A fixture on a dedicated lab. Both are removed after the file's tests, unless the lab was already running. */
 export async function ownFixture(
   platform: Platform = 'none',
   change?: Parameters<typeof openLabFixture>[0],
-  masters?: MasterCount,
+  options?: Parameters<typeof ownLab>[3],
 ): Promise<LabFixture> {
-  process.env['CPR_LAB_NAME'] ??= 'kubelets';
-  process.env['CPR_LAB_SUBNET'] ??= '10.96.0';
-  const options = { progress: silentProgress() };
-  const wasRunning = (await openLab()) !== undefined;
-  await labUp({ ...options, platform, masters });
+  const { close } = await ownLab('kubelets', '10.96.0', platform, options);
   const fixture = await openLabFixture(change);
   after(async () => {
     await fixture[Symbol.asyncDispose]();
-    if (!wasRunning) await labDown(options);
+    await close();
   });
   return fixture;
 }

@@ -5,6 +5,7 @@ import type { UpOptions } from '../../../lab/up.ts';
 
 export interface OwnLab {
   lab: Lab;
+  wasRunning: boolean;
   /** Takes the lab down, unless it was already running: a developer may keep one up for reruns. */
   close: () => Promise<void>;
 }
@@ -14,7 +15,7 @@ export async function ownLab(
   name: string,
   subnet: string,
   platform: Platform,
-  options: Pick<UpOptions, 'worker' | 'delays' | 'masters'> = {},
+  options: Pick<UpOptions, 'worker' | 'delays' | 'masters' | 'kubernetes' | 'customized'> = {},
 ): Promise<OwnLab> {
   process.env['CPR_LAB_NAME'] ??= name;
   process.env['CPR_LAB_SUBNET'] ??= subnet;
@@ -23,6 +24,7 @@ export async function ownLab(
   const lab = await labUp({ progress, platform, ...options });
   return {
     lab,
+    wasRunning,
     close: async () => {
       if (!wasRunning) await labDown({ progress });
     },

@@ -4,6 +4,7 @@ import { indented } from '../../../domain/approvals/input.ts';
 import { terminalProgress } from '../../../lab/host/progress.ts';
 import { ensureCommands, thisMachine } from '../../../lab/host/requirements.ts';
 import { mustRun } from '../../../lab/host/run.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
 
 const BROWSER = {
   command: 'chromium',
@@ -13,8 +14,8 @@ const BROWSER = {
 
 /** Drives a run's page in the Temporal Web UI with a real browser. */
 export interface RunPage {
-  /** The text of the "User Metadata" tab: summary, details and current details. */
-  metadata(): Promise<string>;
+  /** The text of the "User Metadata" tab (summary, details and current details), once it contains `expected`. */
+  metadata(expected: string): Promise<string>;
   history(): Promise<void>;
   sendSignal(handler: string, payload: unknown): Promise<void>;
   /** Returns the dialog's error text if the update was refused. */
@@ -66,9 +67,9 @@ export async function launchBrowser(uiUrl: string, screenshots: string): Promise
 
 function runPage(page: Page, base: string, screenshots: string): RunPage {
   return {
-    metadata: async () => {
+    metadata: async (expected) => {
       await goTo(page, `${base}/user-metadata`);
-      return renderedMarkdown(page);
+      return renderedMarkdown(page, expected);
     },
     history: () => goTo(page, `${base}/history`),
     sendSignal: async (handler, payload) => {
@@ -99,10 +100,11 @@ async function goTo(page: Page, url: string): Promise<void> {
 
 /**
  * The Web UI renders each Markdown block in its own iframe, one after another, and polls constantly, so the network is
- * never idle. The page counts as complete when two consecutive reads match.
+ * never idle. The current details come last, after a query, so only their text shows that the page is complete.
  */
-async function renderedMarkdown(page: Page): Promise<string> {
-  for (let before: string | undefined; ;) {
+async function renderedMarkdown(page: Page, expected: string): Promise<string> {
+  let text = '';
+  const isComplete = async () => {
     const frames = page.frames().filter((frame) => frame.url().includes('/render?'));
     // A frame is replaced when its text changes, which invalidates this read.
     const texts = await Promise.all(
@@ -113,11 +115,12 @@ async function renderedMarkdown(page: Page): Promise<string> {
           .catch(() => ''),
       ),
     );
-    const now = texts.join('\n');
-    if (now.trim() && now === before && texts.every(Boolean)) return now;
-    before = now;
-    await page.waitForTimeout(400);
-  }
+    const before = text;
+    text = texts.join('\n');
+    return (text === before && text.includes(expected) && texts.every(Boolean)) || `it shows: ${text}`;
+  };
+  await waitUntil(`the page shows "${expected}"`, isComplete, { withinMs: 60_000, everyMs: 400 });
+  return text;
 }
 
 async function openDialog(page: Page, item: string, kind: 'signal' | 'update'): Promise<Locator> {

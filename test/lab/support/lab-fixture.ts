@@ -22,6 +22,8 @@ export interface LabFixture extends AsyncDisposable {
   /** Writes a copy of the inventory that uses this kubeconfig text. */
   inventoryWith(kubeconfig: string): string;
   startWorker(options?: WorkerOptions): Promise<WorkerProcess>;
+  /** Whether a worker of this fixture is still running. */
+  hasWorker(): boolean;
   /** Starts a recovery of the lab. Disposing of the fixture terminates any open recovery. */
   recover(request?: Partial<RecoveryRequest>): Promise<Recovery>;
   /** Terminates the open recovery, if any, to release the cluster lock for the next test. */
@@ -46,7 +48,7 @@ export async function openLabFixture(
   const temporal = await startTestTemporal();
   const directory = mkdtempSync(join(tmpdir(), 'cpr-lab-test-'));
   const inventory = writeInventory(lab, directory, 'clusters', change);
-  const workers: WorkerProcess[] = [];
+  const workers = new Set<WorkerProcess>();
   return {
     lab,
     temporal,
@@ -71,15 +73,17 @@ export async function openLabFixture(
         PATH: [path, process.env['PATH']].filter(Boolean).join(':'),
       };
       const worker = await spawnWorker({ args: ['--config', config], env, entry });
-      workers.push(worker);
+      workers.add(worker);
+      void worker.ended.then(() => workers.delete(worker));
       return worker;
     },
+    hasWorker: () => workers.size > 0,
     recover: (request) =>
       startRecovery(temporal, { cluster: lab.name, node: lab.masters[1] ?? 'master-0', ...request }),
     endRecovery: () => endRecovery(temporal, lab),
     [Symbol.asyncDispose]: async () => {
       await endRecovery(temporal, lab);
-      await Promise.all(workers.map((worker) => worker.kill()));
+      await Promise.all([...workers].map((worker) => worker.kill()));
       await temporal.close();
       rmSync(directory, { recursive: true, force: true });
     },

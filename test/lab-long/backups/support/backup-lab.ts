@@ -10,6 +10,7 @@ import { silentProgress } from '../../../../lab/host/progress.ts';
 import { ensureCommands } from '../../../../lab/host/requirements.ts';
 import { mustRun } from '../../../../lab/host/run.ts';
 import { waitUntil } from '../../../../lab/host/wait.ts';
+import { layoutOf } from '../../../../lab/kubeadm/paths.ts';
 import type { Lab } from '../../../../lab/lab.ts';
 import { cpr, runCpr } from '../../../lab/support/cpr.ts';
 import type { LabFixture } from '../../../lab/support/lab-fixture.ts';
@@ -77,8 +78,8 @@ export async function unpackWithAge(fixture: LabFixture): Promise<string> {
   return join(cwd, 'backup');
 }
 
-/** What every platform must do. Takes seconds, and leaves the cluster as it is. */
-export function testBackups(fixture: LabFixture): void {
+/** Takes seconds, and leaves the cluster as it is. */
+export function testOneBackup(fixture: LabFixture): void {
   const { lab } = fixture;
 
   test('a backup is tested, leaves nothing on the masters, and unpacks with age to its two files', async (t) => {
@@ -103,7 +104,7 @@ export function testBackups(fixture: LabFixture): void {
     const expected =
       lab.platform === 'kubeadm'
         ? [
-            /^etc\/kubernetes\/pki\/etcd\/ca\.key$/m,
+            new RegExp(`^${layoutOf(lab).pki.slice(1)}/etcd/ca\\.key$`, 'm'),
             /^etc\/kubernetes\/manifests\/etcd\.yaml$/m,
             /^var\/lib\/kubelet\/config\.yaml$/m,
           ]
@@ -112,6 +113,12 @@ export function testBackups(fixture: LabFixture): void {
           );
     for (const file of expected) assert.match(files, file);
   });
+}
+
+/** What every platform must do. */
+export function testBackups(fixture: LabFixture): void {
+  const { lab } = fixture;
+  testOneBackup(fixture);
 
   const marker = 'will-be-damaged';
   const damage = `sed -i 's/${marker}/WILL-BE-DAMAGED/g' "$snapshot"`;

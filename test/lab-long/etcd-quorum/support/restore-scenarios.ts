@@ -3,6 +3,7 @@ import { afterEach, before, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { on } from '../../../../lab/faults/shared/node-health.ts';
 import { deleteSavedFiles } from '../../../../lab/faults/shared/saved-files.ts';
+import { assertHealthyAndClean } from '../../../lab/support/checks/end-state.ts';
 import { startWriter, type Writer } from '../../../lab/support/writer.ts';
 import { assertEtcdHealthy } from '../../support/etcd-health.ts';
 import { untilSettled, untilThreeVoters } from '../../support/etcd-operator.ts';
@@ -33,6 +34,7 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
     await restore.expectOutcome(t, 'healed');
     await assertDataLossMatchesPlan(t, writer, pins);
     await assertEtcdHealthy(lab);
+    await assertHealthyAndClean(fixture);
   });
 
   test('a power failure destroys two disks and one master has no manifest: restores from a copy, with a temporary override', async (t) => {
@@ -44,6 +46,7 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
     await restore.expectOutcome(t, 'healed');
     await assertDataLossMatchesPlan(t, writer, pins);
     await assertEtcdHealthy(lab);
+    await assertHealthyAndClean(fixture);
   });
 
   test('all three databases are unreadable: restores from the snapshot, and the report lists the lost changes', async (t) => {
@@ -60,6 +63,7 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
     assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
     await assertDataLossMatchesPlan(t, writer, pins);
     await assertEtcdHealthy(lab);
+    await assertHealthyAndClean(fixture);
   });
 
   test('a power failure destroys one disk while a member is stopped: the other two restart without data loss', async (t) => {

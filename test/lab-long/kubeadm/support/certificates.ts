@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { RenewalPlan } from '../../../../domain/runbooks/control-plane-certificates/parameters.ts';
-import { diagnose } from '../../../lab/support/cpr.ts';
+import { assertHealthyAndClean } from '../../../lab/support/checks/end-state.ts';
 import type { KubeadmLab } from './kubeadm-lab.ts';
 
 export async function proposeRenewal(
@@ -24,6 +24,5 @@ export async function assertRenewed({ fixture, lab, current, sh }: KubeadmLab): 
   const history = [...payloads].map(([, data = '']) => Buffer.from(data, 'base64').toString()).join('\n');
   assert.match(history, /apiserver-kubelet-client/);
   assert.doesNotMatch(history, /PRIVATE KEY|LS0tLS1CRUdJTi/);
-  const remaining = (await diagnose(fixture)).filter(({ severity }) => severity !== 'info');
-  assert.deepEqual(remaining, []);
+  await assertHealthyAndClean(fixture);
 }

@@ -7,6 +7,7 @@ import { faultNamed } from '../../../../lab/faults/index.ts';
 import { on } from '../../../../lab/faults/shared/node-health.ts';
 import { silentProgress } from '../../../../lab/host/progress.ts';
 import type { MasterCount } from '../../../../lab/platforms.ts';
+import type { LabVariant } from '../../../../lab/variant.ts';
 import { cpr, recoveryOf, runCpr, untilFindings } from '../../../lab/support/cpr.ts';
 import { reached } from '../../../lab/support/interrupt/reached.ts';
 import { type Breakpoint, makeSshShim } from '../../../lab/support/interrupt/ssh-shim.ts';
@@ -24,7 +25,7 @@ const causesIn = (findings: Finding[]) => findings.filter((one) => one.severity 
 
 /** A kubeadm lab with a worker, on which a person diagnoses, recovers and approves with `cpr`. */
 export async function openKubeadmLab(
-  masters: MasterCount,
+  variant: MasterCount | LabVariant,
   policy: object = {},
   options: WorkerOptions = {},
   entry: object = {},
@@ -32,7 +33,7 @@ export async function openKubeadmLab(
   const fixture = await ownFixture(
     'kubeadm',
     (cluster) => Object.assign(cluster, { policy: { ...cluster.policy, ...shortWaits, ...policy } }, entry),
-    masters,
+    typeof variant === 'number' ? { masters: variant } : variant,
   );
   const { lab } = fixture;
   const shim = makeSshShim();
@@ -84,7 +85,7 @@ export async function openKubeadmLab(
     t.diagnostic(stepTimes(result.state));
     assert.equal(result.outcome.status, status, result.outcome.sentence);
     await lab.kubectl(['create', 'configmap', `proof-${result.state.plan?.pins.runId}`]);
-    await recordHistory(current(), `kubeadm-${masters}-${result.state.runbook}-${status}`);
+    await recordHistory(current(), `kubeadm-${lab.masters.length}-${result.state.runbook}-${status}`);
     return result;
   }
 

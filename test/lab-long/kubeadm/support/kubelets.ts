@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { exitCodes } from '../../../../client/exit-codes.ts';
 import { whileBroken } from '../../../lab/support/broken.ts';
+import { assertHealthyAndClean } from '../../../lab/support/checks/end-state.ts';
 import { journalEntries, nodeNow } from '../../../lab/support/checks/times.ts';
 import { cpr } from '../../../lab/support/cpr.ts';
 import type { Breakpoint } from '../../../lab/support/interrupt/ssh-shim.ts';
@@ -70,6 +71,7 @@ export function testKubeletIncidents(kubeadm: KubeadmLab): void {
       assert.deepEqual(await lab.containers(node), containers, 'every container kept running');
       await expectCauses();
     });
+    await assertHealthyAndClean(fixture);
   });
 
   test('a hung kubelet is restarted', async (t) => {
@@ -79,6 +81,7 @@ export function testKubeletIncidents(kubeadm: KubeadmLab): void {
       statesDowntime((await repair(t, kubeadm, ['KubeletRestart', 'master-0'])).shown);
       assert.deepEqual(await lab.containers('master-0'), containers, 'every container kept running');
     });
+    await assertHealthyAndClean(fixture);
   });
 
   test('with serverTLSBootstrap, the serving CSR is approved', async (t) => {
@@ -91,5 +94,6 @@ export function testKubeletIncidents(kubeadm: KubeadmLab): void {
     assert.doesNotMatch(JSON.stringify(plan), /openshift|`oc /i);
     statesDowntime(shown);
     assert.notEqual(await lab.kubectl(['logs', '-n', 'kube-system', `etcd-${node}`, '--tail=1']), '');
+    await assertHealthyAndClean(fixture);
   });
 }

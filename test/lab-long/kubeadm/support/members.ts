@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { assertHealthyAndClean } from '../../../lab/support/checks/end-state.ts';
 import type { Breakpoint } from '../../../lab/support/interrupt/ssh-shim.ts';
 import type { KubeadmLab } from './kubeadm-lab.ts';
 
 /** Replaces the broken member with one approval. */
 export function replaceMember(
   t: TestContext,
-  { propose, complete, losingNoWrite, sh }: KubeadmLab,
+  { fixture, propose, complete, losingNoWrite, sh }: KubeadmLab,
   node: string,
   ...breakpoints: Breakpoint[]
 ): Promise<void> {
@@ -17,5 +18,6 @@ export function replaceMember(
       await sh(node, 'cat /etc/kubernetes/manifests/etcd.yaml'),
       /--initial-cluster-state=existing/,
     );
+    await assertHealthyAndClean(fixture);
   });
 }

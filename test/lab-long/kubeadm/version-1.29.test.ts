@@ -1,0 +1,3 @@
+import { testVersion } from './support/versions.ts';
+
+await testVersion('1.29');
