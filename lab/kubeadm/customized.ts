@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
 import { HAPROXY_CONFIG, haproxyConfig } from '../cluster/node-files/load-balancer.ts';
-import { WANTS } from '../cluster/node-files/node-files.ts';
+import { hosts, WANTS } from '../cluster/node-files/node-files.ts';
 import { MANIFESTS } from '../cluster/node-files/paths.ts';
 import type { NodeFile } from '../node/files.ts';
 import { INFRA, type LabSettings } from '../settings.ts';
@@ -40,8 +40,10 @@ export function customizedFiles(settings: LabSettings, node: string, pauseImage:
     const content = haproxyConfig(settings, { masters: [INIT_NODE], port: API_PORT, checksReadiness: false });
     return [{ path: HAPROXY_CONFIG, content }];
   }
+  const hostname = `server-a.${settings.domain}`;
   return [
-    { path: 'etc/hostname', content: `server-a.${settings.domain}\n` },
+    { path: 'etc/hostname', content: `${hostname}\n` },
+    { path: 'etc/hosts', content: `${hosts(settings)}127.0.1.1 ${hostname}\n` },
     { path: 'etc/alternatives/awk', link: '/usr/bin/mawk' },
     { path: 'etc/systemd/system/lab-mounts.service', content: HOST_UNIT },
     { path: `${WANTS}/lab-mounts.service`, link: '../lab-mounts.service' },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { RenewalPlan } from '../../../../domain/runbooks/control-plane-certificates/parameters.ts';
+import { layoutOf } from '../../../../lab/kubeadm/paths.ts';
 import { assertHealthyAndClean } from '../../../lab/support/checks/end-state.ts';
 import type { KubeadmLab } from './kubeadm-lab.ts';
 
@@ -17,7 +18,7 @@ export async function proposeRenewal(
 /** kubeadm finds new certificates, no key is in the run's history, and the cluster is healthy. */
 export async function assertRenewed({ fixture, lab, current, sh }: KubeadmLab): Promise<void> {
   for (const master of lab.masters) {
-    const listed = await sh(master, 'kubeadm certs check-expiration');
+    const listed = await sh(master, `kubeadm certs check-expiration --cert-dir ${layoutOf(lab).pki}`);
     assert.ok((listed.match(/ 364d /g) ?? []).length >= 10, listed);
   }
   const payloads = JSON.stringify(await current().fetchHistory()).matchAll(/"data":"([^"]+)"/g);
