@@ -22,7 +22,7 @@ export async function runCpr(fixture: LabFixture, args: string[]): Promise<RunRe
 }
 
 /** The findings of `cpr diagnose`. */
-export async function diagnose(fixture: LabFixture): Promise<Finding[]> {
+async function diagnose(fixture: LabFixture): Promise<Finding[]> {
   const { stdout } = await runCpr(fixture, ['diagnose', fixture.lab.name, '-o', 'json']);
   return (JSON.parse(stdout) as { findings: Finding[] }).findings;
 }
