@@ -70,6 +70,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const backups = await planBackups(request, written);
   const entry: Entry = {
     ...platformIn(platformName, written),
+    managedBy: seen.managedBy,
     api: apiIn(paths, listed, cluster),
     ssh: {
       ...(isOwnSsh &&

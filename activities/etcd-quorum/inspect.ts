@@ -30,15 +30,16 @@ interface InspectOptions {
 export async function inspectEtcd(access: ClusterAccess, options: InspectOptions): Promise<Inspection> {
   const { name: cluster, masters: all } = access.cluster;
   const at = new Date().toISOString();
-  const [inspected, read, copy] = await Promise.all([
+  const [inspected, read, stored] = await Promise.all([
     Promise.all(
       Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
     ),
     // Uses only the API endpoint. Reachable masters report their leader directly.
     readingOf(readFromEtcd({ ...access, transport: {} }), 'the API'),
-    newestStored(access.cluster, STORAGE_TIMEOUT_MS),
+    readingOf(newestStored(access.cluster, STORAGE_TIMEOUT_MS), 'the backup storage'),
   ]);
   access.signal.throwIfAborted();
+  const copy = stored.known ? stored.value : undefined;
   const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
   const masters = platformOf(access.cluster).hasOperators ? inspected : matchPeers(inspected, all);
   return {
@@ -48,6 +49,7 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
     masters,
     apiReads: read.known && !mayReadEmptyCluster(masters),
     ...(encryptedCopy && { encryptedCopy }),
+    ...(!stored.known && { backupsUnreadable: stored.why }),
   };
 }
 

@@ -17,7 +17,8 @@ installed_runtime() {
     elif command -v cri-dockerd >/dev/null; then echo cri-docker
     else echo containerd; fi
 }
-runtime=$(installed_runtime)
+# A stopped kubelet may not show its endpoint, and that is when the runtime's errors matter most.
+runtime=$(runtime_unit || installed_runtime)
 say runtimeName "$runtime"
 say_unit kubelet kubelet "$unit"
 say_unit runtime "$runtime" "$(exec systemctl show "$runtime" -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)"
@@ -29,11 +30,8 @@ say listening "$(exec ss -Hltn 2>/dev/null)"
 file_systems() {
     local directories=() directory number=0 id size blocks free inodes free_inodes
     local -A searched=()
-    local etcd_directories=("$data") wal_directory
-    if [ -n "${etcd_flag[wal-dir]:-}" ]; then
-        on_host wal_directory "${etcd_flag[wal-dir]}"
-        etcd_directories+=("$wal_directory")
-    fi
+    local etcd_directories=("$data")
+    if has_separate_wal; then etcd_directories+=("$wal_directory"); fi
     for directory in "${etcd_directories[@]}" "$root${kubelet_flag[root-dir]:-/var/lib/kubelet}" \
         "$root"/var/lib/{containers,containerd,docker} "$root"/var/log{,/pods,/kube-apiserver} "$root/etc/kubernetes"; do
         if [ -d "$directory" ]; then directories+=("$directory"); fi
@@ -48,7 +46,7 @@ file_systems() {
         fi
         number=$((number + 1))
     done < <(exec timeout 3 stat -fc '%i %S %b %a %c %d %n' -- "${directories[@]}")
-    [ "$number" = ${#directories[@]} ] || say unmeasuredDisk yes
+    [ "$number" = ${#directories[@]} ] && [ -z "$layout_error" ] || say unmeasuredDisk yes
 }
 # A large file system is only searched in part.
 search() { timeout 2 find "$(stat -c %m -- "$1")" -xdev "${@:2}" 2>/dev/null || :; } # DIRECTORY EXPRESSION...

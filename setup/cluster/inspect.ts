@@ -19,10 +19,11 @@ import {
 import { parseRemediators } from '../../activities/platform/parse-platform.ts';
 import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
+import { type Managed, managerOf } from '../../domain/platform/cluster-api.ts';
 import { setupFailed, setupRefused } from '../error.ts';
 
 /** Cluster details that setup needs. */
-export interface ClusterInfo {
+export interface ClusterInfo extends Managed {
   /** The UID of kube-system, which uniquely identifies the cluster. */
   uid: string;
   /** `OpenShift 4.18.12`, `Kubernetes v1.33.2`. */
@@ -59,6 +60,7 @@ export async function inspectCluster(api: Kubernetes): Promise<ClusterInfo> {
   return {
     uid,
     release,
+    ...managerOf(nodes),
     masters: Object.fromEntries(masters),
     workers: await listWorkers(
       api,

@@ -13,6 +13,7 @@ import { type WrittenText, writtenTextOf } from './written-text.ts';
 export interface Entry {
   /** Absent keys are left unchanged. */
   platform?: PlatformName;
+  managedBy?: string | undefined;
   api: { kubeconfig?: string; context?: string };
   ssh: { config?: string; user?: string };
   /** Addresses by node name. */
@@ -75,13 +76,14 @@ function entryText(name: string, entry: Entry): string {
   return setIn(writtenTextOf(), ['clusters', name], nestedEntry(entry)).plain.trimEnd();
 }
 
-function nestedEntry({ platform, api, ssh, masters, apiPorts = {}, snapshots, backups }: Entry) {
+function nestedEntry({ platform, managedBy, api, ssh, masters, apiPorts = {}, snapshots, backups }: Entry) {
   const addresses = Object.entries(masters).map(([name, address]) => {
     const apiPort = apiPorts[name];
     return [name, { address, ...(apiPort !== undefined && { apiPort }) }] as const;
   });
   return {
     ...(platform && { platform }),
+    ...(managedBy && { managedBy }),
     ...(Object.keys(api).length > 0 ? { api: { ...api } } : {}),
     ...(Object.keys(ssh).length > 0 ? { ssh: { ...ssh } } : {}),
     masters: Object.fromEntries(addresses),

@@ -132,7 +132,7 @@ function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: s
     name,
     ...(approvers && { approvers: toApprovers(approvers, baseDir) }),
     policy: toPolicy(written, site),
-    etcd: toEtcdPolicy(written.policy.etcd),
+    etcd: toEtcdPolicy(written),
     ...(taskQueue !== undefined && { taskQueue }),
     ...(alerts && { alerts }),
     ...(azure && { azure }),
@@ -176,7 +176,7 @@ function toBackups(
   };
 }
 
-function toPolicy({ approvals, policy, notify, simulated }: WrittenCluster, site: Site): Policy {
+function toPolicy({ approvals, policy, notify, simulated, managedBy }: WrittenCluster, site: Site): Policy {
   // A rehearsal must not wake anyone unless that is asked for.
   const isDefault = (name: string) => simulated === undefined || site.notify?.[name]?.kind !== 'pagerduty';
   const notifiers = notify ?? Object.keys(site.notify ?? {}).filter(isDefault);
@@ -188,13 +188,15 @@ function toPolicy({ approvals, policy, notify, simulated }: WrittenCluster, site
     soakMs: policy.soak,
     dampingMs: policy.damping,
     votes: policy.votes,
+    ...(managedBy && { managedBy }),
     ...(notifiers.length > 0 && { notify: notifiers }),
     ...(site.reports && { keepReports: true }),
   };
 }
 
-function toEtcdPolicy(written: WrittenCluster['policy']['etcd']): EtcdPolicy {
+function toEtcdPolicy({ policy: { etcd: written }, managedBy }: WrittenCluster): EtcdPolicy {
   return {
+    ...(managedBy && { managedBy }),
     seenForMs: written.seenFor,
     quorumAwayForMs: written.quorumAwayFor,
     operatorGraceMs: written.operatorGrace,

@@ -105,6 +105,7 @@ const cluster = z
   .strictObject({
     simulated: file.exactOptional(),
     platform: platform.exactOptional(),
+    managedBy: z.literal('cluster-api', 'expected `cluster-api`').exactOptional(),
     api: z.strictObject({ kubeconfig: file, context: text.exactOptional() }).exactOptional(),
     ssh: ssh.exactOptional(),
     nodeAccess: nodeAccess.exactOptional(),

@@ -36,9 +36,11 @@ export async function copySnapshot(
     const expired = copiesToRemove(await ownCopies(), keep, new Date().toISOString()).filter(
       ({ run }) => run !== pins.runId,
     );
-    for (const old of expired) await removeCopy(store, old);
+    // An old copy that cannot be deleted must not block a recovery.
+    const removals = await Promise.allSettled(expired.map((old) => removeCopy(store, old)));
+    const removed = removals.filter(({ status }) => status === 'fulfilled').length;
     const path = store.pathOf(nameOf(record));
-    return { changed: !present, sentence: describeCopy(path, pins, !present, expired.length), path };
+    return { changed: !present, sentence: describeCopy(path, pins, !present, removed), path };
   } catch (error) {
     if (!(error instanceof StorageError)) throw error;
     throw failure('PreconditionFailed', `cannot write snapshot copies to ${error.message}`);

@@ -3,7 +3,8 @@ platform=${CPR_PLATFORM:-openshift}
 
 # Another platform keeps other files under the same names: /etc/kubernetes/kubelet.conf is a kubeconfig on only one.
 installed=''
-if [ -d "$root/etc/kubernetes/static-pod-resources" ] || [ -d "$root/etc/machine-config-daemon" ]; then installed=openshift
+if [ -e "$root/etc/kubernetes/static-pod-resources/etcd-certs/configmaps/external-etcd-pod/pod.yaml" ]; then installed='two-node OpenShift with fencing'
+elif [ -d "$root/etc/kubernetes/static-pod-resources" ] || [ -d "$root/etc/machine-config-daemon" ]; then installed=openshift
 elif [ -e "$root/var/lib/kubelet/kubeadm-flags.env" ]; then installed=kubeadm
 elif [ -d "$root/var/lib/rancher/rke2/agent" ]; then installed=RKE2
 elif [ -d "$root/var/lib/rancher/k3s/agent" ]; then installed=k3s

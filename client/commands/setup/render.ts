@@ -3,6 +3,9 @@ import type { SetupPlan } from '../../../setup/plan-setup.ts';
 import { needsChange, type Step } from '../../../setup/step.ts';
 import { PAGE_WIDTH, plural, type Style, wrap, wrapKeepingCode } from '../../render/text.ts';
 
+const clusterApiNote =
+  'Cluster API manages these masters, and cpr cannot pause it. Pause the Cluster in the management cluster before you approve a recovery.';
+
 export function renderCluster(
   { server, platform, seen, masters, assumedUser, hostKeys, skippedWorkers }: SetupPlan,
   cluster: string,
@@ -15,6 +18,7 @@ export function renderCluster(
     wrap(`${style.bold(cluster)} runs ${release} at ${server}`),
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
     ...(checks.length > 0 ? [wrap(`Paused during a recovery: ${checks.join(', ')}`, '  ')] : []),
+    ...(seen.managedBy ? ['', wrap(clusterApiNote)] : []),
     ...(hostKeys.length > 0 ? ['', renderKeys(hostKeys, platform)] : []),
     ...(assumedUser === undefined ? [] : ['', wrapKeepingCode(userNote(cluster, assumedUser))]),
     ...(skippedWorkers.length > 0

@@ -14,6 +14,8 @@ export interface Inspection extends OnPlatform {
   apiReads: boolean;
   /** The newest copy listed by `cpr snapshots`. */
   encryptedCopy?: Progress & { path: string };
+  /** Why the newest copy is unknown. */
+  backupsUnreadable?: string;
 }
 
 export interface EtcdNodeState {

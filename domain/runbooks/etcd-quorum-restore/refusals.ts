@@ -50,6 +50,11 @@ export const quorumRefusals = {
     handOver:
       'The cluster was restored before. Find out which cluster has the writes that matter, move /var/lib/etcd/member of the other cluster to /root, and start again.',
   },
+  BackupsUnreadable: {
+    lookAgain: 'always',
+    handOver:
+      'Run `cpr snapshots list <cluster>` to check the backups. To plan from the data on the masters without them, pass `--way`.',
+  },
   SnapshotEncrypted: {
     handOver:
       'The worker has no key to decrypt the copy. Run `cpr snapshots restore <cluster> --identity <file>`, which decrypts it on your machine, sends it to a master and plans again. To use older data instead, pass `--way`.',

@@ -47,6 +47,11 @@ describe('the installation of a master', { concurrency: 2 }, () => {
     ['kubeadm', 'etc/machine-config-daemon/currentconfig', { platformName: 'openshift' }],
     ['kubeadm', 'var/lib/rancher/k3s/agent/x', { runs: 'k3s' }],
     ['kubeadm', 'var/lib/rancher/rke2/agent/x', { runs: 'RKE2' }],
+    [
+      'openshift',
+      'etc/kubernetes/static-pod-resources/etcd-certs/configmaps/external-etcd-pod/pod.yaml',
+      { runs: 'two-node OpenShift with fencing' },
+    ],
     ['openshift', 'var/lib/k0s/x', { runs: 'k0s' }],
     ['openshift', 'var/snap/microk8s/x', { runs: 'MicroK8s' }],
   ];

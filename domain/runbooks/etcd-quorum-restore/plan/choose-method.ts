@@ -99,9 +99,15 @@ function canStart(inspection: Inspection, { name }: ReachableMaster): boolean {
 }
 
 function checkEncryptedCopy(
-  { encryptedCopy: copy }: Inspection,
+  { encryptedCopy: copy, backupsUnreadable }: Inspection,
   source: SizedSource | undefined,
 ): QuorumPreflightFailure | undefined {
+  if (backupsUnreadable !== undefined) {
+    const onMasters = source
+      ? `the best source on the masters is \`--way ${source.way}\``
+      : noSourceMessage(source);
+    return ['BackupsUnreadable', `a backup may have the newest data (${backupsUnreadable}); ${onMasters}`];
+  }
   if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0)))
     return undefined;
   return [

@@ -173,6 +173,15 @@ const cases: Record<string, Record<string, Case>> = {
       change: (seen) => (on(seen, 1).directories[0]!.log!.clusterId = 'abc'),
     },
   },
+  BackupsUnreadable: {
+    'the bucket may have a newer snapshot than the master': {
+      fates: 'lost lost lost',
+      change: (seen) => {
+        on(seen, 0).snapshots.push(snapshotFile());
+        seen.backupsUnreadable = 'access denied';
+      },
+    },
+  },
   SnapshotEncrypted: {
     'only the worker has a copy': {
       fates: 'lost lost lost',
