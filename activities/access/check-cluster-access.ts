@@ -66,13 +66,19 @@ async function checkKubernetesVersion(access: ClusterAccess): Promise<Check[]> {
   ];
 }
 
-function checkInstallation({ externalEtcd, upgrade }: Installation): Check[] {
+function checkInstallation({ externalEtcd, upgrade, manifestErrors }: Installation): Check[] {
   const checks = [
     externalEtcd &&
       warning(
         'external-etcd',
         'etcd is external, so the etcd runbooks do not apply',
         'Monitor and back up etcd separately. The other runbooks work.',
+      ),
+    manifestErrors &&
+      warning(
+        'manifests',
+        sentenceCase(manifestErrors.map(({ fact }) => fact).join('; ')),
+        'Runbooks that change these masters are refused: see `cpr explain ManifestUnreadable`.',
       ),
     upgrade &&
       warning(

@@ -12,6 +12,7 @@ all=()
 for role; do files_of_role "$role"; all+=("${files[@]}"); done
 all+=("$kubeconfig" "$current")
 unfinished=$run_dir/backup.unfinished
+remove_on_exit "$unfinished"
 rm -rf "$unfinished"
 mkdir -p "$unfinished"
 for file in "${all[@]}"; do
@@ -22,7 +23,6 @@ for file in "${all[@]}"; do
 done
 sync -f "$unfinished"
 mv -T "$unfinished" "$run_dir/backup"
-unfinished=''
 sync "$run_dir"
 note "backed up the certificates in ${run_dir#"$root"}/backup"
 say changed yes

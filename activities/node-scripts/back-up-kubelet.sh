@@ -21,6 +21,7 @@ needed=$(du -sB1 "$pki" 2>/dev/null | cut -f1 || echo 0)
 free=$(free_bytes "$recovery")
 [ "$free" -gt $((needed * 2 + 4194304)) ] || fail "only $free bytes are free under /var/lib/kubelet-recovery"
 unfinished=$(mktemp -d "$recovery/.$CPR_RUN.unfinished.XXXXXX")
+remove_on_exit "$unfinished"
 # Backups stay for months, so they must not contain admin credentials. Such files are listed but not copied.
 copy() { # FILE NAME
     if [ ! -e "$1" ]; then echo "$2" >>"$unfinished/absent"; return; fi
@@ -41,7 +42,6 @@ done
 (cd "$unfinished" && find . -type f ! -name manifest.sha256 -print0 | sort -z | xargs -0r sha256sum >manifest.sha256)
 sync -f "$unfinished"
 mv -T "$unfinished" "$run_dir"
-unfinished=''
 sync -f "$recovery"
 note "backed up the kubelet's credentials to ${run_dir#"$root"}"
 say changed yes

@@ -31,6 +31,7 @@ if [ "$place" = bootstrap ]; then note_installed "$source"; else
     sync "$run_dir/installed-kubeconfig"
 fi
 unfinished=$target.cpr-$CPR_RUN
+remove_on_exit "$unfinished"
 rm -f "$unfinished"
 cp "$source" "$unfinished"
 chmod 600 "$unfinished"

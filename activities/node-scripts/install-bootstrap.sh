@@ -25,6 +25,7 @@ esac
 # Keep the latest version of the original file for a rollback, unless it contains a temporary token.
 if [ "$present" != "$(hash_of "$kept_bootstrap")" ] && is_as_found && ! is_temporary "$bootstrap"; then
     unfinished=$kept_bootstrap.renewed.new
+    remove_on_exit "$unfinished"
     cp -p "$bootstrap" "$unfinished"
     sync "$unfinished"
     put_in_place "$unfinished" "$kept_bootstrap.renewed"

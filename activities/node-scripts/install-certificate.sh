@@ -20,6 +20,7 @@ case $subject in
 esac
 place=$pki/kubelet-client-$(date -u +%Y-%m-%d-%H-%M-%S).pem
 unfinished=$pki/.kubelet-client.cpr-$CPR_RUN
+remove_on_exit "$unfinished"
 cat "$work/certificate" "$key" >"$unfinished"
 holds_pair "$unfinished" || precondition 'the key generated on this node does not match the certificate'
 # A file with the same timestamp comes from a failed attempt or from another process.
@@ -27,7 +28,6 @@ holds_pair "$unfinished" || precondition 'the key generated on this node does no
 prove_certificate "$unfinished"
 sync "$unfinished"
 mv -T "$unfinished" "$place"
-unfinished=''
 link_current "$place" install-certificate
 rm -f "$key"
 sync "$run_dir/own"

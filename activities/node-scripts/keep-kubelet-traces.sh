@@ -13,6 +13,7 @@ rm -rf "$recovery/.$CPR_RUN".unfinished.*
 free=$(free_bytes "$recovery")
 [ "$free" -gt 67108864 ] || fail "only $free bytes are free under /var/lib/kubelet-recovery, and the diagnostics may need 64 MiB"
 unfinished=$(mktemp -d "$recovery/.$CPR_RUN.unfinished.XXXXXX")
+remove_on_exit "$unfinished"
 { timeout 20 journalctl -u kubelet --since '1 hour ago' -o short-iso-precise -q --no-pager 2>/dev/null || :; } | tail -c 33554432 >"$unfinished/journal"
 pid=$(systemctl show kubelet -p MainPID --value)
 process=$root/proc/${pid:-0}
@@ -27,7 +28,6 @@ if [ "${pid:-0}" != 0 ] && [ -d "$process" ]; then
 fi
 sync -f "$unfinished"
 mv -T "$unfinished" "$kept"
-unfinished=''
 sync -f "$recovery"
 note "saved kubelet diagnostics in ${kept#"$root"}"
 say changed yes

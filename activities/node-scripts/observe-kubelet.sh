@@ -76,7 +76,8 @@ if [ "$platform" = kubeadm ]; then
     say paths.bootstrap "${bootstrap#"$root"}"
     say paths.clientCertificate "${current#"$root"}"
     if etcd_would_start_empty; then say etcdWouldStartEmpty yes; fi
-    if [ -d "$root/run/crio" ]; then say runtimeUnit crio; else say runtimeUnit containerd; fi
+    if runtime=$(runtime_unit); then say runtimeUnit "$runtime"
+    elif [ -d "$root/run/crio" ]; then say runtimeUnit crio; else say runtimeUnit containerd; fi
 fi
 { read -r _ && read -r _ _ _ free _; } < <(exec df -PB1 "$root/var/lib/kubelet")
 say disk "$free"

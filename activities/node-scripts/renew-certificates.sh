@@ -86,6 +86,7 @@ prepare() {
     timeout 150 kubeadm certs renew all --rootfs "$copy" --config /kubeadm.yaml >"$work/kubeadm" 2>&1 ||
         fail "kubeadm certs renew failed: $(grep -v 'stack trace' "$work/kubeadm" | last_error -)"
     unfinished=$renewed.unfinished
+    remove_on_exit "$unfinished"
     rm -rf "$unfinished"
     mkdir "$unfinished"
     for role in "${roles[@]}"; do
@@ -97,7 +98,6 @@ prepare() {
     done
     sync -f "$unfinished"
     mv -T "$unfinished" "$renewed"
-    unfinished=''
     sync "$run_dir"
 }
 

@@ -21,6 +21,7 @@ present=$(hash_of "$kubeconfig")
 if grep -qxF "$present" "$run_dir/installed-kubeconfig" 2>/dev/null; then
     if [ -e "$run_dir/kubeconfig" ]; then
         unfinished="$kubeconfig.cpr-$CPR_RUN"
+        remove_on_exit "$unfinished"
         cp -p "$run_dir/kubeconfig" "$unfinished"
         sync "$unfinished"
         put_in_place "$unfinished" "$kubeconfig"
@@ -73,6 +74,7 @@ why='the original bootstrap kubeconfig was restored'
 is_installed "$bootstrap" || why+='; it lacks the API CA certificates that were added since'
 if [ "$before" = missing ]; then rm -f "$bootstrap"; else
     unfinished="$bootstrap.cpr-$CPR_RUN"
+    remove_on_exit "$unfinished"
     cp -p "$kept_bootstrap" "$unfinished"
     sync "$unfinished"
     put_in_place "$unfinished" "$bootstrap"

@@ -13,6 +13,8 @@ export interface NodeInstallation {
   images: string[];
   /** `kubeadm upgrade` is running. */
   isUpgrading?: true;
+  /** Why the manifest of etcd or the API server is not understood. */
+  manifestErrors?: string[];
 }
 
 export interface InspectedMaster {
@@ -26,6 +28,7 @@ export interface Installation {
   mismatch?: Detection;
   externalEtcd?: Evidence[];
   upgrade?: Evidence[];
+  manifestErrors?: (Evidence & { node: string })[];
 }
 
 /** Part of every observation. Omitted if nothing applies. */
@@ -46,8 +49,18 @@ export function installationOf(
   if (found && found.platformName !== platformOf(inventory).name)
     return { installation: { mismatch: found } };
   const [externalEtcd, upgrade] = [externalEtcdOn(masters), upgradeOn(masters)];
-  if (!externalEtcd && !upgrade) return {};
-  return { installation: { ...(externalEtcd && { externalEtcd }), ...(upgrade && { upgrade }) } };
+  const manifestErrors = masters.flatMap(manifestErrorsOn);
+  const installation = {
+    ...(externalEtcd && { externalEtcd }),
+    ...(upgrade && { upgrade }),
+    ...(manifestErrors.length > 0 && { manifestErrors }),
+  };
+  return Object.keys(installation).length > 0 ? { installation } : {};
+}
+
+function manifestErrorsOn({ name, node }: InspectedMaster): (Evidence & { node: string })[] {
+  const { manifestErrors = [] } = valueOf(node) ?? {};
+  return manifestErrors.map((error) => ({ node: name, fact: `on ${name}, ${error}`, source: node.source }));
 }
 
 export function isRecognized({ node }: InspectedMaster): boolean {

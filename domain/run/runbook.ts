@@ -47,6 +47,8 @@ export interface Runbook<P extends Plan = Plan> {
   blockedBy?: readonly string[];
   /** The runbook is refused if etcd does not run on the masters. */
   needsLocalEtcd?: true;
+  /** The runbook also works on a master whose static pod manifests are not understood. */
+  ignoresManifests?: true;
   /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
   yieldsToUpgrade?: (input: never) => boolean;
   /** The runbook also repairs worker nodes, which the inventory does not list. */

@@ -22,10 +22,10 @@ link_current() { # FILE STEP
         elif ! holds_admin "$current"; then cp -p "$current" "$aside/"; fi
     fi
     unfinished=$pki/kubelet-client-current.pem.cpr-$CPR_RUN
+    remove_on_exit "$unfinished"
     rm -f "$unfinished"
     ln -s "$1" "$unfinished"
     mv -fT "$unfinished" "$current"
-    unfinished=''
     if command -v restorecon >/dev/null; then restorecon "$current" "$1" || :; fi
     sync "$pki"
     note "linked ${current#"$root"} to ${1#"$root"}"

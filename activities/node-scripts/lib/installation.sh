@@ -7,9 +7,11 @@ say_installation() {
     for component in kube-apiserver kube-controller-manager kube-scheduler; do
         read_manifest "$manifests/$component.yaml"
         [ -z "${pod_setting[image]:-}" ] || images+=${pod_setting[image]}$'\n'
-        [ -z "${pod_setting[error]:-}" ] || errors+="${manifests#"$root"}/$component.yaml ${pod_setting[error]}"$'\n'
     done
     say images "$images"
+    # Scripts take their paths and ports from this manifest and etcd's.
+    read_manifest "$api_manifest"
+    [ -z "${pod_setting[error]:-}" ] || errors="${api_manifest#"$root"} ${pod_setting[error]}"$'\n'
     say manifestErrors "$errors$layout_error"
     # Every upgrade creates this directory before it changes anything.
     [ -d "$root/etc/kubernetes/tmp" ] || return 0

@@ -53,11 +53,10 @@ done
 # With a trap set, bash forks a subshell for each $(…) and another process for its command. exec saves one fork.
 work=$(exec mktemp -d "$run_state/work.$$.XXXXXX" 2>&1) || cannot_start "$work"
 : >"$work/values"
-unfinished=''
 temporary_paths=("$work")
 remove_on_exit() { temporary_paths+=("$1"); } # PATH
 exec 4>&2 2>"$work/stderr"
-trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4 || :; rm -rf "${temporary_paths[@]}" ${unfinished:+"$unfinished"}' EXIT
+trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4 || :; rm -rf "${temporary_paths[@]}"' EXIT
 
 # One mutating script at a time per node: an attempt whose worker died may still be running when the next one starts.
 lock() {

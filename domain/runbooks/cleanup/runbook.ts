@@ -10,6 +10,7 @@ import { cleanupSteps } from './steps/index.ts';
  */
 export const cleanup = {
   name: 'Cleanup',
+  ignoresManifests: true,
   command: 'clean',
   title: 'Clean up after a terminated run',
   purpose: 'removes the leftovers of an earlier run',

@@ -6,6 +6,7 @@ import { createScriptTransport } from '../../../activities/connections/node/scri
 import { observeNodeHealth } from '../../../activities/kubelet/observe-kubelet.ts';
 import { askForInstallation } from '../../../activities/platform/read-installation.ts';
 import type { PlatformName } from '../../../domain/platform/platform.ts';
+import { decideOnPlatform } from '../../../domain/run/platform-refusals.ts';
 import { fakeApi } from '../support/fakes/api.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 
@@ -73,6 +74,22 @@ describe('the installation of a master', { concurrency: 2 }, () => {
     };
     const { installation, calls } = await masterWith(t, 'kubeadm', files);
     assert.deepEqual([installation, calls], [undefined, []]);
+  });
+
+  it('names a manifest that is not understood, which refuses a plan that changes this master', async (t) => {
+    const files = { ...kubeadm, 'etc/kubernetes/manifests/kube-apiserver.yaml': 'spec: [' };
+    const { installation = {} } = await masterWith(t, 'kubeadm', files);
+    const decide = (target: string, more = {}) => {
+      const runbook = { decide: () => ({ kind: 'proceed', plan: { cluster: 'fake', target } }), ...more };
+      return decideOnPlatform(runbook as never, { observation: { installation } } as never, () => '');
+    };
+    assert.match(decide('master-1').because, /master-1, .*kube-apiserver.yaml is not valid YAML/);
+    assert.deepEqual(
+      [decide('fake'), decide('master-2'), decide('master-1', { ignoresManifests: true })].map(
+        ({ kind }) => kind,
+      ),
+      ['refuse', 'proceed', 'proceed'],
+    );
   });
 
   it('shows an upgrade by its images', async (t) => {
