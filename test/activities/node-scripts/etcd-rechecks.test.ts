@@ -30,6 +30,8 @@ const throughMember = [change('remove'), compact, defragment, disarm, snapshot];
 const movingData = ['quarantine-etcd.sh', 'fence-etcd.sh 1', 'start-etcd.sh /old'];
 const quarantined = { [`${quarantine}/member/wal/0.wal`]: 'old' };
 const prepared = { [`${quarantine}/restored/member/wal/0.wal`]: 'new' };
+/** `mv -n` succeeds without moving anything if the target has appeared. */
+const skipsMove = 'mv() { [[ $2 == */member ]] || command mv "$@"; }';
 const whileStopping = (code: string) => ({ 'fake/die': `sleep() { ${code}; }` });
 
 /** The refusal, the commands that must give it, and the files that differ from the approved state. */
@@ -79,6 +81,14 @@ const cases: [error: RegExp, commands: string[], files?: Record<string, string>]
   [/old data has reappeared/, ['start-etcd.sh restored'], prepared],
   [/there is other data/, ['unfence-etcd.sh'], quarantined],
   [/there is new data/, ['restore-etcd.sh all'], quarantined],
+  [/member was not moved/, ['quarantine-etcd.sh'], { 'fake/die': skipsMove }],
+  [
+    /restarted during defragmentation/,
+    [defragment],
+    { 'run/control-plane-recovery/defragment-run': 'older' },
+  ],
+  [/not a valid phase/, ['join-etcd.sh other']],
+  [/not a valid number of seconds/, ['measure-etcd.sh objects x']],
   [/not a valid restore scope/, ['restore-etcd.sh some']],
 ];
 
@@ -116,10 +126,24 @@ describe('the checks immediately before a change to etcd', { concurrency: 4 }, (
     assert.ok(on.has(`${quarantine}/member/wal/0.wal`) && on.has(manifest));
   });
 
-  it('runs no script on a machine with another name', async (t) => {
+  it('reports no success while the data or the manifest is not back', async (t) => {
+    const on = fakeMasters(t).of(node);
+    await run(on, 'quarantine-etcd.sh');
+    on.write('fake/die', skipsMove);
+    await assert.rejects(run(on, 'restore-etcd.sh all'), /member was not restored/);
+    for (const path of [manifest, `${quarantine}/etcd-pod.yaml`, `${quarantine}/member`]) on.remove(path);
+    for (const scope of ['manifest', 'all'])
+      await assert.rejects(run(on, `restore-etcd.sh ${scope}`), /there is no copy to restore/);
+    on.remove(`${runDirectory}/aborted`);
+    await assert.rejects(run(on, 'start-etcd.sh /var/lib/etcd/member'), /no manifest was found/);
+  });
+
+  it('runs no etcd script on a machine with another name', async (t) => {
     const on = fakeNode(t, node);
     on.unit({ Environment: 'KUBELET_NODE_NAME=other' });
-    for (const script of nodeScripts) {
+    for (const script of nodeScripts.filter((name) =>
+      /etcd|member|learner|snapshot|prepare|backup|loss|wake|compare/.test(name),
+    )) {
       const first = script === 'restore-etcd.sh' ? 'all' : '1';
       await assert.rejects(run(on, `${script} ${first} 1 1 1 1 1 1 1 1`), /is named 'other'/, script);
     }

@@ -248,6 +248,13 @@ const refusals: [reason: string, when: string, days: number, change?: (fixture: 
   ['KubeadmMismatch', 'for the next minor version', 20, ({ on }) => (on(0).kubeadm = 'v1.35.0')],
   ['UpgradeUnfinished', 'before expiry', 20, upgrading],
   ['OtherMasterUnknown', 'for an unreachable master', 2, ({ cutOff }) => cutOff(2)],
+  [
+    'OtherMasterUnknown',
+    'without a member list',
+    20,
+    ({ observation }) =>
+      observation.masters.forEach(({ member }) => Object.assign(member!.members, { known: false })),
+  ],
   ['OtherMasterUnhealthy', 'before expiry', 2, failing],
   [
     'OtherMasterUnhealthy',

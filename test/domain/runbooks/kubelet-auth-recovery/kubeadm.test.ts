@@ -235,3 +235,7 @@ test('after a reboot, the kubelet is the cause of the stopped etcd member and AP
     assert.equal(planOn(observation).pins.etcdWasUnhealthy, undefined);
   }
 });
+
+test('the plan does not blame a bootstrap credential that kubeadm never keeps', () => {
+  assert.match(planOn(observe(down, missing)).because, /fault class: no bootstrap credential/);
+});
