@@ -74,7 +74,7 @@ export function copyName({ cluster, run, time, kind }: CopyKey): string {
 /** The inverse of `copyName`, to the second. Undefined for any other name. */
 export function keyInName(name: string): CopyKey | undefined {
   const [, prefix, cluster = '', compact = '', run = ''] =
-    /^(backup|etcd)_([^_]+)_(\d{8}T\d{6})Z_([\w-]+)\./.exec(name) ?? [];
+    /^(backup|etcd)_([^_]+)_(\d{8}T\d{6})Z_([\w.-]+?)(?:\.tar)?\.age$/.exec(name) ?? [];
   const time = compact.replace(/(....)(..)(..)T(..)(..)(..)/, '$1-$2-$3T$4:$5:$6.000Z');
   const key = { cluster, run, time, kind: prefix === 'backup' ? 'backup' : 'snapshot' } as const;
   return !Number.isNaN(Date.parse(time)) && copyName(key) === name ? key : undefined;

@@ -95,12 +95,24 @@ export function checkAllHealthy(
     const because = `on ${failing.name}, ${failing.faults[0]}`;
     return preflightFailure('OtherMasterUnhealthy', because, evidenceOf(failing));
   }
-  for (const { name, member } of observation.masters) {
-    const count = valueOf(member?.members)?.length ?? masters.length;
-    if (count === masters.length) continue;
-    const because = `etcd has ${count} members, but the inventory lists ${masters.length}`;
-    const fact = `the member on ${name} lists ${count} members`;
-    return preflightFailure('OtherMasterUnknown', because, [{ fact, source: member?.members.source ?? '' }]);
-  }
+  return observation.installation?.externalEtcd ? undefined : checkMemberCount(observation, masters.length);
+}
+
+/** A member outside the inventory may be down, so that a restart would cost the quorum. */
+function checkMemberCount({ masters }: Observation, expected: number): CheckResult {
+  const lists = masters.flatMap(({ name, member }) => (member ? { name, members: member.members } : []));
+  const evidence = lists.map(({ name, members }) =>
+    factOf(members, `member list from ${name}`, ({ length }) => `${length} members`),
+  );
+  const counts = lists.flatMap(({ members }) => valueOf(members)?.length ?? []);
+  if (counts.length === 0)
+    return preflightFailure('OtherMasterUnknown', 'the etcd member list could not be read', evidence);
+  const count = counts.find((one) => one !== expected);
+  if (count !== undefined)
+    return preflightFailure(
+      'OtherMasterUnknown',
+      `etcd has ${count} members, but the inventory lists ${expected}`,
+      evidence,
+    );
   return undefined;
 }
