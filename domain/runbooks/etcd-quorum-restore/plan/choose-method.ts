@@ -105,7 +105,7 @@ function checkEncryptedCopy(
   if (backupsUnreadable !== undefined) {
     const onMasters = source
       ? `the best source on the masters is \`--way ${source.way}\``
-      : noSourceMessage(source);
+      : 'no master has a readable data directory or snapshot';
     return ['BackupsUnreadable', `a backup may have the newest data (${backupsUnreadable}); ${onMasters}`];
   }
   if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0)))
