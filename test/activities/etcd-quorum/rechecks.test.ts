@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test';
 import { addMembers } from '../../../activities/etcd-quorum/add-members.ts';
 import { fenceOldMember } from '../../../activities/etcd-quorum/old-members.ts';
 import { fenceMasters, prepareRestore, startQuorum } from '../../../activities/etcd-quorum/restore.ts';
-import { measureIdleMembers } from '../../../activities/etcd-space/members.ts';
+import { callMember, measureIdleMembers } from '../../../activities/etcd-space/members.ts';
 import { joinMember } from '../../../activities/etcd/change/join-member.ts';
 import { inspected, quorumPlan } from '../../support/etcd/quorum.ts';
 import { members } from '../support/etcdctl-output.ts';
@@ -84,6 +84,10 @@ test('a master joins only with a known peer URL, and as a learner that stays lis
 
 test('space is freed only on the approved members of the approved cluster', async (t) => {
   const { access } = fullEtcd(t);
+  assert.throws(
+    () => callMember(access, spaceParameters(), 'other', ['disarm-etcd.sh'], 1),
+    /plan has no member/,
+  );
   for (const change of [{ clusterId: 'b2' }, { members: [{ node: 'master-0', memberId: 'b2' }] }])
     await assert.rejects(
       measureIdleMembers(access, { ...spaceParameters(), ...change }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { parseHost } from '../../../activities/etcd/parse/host.ts';
@@ -141,7 +141,28 @@ describe('the layout of etcd on kubeadm', { concurrency: 4 }, () => {
         run(node, `${script}-etcd.sh`, ['all', '1', '1']),
         fails('PreconditionFailed', /etcd.yaml starts etcd through another program/),
       );
+    await assert.rejects(run(node, 'back-up-certificates.sh'), /through another program/);
     assert.ok(node.has(manifest) && node.has(wal));
+  });
+
+  it('is refused if the data is a symlink or has no WAL, or if etcd is external', async (t) => {
+    const node = master(t, written, 'srv/etcd');
+    node.write('var/lib/etcd/other', '');
+    symlinkSync(`${node.root}/srv/etcd/member`, `${node.root}/var/lib/etcd/member`);
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), /member is a symlink/);
+    node.remove(manifest);
+    node.write(
+      'etc/kubernetes/manifests/kube-apiserver.yaml',
+      'spec: {containers: [{args: [--etcd-servers=https://a:1]}]}',
+    );
+    for (const script of ['observe-etcd', 'read-members', 'stage-snapshot', 'check-backup-source'] as const)
+      await assert.rejects(
+        run(node, `${script}.sh`, ['check']),
+        fails('PreconditionFailed', /etcd is external/),
+      );
+    node.write('var/lib/etcd-recovery/etcd.yaml', written);
+    node.remove(wal);
+    await assert.rejects(run(node, 'start-etcd.sh', ['/var/lib/etcd/member']), /has no WAL/);
   });
 
   it('is unknown if the manifest cannot be read', async (t) => {

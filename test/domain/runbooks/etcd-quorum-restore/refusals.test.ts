@@ -57,6 +57,11 @@ const cases: Record<string, Record<string, Case>> = {
     },
   },
   MastersSilent: {
+    'only an arbiter is reachable': {
+      fates: 'runs off off',
+      choices: off,
+      change: (seen) => (on(seen, 0).isArbiter = true),
+    },
     'all masters are rebooting': { fates: 'off off off' },
     'three of five masters are unreachable': { fates: 'runs runs off off off' },
     'two of five masters are unreachable, and etcd has only three members': {
@@ -174,6 +179,10 @@ const cases: Record<string, Record<string, Case>> = {
     },
   },
   BackupsUnreadable: {
+    'no master has data either': {
+      fates: 'lost lost lost',
+      change: (seen) => (seen.backupsUnreadable = 'denied'),
+    },
     'the bucket may have a newer snapshot than the master': {
       fates: 'lost lost lost',
       change: (seen) => {

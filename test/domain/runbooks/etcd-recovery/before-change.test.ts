@@ -183,3 +183,15 @@ function withPeerUrl(url: string): EtcdObservation {
   for (const { view } of observation.masters) if (view.members.known) view.members.value[2]!.peerUrls = [url];
   return observation;
 }
+
+test('the cluster, the executor and the survivors are rechecked even if the plan has no member to compare', () => {
+  const { member: _member, ...target } = plan.pins.target;
+  for (const [because, change] of [
+    [/this is cluster \w+, not b2/, { clusterId: 'b2' }],
+    [/through the target member itself/, { executor: { ...plan.pins.executor, node: target.node } }],
+    [/no longer responds as member b2/, { survivors: [{ ...plan.pins.executor, memberId: 'b2' }] }],
+  ] satisfies [RegExp, Partial<typeof plan.pins>][]) {
+    const pins = { ...plan.pins, target, ...change };
+    assert.match(checkBeforeChange(addressChanged(), { ...plan, pins }, { policy }) ?? '', because);
+  }
+});
