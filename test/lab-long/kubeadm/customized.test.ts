@@ -26,6 +26,9 @@ test('expired certificates are renewed, and keep their key algorithm', async (t)
   await proposeRenewal(t, kubeadm, 'urgent');
   await complete(t);
   assert.match(await sh('openssl x509 -noout -text -in /etc/kubernetes/ssl/apiserver.crt'), /id-ecPublicKey/);
+  const pid = '$(crictl inspect $(crictl ps -q --name virtual-ip) | jq .info.pid)';
+  // Like kube-vip, this pod mounts the single file, and keeps the old one until it restarts.
+  await sh(`cmp /etc/kubernetes/admin.conf /proc/${pid}/root/etc/kubernetes/admin.conf`);
   await assertRenewed(kubeadm);
 });
 
