@@ -7,7 +7,7 @@ const builtins = new Set(
    shopt test trap true umask unset wait`.split(/\s+/),
 );
 /** The scripts work without these. */
-const optional = new Set(['chcon', 'ionice', 'logger', 'renice', 'restorecon']);
+const optional = new Set(['chcon', 'ctr', 'ionice', 'logger', 'renice', 'restorecon']);
 /** Commands that run another command, and how many operands come before it. */
 const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 

@@ -73,6 +73,15 @@ before_failing() {
 # If ss fails, etcd counts as listening.
 is_listening() { [ -n "$(ss -Hltn "sport = :$peer_port" || echo unknown)" ]; }
 
+# containerd can keep the task of a container that it reports as exited, and then never removes the pod.
+remove_pod() { # ID: of a stopped pod. The caller checks that it is gone.
+    local error
+    error=$(cri 30 rmp "$1" 2>&1) && return 0
+    if [[ $error =~ "cannot delete running task "([0-9a-f]{64}) ]]; then
+        timeout 20 ctr --namespace k8s.io tasks delete --force "${BASH_REMATCH[1]}" || :
+    fi
+    echo "$error" >&2
+}
 # Call this once the manifest is gone. A kubelet that started without the API does not stop static pods, so the pod is
 # removed here. It must stay gone for five seconds, because a kubelet that has not noticed yet recreates it.
 end_pod() { # NAME, without `etcd-` [CHECKS: how often it must be absent, half a second apart]
@@ -81,7 +90,7 @@ end_pod() { # NAME, without `etcd-` [CHECKS: how often it must be absent, half a
         if pods=$(cri_list 8 pods '.[] | select(.metadata.namespace == $namespace and .metadata.name == $pod) | .id' --arg namespace "$etcd_namespace" --arg pod "etcd-$1") &&
             [ -z "$pods" ]; then quiet=$((quiet + 1)); else quiet=0; fi
         [ "$quiet" -lt "${2:-10}" ] || return 0
-        for pod in $pods; do if cri 45 stopp "$pod"; then cri 30 rmp "$pod" || :; fi; done >/dev/null
+        for pod in $pods; do if cri 45 stopp "$pod"; then remove_pod "$pod"; fi; done >/dev/null
         sleep 0.5
     done 2>"$work/stopping"
     fail "the pod etcd-$1 did not stop: $(last_error "$work/stopping")"

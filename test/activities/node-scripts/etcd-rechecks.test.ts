@@ -5,6 +5,7 @@ import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import { fullEtcd } from '../support/fakes/full-etcd.ts';
 import { etcdParameters, fakeMasters, memberIds, peerOf } from '../support/fakes/masters.ts';
 import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
+import { fakeCommand } from '../support/refused-script.ts';
 
 const node = 'master-0';
 const [cluster, own, target] = [etcdParameters().clusterId, memberIds[node]!, memberIds['master-2']!].map(
@@ -124,6 +125,14 @@ describe('the checks immediately before a change to etcd', { concurrency: 4 }, (
     on.write('fake/die', 'sleep() { mkdir -p "$member"; }');
     await assert.rejects(run(on, 'restore-etcd.sh all'), /has written new data/);
     assert.ok(on.has(`${quarantine}/member/wal/0.wal`) && on.has(manifest));
+  });
+
+  it('ends a task that keeps containerd from removing the etcd pod', async (t) => {
+    const on = fakeMasters(t).of(node);
+    const task = 'c7'.repeat(32);
+    on.write('fake/leaked-task', task);
+    fakeCommand(on, 'ctr', `[ "$6" = ${task} ] && rm "$CPR_ROOT/fake/leaked-task"`);
+    assert.equal((await run(on, 'fence-etcd.sh 1'))['data'], 'moved');
   });
 
   it('reports no success while the data or the manifest is not back', async (t) => {
