@@ -1,6 +1,6 @@
 import { type Command, parse } from 'unbash';
 import type { Platform } from '../../domain/platform/platform.ts';
-import { codeOf, nodeScripts } from './scripts.ts';
+import { filesOf, nodeScripts, readScript } from './scripts.ts';
 
 const builtins = new Set(
   `. : [ break cd command compgen continue declare echo eval exec exit export false kill local mapfile printf read return set shift
@@ -15,25 +15,38 @@ let inAllScripts: string[] | undefined;
 
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
 export function requiredPrograms({ hasOperators }: Platform): string[] {
-  inAllScripts ??= nodeScripts.flatMap((name) => programsIn(codeOf(name)));
+  inAllScripts ??= nodeScripts.flatMap((name) => programsIn(...filesOf(name).map(readScript)));
   // Scripts run kubeadm only where no operator does its work.
   const common = [...new Set(inAllScripts)].filter((name) => name !== 'kubeadm');
   return (hasOperators ? common : [...common, 'kubeadm']).toSorted();
 }
 
-/** The external commands that a script calls by name. */
-export function programsIn(code: string): string[] {
-  const called: string[] = [];
-  const functions = new Set<string>();
+/** The external commands that a script made of these files calls by name. */
+export function programsIn(...files: string[]): string[] {
+  const names = files.map(namesIn);
+  const functions = new Set(names.flatMap(({ defined }) => defined));
+  return [...new Set(names.flatMap(({ called }) => called))].filter(
+    (name) => /^[\w-]+$/.test(name) && !builtins.has(name) && !optional.has(name) && !functions.has(name),
+  );
+}
+
+type Names = Record<'called' | 'defined', string[]>;
+
+/** Parsing each library again for every script would block the worker for long enough to time out its connections. */
+const parsed = new Map<string, Names>();
+
+function namesIn(code: string): Names {
+  const cached = parsed.get(code);
+  if (cached) return cached;
+  const { called, defined }: Names = { called: [], defined: [] };
   // Serializing visits every node, including substitutions, which the parser expands lazily.
   JSON.stringify(parse(code), (_key, node: { type?: string; name?: { value: string } } | undefined) => {
-    if (node?.type === 'Function' && node.name) functions.add(node.name.value);
+    if (node?.type === 'Function' && node.name) defined.push(node.name.value);
     if (node?.type === 'Command') called.push(...commandsIn(wordsOf(node as Command)));
     return node;
   });
-  return [...new Set(called)].filter(
-    (name) => /^[\w-]+$/.test(name) && !builtins.has(name) && !optional.has(name) && !functions.has(name),
-  );
+  parsed.set(code, { called, defined });
+  return { called, defined };
 }
 
 function wordsOf({ name, suffix }: Command): string[] {

@@ -138,6 +138,6 @@ function quote(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-function readScript(file: string): string {
+export function readScript(file: string): string {
   return readFileSync(new URL(file, import.meta.url), 'utf8');
 }
