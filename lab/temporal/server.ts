@@ -8,7 +8,8 @@ import { freePorts, isFree, loopback } from './ports.ts';
 import { portWasTaken, startFailure } from './server-log.ts';
 
 const startTimeoutMs = 30_000;
-const stopTimeoutMs = 5_000;
+/** A server that has just started can take five seconds to stop. */
+const stopTimeoutMs = 15_000;
 /** Another process may take a free port before the server does. */
 const attempts = 3;
 
