@@ -26,6 +26,7 @@ function temporalWith(described: Record<string, object | undefined>, options: ob
     if (found instanceof Error) throw found;
     return found;
   };
+  // A partial client, hence the cast: a real server cannot be made to fail the read of one workflow.
   const client = {
     withAbortSignal: (_signal: AbortSignal, call: () => unknown) => call(),
     withDeadline: (_until: number, call: () => unknown) => call(),

@@ -14,7 +14,7 @@ export function isMemberId(id: string): boolean {
   return /^[1-9a-f][0-9a-f]{0,15}$/.test(id);
 }
 
-/** The form that etcdctl prints in its `fields` output. */
+/** The form that etcd's JSON gateway and the node scripts use. */
 export function decimalId(hexadecimal: string): string {
   return BigInt(`0x${hexadecimal}`).toString();
 }
