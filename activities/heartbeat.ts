@@ -24,6 +24,8 @@ export function reportWaiting(conditions: string[]): void {
  */
 export async function heartbeating<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const context = Context.current();
+  // A second heartbeat would erase the details of the first.
+  if (details.getStore()) return await work(context.cancellationSignal);
   const current: { waitingFor?: string[] } = {};
   const timer = setInterval(() => context.heartbeat(current.waitingFor && current), HEARTBEAT_EVERY_MS);
   context.heartbeat();

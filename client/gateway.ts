@@ -11,6 +11,7 @@ import type {
   HealthCheckResult,
   HealthyCheck,
   RecoveryResult,
+  RunbookList,
 } from '../workflows/messages.ts';
 
 /**
@@ -65,6 +66,8 @@ export interface Gateway {
   abort(run: RunRef, request: AbortRequest): Promise<string>;
   /** Ends a run that is waiting for approval, so that another can start. */
   supersede(run: RunRef, request: AbortRequest): Promise<string>;
+  /** The custom runbooks of the cluster's worker. */
+  customRunbooks(cluster: string, options: WaitOptions): Promise<RunbookList>;
   /** Sends a test notification to each of the cluster's targets and waits for the results. */
   testNotifiers(cluster: string, options: WaitOptions & { by: string }): Promise<Delivery[]>;
   /** The latest failed delivery of each target, for one cluster or for all. Needs no worker. */

@@ -10,14 +10,14 @@ import { workflowBundle } from '../worker/bundle.ts';
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
 /** The folders with files that the code reads or runs. */
-const assetFolders = ['activities', 'client/page/assets', 'deploy', 'lab'];
+const assetFolders = ['activities', 'client/page/assets', 'deploy', 'domain/runbooks', 'lab'];
 
 await rm(dist, { recursive: true, force: true });
-const { code, stdout, stderr } = await run(
-  [join(root, 'node_modules/.bin/tsc'), '-p', join(root, 'tsconfig.build.json')],
-  { cwd: root },
-);
-if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
+// The second pass writes the types of the public API, which keep their comments.
+for (const project of ['tsconfig.build.json', 'sdk/tsconfig.build.json']) {
+  const { code, stdout, stderr } = await run([join(root, 'node_modules/.bin/tsc'), '-p', project], { cwd: root });
+  if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
+}
 for (const folder of assetFolders) {
   await cp(join(root, folder), join(dist, folder), { recursive: true, filter: isAsset });
 }

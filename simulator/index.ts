@@ -44,6 +44,11 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
   return Object.fromEntries(names.map((name) => [name, activity(name)])) as unknown as SimulatedActivities;
 }
 
+/** For custom runbooks. The model cannot know what their scripts would do. */
+export const simulatedTransport = {
+  run: () => sleep(actionDelayMs).then(() => ({ output: 'the script was not run (simulated)' })),
+};
+
 /** Marks every result as simulated, since the readers of a report may not know where it comes from. */
 function markSimulated(result: unknown, milliseconds: number): unknown {
   return JSON.parse(JSON.stringify(result), (key, value: unknown) => {

@@ -1,3 +1,5 @@
+import { loadRunbooks } from './load-runbooks.ts';
+import { createScriptedActivities } from '../activities/scripted/activities.ts';
 import { checkClusterAccess } from '../activities/access/check-cluster-access.ts';
 import { type AccessOptions, createAccessActivities } from '../activities/access/index.ts';
 import { createApproveActivities } from '../activities/approve/index.ts';
@@ -10,15 +12,25 @@ import { createNotifyActivities } from '../activities/notify/notify.ts';
 import { createReportActivities } from '../activities/reports/keep-report.ts';
 import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { checkSimulated } from '../simulator/access.ts';
-import { createSimulatedActivities } from '../simulator/index.ts';
+import { createSimulatedActivities, simulatedTransport } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
 import { approvalPageOf, approvalPagesOf } from './config/site.ts';
 
 /** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory): Activities {
   const lookup = lookupIn(inventory.clusters);
+  const routed = createRoutedActivities(inventory);
+  const catalog = loadRunbooks(inventory.runbooks);
   return {
-    ...createRoutedActivities(inventory),
+    ...routed,
+    ...createScriptedActivities({
+      catalog,
+      observe: routed.observeControlPlane,
+      transportOf(name) {
+        const cluster = clusterOf(lookup, name);
+        return cluster.simulated === undefined ? transportTo(cluster) : simulatedTransport;
+      },
+    }),
     // Simulated clusters use real policy and approvals.
     ...createPolicyActivities(lookup),
     ...createApproveActivities({ inventory: lookup, pageOrigins: () => approvalPagesOf(inventory) }),
@@ -31,6 +43,7 @@ export function createActivities(inventory: Inventory): Activities {
       inventory: lookup,
       notifiers: inventory.notify ?? {},
       reports: inventory.reports,
+      catalog,
       checkClusterAccess: createConnectivityCheck(inventory),
     }),
     ...createDecideActivities(),

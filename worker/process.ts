@@ -1,3 +1,4 @@
+import { loadRunbooks } from './load-runbooks.ts';
 import { Runtime } from '@temporalio/worker';
 import { signatureCheckFault } from '../activities/approve/ssh-keygen.ts';
 import { workflowBundle, type WorkflowBundle } from './bundle.ts';
@@ -58,7 +59,7 @@ async function inventoryWarnings(options: WorkerProcessOptions): Promise<string[
   const queues = Object.values(chooseQueues(inventory, options));
   // A worker is not meant to have the credentials of clusters that it does not serve.
   const clusters = Object.fromEntries(queues.flat().map((name) => [name, inventory.clusters[name]!]));
-  const warnings = await unreadableFiles({ ...inventory, clusters });
+  const warnings = [...(await unreadableFiles({ ...inventory, clusters })), ...loadRunbooks(inventory.runbooks).errors];
   if (queues.length < DEFAULT_POLL_LIMIT / 2) return warnings;
   const tooMany = `This worker polls ${queues.length} task queues, and Temporal allows ${DEFAULT_POLL_LIMIT} polls for all workers by default. Set \`taskQueue\` in the inventory so that clusters share a queue.`;
   return [...warnings, tooMany];

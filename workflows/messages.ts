@@ -101,6 +101,12 @@ export interface ReportCopyInput {
   run: string;
 }
 
+/** Result of the `ListRunbooks` workflow. `errors`: why other runbooks were not loaded. */
+export interface RunbookList {
+  names: string[];
+  errors: string[];
+}
+
 export interface AccessCheckInput {
   cluster: string;
 }

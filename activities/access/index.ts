@@ -1,7 +1,9 @@
+import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
 import { type Check, good, wrong } from '../../domain/check.ts';
 import { type ClusterConnection, clusterOf } from '../connections/cluster.ts';
 import { heartbeating } from '../heartbeat.ts';
 import type { Notifier } from '../notify/notifier.ts';
+import type { Catalog } from '../scripted/catalog.ts';
 import { checkApprovers } from './approvers.ts';
 import type { AccessActivities } from './contract.ts';
 import { checkNotifiers } from './notifiers.ts';
@@ -13,13 +15,14 @@ export interface AccessOptions {
   notifiers: Record<string, Notifier>;
   /** Where reports are stored, if configured. */
   reports: { directory: string } | undefined;
+  catalog: Catalog;
   /** Checks masters, API and snapshot storage of a real or simulated cluster. */
   checkClusterAccess: (cluster: string, signal: AbortSignal) => Promise<Check[]>;
 }
 
 /** Approvers, keys and notifiers are real even for simulated clusters. */
 export function createAccessActivities(options: AccessOptions): AccessActivities {
-  const { inventory, notifiers, reports, checkClusterAccess } = options;
+  const { inventory, notifiers, reports, catalog, checkClusterAccess } = options;
   return {
     checkAccess({ cluster: name }) {
       const cluster = clusterOf(inventory, name);
@@ -30,7 +33,7 @@ export function createAccessActivities(options: AccessOptions): AccessActivities
           checkNotifiers(cluster.policy, notifiers),
           reports ? checkReports(reports.directory) : [],
         ]);
-        return checks.flat();
+        return [...checks.flat(), ...checkRunbooks(catalog)];
       });
     },
   };
@@ -41,4 +44,12 @@ async function checkReports(directory: string): Promise<Check[]> {
   if (fault === undefined) return [good('reports', `Reports: stored in ${directory}`)];
   const remedy = 'Make the directory writable for the user that runs the worker.';
   return [wrong('reports', `Reports: the worker cannot write to ${directory} (${fault})`, remedy)];
+}
+
+function checkRunbooks({ runbooks, errors }: Catalog): Check[] {
+  const names = runbooks.map(({ name }) => name).join(', ');
+  return [
+    ...(names === '' ? [] : [good('runbooks', `Custom runbooks: ${names}`)]),
+    ...errors.map((error) => wrong('runbooks', error, scriptedRefusals.RunbookUnavailable.handOver)),
+  ];
 }

@@ -1,8 +1,7 @@
-import { createHash } from 'node:crypto';
-import canonicalize from 'canonicalize';
+import { digestOf } from './digest.ts';
 import { isAnotherStarting } from '../../domain/cluster/starting.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { decideOnPlatform } from '../../domain/run/platform-refusals.ts';
+import { decide } from '../../domain/run/decide.ts';
 import { checkBeforeChange } from '../../domain/runbooks/etcd-recovery/before-change.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 import {
@@ -41,17 +40,8 @@ export function createDecideActivities(): DecideActivities & RunbookDecisions & 
 function runbookDecisions(): RunbookDecisions {
   const entries = runbooks.map((runbook) => [
     `decide${runbook.name}`,
-    async (question: never) => decideOnPlatform(runbook, question, digestOf),
+    async (input: never) => decide(runbook, input, digestOf),
   ]);
   return Object.fromEntries(entries) as RunbookDecisions;
 }
 
-/**
- * Hexadecimal SHA-256 of the plan's canonical JSON (RFC 8785). It is independent of field order and can be verified in
- * any language.
- */
-export function digestOf(plan: unknown): string {
-  const text = canonicalize(plan);
-  if (text === undefined) throw new TypeError('a plan must be JSON');
-  return createHash('sha256').update(text).digest('hex');
-}

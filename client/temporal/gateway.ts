@@ -3,7 +3,7 @@ import type { Gateway } from '../gateway.ts';
 import { notifyAlertsResolved, requestHealthCheck } from './alerts.ts';
 import { backUp } from './backups.ts';
 import { connect, type ConnectOptions, type Session } from './connect.ts';
-import { doctorGateway } from './doctor.ts';
+import { askWorker, doctorGateway } from './doctor.ts';
 import { diagnose, gather } from './health-checks.ts';
 import { healthyChecks, latestCheckResult, listChecks } from './latest-checks.ts';
 import { listRuns, retainedWorkflowIds } from './list-runs.ts';
@@ -37,6 +37,10 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     async startRecovery(request, runbook) {
       await requireWorkers(session, request.cluster, forWorkers);
       return startRecovery(session, request, runbook);
+    },
+    async customRunbooks(cluster, options) {
+      await requireWorkers(session, cluster, forWorkers, options.signal);
+      return askWorker(session, 'ListRunbooks', cluster, options);
     },
     requestHealthCheck: (cluster, calledBy) => requestHealthCheck(session, cluster, calledBy),
     notifyAlertsResolved: (cluster, alerts) => notifyAlertsResolved(session, cluster, alerts),

@@ -1,4 +1,3 @@
-import { runbooks } from '../../domain/runbooks/index.ts';
 import { PAGE } from '../../worker/temporal/scheduled-checks.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { RunFilter, RunSummary } from '../gateway.ts';
@@ -7,7 +6,8 @@ import { translated } from './errors.ts';
 import { withinDeadline } from './messaging.ts';
 import { summarize } from './recoveries.ts';
 
-const runbookTypes = runbooks.map(({ name }) => name);
+/** By ID, because a client does not know the types of custom runbooks. */
+const allRecoveries = `WorkflowId STARTS_WITH ${quoted(recoveryWorkflowId(''))}`;
 
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
@@ -19,8 +19,8 @@ export function listRuns(
   { cluster, runbook, open, limit }: RunFilter,
 ): Promise<RunSummary[]> {
   const query = [
-    `WorkflowType IN (${(runbook === undefined ? runbookTypes : [runbook]).map(quoted).join(', ')})`,
-    ...(cluster === undefined ? [] : [`WorkflowId = ${quoted(recoveryWorkflowId(cluster))}`]),
+    cluster === undefined ? allRecoveries : `WorkflowId = ${quoted(recoveryWorkflowId(cluster))}`,
+    ...(runbook === undefined ? [] : [`WorkflowType = ${quoted(runbook)}`]),
     ...(open ? [`ExecutionStatus = 'Running'`] : []),
   ].join(' AND ');
   const doing = `list the recoveries${cluster === undefined ? '' : ` of ${cluster}`}`;
@@ -28,7 +28,6 @@ export function listRuns(
     const prefix = recoveryWorkflowId('');
     const runs: RunSummary[] = [];
     for await (const info of client.workflow.list({ query, pageSize: Math.min(limit, PAGE) })) {
-      if (!info.workflowId.startsWith(prefix)) continue;
       const [incident] = info.searchAttributes['IncidentState'] ?? [];
       const [phase] = info.searchAttributes['RunbookPhase'] ?? [];
       runs.push({
@@ -47,7 +46,7 @@ const MAX_PAGES = 5;
 
 export function retainedWorkflowIds(session: Session): Promise<Set<string> | undefined> {
   const { client, place } = session;
-  const query = `WorkflowType IN (${[...runbookTypes, 'Brake'].map(quoted).join(', ')})`;
+  const query = `${allRecoveries} OR WorkflowType = 'Brake'`;
   return translated({ place, cluster: '', doing: 'list the recoveries and pauses' }, async () => {
     const ids = new Set<string>();
     let token: Uint8Array = new Uint8Array();

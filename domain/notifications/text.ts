@@ -1,3 +1,4 @@
+import { scriptedRunbook } from '../run/scripted/runbook.ts';
 import { effectiveResponses, missingApprovals } from '../approvals/approval.ts';
 import { plain } from '../pages/markdown.ts';
 import { commandOf } from '../pages/next-steps.ts';
@@ -186,7 +187,8 @@ function workOf(state: RunState, status: OutcomeStatus): string[] {
 function isUnresolved(state: RunState, { status, reason }: Outcome): boolean {
   const { runbook } = state;
   if (status === 'terminated') return mayHaveMadeChanges(state);
-  return status === 'expired' || (status === 'refused' && reason !== runbookNamed(runbook)?.healthyRefusal);
+  const { healthyRefusal } = runbookNamed(runbook) ?? scriptedRunbook(runbook);
+  return status === 'expired' || (status === 'refused' && reason !== healthyRefusal);
 }
 
 function statusCommand({ cluster }: RunState): string {

@@ -1,5 +1,5 @@
 import type { Plan } from '../run/plan.ts';
-import { runbookNamed } from '../runbooks/index.ts';
+import { runbookOf } from '../runbooks/index.ts';
 import { renderPlan } from './plan-text.ts';
 
 /** Describes how two plans differ, for approvers of the first. Never empty if the digests differ. */
@@ -10,7 +10,7 @@ export function whatChanged(before: Plan, after: Plan): string[] {
   const steps = new Set([...before.steps, ...after.steps].map((step) => step.id));
   for (const id of steps) changes.push(...stepChanges(id, before, after));
   if (before.runbook === after.runbook)
-    changes.push(...(runbookNamed(after.runbook)?.changedParameters?.(before, after) ?? []));
+    changes.push(...(runbookOf(after)?.changedParameters?.(before, after) ?? []));
   if (changes.length === 0) changes.push('the wording of the plan changed, but not its steps');
   return changes;
 }

@@ -23,6 +23,9 @@ function stillToDo({ plan, steps, pastPointOfNoReturn }: RunState): string {
 }
 
 /** The command that starts a run of this runbook. */
-export function commandOf({ runbook, cluster }: Pick<RunState, 'runbook' | 'cluster'>): string {
-  return `cpr ${runbookNamed(runbook)?.command ?? 'recover'} ${cluster}`;
+export function commandOf({ runbook, cluster, node }: Pick<RunState, 'runbook' | 'cluster' | 'node'>): string {
+  const builtIn = runbookNamed(runbook);
+  if (builtIn && !builtIn.definition) return `cpr ${builtIn.command} ${cluster}`;
+  // No diagnosis selects the runbook or the node again.
+  return `cpr recover ${cluster} --runbook ${runbook}${node === undefined ? '' : ` --node ${node}`}`;
 }

@@ -2,11 +2,11 @@ import { pauseConfirmation } from '../platform/cluster-api.ts';
 import type { Plan, PlanStep } from '../run/plan.ts';
 import type { PlanSummary } from '../run/runbook.ts';
 import { findStep } from '../run/step.ts';
-import { runbookNamed } from '../runbooks/index.ts';
+import { runbookOf } from '../runbooks/index.ts';
 
 /** For a runbook unknown to this version, falls back to the plan's own text. */
 export function summaryOf(plan: Plan): PlanSummary {
-  const runbook = runbookNamed(plan.runbook);
+  const runbook = runbookOf(plan);
   const { because, proof, target } = plan;
   const summary = runbook?.summary(plan) ?? {
     title: `${plan.runbook} on ${target}`,
@@ -29,7 +29,7 @@ export function summaryOf(plan: Plan): PlanSummary {
 
 /** The name of a step on every screen. For a step unknown to this version, it is the plan's description. */
 export function titleOf(plan: Plan, stepId: string): string {
-  const found = findStep(runbookNamed(plan.runbook)?.steps ?? [], stepId);
+  const found = findStep(runbookOf(plan)?.steps ?? [], stepId);
   if (!found) return plan.steps.find(({ id }) => id === stepId)?.sentence ?? stepId;
   const { title } = found.step;
   return typeof title === 'string' ? title : title(plan as never, found.name);

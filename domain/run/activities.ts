@@ -9,9 +9,9 @@ export interface RunRef extends NodeRef {
   /**
    * The approved SHA-256 of each node script (`plan.pins.scripts`). Activities run exactly these versions, including
    * older ones that the worker has kept. If one is unavailable, the activity throws `PreconditionFailed` and changes
-   * nothing. If absent, hashes are not checked.
+   * nothing.
    */
-  scripts?: Record<string, string>;
+  scripts: Record<string, string>;
 }
 
 export interface ActivityResult {

@@ -52,6 +52,8 @@ export const activityErrorTypes = {
   StorageRefused: { retryable: false },
   /** A health check was turned away before it observed anything. Its workflow asks again later. */
   WorkerBusy: { retryable: false },
+  /** The worker no longer has the approved version of a custom runbook. */
+  RunbookChanged: { retryable: false },
   UnknownCluster: { retryable: false },
   UnknownNode: { retryable: false },
 } as const;

@@ -73,3 +73,14 @@ export function planOf<P extends Plan>(name: P['runbook'], plan: Plan): P {
   // The cast is safe because the runbook name determines the parameter type.
   return plan as P;
 }
+
+/** The runbooks that other code refers to by name, such as the remedy of a finding. */
+export type RunbookName =
+  | 'KubeletAuthRecovery'
+  | 'NodeCertificates'
+  | 'KubeletRestart'
+  | 'EtcdSpace'
+  | 'EtcdRecovery'
+  | 'EtcdQuorumRestore'
+  | 'ControlPlaneCertificates'
+  | 'Cleanup';

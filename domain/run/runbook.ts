@@ -1,16 +1,22 @@
 import type { EtcdObservation } from '../cluster/etcd/observation.ts';
 import type { Observation } from '../cluster/observation.ts';
 import type { Finding } from '../diagnosis/finding.ts';
+import type { Managed } from '../platform/cluster-api.ts';
+import type { WithInstallation } from '../platform/installation.ts';
 import type { EtcdPolicy } from './etcd-policy.ts';
 import type { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
-import type { Refusal } from './refusals.ts';
+import type { PreflightFailure, Refusal } from './refusals.ts';
 import type { RecoveryRequest, RequiredFollowUp } from './run.ts';
-import type { Step } from './step.ts';
-import type { Verdict } from './verdict.ts';
+import type { ScriptedDefinition } from './scripted/definition.ts';
+import type { ExecutableStep } from './step.ts';
+import type { Decision } from './verdict.ts';
 
-/** The complete definition of a runbook. Code that runs, displays or proposes runbooks uses only this interface. */
-export interface Runbook<P extends Plan = Plan> {
+/**
+ * What `defineRunbook` returns. Code that runs, displays or proposes runbooks uses only this interface. `Context` is what
+ * the steps need, and `Detail` the name of `detailActivity`.
+ */
+export interface Runbook<P extends Plan = Plan, Input extends AnyDecisionInput = never, Context = never, Detail = string> {
   /** The workflow type, and the heading of the runbook's page in docs/runbooks/. */
   name: P['runbook'];
   /** The command that starts the runbook. `recover` inspects the cluster to choose one. */
@@ -22,10 +28,14 @@ export interface Runbook<P extends Plan = Plan> {
   refusals: Record<string, Refusal>;
   /** The refusal that means "nothing to repair". After a run has observed the fault, it means the fault is gone. */
   healthyRefusal: string;
-  /** Never throws; `digestOf` is SHA-256 of the canonical JSON. Runs as the activity `decide<name>`. */
-  decide: (input: never, digestOf: (plan: Plan) => string) => Verdict;
+  /** Checked in order, after the engine's own checks and before `decide`. */
+  preflight?: readonly ((observation: NoInfer<Input['observation']>) => PreflightFailure | undefined)[];
+  /** Never throws. Runs in the activity `decide<name>`. */
+  decide: (input: Input) => Decision<P>;
   /** In the order of the operating procedure. */
-  steps: readonly Step<never, never>[];
+  steps: readonly ExecutableStep<never, Context>[];
+  /** What the engine plans from, if the runbook has no decision of its own. */
+  definition?: ScriptedDefinition;
   /** Advice for resolving any failed step, by error type. */
   advice?: Record<string, string>;
   summary(plan: P): Omit<PlanSummary, 'steps'>;
@@ -38,7 +48,7 @@ export interface Runbook<P extends Plan = Plan> {
   /** Describes how the parameters of two plans differ. */
   changedParameters?(before: P, after: P): string[];
   /** An activity that collects a detailed observation for this runbook, passed to `decide` as `closer`. */
-  detailActivity?: string;
+  detailActivity?: Detail;
   /** Builds the health check's input to `decide`, if that needs more than the standard input. */
   healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => object;
   /** Whether this runbook's refusal best explains why no runbook repairs the findings. */
@@ -50,7 +60,7 @@ export interface Runbook<P extends Plan = Plan> {
   /** The runbook also works on a master whose static pod manifests are not understood. */
   ignoresManifests?: true;
   /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
-  yieldsToUpgrade?: (input: never) => boolean;
+  yieldsToUpgrade?: (input: Input) => boolean;
   /** The runbook also repairs worker nodes, which the inventory does not list. */
   includesWorkers?: true;
   /** The run is not tied to one node: it covers the whole cluster, or the affected nodes in turn. */
@@ -78,6 +88,9 @@ export interface DecisionInput<Observed = Observation, Limits = Policy> {
   /** ISO 8601. */
   now: string;
 }
+
+/** What the engine needs of every runbook's input. */
+export type AnyDecisionInput = DecisionInput<WithInstallation & Pick<Observation, 'at' | 'cluster'>, Managed>;
 
 /** Additional observations from the health check. */
 export interface ExtraObservations {

@@ -1,31 +1,40 @@
+import type { NodeScriptName } from '../../activities/node-scripts/scripts.ts';
 import type { ActivityResult } from './activities.ts';
 import type { Change, Plan, PlanStep, RunParameters } from './plan.ts';
 
 /**
- * One step of a runbook: when it is needed, the text that users approve, how it runs and rolls back, and advice for
- * when it fails. `Input` is the plan input; `S` is the step context.
+ * One step of a runbook: when it is needed, the text that users approve, and how it runs. `Input` is the plan input; `S`
+ * is the step context.
  */
-export interface Step<Input extends { pins: RunParameters }, S> {
-  /** Never changes: approved plans and recorded histories contain it. */
-  id: string;
-  /** Plans the step once per name, with the name appended to the step ID: `conclude-0b1c2d3e4f50`. */
+export interface Step<Input extends { pins: RunParameters }, S> extends ExecutableStep<Plan<string, Input['pins']>, S> {
+  /** Plans the step once per name. */
   each?: (input: Input) => string[];
   /** Defaults to always. */
   when?: (input: Input) => boolean;
-  /** The step's name on every screen. Its description in the plan starts with the same verb and object. */
-  title: string | ((plan: Plan<string, Input['pins']>, name: string) => string);
   text: (input: Input, name: string) => StepText;
+}
+
+/** What the engine needs to run a planned step, to roll it back, and to advise on its failure. */
+export interface ExecutableStep<P, S> {
+  /** Never changes: approved plans and recorded histories contain it. */
+  id: string;
+  /** If set, a name is appended to the step ID: `conclude-0b1c2d3e4f50`. */
+  each?: unknown;
+  /** The step's name on every screen. Its description in the plan starts with the same verb and object. */
+  title: string | ((plan: P, name: string) => string);
   /** The step's node script. `alsoRuns` lists other scripts that the step or its rollback runs. */
-  script?: string;
-  alsoRuns?: readonly string[];
+  script?: NodeScriptName;
+  alsoRuns?: readonly NodeScriptName[];
   /** A verification step: it only observes, and its findings verify the recovery. */
   verifies?: true;
   run: (context: S, name: string) => Promise<ActivityResult>;
-  rollback?: (context: S) => Promise<RollbackResult>;
+  rollback?: (context: S, name: string) => Promise<RollbackResult>;
+  /** Defaults to always. */
+  rollbackApplies?: (context: S, name: string) => boolean;
   /** The step is rolled back even after the point of no return. */
   alwaysRollBack?: true;
   /** Advice for resolving a failure of this step. Defaults to generic advice. */
-  advice?: (plan: Plan<string, Input['pins']>, errorType: string) => string | undefined;
+  advice?: (plan: P, errorType: string) => string | undefined;
   /**
    * After one of the `after` errors (default: any), a retry restarts from the first `from` step in the plan. `patch` is
    * the `patched()` ID if an earlier release lacked this rule, so that runs retried under that release still replay.
@@ -55,8 +64,8 @@ export function planSteps<Input extends { pins: RunParameters }>(
     .flatMap((step) => (step.each?.(input) ?? ['']).map((name) => planStep(step, input, target, name)));
 }
 
-function planStep<Input extends { pins: RunParameters }>(
-  { id, text, script, verifies }: Step<Input, never>,
+export function planStep<Input extends { pins: RunParameters }>(
+  { id, text, script, verifies }: Pick<Step<Input, never>, 'id' | 'text' | 'verifies'> & { script?: string },
   input: Input,
   target: string,
   name: string,
@@ -76,7 +85,7 @@ function planStep<Input extends { pins: RunParameters }>(
 }
 
 /** Finds the step for a plan's step ID, and the name appended to that ID. */
-export function findStep<S extends Step<never, never>>(
+export function findStep<S extends ExecutableStep<never, never>>(
   steps: readonly S[],
   stepId: string,
 ): { step: S; name: string } | undefined {
@@ -88,6 +97,6 @@ export function findStep<S extends Step<never, never>>(
   return undefined;
 }
 
-export function scriptsOf(steps: readonly Step<never, never>[]): string[] {
+export function scriptsOf(steps: readonly ExecutableStep<never, never>[]): string[] {
   return [...new Set(steps.flatMap(({ script = [], alsoRuns = [] }) => [script, alsoRuns].flat()))];
 }

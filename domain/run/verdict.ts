@@ -5,6 +5,9 @@ import type { Plan } from './plan.ts';
 /** The decision for one observation. A refusal is also a result, with its own evidence. */
 export type Verdict<P extends Plan = Plan> = Proceed<P> | Wait | Refuse;
 
+/** A runbook's own verdict. The engine adds the digest. */
+export type Decision<P extends Plan = Plan> = Omit<Proceed<P>, 'digest'> | Wait | Refuse;
+
 export interface Proceed<P extends Plan = Plan> {
   kind: 'proceed';
   plan: P;
@@ -35,4 +38,8 @@ export interface Refuse {
 /** Pass `because` without a final period. */
 export function wait(reason: string, because: string, evidence: Evidence[]): Wait {
   return { kind: 'wait', reason, because: `${sentenceCase(because)}.`, evidence };
+}
+
+export function propose<P extends Plan>(plan: P, evidence: Evidence[]): Decision<P> {
+  return { kind: 'proceed', plan, because: plan.because, evidence };
 }

@@ -1,4 +1,6 @@
+import type { Plan } from '../run/plan.ts';
 import type { Runbook } from '../run/runbook.ts';
+import { isScriptedPlan, scriptedRunbook } from '../run/scripted/runbook.ts';
 import { cleanup } from './cleanup/runbook.ts';
 import { controlPlaneCertificates } from './control-plane-certificates/runbook.ts';
 import { etcdQuorumRestore } from './etcd-quorum-restore/runbook.ts';
@@ -9,7 +11,7 @@ import { kubeletRestart } from './kubelet-restart/runbook.ts';
 import { nodeCertificates } from './node-certificates/runbook.ts';
 
 /**
- * All runbooks, in the order they are proposed. Kubelets come before etcd, because a kubelet that cannot authenticate
+ * The built-in runbooks, in the order they are proposed. Kubelets come before etcd, because a kubelet that cannot authenticate
  * cannot stop or replace pods. Recoveries come before cleanup, because they need or replace an earlier run's leftovers.
  * A renewal before expiry needs healthy masters, so it is the last recovery; after expiry, its finding is `repairFirst`.
  */
@@ -24,9 +26,14 @@ export const runbooks: readonly Runbook[] = [
   cleanup,
 ];
 
-/** Undefined for a runbook that exists only in another version of the worker. */
+/** Undefined for a custom runbook, and for one that exists only in another version of the worker. */
 export function runbookNamed(name: string): Runbook | undefined {
   return runbooks.find((runbook) => runbook.name === name);
+}
+
+/** The runbook that can display this plan. */
+export function runbookOf(plan: Plan): Runbook | undefined {
+  return runbookNamed(plan.runbook) ?? (isScriptedPlan(plan) ? scriptedRunbook(plan.runbook) : undefined);
 }
 
 /** The runbooks that `cpr recover` chooses from. */

@@ -32,35 +32,26 @@ test('shared code reaches runbooks only through the registry', () => {
 
 /** Never called: `npm run check` fails if one of the mistakes below starts to compile. */
 export function mistakesThatMustNotCompile(input: RecoveryInput) {
-  const others = [
-    'noteLoss',
-    'fenceMasters',
-    'unfenceMasters',
-    'startQuorum',
-    'bringApiBack',
-    'admitNext',
-    'proveQuorumServes',
-    'proveEtcdWhole',
-    'provePlatformRestored',
-  ] as const;
-  const withoutContext = {
-    runbook: etcdQuorumRestore,
-    observe: createQuorumObserver(),
-    steps: quorumSteps,
-    activities: ['prepareRestore', ...others] as const,
-    retryPolicy: {},
-  };
-  const valid = { ...withoutContext, context: quorumContext };
-  const misspeltDetails = { ...etcdQuorumRestore, detailActivity: 'surveyEtdc' as const };
+  const withoutContext = { runbook: etcdQuorumRestore, observe: createQuorumObserver() };
+  const { detailActivity: _, ...withoutDetails } = nodeCertificates;
+  const target = { cluster: 'a', node: 'b', runId: 'c' };
   return [
-    runRunbook(input, valid),
+    runRunbook(input, { ...withoutContext, context: quorumContext }),
     // @ts-expect-error -- the steps need their context
     runRunbook(input, withoutContext),
-    // @ts-expect-error -- a step calls an activity that is not listed
-    runRunbook(input, { ...valid, activities: others }),
-    // @ts-expect-error -- a misspelt activity
-    runRunbook(input, { ...valid, activities: [...valid.activities, 'prepareRestor'] }),
     // @ts-expect-error -- a misspelt detailed observation
-    runRunbook(input, { ...valid, runbook: misspeltDetails }),
+    observeMasters({ ...nodeCertificates, detailActivity: 'readAwaited' as const }),
+    // @ts-expect-error -- the detailed observation of another runbook
+    observeMasters({ ...nodeCertificates, detailActivity: 'surveyEtcd' as const }),
+    // @ts-expect-error -- no detailed observation
+    observeMasters(withoutDetails),
+    // @ts-expect-error -- an input that the standard observation does not supply
+    observeMasters(etcdQuorumRestore),
+    // @ts-expect-error -- a misspelt runbook
+    { runbook: 'EtcdRecovry', target: 'b' } satisfies Occurrence['remedy'],
+    // @ts-expect-error -- a script that has no hash
+    { ...etcdSpace.steps[0]!, script: 'compact.sh' } satisfies Runbook['steps'][0],
+    // @ts-expect-error -- a change without the approved hashes
+    target satisfies Parameters<Activities['backUpKubelet']>[0],
   ];
 }

@@ -14,7 +14,7 @@ const directory = new URL('../histories/', import.meta.url).pathname;
 const recorded = globSync('**/*.json.gz', { cwd: directory }).sort();
 const read = (file: string) => gunzipSync(readFileSync(join(directory, file))).toString();
 /** Workflow types that were added since the last release. */
-const unreleasedTypes = new Set<string>();
+const unreleasedTypes = new Set(['default', 'ListRunbooks']);
 const outcomes = [
   'healed',
   'refused',
@@ -59,7 +59,7 @@ describe('workflow changes do not break open runs', () => {
     yield parse(read(recorded[0]!).replaceAll('"observeControlPlane"', '"observeSomethingElse"'));
     for (const file of recorded) {
       const parsed = parse(read(file));
-      types.add(parsed.type);
+      types.add(file.includes('/custom-') ? 'default' : parsed.type);
       yield parsed;
     }
   }

@@ -101,6 +101,7 @@ export const siteKeys = {
   triggers: triggers.exactOptional(),
   approvalPage: approvalPage.exactOptional(),
   reports: reports.exactOptional(),
+  runbooks: z.array(file, 'expected a list of file paths').exactOptional(),
 };
 
 /** Per-cluster keys that refer to the shared settings. */

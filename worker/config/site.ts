@@ -12,6 +12,8 @@ export interface Site {
   /** `url` is an origin. `users` may sign in for the clusters that have no approvers. */
   approvalPage?: { url: string; users?: Approvers };
   reports?: { directory: string; git: boolean };
+  /** The modules of custom runbooks. */
+  runbooks?: string[];
 }
 
 type WrittenTriggers = NonNullable<WrittenSite['triggers']>;
@@ -23,7 +25,7 @@ export type Triggers = Omit<WrittenTriggers, 'callers'> & { callers: Record<stri
 export type Caller = { token: string } | { certificate: string };
 
 export function toSite(
-  { temporal, notify, triggers, approvalPage, reports }: WrittenSite,
+  { temporal, notify, triggers, approvalPage, reports, runbooks }: WrittenSite,
   baseDir: string,
 ): Site {
   const at = (path: string) => resolve(baseDir, path);
@@ -38,6 +40,7 @@ export function toSite(
       },
     }),
     ...(reports && { reports: { ...reports, directory: at(reports.directory) } }),
+    ...(runbooks && { runbooks: runbooks.map(at) }),
   };
 }
 

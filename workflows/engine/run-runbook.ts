@@ -11,7 +11,7 @@ import { truncateToFit } from '../temporal/payload-limits.ts';
 import { awaitApproval, openApprovalRequest } from './approval/await-approval.ts';
 import { listenForResolvedAlerts } from './approval/resolved-alerts.ts';
 import { copyReport } from './copy-report.ts';
-import type { ActivityName, Planner, WorkflowDefinition } from './definition.ts';
+import type { Planner, WorkflowDefinition } from './definition.ts';
 import { approvalsNotConfigured, type AskOrEnd, dryRun, unsettled, unsupportedPlan } from './endings.ts';
 import { executePlan } from './execute/execute-plan.ts';
 import { type StepExecutor, stepExecutor } from './execute/step-executor.ts';
@@ -35,9 +35,9 @@ interface Recovery extends Planner {
  * The run is not cancelable. A cancel request is treated as an abort, which takes effect between steps while that is
  * still possible, so that no node is left in an intermediate state.
  */
-export async function runRunbook<P extends Plan, Name extends ActivityName, Extra>(
+export async function runRunbook<P extends Plan, Extra>(
   input: RecoveryInput,
-  definition: WorkflowDefinition<P, Name, Extra>,
+  definition: WorkflowDefinition<P, Extra>,
 ): Promise<RecoveryResult> {
   const request = readRequest(input, workflowInfo().workflowId);
   const run = openRun(definition.runbook.name, request);

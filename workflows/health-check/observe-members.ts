@@ -33,7 +33,7 @@ export async function observeMembers(
     scheduleToCloseTimeout: Math.min(60_000, leftMs),
   };
   try {
-    return await clusterActivities(cluster).etcd.observeEtcd.executeWithOptions(options, [input]);
+    return await clusterActivities(cluster).observe.observeEtcd.executeWithOptions(options, [input]);
   } catch (error) {
     if (isCancellation(error)) throw error;
     // The first observation is still useful on its own.

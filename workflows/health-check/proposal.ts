@@ -5,7 +5,7 @@ import { safe } from '../../domain/pages/markdown.ts';
 import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../domain/run/damping.ts';
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { Choice } from '../../domain/runbooks/choose-runbook.ts';
-import { observeDetails } from '../engine/observe/observe-details.ts';
+import { observeDetails } from '../engine/observe/observe-masters.ts';
 import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
 import { decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
 import { startDetached } from '../temporal/start-detached.ts';
@@ -60,7 +60,8 @@ async function reasonNotToPropose(
   const baseInput = { observation, ...closer, request, policy, runId: proposalRunId, scripts, now };
   const more = { ...(etcd === undefined ? {} : { etcd }), etcdPolicy: read.etcd, leaseWatched };
   const question = runbook.healthCheckInput?.(baseInput, more) ?? baseInput;
-  const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), question);
+  // The registry does not know each runbook's input type, which `defineRunbook` has checked.
+  const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), question as never);
   const isTriggered = request.origin === 'trigger';
   if (verdict.kind === 'wait' && !isTriggered)
     return `${verdict.because} A recovery started now would wait for this automatically.`;

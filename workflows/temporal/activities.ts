@@ -6,18 +6,12 @@ import {
   proxyLocalActivities,
   sleep,
 } from '@temporalio/workflow';
-import type {
-  Activities,
-  DecideActivities,
-  DetailedObservations,
-  ObserveActivities,
-  RunHistoryActivities,
-} from '../../activities/contract.ts';
-import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
-import type { IncidentActivities } from '../../activities/notify/contract.ts';
+import type { Activities } from '../../activities/contract.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
-import type { Runbook } from '../../domain/run/runbook.ts';
+import type { Plan } from '../../domain/run/plan.ts';
+import { isScripted } from '../../domain/run/scripted/runbook.ts';
+import type { AnyDecisionInput, Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
 import { describeFailure } from './failures.ts';
@@ -64,9 +58,7 @@ export function clusterActivities(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
     observe: proxyActivities<ObserveActivities & DetailedObservations>({ ...observeOptions, taskQueue }),
-    etcd: proxyActivities<EtcdObserveActivities>({ ...observeOptions, taskQueue }),
-    change: proxyActivities<Activities>({
-      ...stepRetryPolicy,
+    change: proxyActivities<Activities>({ ...stepRetryPolicy,
       taskQueue,
     }),
   };
@@ -99,11 +91,16 @@ export async function observeBriefly(cluster: string, summary: string, withinMs?
 /** Decisions run as activities so that the history records them and an upgrade cannot change them mid-run. */
 export const decisions = proxyActivities<DecideActivities & EtcdDecideActivities>(decide);
 
-export function decisionOf({ name }: Runbook, label: ActivityOptions, input: object): Promise<Verdict> {
-  type Decide = { executeWithOptions: (options: ActivityOptions, input: [object]) => Promise<Verdict> };
-  // The proxy has a property for every activity name.
-  const byName = decisions as unknown as Record<string, Decide>;
-  return byName[`decide${name}`]!.executeWithOptions(label, [input]);
+export function decisionOf<Input extends AnyDecisionInput>(
+  runbook: Runbook<Plan, Input>,
+  label: ActivityOptions,
+  input: NoInfer<Input>,
+): Promise<Verdict> {
+  const { name } = runbook;
+  const { cluster } = input.request;
+  if (!isScripted(runbook)) return proxyActivities({ ...decide, ...label })[`decide${name}`]!(input);
+  const onCluster = proxyActivities({ ...observeOptions, ...label, taskQueue: clusterQueue(cluster) });
+  return onCluster['decideScripted' satisfies keyof Activities]!({ ...input, cluster, runbook: name });
 }
 
 const readHistory = { ...decide, scheduleToCloseTimeout: '30s' } as const;

@@ -25,7 +25,7 @@ export async function startRecovery(
   cluster: string,
   options: RecoverOptions,
 ): Promise<ExitCode> {
-  requireRunbook(options.runbook);
+  await requireRunbook(context, cluster, options.runbook);
   requireReason(options);
   const restore = restoreChoices(options);
   const gateway = await connectFor(context, cluster);
@@ -48,6 +48,7 @@ async function chooseRunbook(
   { node, supersede }: RecoverOptions,
 ): Promise<string> {
   const open = supersede ? undefined : await gateway.newestRun(cluster);
+  // Joining a custom runbook would present its plan as the repair.
   const joined = open?.status === 'RUNNING' && recoveries.find(({ name }) => name === open.runbook);
   if (joined) return joined.name;
   const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal };
@@ -67,12 +68,16 @@ export async function requireNoneOpen(gateway: Gateway, cluster: string): Promis
   });
 }
 
-function requireRunbook(written: string | undefined): void {
-  const names = recoveries.map(({ name }) => name);
-  if (written === undefined || names.includes(written)) return;
+/** Only the worker knows the custom runbooks. A run of a type that no worker has would hold the cluster's lock. */
+async function requireRunbook(context: Context, cluster: string, written: string | undefined): Promise<void> {
+  const builtIn = recoveries.map(({ name }) => name);
+  if (written === undefined || builtIn.includes(written)) return;
+  const gateway = await connectFor(context, cluster);
+  const { names, errors } = await gateway.customRunbooks(cluster, { timeoutMs: 20_000, signal: context.io.signal });
+  if (names.includes(written)) return;
   throw failure('BadUsage', {
-    what: `Unknown runbook: ${written}.`,
-    next: knownNames('runbooks', written, names),
+    what: [`Unknown runbook: ${written}.`, ...errors.map((error) => `On the worker, ${error}`)].join('\n'),
+    next: knownNames('runbooks', written, [...new Set([...names, ...builtIn])]),
   });
 }
 

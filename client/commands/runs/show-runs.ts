@@ -4,7 +4,7 @@ import { runbooks } from '../../../domain/runbooks/index.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
-import type { RunFilter, RunSummary } from '../../gateway.ts';
+import type { Gateway, RunFilter, RunSummary } from '../../gateway.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
@@ -17,8 +17,8 @@ import { printNote, printResult } from '../../terminal/output.ts';
 export async function showRuns(context: Context, filter: RunFilter): Promise<void> {
   const { cluster, limit } = filter;
   if (cluster !== undefined) await requireKnown(context, cluster);
-  requireRunbook(filter.runbook);
   const gateway = await context.connect();
+  await requireRunbook(gateway, filter.runbook);
   // One more than is shown, to know whether there are more.
   const found = await gateway.runs({ ...filter, limit: limit + 1 });
   const runs = latest(found, limit).map((run) => Object.assign(run, { state: stateOf(run) }));
@@ -36,11 +36,13 @@ export async function showRuns(context: Context, filter: RunFilter): Promise<voi
     );
 }
 
-function requireRunbook(written: string | undefined): void {
+/** Without asking a worker, a custom runbook is known only by its runs. */
+async function requireRunbook(gateway: Gateway, written: string | undefined): Promise<void> {
   const names: string[] = runbooks.map(({ name }) => name);
   if (written === undefined || names.includes(written)) return;
+  if ((await gateway.runs({ runbook: written, limit: 1 })).length > 0) return;
   throw failure('BadUsage', {
-    what: `Unknown runbook: ${written}.`,
+    what: `Unknown runbook: ${written}. It is not built in, and has no runs.`,
     next: knownNames('runbooks', written, names),
   });
 }

@@ -1,6 +1,6 @@
-import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
+import { checkApiReachable } from '../../run/preflight/observation.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
 import { decideCleanup } from './decide.ts';
-import type { CleanupPlan } from './parameters.ts';
 import { cleanupRefusals } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';
 
@@ -8,7 +8,7 @@ import { cleanupSteps } from './steps/index.ts';
  * Cleans up after a terminated run: its temporary override, paused health checks, temporary credential, partially
  * written files and run directory with no recorded outcome. This is not a recovery: unhealthy nodes are left unchanged.
  */
-export const cleanup = {
+export const cleanup = defineRunbook({
   name: 'Cleanup',
   ignoresManifests: true,
   command: 'clean',
@@ -16,6 +16,7 @@ export const cleanup = {
   purpose: 'removes the leftovers of an earlier run',
   refusals: cleanupRefusals,
   healthyRefusal: 'NothingLeft',
+  preflight: [checkApiReachable],
   decide: decideCleanup,
   steps: cleanupSteps,
   advice: {
@@ -37,10 +38,10 @@ export const cleanup = {
         ? `All overrides and pauses that terminated runs left on ${target} are reverted.`
         : `Leftovers from terminated runs on ${target} are cleaned up; only their backups remain.`,
   }),
-  healthCheckInput: (question: DecisionInput, { leaseWatched }: ExtraObservations) => ({
-    ...question,
+  healthCheckInput: (input, { leaseWatched }) => ({
+    ...input,
     leaseWatched,
     open: [],
   }),
   oneAfterAnother: true,
-} satisfies Runbook<CleanupPlan>;
+});

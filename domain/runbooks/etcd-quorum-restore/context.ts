@@ -1,5 +1,5 @@
 import type { ActivityResult } from '../../run/activities.ts';
-import type { StepContext, StepTimeouts } from '../../run/context.ts';
+import { type StepContext, type StepTimeouts, upTo } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
 import type { QuorumActivities, QuorumActivityInput } from './activities.ts';
 import type { QuorumPlan } from './plan/parameters.ts';
@@ -21,11 +21,6 @@ export interface QuorumContext extends StepContext<
 
 export function approvedInput({ plan: { cluster, pins } }: QuorumContext): QuorumActivityInput {
   return { cluster, pins };
-}
-
-/** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */
-export function upTo(minutes: number): StepTimeouts {
-  return { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${minutes + 30}m` };
 }
 
 /** Adds retries, for an activity that may hit a restarting member or its own earlier attempt still copying data. */

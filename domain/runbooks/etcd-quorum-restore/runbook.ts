@@ -1,8 +1,7 @@
 import type { Finding } from '../../diagnosis/finding.ts';
-import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkQuorum } from '../etcd-recovery/preflight/cluster.ts';
 import { decideQuorumRestore } from './decide.ts';
-import type { QuorumPlan } from './plan/parameters.ts';
 import { achievedBy, summaryOfQuorumPlan } from './plan/summary.ts';
 import { quorumRefusals } from './refusals.ts';
 import { quorumSteps } from './steps/index.ts';
@@ -12,9 +11,8 @@ import { quorumSteps } from './steps/index.ts';
  * cluster from the newest remaining data. Does not need the API until it has brought it back. Requires two approvals
  * unless `policy.votes.quorumRestore` is set.
  */
-export const etcdQuorumRestore = {
+export const etcdQuorumRestore = defineRunbook({
   name: 'EtcdQuorumRestore',
-  command: 'recover',
   title: 'Restore etcd quorum',
   purpose: 'restores quorum with the least data loss, and by default requires a second approver',
   refusals: quorumRefusals,
@@ -22,9 +20,9 @@ export const etcdQuorumRestore = {
   decide: decideQuorumRestore,
   needsLocalEtcd: true,
   steps: quorumSteps,
-  detailActivity: 'surveyEtcd' as const,
-  healthCheckInput: ({ closer, ...question }: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
-    ...question,
+  detailActivity: 'surveyEtcd',
+  healthCheckInput: ({ closer, ...input }, { etcd, etcdPolicy }) => ({
+    ...input,
     observation: closer,
     // The run that the health check starts observes the loss twice.
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
@@ -36,7 +34,7 @@ export const etcdQuorumRestore = {
   achieved: achievedBy,
   // Applies to the whole cluster.
   oneAfterAnother: true,
-} satisfies Runbook<QuorumPlan>;
+});
 
 /** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */
 function mayHaveLostQuorum(findings: Finding[]): boolean {

@@ -1,6 +1,5 @@
-import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
 import { decideEtcdRecovery } from './decide.ts';
-import type { EtcdPlan } from './plan/parameters.ts';
 import { summaryOfEtcdPlan } from './plan/summary.ts';
 import { etcdRefusals } from './refusals.ts';
 import { etcdSteps } from './steps/index.ts';
@@ -19,9 +18,8 @@ const refused: readonly string[] = [
  * Replaces or repairs one etcd member that will not recover on its own, while all others are healthy. Takes a snapshot,
  * removes the member, and then adds a new one or does the minimum needed for the operator to add it.
  */
-export const etcdRecovery = {
+export const etcdRecovery = defineRunbook({
   name: 'EtcdRecovery',
-  command: 'recover',
   title: 'Recover an etcd member',
   purpose:
     'repairs or replaces this member. An etcd operator may also restart the other members, one at a time',
@@ -42,8 +40,8 @@ export const etcdRecovery = {
   achieved: ({ cluster, target }) => ({
     sentence: `Every etcd member in ${cluster} is a healthy voter again, including ${target}, and all have the same data.`,
   }),
-  healthCheckInput: (question: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
-    ...question,
+  healthCheckInput: (input, { etcd, etcdPolicy }) => ({
+    ...input,
     observation: etcd,
     policy: etcdPolicy,
   }),
@@ -53,4 +51,4 @@ export const etcdRecovery = {
     ),
   // No member is changed while a temporary override has not been reverted.
   blockedBy: ['OverrideLeaseLeft'],
-} satisfies Runbook<EtcdPlan>;
+});

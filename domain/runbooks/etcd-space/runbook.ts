@@ -1,6 +1,7 @@
-import type { Runbook } from '../../run/runbook.ts';
+import { checkApiReachable } from '../../run/preflight/observation.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
 import { decideEtcdSpace } from './decide.ts';
-import { type EtcdSpacePlan, hasOneMember, singleNodeDowntime } from './parameters.ts';
+import { hasOneMember, singleNodeDowntime } from './parameters.ts';
 import { spaceRefusals } from './refusals.ts';
 import { spaceSteps } from './steps/index.ts';
 
@@ -8,19 +9,19 @@ import { spaceSteps } from './steps/index.ts';
  * Frees space in etcd after a NOSPACE alarm, which never clears on its own. Takes a snapshot, compacts, defragments the
  * members one at a time, and disarms the alarm. Deleting objects is left to people.
  */
-export const etcdSpace = {
+export const etcdSpace = defineRunbook({
   name: 'EtcdSpace',
-  command: 'recover',
   title: 'Free space in etcd',
   purpose:
     'compacts etcd, which removes the history of all objects, and defragments the members one at a time. It does not delete any objects',
   refusals: spaceRefusals,
   healthyRefusal: 'EtcdHasRoom',
+  preflight: [checkApiReachable],
   decide: decideEtcdSpace,
   needsLocalEtcd: true,
   yieldsToUpgrade: () => true,
   steps: spaceSteps,
-  detailActivity: 'measureEtcdSpace' as const,
+  detailActivity: 'measureEtcdSpace',
   summary: ({ pins }) => ({
     title: 'etcd was out of space',
     problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
@@ -37,4 +38,4 @@ export const etcdSpace = {
   }),
   // Applies to the whole cluster, regardless of the requested node.
   oneAfterAnother: true,
-} satisfies Runbook<EtcdSpacePlan>;
+});

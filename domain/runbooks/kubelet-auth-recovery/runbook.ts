@@ -1,4 +1,6 @@
-import type { PlanResult, Runbook } from '../../run/runbook.ts';
+import { checkApiReachable, checkKubernetesVersion } from '../../run/preflight/observation.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
+import type { PlanResult } from '../../run/runbook.ts';
 import { decideKubeletAuthRecovery } from './decide.ts';
 import { followUpWorkflowId } from './follow-up.ts';
 import type { KubeletPlan } from './plan/parameters.ts';
@@ -10,14 +12,14 @@ import { kubeletSteps } from './steps/index.ts';
  * Recovers a master's kubelet that cannot authenticate, using the safest strategy that applies. Afterwards the kubelet
  * has its own identity again and, if the platform keeps one, a bootstrap kubeconfig to recover with next time.
  */
-export const kubeletAuthRecovery = {
+export const kubeletAuthRecovery = defineRunbook({
   name: 'KubeletAuthRecovery',
-  command: 'recover',
   title: 'Recover kubelet authentication',
   purpose:
     'gives the kubelet a valid certificate and restarts it if needed. Running containers are not affected',
   refusals: kubeletRefusals,
   healthyRefusal: 'NodeHealthy',
+  preflight: [checkApiReachable, checkKubernetesVersion],
   decide: decideKubeletAuthRecovery,
   steps: kubeletSteps,
   summary: summaryOfKubeletPlan,
@@ -30,7 +32,7 @@ export const kubeletAuthRecovery = {
   changedParameters,
   // CSRs cannot be created while etcd rejects writes.
   blockedBy: ['EtcdOutOfSpace'],
-} satisfies Runbook<KubeletPlan>;
+});
 
 function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
   if (pins.rung === 'R4b') return servingOnly(cluster, target);

@@ -1,19 +1,18 @@
-import type { Runbook } from '../../run/runbook.ts';
-import type { KubeletRestartPlan } from './context.ts';
-import { decideKubeletRestart } from './decide.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
+import { checkApi, decideKubeletRestart } from './decide.ts';
 import { summaryOfRestart } from './plan.ts';
 import { kubeletRestartRefusals } from './refusals.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 
 /** Restarts a stopped or hung kubelet whose certificate is valid, or a hung container runtime, on any node. */
-export const kubeletRestart = {
+export const kubeletRestart = defineRunbook({
   name: 'KubeletRestart',
-  command: 'recover',
   title: 'Restart a kubelet',
   purpose: 'restarts the kubelet or container runtime on one node. Running containers are not affected',
   refusals: kubeletRestartRefusals,
   healthyRefusal: 'NodeHealthy',
-  detailActivity: 'examineKubelets' as const,
+  detailActivity: 'examineKubelets',
+  preflight: [checkApi],
   decide: decideKubeletRestart,
   steps: kubeletRestartSteps,
   summary: summaryOfRestart,
@@ -23,4 +22,4 @@ export const kubeletRestart = {
   includesWorkers: true,
   // While etcd is out of space, no kubelet can post its status, so a restart would not help.
   blockedBy: ['EtcdOutOfSpace'],
-} satisfies Runbook<KubeletRestartPlan>;
+});

@@ -1,5 +1,7 @@
+import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { platformOf } from '../../platform/index.ts';
-import type { PlanResult, Runbook } from '../../run/runbook.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
+import type { PlanResult } from '../../run/runbook.ts';
 import { kubeletDowntime } from '../../run/single-node.ts';
 import type { NodeCertificatePlan } from './context.ts';
 import { decideNodeCertificates } from './decide.ts';
@@ -11,14 +13,14 @@ import { certificateSteps } from './steps/index.ts';
  * Approves the pending kubelet CSRs of masters and worker nodes, after a cluster was powered off for weeks or lost its
  * CSR approver. Only CSRs that a node's own kubelet would submit are approved.
  */
-export const nodeCertificates = {
+export const nodeCertificates = defineRunbook({
   name: 'NodeCertificates',
-  command: 'recover',
   title: 'Approve kubelet CSRs',
   purpose: 'approves only the CSRs that kubelets are waiting for. Running containers are not affected',
   refusals: certificateRefusals,
   healthyRefusal: 'NothingAwaited',
-  detailActivity: 'readAwaitedCertificates' as const,
+  detailActivity: 'readAwaitedCertificates',
+  preflight: [checkApiReachable],
   decide: decideNodeCertificates,
   steps: certificateSteps,
   includesWorkers: true,
@@ -46,7 +48,7 @@ export const nodeCertificates = {
   achieved,
   // A full etcd rejects approvals, which is why the CSRs pile up.
   blockedBy: ['EtcdOutOfSpace'],
-} satisfies Runbook<NodeCertificatePlan>;
+});
 
 function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): PlanResult {
   const [left] = kept;

@@ -117,6 +117,7 @@ export function unusedGateway(): Gateway {
     resolve: unexpected('resolve'),
     abort: unexpected('abort'),
     supersede: unexpected('supersede'),
+    customRunbooks: async () => ({ names: [], errors: [] }),
     testNotifiers: unexpected('testNotifiers'),
     undelivered: async () => [],
     brake: {

@@ -1,34 +1,53 @@
+import type { ActivityOptions } from '@temporalio/workflow';
+import type { Activities } from '../../../activities/contract.ts';
+import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
-import type { Runbook } from '../../../domain/run/runbook.ts';
+import type { DecisionInput, Runbook } from '../../../domain/run/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../../temporal/activities.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run.ts';
-import { observeDetails } from './observe-details.ts';
 
-/** The standard observation (every master, its kubelet and the platform), plus the runbook's detailed one, if any. */
-export function observeMasters(
-  runbook: Runbook,
-  details = (request: RecoveryRequest) => observeDetails(runbook, request),
+/** The part of the decision input that the activity `Detail` supplies. */
+type Details<Detail> = [Detail] extends [never]
+  ? object
+  : Detail extends keyof Activities
+    ? { closer: Awaited<ReturnType<Activities[Detail]>> }
+    : object;
+
+/**
+ * The standard observation (every master, its kubelet and the platform), plus the runbook's detailed one, if any. It
+ * compiles only if the runbook's decision needs nothing else.
+ */
+export function observeMasters<Detail extends keyof Activities>(
+  runbook: Runbook<Plan, NoInfer<DecisionInput & Details<Detail>>, never, Detail>,
+  inspect = (request: RecoveryRequest): Promise<NoInfer<Details<Detail>>> => observeDetails(runbook, request),
 ): (run: Run) => Promise<Verdict> {
   return async (run) => {
     const { request, runId } = run;
     const { cluster } = request;
     const { observe } = clusterActivities(cluster);
-    const [{ policy, scripts }, observation, closer] = await Promise.all([
+    const [{ policy, scripts }, observation, details] = await Promise.all([
       readPolicyOf(cluster),
       observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [{ cluster }]),
-      details(request),
+      inspect(request),
     ]);
     setPolicy(run, policy);
     reportApiRoute(run, observation.api);
-    return await decisionOf(runbook, labelled('Decide'), {
-      observation,
-      ...closer,
-      request,
-      policy,
-      runId,
-      scripts,
-      now: now(),
-    });
+    const input = { observation, ...details, request, policy, runId, scripts, now: now() };
+    return await decisionOf(runbook, labelled('Decide'), input);
   };
+}
+
+/** Runs the runbook's detailed observation, if it has one. */
+export async function observeDetails<Detail extends string>(
+  { detailActivity, name }: Runbook<Plan, never, never, Detail>,
+  { cluster, node, hangs }: Parameters<Activities['examineKubelets']>[0],
+  timeouts: ActivityOptions = {},
+): Promise<Details<Detail>> {
+  // The compiler cannot narrow `Details`. Every detailed observation takes a part of this one's input.
+  if (detailActivity === undefined) return {} as Details<Detail>;
+  const activity = clusterActivities(cluster).observe[detailActivity as 'examineKubelets'];
+  const input = { cluster, ...(node === undefined ? {} : { node }), ...(hangs && { hangs }) };
+  const label = labelled(`Inspect ${node ?? cluster} for ${name}`);
+  return { closer: await activity.executeWithOptions({ ...label, ...timeouts }, [input]) } as Details<Detail>;
 }

@@ -42,9 +42,9 @@ async function startOldMemberGuard({ cluster, pins }: QuorumPlan): Promise<Activ
 
 /** With fewer than three members, the quorum guard is or will soon be on. Its status may date from the snapshot. */
 async function ensureNewRevision(run: Run, { cluster, pins }: QuorumPlan, line: string): Promise<void> {
-  const { etcd, change } = clusterActivities(cluster);
+  const { observe, change } = clusterActivities(cluster);
   const read = () =>
-    etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the latest revision`), [{ cluster }]);
+    observe.readEtcdGate.executeWithOptions(labelled(`${line}: read the latest revision`), [{ cluster }]);
   const { latestAvailableRevision: before, because } = await read();
   if (before === 0)
     throw ApplicationFailure.nonRetryable(`could not read etcds/cluster: ${because}`, 'PreconditionFailed');

@@ -23,7 +23,7 @@ export async function awaitGoal(
     scheduleToCloseTimeout: what.timeoutMs + workerOutageMs,
   };
   const seen = await unlessAborted(run, () =>
-    clusterActivities(cluster).etcd.awaitEtcd.executeWithOptions(options, [
+    clusterActivities(cluster).observe.awaitEtcd.executeWithOptions(options, [
       { cluster, pins, soakMs: 0, ...what },
     ]),
   );

@@ -41,7 +41,7 @@ export async function ensureNewRevision(etcdRun: EtcdRun, line: string): Promise
 
 async function readQuorumGuard({ run, plan }: EtcdRun, line: string): Promise<QuorumGuardStatus> {
   for (let tries = 1; ; tries++) {
-    const gate = await clusterActivities(plan.cluster).etcd.readEtcdGate.executeWithOptions(
+    const gate = await clusterActivities(plan.cluster).observe.readEtcdGate.executeWithOptions(
       labelled(`${line}: check the operator’s quorum guard`),
       [{ cluster: plan.cluster }],
     );

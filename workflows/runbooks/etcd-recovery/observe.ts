@@ -38,7 +38,7 @@ export async function observeEtcd(
   const before = memory.sighting;
   const { cluster } = run.request;
   const input = { cluster, ...(before === undefined ? {} : { before }) };
-  const observation = await clusterActivities(cluster).etcd.observeEtcd.executeWithOptions(label, [input]);
+  const observation = await clusterActivities(cluster).observe.observeEtcd.executeWithOptions(label, [input]);
   reportApiRoute(run, observation.api);
   const sighting = sightingOf(observation);
   if (sighting === undefined) delete memory.sighting;

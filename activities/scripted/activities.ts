@@ -1,0 +1,130 @@
+import { hash } from 'node:crypto';
+import { activityInfo } from '@temporalio/activity';
+import type { Observation } from '../../domain/cluster/observation.ts';
+import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
+import type { DecisionInput } from '../../domain/run/runbook.ts';
+import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
+import { refuse } from '../../domain/run/scripted/decide.ts';
+import { type Action, scriptRunner } from '../../domain/run/scripted/definition.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
+import { failure, messageOf } from '../failure.ts';
+import { heartbeating } from '../heartbeat.ts';
+import { redact } from '../redact.ts';
+import { waitUntilStable } from '../wait-until-stable.ts';
+import { type Catalog, decideLoaded, describeMissing } from './catalog.ts';
+
+interface Dependencies {
+  catalog: Catalog;
+  observe: (input: { cluster: string }) => Promise<Observation>;
+  transportOf: (cluster: string) => Pick<NodeTransport, 'run'>;
+}
+
+interface ActionInput extends Omit<RunRef, 'node'> {
+  runbook: string;
+  version: string;
+  action: Action;
+}
+
+type ScriptInput = ActionInput & { mode: 'run' | 'rollback' };
+
+export type ScriptedActivities = ReturnType<typeof createScriptedActivities>;
+
+const POLL_MS = 3000;
+/** Long enough for the control plane to start on the master that was changed last. */
+const OTHER_MASTERS_TIMEOUT_MS = 180_000;
+
+/** The activities of all scripted runbooks. A runbook's own code runs only here, so editing it cannot break a replay. */
+export function createScriptedActivities(dependencies: Dependencies) {
+  const { catalog } = dependencies;
+  return {
+    listRunbooks: async (_input: { cluster: string }) => ({
+      names: catalog.runbooks.map(({ name }) => name),
+      errors: catalog.errors,
+    }),
+    async decideScripted(input: DecisionInput & { cluster: string; runbook: string }) {
+      const runbook = catalog.runbooks.find(({ name }) => name === input.runbook);
+      return runbook ? decideLoaded(runbook, input) : refuse('RunbookUnavailable', describeMissing(catalog, input.runbook), []);
+    },
+    awaitOtherMasters: (input: ActionInput) =>
+      waitFor(() => checkOtherMasters(dependencies, input), 0, OTHER_MASTERS_TIMEOUT_MS),
+    runStepScript: (input: ScriptInput) => heartbeating((signal) => runStepScript(dependencies, input, signal)),
+    verifyConditions: (input: ActionInput & { soakMs: number }) => verifyConditions(dependencies, input),
+  };
+}
+
+async function runStepScript(dependencies: Dependencies, input: ScriptInput, signal: AbortSignal): Promise<ActivityResult> {
+  const { cluster, runId, scripts, mode, action } = input;
+  const { node, step, timeoutSeconds, args = [] } = action;
+  const name = (mode === 'run' ? action.script : action.rollback) ?? '';
+  // A rollback needs only its own script to be unchanged, so that a run can be aborted after its runbook was fixed.
+  const text = (mode === 'run' ? approvedRunbook : loadedRunbook)(dependencies, input).scripts[name];
+  if (text === undefined || hash('sha256', text) !== scripts[name])
+    throw notStarted('RunbookChanged', `${name} has changed since the plan was approved`);
+  // The activity may have waited for a worker since `awaitOtherMasters`.
+  const { missing } = await checkOtherMasters(dependencies, input);
+  if (missing.length > 0) throw notStarted('PreconditionFailed', missing.join('; '));
+  const { output } = await dependencies.transportOf(cluster).run({
+    node,
+    runId,
+    script: scriptRunner,
+    approved: scripts,
+    args: [node, mode, step, name, String(timeoutSeconds), ...args],
+    input: text,
+    timeoutMs: (timeoutSeconds + 45) * 1000,
+    signal,
+  });
+  return { changed: true, sentence: output ? `${node}: ${redact(output, 300)}` : `Ran ${name} on ${node}` };
+}
+
+async function verifyConditions(dependencies: Dependencies, input: ActionInput & { soakMs: number }): Promise<ActivityResult> {
+  const { runbook, action, soakMs } = input;
+  const step = approvedRunbook(dependencies, input).definition.steps.find(({ id }) => id === action.step);
+  if (step?.kind !== 'verify') throw failure('RunbookChanged', `${runbook} no longer has the step ${action.step}`);
+  const check = async () => {
+    const { master, observation } = await observeTarget(dependencies, input);
+    try {
+      return evaluateConditions(step.until, master, observation);
+    } catch (error) {
+      return { proofs: [], missing: [`a condition of ${runbook} failed: ${messageOf(error)}`] };
+    }
+  };
+  const { proofs } = await waitFor(check, soakMs, action.timeoutSeconds * 1000 + soakMs);
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
+}
+
+async function checkOtherMasters(dependencies: Dependencies, input: ActionInput) {
+  const { master, observation } = await observeTarget(dependencies, input);
+  // The plan confirmed that this is the only master, which may not be possible while a step has stopped it.
+  const found = observation.masters.length === 1 ? undefined : checkMayChange(master, observation);
+  return { missing: found ? [found.because] : [] };
+}
+
+async function observeTarget({ observe }: Dependencies, { cluster, action: { node } }: ActionInput) {
+  const observation = await observe({ cluster });
+  const master = observation.masters.find(({ name }) => name === node);
+  if (!master) throw failure('UnknownNode', `${node} is no longer in the inventory`);
+  return { master, observation };
+}
+
+function waitFor<Result extends { missing: string[] }>(check: () => Promise<Result>, soakMs: number, timeoutMs: number) {
+  return heartbeating((signal) =>
+    waitUntilStable(check, (missing) => failure('NotYetHealthy', missing), { soakMs, timeoutMs, pollMs: POLL_MS, signal }),
+  );
+}
+
+function loadedRunbook({ catalog }: Dependencies, { runbook }: ActionInput) {
+  const loaded = catalog.runbooks.find(({ name }) => name === runbook);
+  if (!loaded) throw notStarted('RunbookChanged', describeMissing(catalog, runbook));
+  return loaded;
+}
+
+function approvedRunbook(dependencies: Dependencies, input: ActionInput) {
+  const loaded = loadedRunbook(dependencies, input);
+  if (loaded.version === input.version) return loaded;
+  throw notStarted('RunbookChanged', `${loaded.name} or one of its scripts has changed since the plan was approved`);
+}
+
+/** An earlier attempt may have started the script and lost its response. */
+function notStarted(type: 'RunbookChanged' | 'PreconditionFailed', message: string): Error {
+  return failure(type, message, { unbegun: activityInfo().attempt === 1 });
+}

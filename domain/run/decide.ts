@@ -1,0 +1,90 @@
+import { pauseConfirmation } from '../platform/cluster-api.ts';
+import { describeMismatch, supportedPlatforms, type WithInstallation } from '../platform/installation.ts';
+import type { Plan } from './plan.ts';
+import { checkObservationAge } from './preflight/observation.ts';
+import { commonRefusals, createRefusers, firstPreflightFailure, type Refusal } from './refusals.ts';
+import type { AnyDecisionInput, Runbook } from './runbook.ts';
+import { findStep, scriptsOf } from './step.ts';
+import type { Refuse, Verdict } from './verdict.ts';
+
+/** Refusals that precede or override the decision of any runbook. */
+export const platformRefusals = {
+  UnsupportedPlatform: { handOver: `${supportedPlatforms} Use this platform's own recovery procedures.` },
+  WrongPlatform: {
+    handOver:
+      'Run `cpr setup` for this cluster again, which corrects `platform` in the inventory and the roles. Then restart the worker.',
+  },
+  ExternalEtcd: { handOver: 'Repair etcd on its own machines, with the tools that installed it.' },
+  ManifestUnreadable: {
+    handOver:
+      'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with another master, or with the copies in /etc/kubernetes/tmp. Then start again.',
+  },
+  UpgradeUnfinished: {
+    handOver:
+      'Finish the upgrade on every master (`kubeadm upgrade apply`, then `kubeadm upgrade node`), then try again. If this fault prevents that, repair it manually.',
+  },
+} satisfies Record<string, Refusal>;
+
+const { refuse } = createRefusers({ ...commonRefusals, ...platformRefusals });
+
+/** A runbook's decision, between the checks that apply to all runbooks. `digestOf` is SHA-256 of the canonical JSON. */
+export function decide<P extends Plan, Input extends AnyDecisionInput>(
+  runbook: Runbook<P, Input>,
+  input: NoInfer<Input>,
+  digestOf: (plan: Plan) => string,
+): Verdict<P> {
+  const { observation, policy } = input;
+  const decision = checkInstallation(runbook, input) ?? runPreflight(runbook, input) ?? runbook.decide(input);
+  // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
+  if (decision.kind === 'refuse') return decision;
+  const upgrading = checkUpgrade(runbook, input);
+  if (decision.kind === 'wait') return upgrading ?? decision;
+  const refusal = checkScriptHashes(runbook, decision.plan) ?? checkManifests(runbook, decision.plan, observation) ?? upgrading;
+  if (refusal) return refusal;
+  const confirmation = policy.managedBy === undefined ? [] : [pauseConfirmation];
+  const plan = { ...decision.plan, residualRisk: [...confirmation, ...decision.plan.residualRisk] };
+  return { ...decision, plan, digest: digestOf(plan) };
+}
+
+function checkInstallation({ name, needsLocalEtcd }: Runbook, { observation }: AnyDecisionInput): Refuse | undefined {
+  const { mismatch, externalEtcd } = observation.installation ?? {};
+  if (mismatch) {
+    const reason = mismatch.platformName ? 'WrongPlatform' : 'UnsupportedPlatform';
+    return refuse(reason, describeMismatch(observation.cluster, observation, mismatch), mismatch.evidence);
+  }
+  if (!externalEtcd || !needsLocalEtcd) return undefined;
+  return refuse('ExternalEtcd', `${name} does not apply, because etcd does not run on the masters`, externalEtcd);
+}
+
+function runPreflight<Input extends AnyDecisionInput>(
+  { preflight = [], refusals }: Runbook<Plan, Input>,
+  { observation, now }: Input,
+): Refuse | undefined {
+  const failure = checkObservationAge(observation, now) ?? firstPreflightFailure(observation, preflight);
+  return failure && createRefusers<string>({ ...commonRefusals, ...refusals }).refuseFor(failure);
+}
+
+function checkUpgrade<Input extends AnyDecisionInput>(runbook: Runbook<Plan, Input>, input: Input): Refuse | undefined {
+  const upgrade = input.observation.installation?.upgrade;
+  if (!upgrade || !runbook.yieldsToUpgrade?.(input)) return undefined;
+  return refuse('UpgradeUnfinished', 'an upgrade of the control plane is in progress or was interrupted', upgrade);
+}
+
+/** The plan needs the hash of every script that it runs as root, and a run ID that is safe in directory names. */
+function checkScriptHashes(runbook: Runbook, { steps, pins: { scripts, runId } }: Plan): Refuse | undefined {
+  const planned = steps.flatMap(({ id }) => findStep(runbook.steps, id)?.step ?? []);
+  const needed = new Set([...scriptsOf(planned), ...Object.keys(scripts)]);
+  const unhashed = [...needed].filter((name) => !/^[0-9a-f]{64}$/.test(scripts[name] ?? ''));
+  if (unhashed.length === 0 && /^[\w-][\w.-]*$/.test(runId)) return undefined;
+  const fact = unhashed.length > 0 ? `no hash for ${unhashed.join(', ')}` : `run ID ${runId}`;
+  return refuse('EvidenceIncomplete', 'the plan cannot be bound to the scripts that it would run', [
+    { fact, source: 'the cpr worker' },
+  ]);
+}
+
+/** A plan must not rest on default paths for a master that it changes. */
+function checkManifests(runbook: Runbook, plan: Plan, { installation }: WithInstallation): Refuse | undefined {
+  if (runbook.ignoresManifests) return undefined;
+  const error = installation?.manifestErrors?.find(({ node }) => [node, plan.cluster].includes(plan.target));
+  return error && refuse('ManifestUnreadable', error.fact, [{ fact: error.fact, source: error.source }]);
+}

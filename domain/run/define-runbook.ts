@@ -1,0 +1,29 @@
+import type { Plan } from './plan.ts';
+import type { AnyDecisionInput, DecisionInput, ExtraObservations, Runbook } from './runbook.ts';
+import { decideScripted } from './scripted/decide.ts';
+import type { ScriptedDefinition } from './scripted/definition.ts';
+import { scriptedRunbook } from './scripted/runbook.ts';
+
+/** A built-in runbook that decides and plans for itself, and whose steps call their own activities. */
+type Definition<P extends Plan, Input extends AnyDecisionInput, Context, Detail> = Omit<
+  Runbook<P, Input, Context, Detail>,
+  'command' | 'healthCheckInput' | 'definition'
+> & {
+  /** Defaults to `recover`. */
+  command?: Runbook['command'];
+  healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => NoInfer<{ [Key in keyof Input]: unknown }>;
+};
+
+export function defineRunbook<P extends Plan, Input extends AnyDecisionInput, Context, const Detail = never>(
+  definition: Definition<P, Input, Context, Detail>,
+): Runbook<P, Input, Context, Detail>;
+/**
+ * Defines a runbook. The engine adds the cluster's lock, the standard preflight checks, script hashes, approvals, crash
+ * recovery, pauses, rollback, notifications and the report.
+ */
+export function defineRunbook(definition: ScriptedDefinition): Runbook;
+export function defineRunbook(definition: ScriptedDefinition | Definition<Plan, never, never, string>): Runbook {
+  if ('decide' in definition) return { command: 'recover', ...definition };
+  const { name, title } = definition;
+  return { ...scriptedRunbook(name), title, definition, decide: (input) => decideScripted(definition, input) };
+}

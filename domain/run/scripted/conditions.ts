@@ -1,0 +1,47 @@
+import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import type { Health, MasterObservation, Observation } from '../../cluster/observation.ts';
+import type { Reading } from '../../cluster/reading.ts';
+import type { VerificationResult } from '../postconditions/postcondition.ts';
+import { checkOtherMasters, checkRemediators } from '../preflight/masters.ts';
+import { firstPreflightFailure } from '../refusals.ts';
+import type { Condition } from './definition.ts';
+
+export const nodeReady: Condition = {
+  description: 'the Node is Ready',
+  check: ({ node }) => (node.known ? node.value.ready === 'True' || `Ready is ${node.value.ready}` : node.why),
+};
+
+export const etcdHealthy: Condition = {
+  description: 'the etcd member is healthy',
+  check: ({ etcd }) => checkHealth(etcd),
+};
+
+export const apiServerHealthy: Condition = {
+  description: 'the API server is healthy',
+  check: ({ apiServer }) => checkHealth(apiServer),
+};
+
+function checkHealth(reading: Reading<Health>): true | string {
+  return reading.known ? reading.value.healthy || reading.value.detail : reading.why;
+}
+
+/** The standard check before every change. */
+export function checkMayChange(target: MasterObservation, observation: Observation) {
+  const classes = observation.masters.map((master) => classify(master, observation));
+  return firstPreflightFailure({ observation, target, classes }, [checkOtherMasters, checkRemediators]);
+}
+
+/** Only `true` passes, because a runbook's code may not have been type-checked. */
+export function evaluateConditions(
+  conditions: readonly Condition[],
+  master: MasterObservation,
+  observation: Observation,
+): VerificationResult {
+  const results: VerificationResult = { proofs: [], missing: [] };
+  for (const { description, check } of conditions) {
+    const result = check(master, observation);
+    if (result === true) results.proofs.push(`${description} on ${master.name}`);
+    else results.missing.push(`expected that ${description} on ${master.name}: ${result}`);
+  }
+  return results;
+}

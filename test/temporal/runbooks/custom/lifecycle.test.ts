@@ -1,0 +1,174 @@
+import assert from 'node:assert/strict';
+import { after, afterEach, before, describe, it } from 'node:test';
+import { createScriptedActivities } from '../../../../activities/scripted/activities.ts';
+import { failure } from '../../../../activities/failure.ts';
+import { exitCodes } from '../../../../client/exit-codes.ts';
+import { simulateCluster } from '../../../../sdk/testing.ts';
+import { createActivities } from '../../../../worker/activities.ts';
+import { workflowBundle } from '../../../../worker/bundle.ts';
+import { parseInventory } from '../../../../worker/config/inventory.ts';
+import { loadRunbooks } from '../../../../worker/load-runbooks.ts';
+import { type RunningWorkers, startWorkers } from '../../../../worker/run-worker.ts';
+import { recoveryWorkflowId } from '../../../../workflows/messages.ts';
+import { writeRunbook } from '../../../support/custom-runbook.ts';
+import { typeCommand } from '../../support/approvals/command-line.ts';
+import { until } from '../../support/processes.ts';
+import { recordLast } from '../../support/record-history.ts';
+import { type Recovery, untilApprovalRequest, untilFinished, untilState } from '../../support/recoveries.ts';
+import { startTestTemporal, type TestTemporal } from '../../support/temporal.ts';
+
+const cluster = 'simulated-test';
+const catalog = loadRunbooks();
+/** Like a restart of the worker with these modules. */
+const load = (...files: string[]) => void Object.assign(catalog, loadRunbooks(files));
+
+describe('a custom runbook', () => {
+  let temporal: TestTemporal;
+  let workers: RunningWorkers;
+  /** `master-0 run tune`, for each script that reached a node. */
+  let calls: string[];
+  let onCall: (call: string) => void;
+  let faults: () => Parameters<typeof simulateCluster>[1];
+
+  before(async () => {
+    temporal = await startTestTemporal();
+    const entry = { simulated: './unused.db', approvals: 'open', policy: { soak: '1s' } };
+    const file = 'clusters.yaml';
+    const inventory = { file, ...parseInventory(JSON.stringify({ clusters: { [cluster]: entry } }), { file, baseDir: '/nowhere' }) };
+    const observe = async () => simulateCluster('openshift', faults());
+    async function run({ args = [] as string[] }) {
+      calls.push(args.slice(0, 3).join(' '));
+      onCall(calls.at(-1)!);
+      return {};
+    }
+    const scripted = createScriptedActivities({ catalog, observe, transportOf: () => ({ run }) });
+    workers = await startWorkers({
+      inventory,
+      activities: { ...createActivities(inventory), ...scripted, observeControlPlane: observe },
+      bundle: await workflowBundle(),
+      connection: temporal.nativeConnection,
+      namespace: 'default',
+      shutdownGraceMs: 0,
+    });
+  });
+  afterEach(() => recovery().terminate().catch(() => {}));
+  after(async () => {
+    await workers.stop();
+    await temporal.close();
+  });
+
+  const recovery = () => temporal.client.workflow.getHandle(recoveryWorkflowId(cluster)) as Recovery;
+  async function cpr(command: string, flags = '', expected = 0) {
+    const { code, out, err } = await typeCommand(`${command} ${cluster} ${flags}`, { TEMPORAL_ADDRESS: temporal.server.address });
+    assert.equal(code, expected, out + err);
+    return (out + err).replaceAll(/\s+/g, ' ');
+  }
+  function start(members = '', flags = '') {
+    [calls, onCall, faults] = [[], () => {}, () => ({})];
+    load(writeRunbook(members));
+    return cpr('recover', `--runbook Tune ${flags}`, exitCodes.waiting);
+  }
+  const approve = async () => cpr('approve', `--digest ${(await untilApprovalRequest(recovery())).digest}`);
+  const blockedWith = async (error: RegExp) =>
+    (await untilState(recovery(), ({ blocked }) => error.test(blocked?.error ?? ''))).blocked!;
+  const resolve = (action: string) => cpr('resolve', `${action} --reason test`);
+  const status = async () => (await recovery().result()).outcome.status;
+  function failAt(failing: string) {
+    onCall = (call) => {
+      if (call === failing) throw failure('NodeScriptFailed', 'disk full');
+    };
+  }
+
+  it("holds the cluster's lock, runs under its own name, and is listed", async () => {
+    assert.match(await start(), /Raise the limit\..*Tune the kernel on master-2/);
+    await cpr('recover', '--runbook EtcdSpace', exitCodes.refused);
+    assert.deepEqual(calls, []);
+    await approve();
+    const { outcome, report } = await untilFinished(recovery());
+    assert.deepEqual([outcome.status, (await recovery().describe()).type], ['healed', 'Tune']);
+    assert.deepEqual(calls, ['master-0 run tune', 'master-1 run tune', 'master-2 run tune']);
+    assert.match(report, /Tune\/undo\.sh/);
+    assert.match(await cpr('runs', '--runbook Tune'), / Tune /);
+    await recordLast(temporal.client, 'ListRunbooks', 'list-runbooks');
+  });
+
+  it('is named in the error if it did not load, or is misspelt', async () => {
+    load(writeRunbook(), writeRunbook("name: 'Broken', steps: []"));
+    assert.match(await cpr('recover', '--runbook Tume', exitCodes.usage), /Did you mean Tune\?/);
+    assert.match(await cpr('recover', '--runbook Broken', exitCodes.usage), /was not loaded: Broken\.steps/);
+  });
+
+  it('rolls back in reverse order, but not beyond an irreversible step', async () => {
+    await start("steps: [step('a'), step('b'), step('c', { rollback: 'impossible' }), step('d'), verify]");
+    failAt('master-1 run b');
+    await approve();
+    await blockedWith(/disk full/);
+    await resolve('abort');
+    assert.equal(await status(), 'aborted');
+    assert.deepEqual(calls.slice(6), ['master-1 rollback b', 'master-1 rollback a', 'master-0 rollback d']);
+  });
+
+  it('waits for a master to recover from its rollback before rolling back the next', async () => {
+    await start();
+    failAt('master-1 run tune');
+    await approve();
+    await blockedWith(/disk full/);
+    let checks = 0;
+    onCall = () => (faults = () => (checks++, { 'master-1': 'etcd-data-lost' }));
+    await resolve('abort');
+    await until(() => checks >= 3);
+    assert.equal(calls.at(-1), 'master-1 rollback tune');
+    faults = () => ({});
+    assert.deepEqual([await status(), calls.at(-1)], ['aborted', 'master-0 rollback tune']);
+  });
+
+  it('does not start a script if another master fails after the wait', async () => {
+    await start("steps: [step('a'), step('b'), verify]");
+    let checks = 0;
+    onCall = () => (faults = () => (checks++ === 0 ? {} : { 'master-2': 'etcd-data-lost' }));
+    await approve();
+    assert.equal((await blockedWith(/etcd member on master-2/)).errorType, 'PreconditionFailed');
+    assert.deepEqual(calls, ['master-0 run a']);
+  });
+
+  it('does not go on to the next master if a verification fails', async () => {
+    await start("steps: [step('a'), { ...verify, timeoutSeconds: 1, until: [{ description: 'it works', check: (m) => m.no.such }] }]");
+    await approve();
+    await blockedWith(/a condition of Tune failed/);
+    assert.deepEqual(calls, ['master-0 run a']);
+  });
+
+  it('needs a new approval if a script changes before the first step', async () => {
+    await start();
+    load(writeRunbook('', { 'undo.sh': 'reboot\n' }));
+    await approve();
+    const { drifts } = await untilApprovalRequest(recovery(), 'plan-2');
+    assert.deepEqual([drifts?.[0]?.why, calls], ['the code of Tune changed', []]);
+  });
+
+  it('is refused if it is removed before the first step', async () => {
+    await start();
+    load();
+    await approve();
+    const { outcome } = await recovery().result();
+    assert.deepEqual([outcome.reason, outcome.sentence, calls], ['RunbookUnavailable', 'The worker has no runbook Tune.', []]);
+  });
+
+  it('runs only approved scripts after it was removed or changed halfway', async () => {
+    const members = "steps: [step('a'), step('b'), verify]";
+    await start(members, '--node master-1');
+    onCall = () => load();
+    await approve();
+    assert.match((await blockedWith(/no runbook Tune/)).advice, /Restore the approved version of Tune/);
+    load(writeRunbook(members, { 'undo.sh': 'reboot\n' }));
+    await resolve('retry');
+    await blockedWith(/Tune or one of its scripts has changed/);
+    await resolve('abort');
+    await blockedWith(/Tune\/undo\.sh has changed/);
+    load(writeRunbook(members, { 'do.sh': 'echo fixed\n' }));
+    await resolve('retry');
+    const { outcome } = await recovery().result();
+    assert.deepEqual([outcome.status, calls], ['aborted', ['master-1 run a', 'master-1 rollback a']]);
+    assert.match(outcome.handOver!, /--runbook Tune --node master-1/);
+  });
+});

@@ -1,0 +1,133 @@
+import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { readFileSync, realpathSync } from 'node:fs';
+import { createRequire, registerHooks } from 'node:module';
+import { dirname, extname, join } from 'node:path';
+import { z } from 'zod';
+import { messageOf } from '../activities/failure.ts';
+import type { Catalog, LoadedRunbook } from '../activities/scripted/catalog.ts';
+import { platformNames } from '../domain/platform/platform.ts';
+import { runbooks as builtIn } from '../domain/runbooks/index.ts';
+import { listOf } from '../domain/text.ts';
+
+/** `.ts` in a checkout, and `.js` in the package. */
+const extension = extname(import.meta.filename);
+const require = createRequire(import.meta.url);
+
+/** Never throws: a broken module must not keep the worker from running the other runbooks. */
+export function loadRunbooks(files: readonly string[] = []): Catalog {
+  const errors: string[] = [];
+  const custom = [...new Set(files)].flatMap((file) => {
+    try {
+      return loadModule(file).map(requireUnreservedName);
+    } catch (error) {
+      errors.push(`${file} was not loaded: ${messageOf(error)}`);
+      return [];
+    }
+  });
+  const runbooks = builtIn.flatMap(({ name, definition }) => (definition ? loadModule(builtInFile(name)) : []));
+  for (const [name, same] of Map.groupBy(custom, (runbook) => runbook.name)) {
+    if (same.length === 1) runbooks.push(...same);
+    else errors.push(`${name} was not loaded: it is defined in ${listOf(same.map(({ file }) => file))}`);
+  }
+  return { runbooks, errors };
+}
+
+function builtInFile(name: string): string {
+  const folder = name.replaceAll(/(?<=.)[A-Z]/g, '-$&').toLowerCase();
+  return join(import.meta.dirname, `../domain/runbooks/${folder}/runbook${extension}`);
+}
+
+function requireUnreservedName(runbook: LoadedRunbook): LoadedRunbook {
+  if (!Object.hasOwn(require(`../workflows/index${extension}`), runbook.name)) return runbook;
+  throw new Error(`${runbook.name} is the name of a built-in workflow`);
+}
+
+/** The runbooks that a module exports, with their scripts. */
+export function loadModule(file: string): LoadedRunbook[] {
+  const source = readFileSync(file, 'utf8');
+  const exported = [...new Set(Object.values(importModule(file)))].filter(isRunbook);
+  if (exported.length === 0) throw new Error('it exports no runbook: export the result of defineRunbook');
+  return exported.map((runbook) => {
+    const issues = definitionSchema.safeParse(runbook.definition).error?.issues;
+    if (issues) throw new Error(issues.map(({ path, message }) => `${[runbook.name, ...path].join('.')}: ${message}`).join('; '));
+    const scripts = readScripts(runbook, dirname(realpathSync(file)));
+    return Object.assign({ file, scripts, version: hash('sha256', JSON.stringify([source, scripts])) }, runbook);
+  });
+}
+
+type Exported = Omit<LoadedRunbook, 'file' | 'scripts' | 'version'>;
+
+function isRunbook(value: unknown): value is Exported {
+  return typeof value === 'object' && value !== null && 'definition' in value && 'decide' in value;
+}
+
+/** The module gets this worker's own API, so it needs no node_modules, and cannot use that of another version. */
+function importModule(file: string): object {
+  const url = new URL(`../sdk/index${extension}`, import.meta.url).href;
+  const hooks = registerHooks({
+    resolve: (specifier, context, next) =>
+      specifier === 'control-plane-recovery' ? { url, shortCircuit: true } : next(specifier, context),
+  });
+  try {
+    return require(file);
+  } finally {
+    hooks.deregister();
+  }
+}
+
+function readScripts({ name, definition }: Exported, directory: string): Record<string, string> {
+  const files = definition.steps.flatMap((step) => {
+    if (step.kind === 'verify') return [];
+    return typeof step.rollback === 'object' ? [step.script, step.rollback.script] : [step.script];
+  });
+  return Object.fromEntries(files.map((file) => [`${name}/${file}`, readScript(join(directory, file))]));
+}
+
+/** Bash would run the lines before a syntax error. Without Bash on this host, only the node checks that. */
+function readScript(file: string): string {
+  const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(readFileSync(file));
+  if (text.trim() === '') throw new Error(`${file} is empty`);
+  if (text.includes('\r\n')) throw new Error(`${file} has Windows line endings`);
+  const { status, stderr } = spawnSync('bash', ['-n', '-O', 'extglob', file], { encoding: 'utf8' });
+  if (status) throw new Error(stderr);
+  return text;
+}
+
+const words = z.string().min(1);
+const callback = z.custom((value) => typeof value === 'function', 'expected a function');
+const conditions = z.array(z.object({ description: words, check: callback }));
+const script = z.string().regex(/^\w[\w.-]*\.sh$/, "expected the name of a .sh file in the runbook's folder");
+const common = {
+  id: z.string().regex(/^[a-z][a-z0-9-]{0,39}$/, 'expected up to 40 lowercase letters, digits and dashes'),
+  title: words,
+  timeoutSeconds: z.int().min(1).max(3600).optional(),
+};
+const stepSchema = z.discriminatedUnion('kind', [
+  z.strictObject({ ...common, kind: z.literal('verify'), until: conditions.min(1) }),
+  z.strictObject({
+    ...common,
+    kind: z.literal('script'),
+    script,
+    args: callback.optional(),
+    changes: z.strictObject({ what: words, from: words, to: words }),
+    rollback: z.union(
+      [z.strictObject({ script, description: words }), z.enum(['not needed', 'impossible'])],
+      "expected { script, description }, 'not needed' or 'impossible'",
+    ),
+  }),
+], 'expected a scriptStep or a verifyStep');
+
+/** Node does not check types, and a misspelt `preflight` must not be ignored. */
+const definitionSchema = z.strictObject({
+  name: z.string().regex(/^[A-Z][A-Za-z0-9]{1,39}$/, 'expected a name such as RollingRestart'),
+  title: words,
+  platforms: z.array(z.enum(platformNames)).min(1),
+  select: callback,
+  preflight: conditions.optional(),
+  summary: callback,
+  steps: z
+    .array(stepSchema)
+    .refine((steps) => new Set(steps.map(({ id }) => id)).size === steps.length, 'expected unique IDs')
+    .refine((steps) => steps.at(-1)?.kind === 'verify', 'expected a verifyStep as the last step'),
+});
