@@ -15,7 +15,9 @@ const assetFolders = ['activities', 'client/page/assets', 'deploy', 'domain/runb
 await rm(dist, { recursive: true, force: true });
 // The second pass writes the types of the public API, which keep their comments.
 for (const project of ['tsconfig.build.json', 'sdk/tsconfig.build.json']) {
-  const { code, stdout, stderr } = await run([join(root, 'node_modules/.bin/tsc'), '-p', project], { cwd: root });
+  const { code, stdout, stderr } = await run([join(root, 'node_modules/.bin/tsc'), '-p', project], {
+    cwd: root,
+  });
   if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
 }
 for (const folder of assetFolders) {

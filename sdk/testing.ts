@@ -12,7 +12,10 @@ import { observationOf } from '../simulator/observe.ts';
 import { loadModule } from '../worker/load-runbooks.ts';
 
 /** Observes a simulated cluster of master-0, master-1 and master-2. `faults` has faults of `cpr practice`, by master. */
-export function simulateCluster(platformName: PlatformName, faults: Record<string, PracticeFaultName> = {}): Observation {
+export function simulateCluster(
+  platformName: PlatformName,
+  faults: Record<string, PracticeFaultName> = {},
+): Observation {
   const now = new Date();
   const cluster = requireEtcd({ ...newCluster('simulated-test', {}), ...onPlatform({ platformName }) });
   const known: Record<PracticeFaultName, PracticeFault> = practiceFaults;
@@ -33,5 +36,11 @@ export function planRunbook(
   const [runbook, other] = all.filter((each) => each.name === (name ?? each.name));
   if (!runbook || other) throw new Error(`Set name to one of: ${all.map((each) => each.name).join(', ')}`);
   const request = { cluster: observation.cluster, requester: 'test', origin: 'cli', ...target } as const;
-  return decideLoaded(runbook, { observation, request, policy: defaultPolicy, runId: 'test', now: observation.at });
+  return decideLoaded(runbook, {
+    observation,
+    request,
+    policy: defaultPolicy,
+    runId: 'test',
+    now: observation.at,
+  });
 }

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { failure } from '../activities/failure.ts';
+import type { KubeletActivities } from '../activities/kubelet/activities.ts';
 import { codeWithHash, nodeScripts } from '../activities/node-scripts/scripts.ts';
 import { matchCsr } from '../domain/cluster/kubelet/csr.ts';
 import type { ClientCsr } from '../domain/cluster/observation.ts';
 import { labelOf } from '../domain/pages/labels.ts';
 import type { NodeRef } from '../domain/run/activities.ts';
-import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { kubeletCsr } from './observations/control-plane.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 

@@ -1,26 +1,13 @@
-import type {
-  DetailedObservations,
-  ObserveActivities,
-  VerifyInput,
-  VerifyResult,
-} from '../activities/contract.ts';
-import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
+import type { ClusterActivities } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
-import type { OverrideActivities } from '../activities/overrides/contract.ts';
+import type { VerifyInput, VerifyResult } from '../activities/kubelet/verify-recovery.ts';
 import { onPlatform } from '../domain/platform/index.ts';
 import { verifyPlatformOperators } from '../domain/run/postconditions/platform.ts';
-import type { RenewalActivities } from '../domain/runbooks/control-plane-certificates/activities.ts';
-import type { QuorumActivities } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
-import type { EtcdRecoveryActivities } from '../domain/runbooks/etcd-recovery/activities.ts';
-import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
-import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import {
   verifyFinalized,
   verifyNodeServing,
   verifyRecovered,
 } from '../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
-import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
-import type { NodeCertificateActivities } from '../domain/runbooks/node-certificates/activities.ts';
 import { simulatedKubeletActions } from './actions.ts';
 import { simulatedRenewal, withCertificates } from './control-plane-certificates.ts';
 import { simulatedEtcdSpace } from './etcd-space.ts';
@@ -38,17 +25,10 @@ import type { SimulatedCluster } from './state.ts';
 import { simulatedStrategies } from './strategies.ts';
 
 /** All activities that access a cluster. Policy and approvers come from the real activities. */
-export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
-  KubeletActivities &
-  OverrideActivities &
-  EtcdObserveActivities &
-  EtcdRecoveryActivities &
-  DetailedObservations &
-  KubeletRestartActivities &
-  NodeCertificateActivities &
-  EtcdSpaceActivities &
-  RenewalActivities &
-  QuorumActivities;
+export type SimulatedActivities = Omit<
+  ClusterActivities,
+  'readPolicy' | 'verifyStatement' | 'takeBackup' | 'pruneBackups' | 'discardBackup'
+>;
 
 /** Activities for one simulated cluster, with the same contract as the real ones. */
 export function activitiesOn(

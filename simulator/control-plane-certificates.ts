@@ -1,10 +1,9 @@
-import type { DetailedObservations } from '../activities/contract.ts';
+import type { RenewalActivities } from '../activities/control-plane-certificates/activities.ts';
 import { failure } from '../activities/failure.ts';
 import type { ControlPlaneCertificate } from '../domain/cluster/host.ts';
 import { dayMs, signerOf } from '../domain/cluster/kubeadm-certificates.ts';
 import type { Observation } from '../domain/cluster/observation.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
-import type { RenewalActivities } from '../domain/runbooks/control-plane-certificates/activities.ts';
 import type { InspectedMaster } from '../domain/runbooks/control-plane-certificates/observation.ts';
 import type {
   MasterRenewal,
@@ -28,10 +27,7 @@ export function withKubeadmPki<Cluster extends SimulatedCluster>(
   return cluster;
 }
 
-export function simulatedRenewal(
-  cluster: SimulatedCluster,
-  clock: () => Date,
-): Pick<DetailedObservations, 'inspectCertificates'> & RenewalActivities {
+export function simulatedRenewal(cluster: SimulatedCluster, clock: () => Date): RenewalActivities {
   const pkiOf = ({ pins: { scripts } }: RenewalPlanInput, node: string) => {
     const { pki } = approvedNode(cluster, { cluster: cluster.name, node, scripts });
     if (!pki) throw failure('WrongPlatform', `${node} is not a kubeadm master`);

@@ -1,7 +1,6 @@
-import type { DetailedObservations } from '../activities/contract.ts';
+import type { EtcdSpaceActivities } from '../activities/etcd-space/activities.ts';
 import { failure } from '../activities/failure.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
-import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
 import { isFilledBy, largestOf, spaceForDefragmentation } from '../domain/runbooks/etcd-space/disk-space.ts';
 import { outlookOf } from '../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../domain/runbooks/etcd-space/parameters.ts';
@@ -15,9 +14,7 @@ import { type EtcdModel, hasEtcd, requireEtcd } from './etcd/state.ts';
 import type { SimulatedCluster } from './state.ts';
 
 /** Simulated EtcdSpace activities. Like the real ones, they check first, so they are idempotent. */
-export function simulatedEtcdSpace(
-  cluster: SimulatedCluster,
-): Pick<DetailedObservations, 'measureEtcdSpace'> & EtcdSpaceActivities {
+export function simulatedEtcdSpace(cluster: SimulatedCluster): EtcdSpaceActivities {
   return {
     measureEtcdSpace: async () => {
       const model = hasEtcd(cluster) ? cluster.model : {};

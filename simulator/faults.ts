@@ -1,4 +1,5 @@
 import { dayMs } from '../domain/cluster/kubeadm-certificates.ts';
+import type { RunbookName } from '../domain/run/plan.ts';
 import { newCsr } from './actions.ts';
 import { withKubeadmPki } from './control-plane-certificates.ts';
 import { fillDatabase, mebibyte } from './etcd/database.ts';
@@ -9,7 +10,7 @@ import { breakKubelet, healthyNode, nodeIn, type SimulatedCluster } from './stat
 export interface PracticeFault {
   sentence: string;
   /** The runbook that repairs it, if any. */
-  runbook?: string;
+  runbook?: RunbookName;
   /** The fault affects the whole control plane, whichever master is named. */
   onAllMasters?: true;
   inject(cluster: EtcdModel, node: string, now: Date): void;

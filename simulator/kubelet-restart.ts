@@ -1,8 +1,7 @@
-import type { DetailedObservations } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
+import type { KubeletRestartActivities } from '../activities/kubelet-restart/activities.ts';
 import { known, type Reading, unknown, valueOf } from '../domain/cluster/reading.ts';
 import type { RunRef } from '../domain/run/activities.ts';
-import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
 import type { InspectedKubelet, InspectedNode } from '../domain/runbooks/kubelet-restart/observation.ts';
 import { approvedNode, change, restartKubeletOn, unchanged } from './actions.ts';
 import { observationOf, readyOf } from './observe.ts';
@@ -13,7 +12,7 @@ const runtime = 'crio';
 export function simulatedKubeletRestart(
   cluster: SimulatedCluster,
   clock: () => Date,
-): Pick<DetailedObservations, 'examineKubelets'> & KubeletRestartActivities {
+): KubeletRestartActivities {
   const examine = (name: string) => examined(cluster, name, clock());
   return {
     examineKubelets: async ({ node }) => {

@@ -1,12 +1,9 @@
-import type { DetailedObservations } from '../activities/contract.ts';
 import { failure, messageOf } from '../activities/failure.ts';
+import type { NodeCertificateActivities } from '../activities/node-certificates/activities.ts';
 import type { ClientCsr } from '../domain/cluster/observation.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
-import type {
-  NodeCertificateActivities,
-  UnrecoveredNode,
-} from '../domain/runbooks/node-certificates/activities.ts';
 import { chooseClientCsr, chooseServingCsr } from '../domain/runbooks/node-certificates/choice.ts';
+import type { UnrecoveredNode } from '../domain/runbooks/node-certificates/observation.ts';
 import { summarizePendingCsrs } from '../domain/runbooks/node-certificates/pending.ts';
 import { createCsrMatcher } from '../domain/runbooks/node-certificates/predicate.ts';
 import { approvedNode, authenticate, restartKubeletOn } from './actions.ts';
@@ -18,7 +15,7 @@ type ApproveNodesInput = Parameters<NodeCertificateActivities['approveNodes']>[0
 export function simulatedNodeCertificate(
   cluster: SimulatedCluster,
   clock: () => Date,
-): Pick<DetailedObservations, 'readAwaitedCertificates'> & NodeCertificateActivities {
+): NodeCertificateActivities {
   return {
     readAwaitedCertificates: async () => {
       const source = 'GET nodes, certificatesigningrequests';

@@ -1,5 +1,5 @@
+import type { Activities } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
-import type { OverrideActivities } from '../activities/overrides/contract.ts';
 import { requireWatched } from '../activities/temporal/run-over.ts';
 import type { Override } from '../domain/overrides/override.ts';
 import { decideRevert, decideSet, readOverrideIn } from '../domain/overrides/rules.ts';
@@ -7,7 +7,9 @@ import { patched } from './json-patch.ts';
 import type { SimulatedCluster } from './state.ts';
 
 /** Temporary overrides on the simulated `etcds/cluster`. The watchdog is a real Temporal workflow. */
-export function simulatedOverrides(cluster: SimulatedCluster): OverrideActivities {
+export function simulatedOverrides(
+  cluster: SimulatedCluster,
+): Pick<Activities, 'setLease' | 'restoreLease' | 'readLease'> {
   return {
     setLease: async ({ cluster: name, lease }) => {
       await requireWatched(name, lease);

@@ -1,6 +1,6 @@
 import { failure } from '../activities/failure.ts';
+import type { KubeletActivities } from '../activities/kubelet/activities.ts';
 import { manualCsrName } from '../domain/cluster/kubelet/names.ts';
-import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { approvedNode, change, reachableNode, unchanged } from './actions.ts';
 import { kubeletCsr } from './observations/control-plane.ts';
 import { keptFile } from './observe.ts';

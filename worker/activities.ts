@@ -1,5 +1,3 @@
-import { loadRunbooks } from './load-runbooks.ts';
-import { createScriptedActivities } from '../activities/scripted/activities.ts';
 import { checkClusterAccess } from '../activities/access/check-cluster-access.ts';
 import { type AccessOptions, createAccessActivities } from '../activities/access/index.ts';
 import { createApproveActivities } from '../activities/approve/index.ts';
@@ -10,11 +8,13 @@ import { createDecideActivities } from '../activities/decide/index.ts';
 import { createClusterActivities, transportTo } from '../activities/index.ts';
 import { createNotifyActivities } from '../activities/notify/notify.ts';
 import { createReportActivities } from '../activities/reports/keep-report.ts';
+import { createScriptedActivities } from '../activities/scripted/activities.ts';
 import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { checkSimulated } from '../simulator/access.ts';
 import { createSimulatedActivities, simulatedTransport } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
 import { approvalPageOf, approvalPagesOf } from './config/site.ts';
+import { loadRunbooks } from './load-runbooks.ts';
 
 /** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory): Activities {

@@ -25,7 +25,9 @@ export function loadRunbooks(files: readonly string[] = []): Catalog {
       return [];
     }
   });
-  const runbooks = builtIn.flatMap(({ name, definition }) => (definition ? loadModule(builtInFile(name)) : []));
+  const runbooks = builtIn.flatMap(({ name, definition }) =>
+    definition ? loadModule(builtInFile(name)) : [],
+  );
   for (const [name, same] of Map.groupBy(custom, (runbook) => runbook.name)) {
     if (same.length === 1) runbooks.push(...same);
     else errors.push(`${name} was not loaded: it is defined in ${listOf(same.map(({ file }) => file))}`);
@@ -50,9 +52,15 @@ export function loadModule(file: string): LoadedRunbook[] {
   if (exported.length === 0) throw new Error('it exports no runbook: export the result of defineRunbook');
   return exported.map((runbook) => {
     const issues = definitionSchema.safeParse(runbook.definition).error?.issues;
-    if (issues) throw new Error(issues.map(({ path, message }) => `${[runbook.name, ...path].join('.')}: ${message}`).join('; '));
+    if (issues)
+      throw new Error(
+        issues.map(({ path, message }) => `${[runbook.name, ...path].join('.')}: ${message}`).join('; '),
+      );
     const scripts = readScripts(runbook, dirname(realpathSync(file)));
-    return Object.assign({ file, scripts, version: hash('sha256', JSON.stringify([source, scripts])) }, runbook);
+    return Object.assign(
+      { file, scripts, version: hash('sha256', JSON.stringify([source, scripts])) },
+      runbook,
+    );
   });
 }
 
@@ -103,20 +111,24 @@ const common = {
   title: words,
   timeoutSeconds: z.int().min(1).max(3600).optional(),
 };
-const stepSchema = z.discriminatedUnion('kind', [
-  z.strictObject({ ...common, kind: z.literal('verify'), until: conditions.min(1) }),
-  z.strictObject({
-    ...common,
-    kind: z.literal('script'),
-    script,
-    args: callback.optional(),
-    changes: z.strictObject({ what: words, from: words, to: words }),
-    rollback: z.union(
-      [z.strictObject({ script, description: words }), z.enum(['not needed', 'impossible'])],
-      "expected { script, description }, 'not needed' or 'impossible'",
-    ),
-  }),
-], 'expected a scriptStep or a verifyStep');
+const stepSchema = z.discriminatedUnion(
+  'kind',
+  [
+    z.strictObject({ ...common, kind: z.literal('verify'), until: conditions.min(1) }),
+    z.strictObject({
+      ...common,
+      kind: z.literal('script'),
+      script,
+      args: callback.optional(),
+      changes: z.strictObject({ what: words, from: words, to: words }),
+      rollback: z.union(
+        [z.strictObject({ script, description: words }), z.enum(['not needed', 'impossible'])],
+        "expected { script, description }, 'not needed' or 'impossible'",
+      ),
+    }),
+  ],
+  'expected a scriptStep or a verifyStep',
+);
 
 /** Node does not check types, and a misspelt `preflight` must not be ignored. */
 const definitionSchema = z.strictObject({

@@ -1,10 +1,10 @@
-import { loadRunbooks } from './load-runbooks.ts';
 import { Runtime } from '@temporalio/worker';
 import { signatureCheckFault } from '../activities/approve/ssh-keygen.ts';
 import { workflowBundle, type WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';
 import { unreadableFiles } from './config/unreadable-files.ts';
 import { keepTokensRenewed } from './credentials/keep-renewed.ts';
+import { loadRunbooks } from './load-runbooks.ts';
 import { type Logger, temporalLogger } from './logger.ts';
 import { type Endpoint, openEndpoint } from './metrics/endpoint.ts';
 import type { WorkersOptions } from './run-worker.ts';
@@ -59,7 +59,10 @@ async function inventoryWarnings(options: WorkerProcessOptions): Promise<string[
   const queues = Object.values(chooseQueues(inventory, options));
   // A worker is not meant to have the credentials of clusters that it does not serve.
   const clusters = Object.fromEntries(queues.flat().map((name) => [name, inventory.clusters[name]!]));
-  const warnings = [...(await unreadableFiles({ ...inventory, clusters })), ...loadRunbooks(inventory.runbooks).errors];
+  const warnings = [
+    ...(await unreadableFiles({ ...inventory, clusters })),
+    ...loadRunbooks(inventory.runbooks).errors,
+  ];
   if (queues.length < DEFAULT_POLL_LIMIT / 2) return warnings;
   const tooMany = `This worker polls ${queues.length} task queues, and Temporal allows ${DEFAULT_POLL_LIMIT} polls for all workers by default. Set \`taskQueue\` in the inventory so that clusters share a queue.`;
   return [...warnings, tooMany];

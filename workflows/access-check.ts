@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { AccessActivities } from '../activities/access/contract.ts';
+import type { Activities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import type { Check } from '../domain/check.ts';
 import { type AccessCheckInput, clusterQueue } from './messages.ts';
@@ -11,7 +11,7 @@ export async function AccessCheck(input: AccessCheckInput): Promise<Check[]> {
   const { cluster } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string' || cluster === '')
     throw badRequest('Example input: {"cluster":"prod-eu-1"}');
-  const { checkAccess } = proxyActivities<AccessActivities>({
+  const { checkAccess } = proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
     scheduleToCloseTimeout: '40s',
     heartbeatTimeout: '5s',

@@ -6,8 +6,9 @@ import {
   proxyActivities,
   workflowInfo,
 } from '@temporalio/workflow';
+import type { Activities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
-import type { BackupActivities, BackupResult, StoredBackup } from '../domain/backups/backup.ts';
+import type { BackupResult, StoredBackup } from '../domain/backups/backup.ts';
 import { brakeWorkflowId, clusterQueue, type EtcdBackupInput } from './messages.ts';
 import { labelled, nonRetryableErrorTypes } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';
@@ -21,7 +22,7 @@ export async function EtcdBackup(input: EtcdBackupInput): Promise<BackupResult> 
   const { cluster } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string' || cluster === '')
     throw badRequest('Example input: {"cluster":"prod-eu-1"}');
-  const { takeBackup, pruneBackups, discardBackup } = proxyActivities<BackupActivities>({
+  const { takeBackup, pruneBackups, discardBackup } = proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
     scheduleToStartTimeout: '10m',
     startToCloseTimeout: '4h',

@@ -1,5 +1,5 @@
 import { isCancellation } from '@temporalio/workflow';
-import type { RecoveryHistory } from '../activities/contract.ts';
+import type { RecoveryHistory } from '../activities/temporal/recovery-history.ts';
 import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
 import type { Observation, ObservationCost } from '../domain/cluster/observation.ts';

@@ -1,5 +1,5 @@
 import { ApplicationFailure, log, patched, proxyActivities, sleep } from '@temporalio/workflow';
-import type { NotifyActivities } from '../activities/notify/contract.ts';
+import type { Activities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import type { RunNotification } from '../domain/notifications/notification.ts';
 import { clusterQueue, type Delivery, type NotificationInput, runbookQueue } from './messages.ts';
@@ -46,7 +46,7 @@ type Notify = (name: string) => Promise<Delivery>;
 function notifierOf(notice: RunNotification, goodForMs: number): Notify {
   const { cluster, event } = notice;
   const isTest = event === 'test';
-  const { notify } = proxyActivities<NotifyActivities>({
+  const { notify } = proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
     startToCloseTimeout: '30s',
     heartbeatTimeout: '5s',

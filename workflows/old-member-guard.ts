@@ -1,9 +1,12 @@
 import { continueAsNew, isCancellation, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import { list, safe } from '../domain/pages/markdown.ts';
-import type { QuorumActivityInput } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
-import { upTo } from '../domain/runbooks/etcd-quorum-restore/context.ts';
-import { joining, joiningLater } from '../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { upTo } from '../domain/run/context.ts';
+import {
+  joining,
+  joiningLater,
+  type QuorumActivityInput,
+} from '../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { listOf } from '../domain/text.ts';
 import { clusterActivities, labelled } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';

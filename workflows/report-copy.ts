@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { ReportActivities } from '../activities/contract.ts';
+import type { Activities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import { clusterQueue, type ReportCopyInput } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
@@ -15,7 +15,7 @@ export async function ReportCopy(input: ReportCopyInput): Promise<{ directory: s
     throw badRequest(
       'Example input: {"cluster":"prod-eu-1","workflow":"recovery/prod-eu-1","run":"01a29444-…"}',
     );
-  const { keepReport } = proxyActivities<ReportActivities>({
+  const { keepReport } = proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
     startToCloseTimeout: '10m',
     // After this long, Temporal may have deleted the run.

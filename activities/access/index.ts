@@ -1,11 +1,10 @@
-import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
 import { type Check, good, wrong } from '../../domain/check.ts';
+import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
 import { type ClusterConnection, clusterOf } from '../connections/cluster.ts';
 import { heartbeating } from '../heartbeat.ts';
 import type { Notifier } from '../notify/notifier.ts';
 import type { Catalog } from '../scripted/catalog.ts';
 import { checkApprovers } from './approvers.ts';
-import type { AccessActivities } from './contract.ts';
 import { checkNotifiers } from './notifiers.ts';
 import { writeFault } from './write-fault.ts';
 
@@ -21,10 +20,14 @@ export interface AccessOptions {
 }
 
 /** Approvers, keys and notifiers are real even for simulated clusters. */
-export function createAccessActivities(options: AccessOptions): AccessActivities {
+export function createAccessActivities(options: AccessOptions) {
   const { inventory, notifiers, reports, catalog, checkClusterAccess } = options;
   return {
-    checkAccess({ cluster: name }) {
+    /**
+     * Runs the checks that must run on this worker's host: connectivity to the masters and the API, RBAC permissions,
+     * and the worker's own files. Changes nothing. Problems are returned as checks, not thrown.
+     */
+    checkAccess({ cluster: name }: { cluster: string }) {
       const cluster = clusterOf(inventory, name);
       return heartbeating(async (signal) => {
         const checks = await Promise.all([

@@ -1,7 +1,6 @@
 import { type ClusterConnection, clusterOf } from '../connections/cluster.ts';
-import type { ApproveActivities } from '../contract.ts';
 import { heartbeating } from '../heartbeat.ts';
-import { verifySignature } from './verify.ts';
+import { verifySignature, type VerifyStatementInput } from './verify.ts';
 
 export function createApproveActivities({
   inventory,
@@ -10,9 +9,13 @@ export function createApproveActivities({
   inventory: (cluster: string) => Pick<ClusterConnection, 'approvers'> | undefined;
   /** The approval pages on which passkeys may be used. Called for each signature. */
   pageOrigins?: () => string[];
-}): ApproveActivities {
+}) {
   return {
-    verifyStatement(input) {
+    /**
+     * Checks that the signature matches exactly these fields, and that the cluster's allowed-signers file lists its key
+     * for `statement.by`. If the file is missing or unreadable, every signature is refused; no error is thrown.
+     */
+    verifyStatement(input: VerifyStatementInput) {
       const { approvers } = clusterOf(inventory, input.cluster);
       return heartbeating((signal) => verifySignature(approvers, input, signal, pageOrigins()));
     },

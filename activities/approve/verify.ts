@@ -5,7 +5,6 @@ import { decodeTextFile } from '../../domain/text-file.ts';
 import { excerpt } from '../../domain/text.ts';
 import { fidoDetailsOf } from '../../lib/ssh-signature.ts';
 import type { Approvers } from '../connections/cluster.ts';
-import type { VerifyStatementInput } from '../contract.ts';
 import { hasEntries, linesForPrincipal, readProtectedFile } from './allowed-signers.ts';
 import { fidoFault } from './fido.ts';
 import {
@@ -17,6 +16,13 @@ import {
   verifyAnyKey,
   withSignatureFiles,
 } from './ssh-keygen.ts';
+
+export interface VerifyStatementInput {
+  cluster: string;
+  /** All fields of the statement except the signature. */
+  statement: Record<string, string>;
+  signature: string;
+}
 
 type Refused = Extract<SignatureVerdict, { valid: false }>;
 

@@ -1,4 +1,3 @@
-import type { BackupActivities } from '../../domain/backups/backup.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { discardUnfinished } from '../connections/storage/store-copy.ts';
 import { pruneBackups } from './prune.ts';
@@ -7,19 +6,20 @@ import { withBackupStore } from './storage.ts';
 import { takeBackup } from './take-backup.ts';
 import { unlessInterrupted } from './yield.ts';
 
-export function createBackupActivities(registry: ClusterRegistry): BackupActivities {
+export function createBackupActivities(registry: ClusterRegistry) {
   return {
-    takeBackup: ({ cluster, runId, brake }) =>
+    takeBackup: ({ cluster, runId, brake }: { cluster: string; runId: string; brake: string }) =>
       withCluster(registry, { cluster }, (access) =>
         unlessInterrupted({ cluster, brake }, access.signal, (signal) =>
           withBackupStore({ ...access, signal }, (store) => takeBackup({ ...access, signal }, store, runId)),
         ),
       ),
-    pruneBackups: ({ cluster, runId }) =>
+    pruneBackups: ({ cluster, runId }: { cluster: string; runId: string }) =>
       withCluster(registry, { cluster }, (access) =>
         withBackupStore(access, (store) => pruneBackups(store, access.cluster, runId)),
       ),
-    discardBackup: ({ cluster, runId }) =>
+    /** Removes what an interrupted backup left on the masters and in the storage. */
+    discardBackup: ({ cluster, runId }: { cluster: string; runId: string }) =>
       withCluster(registry, { cluster }, async (access) => {
         if (!access.cluster.snapshots) return;
         await inspectSources(access, runId);

@@ -23,6 +23,10 @@ const SCRIPT_MS = 3 * 3600_000;
 /** The control plane's files, and the growth of the database. */
 const ARCHIVE_MARGIN = 1024 ** 3;
 
+/**
+ * Takes, tests, encrypts and stores one backup per run. Throws `BackupYielded` as soon as a recovery is running, or
+ * the workflow `brake` is open.
+ */
 export async function takeBackup(
   access: ClusterAccess,
   store: ObjectStore,

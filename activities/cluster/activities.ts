@@ -1,17 +1,28 @@
+import type { NodeRef } from '../../domain/run/activities.ts';
 import { readBackupStatus } from '../backups/read-status.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
-import type { ObserveActivities } from '../contract.ts';
 import { observeBeforeRestart } from '../kubelet/observe-before-restart.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';
-import { verifyKubeletRecovery } from '../kubelet/verify-recovery.ts';
+import { type VerifyInput, verifyKubeletRecovery } from '../kubelet/verify-recovery.ts';
 import { verifyPlatform } from '../platform/verify-platform.ts';
 import { observeControlPlane } from './observe-control-plane.ts';
 import { createPolicyActivities } from './read-policy.ts';
 
-export function createObserveActivities(registry: ClusterRegistry): ObserveActivities {
+export function createObserveActivities(registry: ClusterRegistry) {
   return {
     ...createPolicyActivities(registry.inventory),
-    observeControlPlane: (input) =>
+    /**
+     * Reads the state of the entire control plane. Anything unreadable is `unknown`, not an error. `briefIfWell`: on a
+     * healthy cluster, read only enough to confirm that. `beforeRestartOf`: if everything else is healthy, read only what
+     * could block a kubelet restart on that node.
+     */
+    observeControlPlane: (input: {
+      cluster: string;
+      briefIfWell?: boolean;
+      /** Anything that is not read by then is unknown. */
+      withinMs?: number;
+      beforeRestartOf?: string;
+    }) =>
       withCluster(registry, input, async ({ cluster, transport, signal }) => {
         const { beforeRestartOf: node } = input;
         const short =
@@ -23,18 +34,19 @@ export function createObserveActivities(registry: ClusterRegistry): ObserveActiv
         ]);
         return { ...observation, ...(backups && { backups }) };
       }),
-    observeKubelet: ({ cluster: name, node }) =>
+    /** Reads only the node's local state, over SSH. */
+    observeKubelet: ({ cluster: name, node }: NodeRef) =>
       withCluster(registry, { cluster: name, nodes: [node] }, async ({ transport, signal }) => {
         return (await observeNode(transport, node, { signal })).kubelet;
       }),
     // Observations can run any of cpr's scripts; only mutating activities are bound to the approved ones.
-    verifyKubeletRecovery: (input) =>
+    verifyKubeletRecovery: (input: VerifyInput) =>
       withCluster(
         registry,
         { cluster: input.cluster, nodes: [input.node] },
         ({ cluster, transport, signal }) => verifyKubeletRecovery(cluster, transport, input, signal),
       ),
-    verifyPlatform: (input) =>
+    verifyPlatform: (input: NodeRef & { soakMs: number; timeoutMs: number; unwellBefore?: string[] }) =>
       withCluster(registry, { cluster: input.cluster, nodes: [input.node] }, (access) =>
         verifyPlatform(access, input),
       ),

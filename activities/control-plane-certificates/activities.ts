@@ -1,16 +1,12 @@
-import type { RenewalActivities } from '../../domain/runbooks/control-plane-certificates/activities.ts';
 import type { RenewalPlanInput } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import type { DetailedObservations } from '../contract.ts';
 import { inspectCertificates } from './inspect.ts';
 import { backUpCertificates, renewKubeletCertificates, renewWithKubeadm } from './renew.ts';
 import { restartControlPlane } from './restart.ts';
 import { proveCertificatesInUse } from './verify.ts';
 
-export function createRenewalActivities(
-  registry: ClusterRegistry,
-): Pick<DetailedObservations, 'inspectCertificates'> & RenewalActivities {
+export function createRenewalActivities(registry: ClusterRegistry) {
   const on =
     <Input extends RenewalPlanInput, T>(work: (access: ClusterAccess, input: Input) => Promise<T>) =>
     (input: Input) => {
@@ -19,7 +15,8 @@ export function createRenewalActivities(
       return withCluster(registry, target, (access) => work(access, input));
     };
   return {
-    inspectCertificates: ({ cluster }) => withCluster(registry, { cluster }, inspectCertificates),
+    inspectCertificates: ({ cluster }: { cluster: string }) =>
+      withCluster(registry, { cluster }, inspectCertificates),
     backUpCertificates: on(backUpCertificates),
     renewWithKubeadm: on(renewWithKubeadm),
     renewKubeletCertificates: on(renewKubeletCertificates),
@@ -27,3 +24,5 @@ export function createRenewalActivities(
     proveCertificatesInUse: on(proveCertificatesInUse),
   };
 }
+
+export type RenewalActivities = ReturnType<typeof createRenewalActivities>;

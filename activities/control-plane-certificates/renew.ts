@@ -1,27 +1,35 @@
-import type { RenewalActivities } from '../../domain/runbooks/control-plane-certificates/activities.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
 import {
   type MasterRenewal,
   renewalDirectory,
+  type RenewalPlanInput,
 } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { listOf } from '../../domain/text.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { reportWaiting } from '../heartbeat.ts';
-import { runScript, type WithAccess } from '../kubelet/run-script.ts';
+import { runScript } from '../kubelet/run-script.ts';
 import { awaitOtherMasters } from './other-masters.ts';
-
-export type RenewalActivity<Name extends keyof RenewalActivities> = WithAccess<RenewalActivities[Name]>;
 
 const RENEWAL_MS = 200_000;
 
-export const backUpCertificates: RenewalActivity<'backUpCertificates'> = async (access, { pins }) => {
+/** Copies the files that the run replaces to its directory on each master. Never overwrites. */
+export async function backUpCertificates(
+  access: ClusterAccess,
+  { pins }: RenewalPlanInput,
+): Promise<ActivityResult> {
   const { runId, masters } = pins;
   const { changed, names } = await onEach(masters, ({ node, certificates }) =>
     runScript(access, { node, runId }, 'back-up-certificates.sh', certificates),
   );
   const sentence = `the certificates on ${names} are backed up in ${renewalDirectory(runId)}/backup`;
   return { changed, sentence };
-};
+}
 
-export const renewWithKubeadm: RenewalActivity<'renewWithKubeadm'> = async (access, { pins }) => {
+/** Renews the planned certificates on all masters, once per run. Restarts nothing. */
+export async function renewWithKubeadm(
+  access: ClusterAccess,
+  { pins }: RenewalPlanInput,
+): Promise<ActivityResult> {
   const { runId, masters } = pins;
   reportWaiting(['kubeadm is generating keys and certificates']);
   const { changed } = await onEach(masters, ({ node, certificates }) =>
@@ -30,12 +38,13 @@ export const renewWithKubeadm: RenewalActivity<'renewWithKubeadm'> = async (acce
   const renewed = masters.filter(({ certificates }) => certificates.length > 0).map(({ node }) => node);
   if (renewed.length === 0) return { changed, sentence: 'only kubelet certificates need renewal' };
   return { changed, sentence: `the certificates on ${listOf(renewed)} are renewed` };
-};
+}
 
-export const renewKubeletCertificates: RenewalActivity<'renewKubeletCertificates'> = async (
-  access,
-  { pins: { runId, masters, mode } },
-) => {
+/** Issues the planned kubelet certificates and restarts those kubelets, once per run; unless urgent, one at a time. */
+export async function renewKubeletCertificates(
+  access: ClusterAccess,
+  { pins: { runId, masters, mode } }: RenewalPlanInput,
+): Promise<ActivityResult> {
   const planned = masters.filter(({ kubelet }) => kubelet);
   const renew = ({ node }: MasterRenewal) => runScript(access, { node, runId }, 'renew-kubelet.sh');
   let changed = false;
@@ -48,7 +57,7 @@ export const renewKubeletCertificates: RenewalActivity<'renewKubeletCertificates
     }
   const names = listOf(planned.map(({ node }) => node));
   return { changed, sentence: `the kubelet on ${names} was restarted with a new certificate` };
-};
+}
 
 /** Runs on all masters at once. A failure is thrown only after all have finished, so that no script is left running. */
 async function onEach(

@@ -1,21 +1,29 @@
-import { containersOn } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import {
+  containersOn,
+  type RenewalPlanInput,
+} from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { listOf } from '../../domain/text.ts';
 import { poll } from '../../lib/wait.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { runScript } from '../kubelet/run-script.ts';
 import { redact } from '../redact.ts';
 import { checkOtherMasters } from './other-masters.ts';
-import type { RenewalActivity } from './renew.ts';
 
 const POLL_MS = 1000;
 const SCRIPT_MS = 100_000;
 
-export const restartControlPlane: RenewalActivity<'restartControlPlane'> = async (
-  access,
-  { pins: { runId, mode, masters }, node, timeoutMs },
-) => {
+/**
+ * Restarts the components on `node` that were running before the renewal, and waits until all are healthy. Unless the
+ * renewal is urgent, it first waits until the other masters are healthy. Throws `NotYetHealthy` after `timeoutMs`.
+ */
+export async function restartControlPlane(
+  access: ClusterAccess,
+  { pins: { runId, mode, masters }, node, timeoutMs }: RenewalPlanInput & { node: string; timeoutMs: number },
+): Promise<ActivityResult> {
   const stopped: string[] = [];
   const advance = async () => {
     // The script decides, because only the node knows whether an earlier attempt has already stopped anything.
@@ -38,4 +46,4 @@ export const restartControlPlane: RenewalActivity<'restartControlPlane'> = async
   if (waiting !== '') throw failure('NotYetHealthy', `${node}, after ${timeoutMs / 1000} s: ${waiting}`);
   const what = stopped.length === 0 ? 'no container needed a restart' : `restarted ${listOf(stopped)}`;
   return { changed: stopped.length > 0, sentence: `${node}: ${what}, and all components are healthy` };
-};
+}

@@ -1,24 +1,34 @@
+import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
-import { containersOn } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
+import {
+  containersOn,
+  type RenewalPlanInput,
+} from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import {
   type ObservedLease,
   type RenewedMaster,
   verifyRenewal,
 } from '../../domain/runbooks/control-plane-certificates/postconditions.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { epochMs, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { failure, messageOf } from '../failure.ts';
 import { parsePem } from '../host/parse-certificate-files.ts';
 import { runScript } from '../kubelet/run-script.ts';
 import { redact } from '../redact.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
-import type { RenewalActivity } from './renew.ts';
 
 const POLL_MS = 1000;
 
-export const proveCertificatesInUse: RenewalActivity<'proveCertificatesInUse'> = async (
-  access,
-  { pins: { runId, masters }, nodes, soakMs, timeoutMs },
-) => {
+/** Waits until the postconditions have held on `nodes` for `soakMs`. Throws `NotYetHealthy` after `timeoutMs`. */
+export async function proveCertificatesInUse(
+  access: ClusterAccess,
+  {
+    pins: { runId, masters },
+    nodes,
+    soakMs,
+    timeoutMs,
+  }: RenewalPlanInput & { nodes: string[]; soakMs: number; timeoutMs: number },
+): Promise<ActivityResult & { proofs: string[] }> {
   const { signal } = access;
   const first = { node: nodes[0] ?? '', runId };
   const kubelets = masters
@@ -55,7 +65,7 @@ export const proveCertificatesInUse: RenewalActivity<'proveCertificatesInUse'> =
     { soakMs, timeoutMs, pollMs: POLL_MS, signal },
   );
   return { changed: false, sentence: 'the new certificates are in use, and the controllers work', proofs };
-};
+}
 
 /** Compares each Lease with its previous reading, so that the result depends on no node's clock. */
 export function leaseObserver(): (text: string, nowMs: number) => ObservedLease[] {

@@ -1,10 +1,9 @@
 import { etcdScripts } from '../../domain/cluster/etcd/names.ts';
-import type { Admission } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { requireValue } from '../connections/node/script-values.ts';
 import { joinMember } from '../etcd/change/join-member.ts';
 import { parseMembers } from '../etcd/parse/etcdctl.ts';
 import { failure } from '../failure.ts';
-import { inspectMember, type RestoreContext, runOn } from './context.ts';
+import { type Admission, inspectMember, type RestoreContext, runOn } from './context.ts';
 
 /** Adds these fenced masters to the restored cluster, where no operator does. etcd accepts one learner at a time. */
 export async function addMembers(context: RestoreContext, nodes: string[]): Promise<Admission> {

@@ -1,5 +1,4 @@
 import type { EtcdMember } from '../../domain/cluster/etcd/member.ts';
-import type { Admission } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { peerUrlOf } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { stuckMessages } from '../../domain/runbooks/etcd-quorum-restore/steps/join.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
@@ -8,7 +7,7 @@ import { readStaticPodOperator } from '../connections/objects/platform-reads.ts'
 import { parseMembers } from '../etcd/parse/etcdctl.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseEtcdOperator } from '../platform/parse-platform.ts';
-import { inspectMember, type RestoreContext, runOn } from './context.ts';
+import { type Admission, inspectMember, type RestoreContext, runOn } from './context.ts';
 import { wakeControlPlane } from './restore.ts';
 
 /** One round takes a minute. The kubelet's back-off is cleared before each poll. */

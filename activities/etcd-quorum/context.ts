@@ -22,3 +22,13 @@ export function inspectMember(context: RestoreContext, node: string): Promise<Et
 export function reachableMasters({ hosts, silent }: QuorumParameters): string[] {
   return Object.keys(hosts).filter((node) => !silent.includes(node));
 }
+
+/** The result of one round of adding masters. */
+export interface Admission {
+  /** Masters that are not voters yet. */
+  waiting: string[];
+  /** The master handled in this round. `not-added`: the operator has not added its learner. */
+  turn?: { node: string; state: 'joined' | 'no-manifest' | 'not-added' | 'learner' };
+  /** The operator has not renewed its leader lease since the restore. */
+  operatorInactive?: true;
+}

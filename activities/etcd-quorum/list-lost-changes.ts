@@ -1,5 +1,5 @@
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
-import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
 import { timeText } from '../../domain/runbooks/etcd-quorum-restore/facts.ts';
 import { listOf } from '../../domain/text.ts';
 import { linesOf, type Values } from '../connections/node/script-values.ts';
@@ -8,7 +8,8 @@ import { reachableMasters, type RestoreContext, runOn } from './context.ts';
 
 const MAX_SHOWN = 50;
 
-export async function noteLoss(context: RestoreContext): ReturnType<QuorumActivities['noteLoss']> {
+/** Lists the changes that will be lost, from audit logs and kubelets. Names masters without a list; does not fail. */
+export async function noteLoss(context: RestoreContext): Promise<ActivityResult & { changes: string[] }> {
   const { pins, signal } = context;
   const since = pins.restore?.source.until ?? '';
   const nodes = reachableMasters(pins);

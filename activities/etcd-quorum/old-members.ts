@@ -1,6 +1,5 @@
 import { quarantineDirectory, vendorRestoreWarning } from '../../domain/cluster/etcd/quarantine.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
-import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { listOf } from '../../domain/text.ts';
 import { sleep } from '../../lib/wait.ts';
 import { failure } from '../failure.ts';
@@ -8,11 +7,15 @@ import { inspectMember, type RestoreContext, runOn } from './context.ts';
 
 const POLL_MS = 3000;
 
+/**
+ * Waits up to `forMs` until the restored cluster has started and one of `nodes` responds. `over`: why there is
+ * nothing left to fence.
+ */
 export async function awaitOldMembers(
   context: RestoreContext,
   nodes: string[],
   forMs: number,
-): ReturnType<QuorumActivities['awaitOldMembers']> {
+): Promise<{ back: string[]; over?: string }> {
   const { cluster, pins, signal } = context;
   const listed = nodes.filter((node) => Object.hasOwn(cluster.masters, node));
   if (listed.length === 0) return { back: [], over: `The inventory no longer lists ${listOf(nodes)}.` };

@@ -20,6 +20,7 @@ import { restartApiServer } from './add-members.ts';
 import { inspectMember, reachableMasters, type RestoreContext, runOn } from './context.ts';
 import { inspectEtcd, readFromEtcd } from './inspect.ts';
 
+/** Takes and verifies the snapshot, and restores it next to the old data. Stops nothing. */
 export async function prepareRestore(context: RestoreContext): Promise<ActivityResult> {
   const { restore, first } = context.pins;
   if (!restore) throw failure('PreconditionFailed', 'the plan has no data to restore');
@@ -37,6 +38,7 @@ export async function prepareRestore(context: RestoreContext): Promise<ActivityR
   };
 }
 
+/** Rechecks all masters, then stops etcd and quarantines its data, one master at a time. */
 export async function fenceMasters(context: RestoreContext): Promise<ActivityResult> {
   const { fenced, restore } = context.pins;
   if ((await recheckPreconditions(context, checkBeforeFence)) === 'started')
@@ -71,6 +73,7 @@ export async function unfenceMasters(context: RestoreContext, nodes: string[]): 
   };
 }
 
+/** Rechecks all masters, then starts the restored member or the old members. */
 export async function startQuorum(context: RestoreContext): Promise<ActivityResult> {
   const { restore, fenced } = context.pins;
   const starts = startsOf(context.pins);
@@ -108,6 +111,7 @@ async function recheckPreconditions(
   throw failure(unread.length > 0 ? 'NodeUnreachable' : 'PreconditionFailed', because, { unbegun });
 }
 
+/** Waits for a leader, makes the kubelets restart failed containers, and waits for the API. */
 export async function bringApiBack(context: RestoreContext, timeoutMs: number): Promise<ActivityResult> {
   const { pins, signal } = context;
   const deadline = Date.now() + timeoutMs;

@@ -2,7 +2,6 @@ import { canonicalHost } from '../../domain/cluster/etcd/addresses.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
 import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
-import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { ownDirectory } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import {
   membersAtEnd,
@@ -35,6 +34,7 @@ interface WaitOptions {
 
 const notYetHealthy = (missing: string) => failure('NotYetHealthy', missing);
 
+/** Throws `NotYetHealthy` unless every `verifyServingState` postcondition holds for `soakMs`. */
 export async function verifyQuorumServes(
   context: RestoreContext,
   { soakMs, timeoutMs }: WaitOptions,
@@ -144,10 +144,11 @@ export async function verifyEtcdRecovered(
   return await awaitEtcd(context, { cluster, pins, goal: 'recovered', soakMs, timeoutMs });
 }
 
+/** Throws `NotYetHealthy` unless the operators settle. `notReady`: worker nodes, left to other runbooks. */
 export async function verifyPlatformRestored(
   { cluster, transport, signal }: RestoreContext,
   { soakMs, timeoutMs }: WaitOptions,
-): ReturnType<QuorumActivities['provePlatformRestored']> {
+): Promise<{ proofs: string[]; notReady: string[] }> {
   const { proofs, notReady } = await waitUntilStable(
     async () => verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal)),
     notYetHealthy,

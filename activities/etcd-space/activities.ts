@@ -1,17 +1,14 @@
-import type { EtcdSpaceActivities, SpaceActivityInput } from '../../domain/runbooks/etcd-space/activities.ts';
-import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import type { EtcdSpaceParameters, SpaceActivityInput } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import type { DetailedObservations } from '../contract.ts';
 import { takeSnapshot } from '../etcd/change/snapshot.ts';
 import { compactEtcd, verifyObjectsFit } from './history.ts';
 import { measureEtcdSpace, type ObjectSizeCache } from './measure.ts';
 import { defragmentNext, disarmNoSpace } from './space.ts';
 import { verifySpace } from './verify.ts';
 
-export function createEtcdSpaceActivities(
-  access: ClusterRegistry,
-): Pick<DetailedObservations, 'measureEtcdSpace'> & EtcdSpaceActivities {
+export function createEtcdSpaceActivities(access: ClusterRegistry) {
   const sizeCache: ObjectSizeCache = new Map();
   /** Runs only the approved scripts, on the masters in the plan. */
   function onMasters<T>(
@@ -22,14 +19,19 @@ export function createEtcdSpaceActivities(
     return withCluster(access, { cluster, nodes, scripts: pins.scripts }, (session) => work(session, pins));
   }
   return {
-    measureEtcdSpace: ({ cluster }) =>
+    measureEtcdSpace: ({ cluster }: { cluster: string }) =>
       withCluster(access, { cluster }, (session) => measureEtcdSpace(session, sizeCache)),
-    saveEtcdSnapshot: (input) =>
+    saveEtcdSnapshot: (
+      input: SpaceActivityInput,
+    ): Promise<ActivityResult & { path: string; revision: number }> =>
       onMasters(input, (session, pins) => takeSnapshot(session, { ...pins, survivors: pins.members })),
-    compactEtcd: (input) => onMasters(input, compactEtcd),
-    proveObjectsFit: (input) => onMasters(input, verifyObjectsFit),
-    defragmentNext: (input) => onMasters(input, defragmentNext),
-    disarmNoSpace: (input) => onMasters(input, disarmNoSpace),
-    proveSpace: (input) => onMasters(input, (session) => verifySpace(session, input.pins, input)),
+    compactEtcd: (input: SpaceActivityInput) => onMasters(input, compactEtcd),
+    proveObjectsFit: (input: SpaceActivityInput) => onMasters(input, verifyObjectsFit),
+    defragmentNext: (input: SpaceActivityInput) => onMasters(input, defragmentNext),
+    disarmNoSpace: (input: SpaceActivityInput) => onMasters(input, disarmNoSpace),
+    proveSpace: (input: SpaceActivityInput & { soakMs: number; timeoutMs: number }) =>
+      onMasters(input, (session) => verifySpace(session, input.pins, input)),
   };
 }
+
+export type EtcdSpaceActivities = ReturnType<typeof createEtcdSpaceActivities>;

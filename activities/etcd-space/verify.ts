@@ -1,6 +1,6 @@
 import { platformOf } from '../../domain/platform/index.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
-import type { EtcdSpaceActivities } from '../../domain/runbooks/etcd-space/activities.ts';
 import { outlookOf } from '../../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../../domain/text.ts';
@@ -34,7 +34,7 @@ export async function verifySpace(
   access: ClusterAccess,
   pins: EtcdSpaceParameters,
   { soakMs, timeoutMs }: { soakMs: number; timeoutMs: number },
-): ReturnType<EtcdSpaceActivities['proveSpace']> {
+): Promise<ActivityResult & { proofs: string[]; outlook: string }> {
   return await withApi(access, async (api) => {
     const startRevision = revisionOf(await measureIdleMembers(access, pins));
     let first: Sample | undefined;

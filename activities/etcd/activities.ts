@@ -1,12 +1,14 @@
+import type { UnreachableEndpoints } from '../../domain/cluster/etcd/observation.ts';
+import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import type {
   EtcdActivityInput,
-  EtcdRecoveryActivities,
-} from '../../domain/runbooks/etcd-recovery/activities.ts';
-import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+  EtcdParameters,
+  SnapshotTaken,
+} from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { inspectInstallation } from '../platform/read-installation.ts';
-import { pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
+import { type PauseInput, pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
 import { isRecoveryOver } from '../temporal/run-over.ts';
 import { renewCertificates } from './change/certificates.ts';
 import { removeMember, updateMember } from './change/change-member.ts';
@@ -15,14 +17,11 @@ import { joinMember } from './change/join-member.ts';
 import { quarantineEtcd, restoreEtcd } from './change/quarantine.ts';
 import { forceRedeployment } from './change/redeploy.ts';
 import { takeSnapshot } from './change/snapshot.ts';
-import type { EtcdObserveActivities } from './contract.ts';
-import { awaitEtcd } from './observe/await-etcd.ts';
+import { awaitEtcd, type AwaitEtcdInput } from './observe/await-etcd.ts';
 import { observeEtcd } from './observe/observe-etcd.ts';
 import { readQuorumGuard } from './observe/quorum-guard.ts';
 
-export function createEtcdActivities(
-  access: ClusterRegistry,
-): EtcdObserveActivities & EtcdRecoveryActivities {
+export function createEtcdActivities(access: ClusterRegistry) {
   /** For actions on masters. Runs only the approved scripts. */
   function onMasters<T>(
     { cluster, pins }: EtcdActivityInput,
@@ -40,33 +39,54 @@ export function createEtcdActivities(
     return withCluster(access, { cluster }, work);
   }
   return {
-    observeEtcd: (input) =>
+    /**
+     * Reads the state of etcd, its operator and the masters. Unreadable values are `unknown`, not errors.
+     * `before`: the result of the previous observation, because a fault counts only if it is seen twice.
+     * `silent`: endpoints that were just found unreachable and are skipped.
+     */
+    observeEtcd: (input: {
+      cluster: string;
+      before?: Sighting;
+      silent?: UnreachableEndpoints;
+      /** Wait less for an API server that holds requests, and for the members on `silent` masters. */
+      forDiagnosis?: boolean;
+    }) =>
       onCluster(input, async (session) => {
         const observation = await observeEtcd(session, input);
         const seen = observation.masters.map(({ name, host }) => ({ name, reading: host }));
         return { ...observation, ...(await inspectInstallation(session, seen, observation.api.known)) };
       }),
-    awaitEtcd: (input) =>
+    awaitEtcd: (input: AwaitEtcdInput) =>
       withCluster(access, { cluster: input.cluster, nodes: [input.pins.target.node] }, (session) =>
         awaitEtcd(session, input),
       ),
-    readEtcdGate: (input) => onCluster(input, readQuorumGuard),
-    takeSnapshot: (input) => onMasters(input, takeSnapshot),
-    copySnapshot: (input) => onMasters(input, (session, pins) => copySnapshot(session, pins, input.snapshot)),
-    quarantineEtcd: (input) => onMasters(input, quarantineEtcd),
-    restoreEtcd: (input) => onMasters(input, restoreEtcd),
-    removeMember: (input) => onMasters(input, removeMember),
-    addMember: (input) =>
+    /** The latest revision, and whether the operator's quorum guard blocks the next one. */
+    readEtcdGate: (input: { cluster: string }) => onCluster(input, readQuorumGuard),
+    takeSnapshot: (input: EtcdActivityInput) => onMasters(input, takeSnapshot),
+    copySnapshot: (input: EtcdActivityInput & { snapshot: SnapshotTaken }) =>
+      onMasters(input, (session, pins) => copySnapshot(session, pins, input.snapshot)),
+    quarantineEtcd: (input: EtcdActivityInput) => onMasters(input, quarantineEtcd),
+    restoreEtcd: (input: EtcdActivityInput) => onMasters(input, restoreEtcd),
+    removeMember: (input: EtcdActivityInput) => onMasters(input, removeMember),
+    /** Adds a learner at the plan's peer URL, starts it on the target and promotes it. */
+    addMember: (input: EtcdActivityInput) =>
       onMasters(input, (session, { runId, clusterId, executor, target: { node, newPeerUrl = '' } }) =>
         joinMember(session, { runId, clusterId, through: executor.node, node, peerUrl: newPeerUrl }),
       ),
-    updateMember: (input) => onMasters(input, (session, pins) => updateMember(session, pins, input.to)),
-    renewCertificates: (input) => onCluster(input, (session) => renewCertificates(session, input.pins)),
-    forceRedeployment: (input) => onCluster(input, (session) => forceRedeployment(session, input.pins)),
-    pauseRemediators: (input) =>
+    updateMember: (input: EtcdActivityInput & { to: string[] }) =>
+      onMasters(input, (session, pins) => updateMember(session, pins, input.to)),
+    renewCertificates: (input: EtcdActivityInput) =>
+      onCluster(input, (session) => renewCertificates(session, input.pins)),
+    forceRedeployment: (input: { cluster: string; pins: Pick<EtcdParameters, 'runId'> }) =>
+      onCluster(input, (session) => forceRedeployment(session, input.pins)),
+    pauseRemediators: (input: PauseInput) =>
       onCluster(input, (session) =>
         pauseRemediators(session, input.pins, (run) => isRecoveryOver(input.cluster, run)),
       ),
-    resumeRemediators: (input) => onCluster(input, (session) => resumeRemediators(session, input.pins)),
+    resumeRemediators: (input: PauseInput) =>
+      onCluster(input, (session) => resumeRemediators(session, input.pins)),
   };
 }
+
+export type EtcdActivities = ReturnType<typeof createEtcdActivities>;
+export type RemediatorActivities = Pick<EtcdActivities, 'pauseRemediators' | 'resumeRemediators'>;

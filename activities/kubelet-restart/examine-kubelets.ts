@@ -10,11 +10,17 @@ import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
 import { listNodes, orUndefined, readNode } from '../connections/objects/reads.ts';
-import type { DetailedObservationInput } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
 import { runScript } from '../kubelet/run-script.ts';
 import { withWorkers, workerAddress } from '../worker-access.ts';
 import { parseExamined } from './parse-examined.ts';
+
+export interface DetailedObservationInput {
+  cluster: string;
+  node?: string;
+  /** KubeletRestart: the hangs that the run's previous observation found, by node. */
+  hangs?: Record<string, string>;
+}
 
 /** An unresponsive kubelet is probed twice, ten seconds apart. */
 const SCRIPT_TIMEOUT_MS = 45_000;

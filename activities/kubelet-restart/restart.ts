@@ -1,25 +1,38 @@
-import type { KubeletRestartActivities } from '../../domain/runbooks/kubelet-restart/activities.ts';
+import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { observeNodeHealth } from '../kubelet/observe-kubelet.ts';
 import { startTimeIn } from '../kubelet/restart.ts';
-import { runScript, type WithAccess } from '../kubelet/run-script.ts';
+import { runScript } from '../kubelet/run-script.ts';
 
-type Activity<Name extends keyof KubeletRestartActivities> = WithAccess<KubeletRestartActivities[Name]>;
+interface RestartInput extends RunRef {
+  /** The step's start time in milliseconds. A new value means that a user requested another restart. */
+  attempt: number;
+  /** From the latest observation of the node. */
+  hang?: string | undefined;
+}
 
 /** The scripts check twice, kill the hung process and wait for the new one to start. */
 const RESTART_MS = 85_000;
 const HEALTH_MS = 10_000;
 
-export const keepKubeletTraces: Activity<'keepKubeletTraces'> = async (access, run) => {
+/** Copies the kubelet's journal and /proc state to the run directory on the node. Never overwrites. */
+export async function keepKubeletTraces(
+  access: ClusterAccess,
+  run: RunRef,
+): Promise<ActivityResult & { directory: string }> {
   const { changed, values } = await runScript(access, run, 'keep-kubelet-traces.sh');
   const { directory = '' } = values;
   const sentence = `kubelet diagnostics on ${run.node} ${changed ? 'were saved' : 'are already saved'} in ${directory}`;
   return { changed, sentence, directory };
-};
+}
 
-export const restartRuntime: Activity<'restartRuntime'> = async (access, { attempt, hang = '', ...run }) => {
+/** Restarts the container runtime, unless it is responding again. */
+export async function restartRuntime(
+  access: ClusterAccess,
+  { attempt, hang = '', ...run }: RestartInput,
+): Promise<ActivityResult> {
   const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
   reportWaiting([`the container runtime on ${run.node} is not responding yet`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
@@ -30,12 +43,17 @@ export const restartRuntime: Activity<'restartRuntime'> = async (access, { attem
     changed,
     sentence: changed ? `${what} was restarted and is responding` : `${what} is responding again`,
   };
-};
+}
 
-export const restartStalledKubelet: Activity<'restartStalledKubelet'> = async (
-  access,
-  { attempt, hang = '', ...run },
-) => {
+/**
+ * Starts a stopped kubelet, once per `attempt`. A hung kubelet first gets SIGQUIT, which dumps its stacks to the
+ * journal and terminates it. Changes nothing if the kubelet is responding again, after a manual restart or together
+ * with its runtime. Throws `PreconditionFailed` if it is masked or could not reach the API server.
+ */
+export async function restartStalledKubelet(
+  access: ClusterAccess,
+  { attempt, hang = '', ...run }: RestartInput,
+): Promise<ActivityResult & { startedAt: string }> {
   const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
   reportWaiting([`the kubelet on ${run.node} has not started yet`]);
   const { changed, values } = await runScript(access, run, 'restart-stalled-kubelet.sh', args, {
@@ -45,7 +63,7 @@ export const restartStalledKubelet: Activity<'restartStalledKubelet'> = async (
   const stacks = values['stacks'] === 'yes' ? '; stack traces of the hung kubelet are in the journal' : '';
   const sentence = `the kubelet on ${run.node} was ${changed ? 'started' : 'already started'} at ${startedAt}${stacks}`;
   return { changed, sentence, startedAt };
-};
+}
 
 /**
  * Returns `well`, or why this master must not be touched: all other masters must be healthy. Worker nodes are exempt.

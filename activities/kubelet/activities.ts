@@ -1,26 +1,30 @@
-import type { NodeRef, RunRef } from '../../domain/run/activities.ts';
-import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import type { Conclusion, NodeRef, RunRef } from '../../domain/run/activities.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { ourName } from '../our-name.ts';
 import { withNode } from '../worker-access.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from './back-up.ts';
-import { approveKubeletCsr } from './certificate/approve-csr.ts';
+import { type ApproveCsrInput, approveKubeletCsr } from './certificate/approve-csr.ts';
 import {
   installKubeletCertificate,
   relinkCertificate,
   signKubeletCertificate,
 } from './certificate/install-certificate.ts';
-import { approveOwnRequest, fileKubeletRequest, makeKubeletKey } from './certificate/manual-csr.ts';
+import {
+  approveOwnRequest,
+  fileKubeletRequest,
+  makeKubeletKey,
+  type ManualCsrInput,
+} from './certificate/manual-csr.ts';
 import { noteWaitingRequest, recordCsrs } from './certificate/read-csrs.ts';
 import { installBootstrapCredential, installDurableBootstrap } from './install-bootstrap.ts';
 import { restartKubelet } from './restart.ts';
 import { lendAdmin, withdrawAdmin } from './temporary-admin.ts';
 
-type OnNode = NodeRef & Pick<RunRef, 'scripts'>;
+type OnNode = NodeRef & Partial<Pick<RunRef, 'scripts'>>;
 
 /** Each activity makes one change and checks the current state first, so it is safe to retry. */
-export function createKubeletActivities(registry: ClusterRegistry): KubeletActivities {
+export function createKubeletActivities(registry: ClusterRegistry) {
   const on =
     <Input extends OnNode, T>(work: (access: ClusterAccess, input: Input) => Promise<T>) =>
     (input: Input) =>
@@ -30,19 +34,26 @@ export function createKubeletActivities(registry: ClusterRegistry): KubeletActiv
     installBootstrapCredential: on(installBootstrapCredential),
     recordCsrs: on(recordCsrs),
     restartKubelet: on(restartKubelet),
-    approveKubeletCsr: on((access, input) => approveKubeletCsr(access, input, { by: ourName() })),
+    approveKubeletCsr: on((access, input: ApproveCsrInput) =>
+      approveKubeletCsr(access, input, { by: ourName() }),
+    ),
     installDurableBootstrap: on(installDurableBootstrap),
     restoreKubeletBackup: on(restoreKubeletBackup),
     // KubeletRestart also concludes runs on worker nodes.
-    concludeRun: (input) => withNode(registry, input, (access) => concludeRun(access, input)),
+    concludeRun: (input: RunRef & { how: Conclusion }) =>
+      withNode(registry, input, (access) => concludeRun(access, input)),
     noteWaitingRequest: on(noteWaitingRequest),
     relinkCertificate: on(relinkCertificate),
     signKubeletCertificate: on(signKubeletCertificate),
     makeKubeletKey: on(makeKubeletKey),
     fileKubeletRequest: on(fileKubeletRequest),
-    approveOwnRequest: on((access, input) => approveOwnRequest(access, input, ourName())),
+    approveOwnRequest: on((access, input: ManualCsrInput & { uid: string }) =>
+      approveOwnRequest(access, input, ourName()),
+    ),
     installKubeletCertificate: on(installKubeletCertificate),
     withdrawAdmin: on(withdrawAdmin),
     lendAdmin: on(lendAdmin),
   };
 }
+
+export type KubeletActivities = ReturnType<typeof createKubeletActivities>;

@@ -1,11 +1,12 @@
 import { bootstrapNamespace, bootstrapRequester } from '../../domain/cluster/kubelet/names.ts';
+import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { readBootstrapSecret } from '../connections/objects/reads.ts';
 import { createToken } from '../connections/objects/writes.ts';
 import { failure } from '../failure.ts';
 import { bootstrapKubeconfig, type BootstrapParts, claimsOf } from './bootstrap-file.ts';
 import { type BootstrapParameters, type NodeBootstrap, readNodeBootstrap } from './read-bootstrap.ts';
-import { type KubeletActivity, runScript } from './run-script.ts';
+import { runScript } from './run-script.ts';
 
 const bootstrapAccount = { namespace: bootstrapNamespace, name: 'node-bootstrapper' };
 const TOKEN_SECONDS = 3600;
@@ -17,10 +18,10 @@ const MIN_VALID_MS = 20 * 60_000;
  * first is stored nowhere and expires within an hour. A token that this run already installed is kept if it is valid
  * for long enough.
  */
-export const installBootstrapCredential: KubeletActivity<'installBootstrapCredential'> = async (
-  access,
-  input,
-) => {
+export async function installBootstrapCredential(
+  access: ClusterAccess,
+  input: RunRef & { expectedBootstrapSha256: string; server: string; caSha256: string; source?: string },
+): Promise<ActivityResult & { sha256: string; expiresAt: string }> {
   const { node, expectedBootstrapSha256 } = input;
   const current = await readNodeBootstrap(access, input);
   if (isStillValid(current)) {
@@ -38,10 +39,13 @@ export const installBootstrapCredential: KubeletActivity<'installBootstrapCreden
   const written = await write(access, input, expectedBootstrapSha256, { ...current, token });
   const sentence = `${node} has a new bootstrap credential for node-bootstrapper, valid until ${expiresAt}`;
   return { ...written, sentence, expiresAt };
-};
+}
 
 /** Installs the non-expiring token from the node-bootstrapper-token secret, so the kubelet can recover on its own. */
-export const installDurableBootstrap: KubeletActivity<'installDurableBootstrap'> = async (access, input) => {
+export async function installDurableBootstrap(
+  access: ClusterAccess,
+  input: RunRef & { server: string; caSha256: string; source?: string; expectedBootstrapSha256?: string },
+): Promise<ActivityResult & { sha256: string }> {
   const { node } = input;
   const current = await readNodeBootstrap(access, input);
   if (current.durable && current.accepted && current.sameCluster && current.subject === bootstrapRequester) {
@@ -58,7 +62,7 @@ export const installDurableBootstrap: KubeletActivity<'installDurableBootstrap'>
   const written = await write(access, input, current.sha256, { ...current, token });
   const sentence = `${node} has a non-expiring bootstrap kubeconfig from node-bootstrapper-token that the API server accepts`;
   return { ...written, sentence };
-};
+}
 
 function mayReplace({ ours, sha256, foundSha256 }: NodeBootstrap, approved: string | undefined): boolean {
   return ours || (approved !== undefined && [sha256, foundSha256].includes(approved));

@@ -1,15 +1,6 @@
 import type { RunRef } from '../../domain/run/activities.ts';
-import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { NodeScriptCall } from '../connections/node/transport.ts';
-
-/** The implementation of an activity: it takes access to the cluster, then the activity's input. */
-export type WithAccess<Activity extends (input: never) => unknown> = (
-  access: ClusterAccess,
-  input: Parameters<Activity>[0],
-) => ReturnType<Activity>;
-
-export type KubeletActivity<Name extends keyof KubeletActivities> = WithAccess<KubeletActivities[Name]>;
 
 /** Runs a node script. `changed` is false if the script is read-only or its change was already in place. */
 export async function runScript(

@@ -1,7 +1,7 @@
 import type { KubeletEvidence } from '../../domain/cluster/kubelet-evidence.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
 import type { RunRef } from '../../domain/run/activities.ts';
-import type { VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
+import type { PriorFaults, VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import {
   certificateFault,
@@ -16,10 +16,33 @@ import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { listMirrorPods } from '../connections/objects/reads.ts';
-import type { VerifyInput, VerifyResult } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 import { observeNode } from './observe-kubelet.ts';
+
+export interface VerifyInput extends Omit<RunRef, 'scripts'>, PriorFaults {
+  /** The approved server. The kubelet's kubeconfig must point to it. */
+  server: string;
+  /** The kubelet's start time, in ISO 8601. Mirror pod statuses must be newer. */
+  since: string;
+  soakMs: number;
+  timeoutMs: number;
+  /**
+   * `recovered`: identity, Lease, Ready condition and mirror pods are healthy. `graduated`: in addition, cpr left
+   * nothing behind. `serving`: like `recovered`, but the kubelet still uses an identity that is not its own.
+   */
+  stage: VerificationLevel;
+  /** A non-expiring bootstrap kubeconfig cannot be created now, so it is not checked. */
+  bootstrapOwed?: true;
+}
+
+export type VerificationLevel = 'recovered' | 'graduated' | 'serving';
+
+export interface VerifyResult {
+  /** One sentence per verified condition. */
+  proofs: string[];
+  evidence: KubeletEvidence;
+}
 
 const POLL_MS = 700;
 

@@ -1,8 +1,6 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
-import type {
-  NodeCertificateActivities,
-  UnrecoveredNode,
-} from '../../domain/runbooks/node-certificates/activities.ts';
+import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
+import type { UnrecoveredNode } from '../../domain/runbooks/node-certificates/observation.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
@@ -15,8 +13,6 @@ import { retryWithBackoff } from './retry-with-backoff.ts';
 import { checkQuorum, type Round } from './round.ts';
 import { ensureServingCertificate } from './serving-certificate.ts';
 
-type ApproveNodes = NodeCertificateActivities['approveNodes'];
-
 /**
  * Handles masters one at a time, then other nodes `atOnce` at a time. A problem on one node does not block the others;
  * only an unreachable API or an authorization error fails the whole activity.
@@ -24,9 +20,9 @@ type ApproveNodes = NodeCertificateActivities['approveNodes'];
 export async function approveNodes(
   registry: ClusterRegistry,
   clusterAccess: ClusterAccess,
-  input: Parameters<ApproveNodes>[0],
+  input: Omit<RunRef, 'node'> & { nodes: string[]; atOnce: number; attempt: number },
   by: string,
-): ReturnType<ApproveNodes> {
+): Promise<ActivityResult & { left: UnrecoveredNode[] }> {
   const { nodes, atOnce, runId, attempt, scripts } = input;
   const left: UnrecoveredNode[] = [];
   const changed = new Set<string>();

@@ -1,6 +1,6 @@
 import { isLeaseFresh } from '../../domain/cluster/kubelet/identity.ts';
 import { platformOf } from '../../domain/platform/index.ts';
-import type { NodeCertificateActivities } from '../../domain/runbooks/node-certificates/activities.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
@@ -13,8 +13,6 @@ import { accessNodes } from './nodes.ts';
 import { apiNow, queryKubelet } from './query-node.ts';
 import { retryWithBackoff } from './retry-with-backoff.ts';
 
-type VerifyNodes = NodeCertificateActivities['proveNodesServe'];
-
 const POLL_MS = 2000;
 const CONCURRENCY = 10;
 const MAX_SHOWN = 10;
@@ -23,8 +21,17 @@ const MAX_SHOWN = 10;
 export async function proveNodesServe(
   registry: ClusterRegistry,
   clusterAccess: ClusterAccess,
-  { nodes, soakMs, timeoutMs }: Parameters<VerifyNodes>[0],
-): ReturnType<VerifyNodes> {
+  {
+    nodes,
+    soakMs,
+    timeoutMs,
+  }: {
+    cluster: string;
+    nodes: string[];
+    soakMs: number;
+    timeoutMs: number;
+  },
+): Promise<ActivityResult & { proofs: string[] }> {
   const { signal } = clusterAccess;
   return withApi(clusterAccess, async (api) => {
     const { access } = await retryWithBackoff(signal, () => accessNodes(registry, clusterAccess, api, nodes));

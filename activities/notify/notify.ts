@@ -4,7 +4,6 @@ import { payloadBuilders, receives } from '../../domain/notifications/payloads/p
 import { approvalLink, runLink } from '../../domain/pages/run-link.ts';
 import { failure } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
-import type { NotifyActivities } from './contract.ts';
 import type { Notifier } from './notifier.ts';
 import { hasCleared, hasStoppedWaiting } from './outdated.ts';
 import { createPacer } from './pace.ts';
@@ -23,11 +22,24 @@ export interface NotifyOptions {
 
 const defaultTimeoutMs = 10_000;
 
-export function createNotifyActivities(options: NotifyOptions): NotifyActivities {
+export function createNotifyActivities(options: NotifyOptions) {
   const { notifiers } = options;
   const reserveTurn = createPacer();
   return {
-    notify: ({ name, notice, hasTurn }) =>
+    /**
+     * Calls one notifier from the inventory. `sent` is false if the message is outdated or this kind skips the event.
+     * With `turnInMs`, the service's rate limit requires a second call after that time, with `hasTurn`.
+     */
+    notify: ({
+      name,
+      notice,
+      hasTurn,
+    }: {
+      cluster: string;
+      name: string;
+      notice: RunNotification;
+      hasTurn?: true;
+    }) =>
       heartbeating(async (signal) => {
         const notifier = Object.hasOwn(notifiers, name) ? notifiers[name] : undefined;
         if (!notifier)

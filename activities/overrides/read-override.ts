@@ -8,6 +8,7 @@ import { readUnlessGone } from '../connections/objects/reads.ts';
 /** Enough for one object of about 20 kB, plus failover through a master if the endpoint is down. */
 const LIMITS = { apiCalls: 20, bytes: 2_000_000 };
 
+/** Used to find leftover overrides. */
 export async function readLease(access: ClusterAccess, target: OverrideTargetName): Promise<OverrideReading> {
   const read = (api: Kubernetes) => readUnlessGone(api, overrideTargets[target].object);
   const object = await withApi(access, read, { budget: createBudget(LIMITS) });

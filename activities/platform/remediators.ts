@@ -1,5 +1,5 @@
+import type { PlannedRemediator } from '../../domain/cluster/platform-view.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
-import type { PauseInput } from '../../domain/run/remediators/activities.ts';
 import {
   decidePause,
   decideResume,
@@ -11,6 +11,11 @@ import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { readUnlessGone } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { patchOnce, retryOnConflict } from './update-object.ts';
+
+export interface PauseInput {
+  cluster: string;
+  pins: { runId: string; remediators: PlannedRemediator[] };
+}
 
 type PauseParameters = PauseInput['pins'];
 type RemediatorRef = PauseParameters['remediators'][number];
@@ -37,6 +42,7 @@ export async function pauseRemediators(
   });
 }
 
+/** Lifts only this run's pauses. */
 export async function resumeRemediators(
   access: ClusterAccess,
   { runId, remediators }: PauseParameters,

@@ -1,7 +1,7 @@
+import type { NodeRef } from '../../domain/run/activities.ts';
 import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import type { ObserveActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 
@@ -11,8 +11,8 @@ const POLL_MS = 5000;
 /** Waits until the operators have been continuously stable for the node for `soakMs`. */
 export async function verifyPlatform(
   { cluster, transport, signal }: ClusterAccess,
-  { node, unwellBefore, ...input }: Parameters<ObserveActivities['verifyPlatform']>[0],
-): ReturnType<ObserveActivities['verifyPlatform']> {
+  { node, unwellBefore, ...input }: NodeRef & { soakMs: number; timeoutMs: number; unwellBefore?: string[] },
+): Promise<{ proofs: string[] }> {
   const checkOnce = async () =>
     verifyPlatformOperators(await observeControlPlane(cluster, transport, signal), node, unwellBefore);
   const after = `after ${input.timeoutMs / 60_000} minutes`;

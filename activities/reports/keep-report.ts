@@ -4,7 +4,6 @@ import { type ArchivedReport, archivePath } from '../../domain/run/archived-repo
 import { replaceFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
 import { readTerminated } from '../../lib/terminated-run.ts';
-import type { ReportActivities } from '../contract.ts';
 import { failure, isFailure, messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 import { openRepository } from './git.ts';
@@ -16,9 +15,10 @@ export interface ReportStorage {
   git: boolean;
 }
 
-export function createReportActivities(storage: ReportStorage | undefined): ReportActivities {
+export function createReportActivities(storage: ReportStorage | undefined) {
   return {
-    keepReport: ({ cluster, workflow, run }) =>
+    /** Waits for the run to finish, then writes its report on the worker's host. Idempotent. */
+    keepReport: ({ cluster, workflow, run }: { cluster: string; workflow: string; run: string }) =>
       heartbeating(async (signal) => {
         if (!storage)
           throw failure(

@@ -43,16 +43,23 @@ export function createScriptedActivities(dependencies: Dependencies) {
     }),
     async decideScripted(input: DecisionInput & { cluster: string; runbook: string }) {
       const runbook = catalog.runbooks.find(({ name }) => name === input.runbook);
-      return runbook ? decideLoaded(runbook, input) : refuse('RunbookUnavailable', describeMissing(catalog, input.runbook), []);
+      return runbook
+        ? decideLoaded(runbook, input)
+        : refuse('RunbookUnavailable', describeMissing(catalog, input.runbook), []);
     },
     awaitOtherMasters: (input: ActionInput) =>
       waitFor(() => checkOtherMasters(dependencies, input), 0, OTHER_MASTERS_TIMEOUT_MS),
-    runStepScript: (input: ScriptInput) => heartbeating((signal) => runStepScript(dependencies, input, signal)),
+    runStepScript: (input: ScriptInput) =>
+      heartbeating((signal) => runStepScript(dependencies, input, signal)),
     verifyConditions: (input: ActionInput & { soakMs: number }) => verifyConditions(dependencies, input),
   };
 }
 
-async function runStepScript(dependencies: Dependencies, input: ScriptInput, signal: AbortSignal): Promise<ActivityResult> {
+async function runStepScript(
+  dependencies: Dependencies,
+  input: ScriptInput,
+  signal: AbortSignal,
+): Promise<ActivityResult> {
   const { cluster, runId, scripts, mode, action } = input;
   const { node, step, timeoutSeconds, args = [] } = action;
   const name = (mode === 'run' ? action.script : action.rollback) ?? '';
@@ -76,10 +83,14 @@ async function runStepScript(dependencies: Dependencies, input: ScriptInput, sig
   return { changed: true, sentence: output ? `${node}: ${redact(output, 300)}` : `Ran ${name} on ${node}` };
 }
 
-async function verifyConditions(dependencies: Dependencies, input: ActionInput & { soakMs: number }): Promise<ActivityResult> {
+async function verifyConditions(
+  dependencies: Dependencies,
+  input: ActionInput & { soakMs: number },
+): Promise<ActivityResult> {
   const { runbook, action, soakMs } = input;
   const step = approvedRunbook(dependencies, input).definition.steps.find(({ id }) => id === action.step);
-  if (step?.kind !== 'verify') throw failure('RunbookChanged', `${runbook} no longer has the step ${action.step}`);
+  if (step?.kind !== 'verify')
+    throw failure('RunbookChanged', `${runbook} no longer has the step ${action.step}`);
   const check = async () => {
     const { master, observation } = await observeTarget(dependencies, input);
     try {
@@ -106,9 +117,18 @@ async function observeTarget({ observe }: Dependencies, { cluster, action: { nod
   return { master, observation };
 }
 
-function waitFor<Result extends { missing: string[] }>(check: () => Promise<Result>, soakMs: number, timeoutMs: number) {
+function waitFor<Result extends { missing: string[] }>(
+  check: () => Promise<Result>,
+  soakMs: number,
+  timeoutMs: number,
+) {
   return heartbeating((signal) =>
-    waitUntilStable(check, (missing) => failure('NotYetHealthy', missing), { soakMs, timeoutMs, pollMs: POLL_MS, signal }),
+    waitUntilStable(check, (missing) => failure('NotYetHealthy', missing), {
+      soakMs,
+      timeoutMs,
+      pollMs: POLL_MS,
+      signal,
+    }),
   );
 }
 
@@ -121,7 +141,10 @@ function loadedRunbook({ catalog }: Dependencies, { runbook }: ActionInput) {
 function approvedRunbook(dependencies: Dependencies, input: ActionInput) {
   const loaded = loadedRunbook(dependencies, input);
   if (loaded.version === input.version) return loaded;
-  throw notStarted('RunbookChanged', `${loaded.name} or one of its scripts has changed since the plan was approved`);
+  throw notStarted(
+    'RunbookChanged',
+    `${loaded.name} or one of its scripts has changed since the plan was approved`,
+  );
 }
 
 /** An earlier attempt may have started the script and lost its response. */

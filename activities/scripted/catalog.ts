@@ -1,8 +1,12 @@
 import { hash } from 'node:crypto';
-import { decide } from '../../domain/run/decide.ts';
+import { decideRunbook } from '../../domain/run/decide.ts';
 import type { DecisionInput, Runbook } from '../../domain/run/runbook.ts';
 import { refuse, type ScriptedDecision } from '../../domain/run/scripted/decide.ts';
-import { type ScriptedDefinition, type ScriptedPlan, scriptRunner } from '../../domain/run/scripted/definition.ts';
+import {
+  type ScriptedDefinition,
+  type ScriptedPlan,
+  scriptRunner,
+} from '../../domain/run/scripted/definition.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { digestOf } from '../decide/digest.ts';
 import { messageOf } from '../failure.ts';
@@ -32,9 +36,11 @@ export function decideLoaded(runbook: LoadedRunbook, input: Omit<DecisionInput, 
   const own = Object.entries(runbook.scripts).map(([name, text]) => [name, hash('sha256', text)] as const);
   const scripts = { ...Object.fromEntries(own), [scriptRunner]: scriptHashes()[scriptRunner] };
   try {
-    return decide(runbook, { ...input, scripts, version: runbook.version }, digestOf);
+    return decideRunbook(runbook, { ...input, scripts, version: runbook.version }, digestOf);
   } catch (error) {
     const fact = messageOf(error);
-    return refuse('RunbookUnavailable', `${runbook.name} failed to make a plan: ${fact}`, [{ fact, source: runbook.file }]);
+    return refuse('RunbookUnavailable', `${runbook.name} failed to make a plan: ${fact}`, [
+      { fact, source: runbook.file },
+    ]);
   }
 }

@@ -1,5 +1,4 @@
-import { advanceIncident } from '../../domain/incidents/advance.ts';
-import type { RunHistoryActivities } from '../contract.ts';
+import { advanceIncident, type IncidentQuestion } from '../../domain/incidents/advance.ts';
 import { reportCheck, reportNotice } from './incident.ts';
 import { awaitBrake, readBrake } from './pause.ts';
 import { recoveryHistory } from './recovery-history.ts';
@@ -7,14 +6,14 @@ import { readRequestedCheck } from './requested-check.ts';
 import { readRunEnd } from './run-end.ts';
 import { awaitRunOver } from './run-over.ts';
 
-export const runHistoryActivities: RunHistoryActivities = {
+export const runHistoryActivities = {
   recoveryHistory,
   awaitRunOver,
   readBrake,
   awaitBrake,
   reportCheck,
   reportNotice,
-  advanceIncident: async (question) => advanceIncident(question),
+  advanceIncident: async (question: IncidentQuestion) => advanceIncident(question),
   readRequestedCheck,
   readRunEnd,
 };

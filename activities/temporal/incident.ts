@@ -6,8 +6,8 @@ import {
   type IncidentUpdate,
   incidentWorkflowId,
 } from '../../domain/incidents/incident.ts';
+import type { RunNotification } from '../../domain/notifications/notification.ts';
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
-import type { IncidentActivities } from '../notify/contract.ts';
 import { describeRun, hasEnded, nodeRunIdOf } from './executions.ts';
 
 export async function readIncident(
@@ -17,7 +17,16 @@ export async function readIncident(
   return described && { isOpen: !hasEnded(described), memo: described.memo ?? {} };
 }
 
-export const reportCheck: IncidentActivities['reportCheck'] = async ({ cluster, check, taskQueue }) => {
+/** Tells the cluster's incident what has changed. Undefined if there is no incident and no reason to start one. */
+export async function reportCheck({
+  cluster,
+  check,
+  taskQueue,
+}: {
+  cluster: string;
+  check: CheckSummary;
+  taskQueue: string;
+}): Promise<{ since?: string } | undefined> {
   const incident = await readIncident(cluster);
   const { fingerprint, since } = incident?.isOpen ? incident.memo : {};
   if (!incident?.isOpen && check.faults.length === 0) return undefined;
@@ -26,12 +35,19 @@ export const reportCheck: IncidentActivities['reportCheck'] = async ({ cluster, 
   if (check.source !== 'schedule' || fingerprint !== fingerprintOf(complete))
     await send(cluster, taskQueue, { check: complete });
   return since ? { since } : {};
-};
+}
 
-export const reportNotice: IncidentActivities['reportNotice'] = async ({ notice, taskQueue }) => {
+/** Tells the cluster's incident about a run's notification, so that the fault is not reported twice. */
+export async function reportNotice({
+  notice,
+  taskQueue,
+}: {
+  notice: RunNotification;
+  taskQueue: string;
+}): Promise<void> {
   const { cluster, needsSomebody } = notice;
   if (needsSomebody || (await readIncident(cluster))?.isOpen) await send(cluster, taskQueue, { notice });
-};
+}
 
 function runDuring({ at }: CheckSummary, run: WorkflowExecutionDescription | undefined): CheckSummary['run'] {
   if (!run || (run.closeTime && run.closeTime.toISOString() < at)) return undefined;

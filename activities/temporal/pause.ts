@@ -2,7 +2,6 @@ import { getClient } from '@temporalio/activity';
 import { findPause } from '../../domain/approvals/pause-reading.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { poll } from '../../lib/wait.ts';
-import type { RunHistoryActivities } from '../contract.ts';
 import { messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 
@@ -19,12 +18,21 @@ export async function readBrake({ workflowId }: { workflowId: string }): Promise
   });
 }
 
-export const awaitBrake: RunHistoryActivities['awaitBrake'] = ({ workflowId, unlike, forMs }) => {
+/** Waits up to `forMs` for the pause state to differ from `unlike`. Returns the latest state. */
+export function awaitBrake({
+  workflowId,
+  unlike,
+  forMs,
+}: {
+  workflowId: string;
+  unlike: PauseReading;
+  forMs: number;
+}): Promise<PauseReading> {
   const until = (reading: PauseReading) => hasChanged(reading, unlike);
   return heartbeating((signal) =>
     poll(() => readBrake({ workflowId }), { until, timeoutMs: forMs, everyMs: POLL_MS, signal }),
   );
-};
+}
 
 async function readOnce(workflowId: string): Promise<PauseReading> {
   try {

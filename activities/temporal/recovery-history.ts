@@ -2,16 +2,29 @@ import { getClient } from '@temporalio/activity';
 import type { WorkflowClient, WorkflowExecutionInfo } from '@temporalio/client';
 import { asProposal, type ClosedRecovery } from '../../domain/run/damping.ts';
 import type { Outcome, RunState } from '../../domain/run/run.ts';
-import type { RunHistoryActivities } from '../contract.ts';
-import { digestOf } from '../decide/index.ts';
+import { digestOf } from '../decide/digest.ts';
 import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
+
+export interface RecoveryHistory {
+  /** The recovery in progress. `runId` is its ID on the nodes. */
+  open?: { runbook: string; runId: string; startedAt: string };
+  /** Up to ten finished recoveries, newest first. Each plan digest is computed with `proposalRunId` as the run. */
+  closed: ClosedRecovery[];
+  leaseWatched: boolean;
+}
 
 /** Enough for a night of rejected plans and dry runs. Each costs a call. */
 const MAX_CLOSED = 10;
 const STATE_MS = 3_000;
 
 /** The latest run is described directly, because Temporal's visibility store may lag by a second. */
-export const recoveryHistory: RunHistoryActivities['recoveryHistory'] = async ({ workflowId, watchdog }) => {
+export async function recoveryHistory({
+  workflowId,
+  watchdog,
+}: {
+  workflowId: string;
+  watchdog: string;
+}): Promise<RecoveryHistory> {
   const { workflow } = getClient();
   const [newest, watching] = await Promise.all([describeRun(workflowId), describeRun(watchdog)]);
   const leaseWatched = watching !== undefined && !hasEnded(watching);
@@ -24,7 +37,7 @@ export const recoveryHistory: RunHistoryActivities['recoveryHistory'] = async ({
     startedAt: newest.startTime.toISOString(),
   };
   return { open, closed, leaseWatched };
-};
+}
 
 type Run = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'type' | 'status' | 'startTime'> & {
   closeTime?: Date | undefined;

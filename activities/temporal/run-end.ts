@@ -1,16 +1,23 @@
 import { Context, getClient } from '@temporalio/activity';
 import type { WorkflowExecutionDescription } from '@temporalio/client';
 import { withTerminationAlerts } from '../../domain/notifications/alerts.ts';
+import type { RunNotification } from '../../domain/notifications/notification.ts';
 import { notificationFor, terminatedUnread } from '../../domain/notifications/text.ts';
 import { nodeRunId, recoveryWorkflowId } from '../../domain/run/run.ts';
 import { readTerminated } from '../../lib/terminated-run.ts';
-import type { IncidentActivities } from '../notify/contract.ts';
 import { describeRun, hasEnded, nodeRunIdOf } from './executions.ts';
 
 /** A run that no worker can replay has no readable state, and is likely to be terminated for that reason. */
 const STATE_ATTEMPTS = 3;
 
-export const readRunEnd: IncidentActivities['readRunEnd'] = async ({ cluster, firstRun }) => {
+/** How a recovery has ended, following resets. For a terminated one, returns its notification. */
+export async function readRunEnd({
+  cluster,
+  firstRun,
+}: {
+  cluster: string;
+  firstRun: string;
+}): Promise<{ status: 'open' | 'closed' } | { status: 'terminated'; notice: RunNotification }> {
   const run = await lastExecution(recoveryWorkflowId(cluster), firstRun);
   if (run && !hasEnded(run)) return { status: 'open' };
   if (run?.status.name !== 'TERMINATED') return { status: 'closed' };
@@ -25,7 +32,7 @@ export const readRunEnd: IncidentActivities['readRunEnd'] = async ({ cluster, fi
     const notice = terminatedUnread(cluster, { runbook, workflowId, runId, firstRun }, at);
     return { status: 'terminated', notice: withTerminationAlerts(notice) };
   }
-};
+}
 
 /** A reset terminates an execution and continues the recovery in a new one. */
 async function lastExecution(

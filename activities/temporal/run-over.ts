@@ -1,17 +1,26 @@
 import { type Override, overrideEndingMemo, watchdogId } from '../../domain/overrides/override.ts';
 import { nodeRunId, recoveryWorkflowId } from '../../domain/run/run.ts';
 import { poll } from '../../lib/wait.ts';
-import type { RunHistoryActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
 const POLL_MS = 2000;
 
-export const awaitRunOver: RunHistoryActivities['awaitRunOver'] = ({ workflow, run, forMs }) =>
-  heartbeating(async (signal) => ({
+/** Waits up to `forMs` for the run to finish. If Temporal does not respond, the run does not count as finished. */
+export function awaitRunOver({
+  workflow,
+  run,
+  forMs,
+}: {
+  workflow: string;
+  run: string;
+  forMs: number;
+}): Promise<{ over: boolean }> {
+  return heartbeating(async (signal) => ({
     over: await poll(() => isRunOver(workflow, run), { timeoutMs: forMs, everyMs: POLL_MS, signal }),
   }));
+}
 
 /** A run that continued as new has finished, although its workflow has not. */
 async function isRunOver(workflow: string, run: string): Promise<boolean> {

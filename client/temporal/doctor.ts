@@ -22,7 +22,12 @@ const requests = {
 };
 
 /** Runs a read-only workflow that the cluster's worker answers. */
-export function askWorker<Result>(session: Session, type: keyof typeof requests, cluster: string, options: WaitOptions): Promise<Result> {
+export function askWorker<Result>(
+  session: Session,
+  type: keyof typeof requests,
+  cluster: string,
+  options: WaitOptions,
+): Promise<Result> {
   const { id, doing } = requests[type];
   const attempt = { place: session.place, cluster, doing: `${doing} ${cluster}` };
   const start = {

@@ -48,16 +48,3 @@ export interface BackupStatus extends Omit<BackupPolicy, 'keep' | 'extraRecipien
   /** Present if that backup was stored instead, but could not delete the expired ones. */
   notDeleted?: { message: string; workflowId: string };
 }
-
-/** They run on the cluster's queue. */
-export interface BackupActivities {
-  /**
-   * Takes, tests, encrypts and stores one backup per run. Throws `BackupYielded` as soon as a recovery is running, or
-   * the workflow `brake` is open.
-   */
-  takeBackup(input: { cluster: string; runId: string; brake: string }): Promise<StoredBackup>;
-  /** Applies the retention limits. Deletes nothing unless this run's backup is listed. */
-  pruneBackups(input: { cluster: string; runId: string }): Promise<{ deleted: number }>;
-  /** Removes what an interrupted backup left on the masters and in the storage. */
-  discardBackup(input: { cluster: string; runId: string }): Promise<void>;
-}

@@ -5,6 +5,7 @@ import type { Leftovers } from '../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import type { Program } from '../cluster/programs.ts';
 import { type Evidence, existing, type Reading } from '../cluster/reading.ts';
+import type { RunbookName } from '../run/plan.ts';
 
 /** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
 export interface FindingDefinition {
@@ -52,7 +53,7 @@ export interface Occurrence {
   /** Likely suspects that are healthy. */
   working?: string[];
   /** The runbook that fixes it, and the target node or cluster. If absent, the docs describe a manual fix. */
-  remedy?: { runbook: string; target: string };
+  remedy?: { runbook: RunbookName; target: string };
   /** No other runbook can work until this is repaired. */
   repairFirst?: true;
 }

@@ -1,4 +1,3 @@
-import { scriptedRunbook } from '../run/scripted/runbook.ts';
 import { effectiveResponses, missingApprovals } from '../approvals/approval.ts';
 import { plain } from '../pages/markdown.ts';
 import { commandOf } from '../pages/next-steps.ts';
@@ -7,6 +6,7 @@ import { summaryOf } from '../pages/summaries.ts';
 import { shellWord } from '../pages/waiting.ts';
 import { mayHaveMadeChanges } from '../run/run-effects.ts';
 import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
+import { scriptedRunbook } from '../run/scripted/runbook.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 import {
   type NotificationEvent,

@@ -23,7 +23,11 @@ function stillToDo({ plan, steps, pastPointOfNoReturn }: RunState): string {
 }
 
 /** The command that starts a run of this runbook. */
-export function commandOf({ runbook, cluster, node }: Pick<RunState, 'runbook' | 'cluster' | 'node'>): string {
+export function commandOf({
+  runbook,
+  cluster,
+  node,
+}: Pick<RunState, 'runbook' | 'cluster' | 'node'>): string {
   const builtIn = runbookNamed(runbook);
   if (builtIn && !builtIn.definition) return `cpr ${builtIn.command} ${cluster}`;
   // No diagnosis selects the runbook or the node again.

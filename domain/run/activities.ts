@@ -25,3 +25,6 @@ export interface ActivityResult {
   /** For steps that discard data: what was lost, for the report, one line each. */
   lost?: string[];
 }
+
+/** A run's outcome, as recorded on the node. */
+export type Conclusion = 'healed' | 'left owing' | 'put back' | 'cleaned up';

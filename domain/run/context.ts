@@ -41,11 +41,14 @@ export interface StepTimeouts {
   note?: string;
   startToCloseTimeout?: `${number}m`;
   scheduleToCloseTimeout?: `${number}m` | `${number}h`;
-  retry?: { initialInterval?: `${number}s`; maximumInterval?: `${number}${'s' | 'm'}`; maximumAttempts: number };
+  retry?: {
+    initialInterval?: `${number}s`;
+    maximumInterval?: `${number}${'s' | 'm'}`;
+    maximumAttempts: number;
+  };
 }
 
 /** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */
 export function upTo(minutes: number): StepTimeouts {
   return { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${minutes + 30}m` };
 }
-

@@ -28,7 +28,7 @@ export const platformRefusals = {
 const { refuse } = createRefusers({ ...commonRefusals, ...platformRefusals });
 
 /** A runbook's decision, between the checks that apply to all runbooks. `digestOf` is SHA-256 of the canonical JSON. */
-export function decide<P extends Plan, Input extends AnyDecisionInput>(
+export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   runbook: Runbook<P, Input>,
   input: NoInfer<Input>,
   digestOf: (plan: Plan) => string,
@@ -39,21 +39,31 @@ export function decide<P extends Plan, Input extends AnyDecisionInput>(
   if (decision.kind === 'refuse') return decision;
   const upgrading = checkUpgrade(runbook, input);
   if (decision.kind === 'wait') return upgrading ?? decision;
-  const refusal = checkScriptHashes(runbook, decision.plan) ?? checkManifests(runbook, decision.plan, observation) ?? upgrading;
+  const refusal =
+    checkScriptHashes(runbook, decision.plan) ??
+    checkManifests(runbook, decision.plan, observation) ??
+    upgrading;
   if (refusal) return refusal;
   const confirmation = policy.managedBy === undefined ? [] : [pauseConfirmation];
   const plan = { ...decision.plan, residualRisk: [...confirmation, ...decision.plan.residualRisk] };
   return { ...decision, plan, digest: digestOf(plan) };
 }
 
-function checkInstallation({ name, needsLocalEtcd }: Runbook, { observation }: AnyDecisionInput): Refuse | undefined {
+function checkInstallation(
+  { name, needsLocalEtcd }: Runbook,
+  { observation }: AnyDecisionInput,
+): Refuse | undefined {
   const { mismatch, externalEtcd } = observation.installation ?? {};
   if (mismatch) {
     const reason = mismatch.platformName ? 'WrongPlatform' : 'UnsupportedPlatform';
     return refuse(reason, describeMismatch(observation.cluster, observation, mismatch), mismatch.evidence);
   }
   if (!externalEtcd || !needsLocalEtcd) return undefined;
-  return refuse('ExternalEtcd', `${name} does not apply, because etcd does not run on the masters`, externalEtcd);
+  return refuse(
+    'ExternalEtcd',
+    `${name} does not apply, because etcd does not run on the masters`,
+    externalEtcd,
+  );
 }
 
 function runPreflight<Input extends AnyDecisionInput>(
@@ -64,10 +74,17 @@ function runPreflight<Input extends AnyDecisionInput>(
   return failure && createRefusers<string>({ ...commonRefusals, ...refusals }).refuseFor(failure);
 }
 
-function checkUpgrade<Input extends AnyDecisionInput>(runbook: Runbook<Plan, Input>, input: Input): Refuse | undefined {
+function checkUpgrade<Input extends AnyDecisionInput>(
+  runbook: Runbook<Plan, Input>,
+  input: Input,
+): Refuse | undefined {
   const upgrade = input.observation.installation?.upgrade;
   if (!upgrade || !runbook.yieldsToUpgrade?.(input)) return undefined;
-  return refuse('UpgradeUnfinished', 'an upgrade of the control plane is in progress or was interrupted', upgrade);
+  return refuse(
+    'UpgradeUnfinished',
+    'an upgrade of the control plane is in progress or was interrupted',
+    upgrade,
+  );
 }
 
 /** The plan needs the hash of every script that it runs as root, and a run ID that is safe in directory names. */
@@ -83,7 +100,11 @@ function checkScriptHashes(runbook: Runbook, { steps, pins: { scripts, runId } }
 }
 
 /** A plan must not rest on default paths for a master that it changes. */
-function checkManifests(runbook: Runbook, plan: Plan, { installation }: WithInstallation): Refuse | undefined {
+function checkManifests(
+  runbook: Runbook,
+  plan: Plan,
+  { installation }: WithInstallation,
+): Refuse | undefined {
   if (runbook.ignoresManifests) return undefined;
   const error = installation?.manifestErrors?.find(({ node }) => [node, plan.cluster].includes(plan.target));
   return error && refuse('ManifestUnreadable', error.fact, [{ fact: error.fact, source: error.source }]);

@@ -11,19 +11,30 @@ type Definition<P extends Plan, Input extends AnyDecisionInput, Context, Detail>
 > & {
   /** Defaults to `recover`. */
   command?: Runbook['command'];
-  healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => NoInfer<{ [Key in keyof Input]: unknown }>;
+  healthCheckInput?: (
+    input: DecisionInput,
+    extra: ExtraObservations,
+  ) => NoInfer<{ [Key in keyof Input]: unknown }>;
 };
 
-export function defineRunbook<P extends Plan, Input extends AnyDecisionInput, Context, const Detail = never>(
-  definition: Definition<P, Input, Context, Detail>,
-): Runbook<P, Input, Context, Detail>;
+export function defineRunbook<
+  P extends Plan,
+  Input extends AnyDecisionInput,
+  Context,
+  Detail extends string = never,
+>(definition: Definition<P, Input, Context, Detail>): Runbook<P, Input, Context, Detail>;
 /**
  * Defines a runbook. The engine adds the cluster's lock, the standard preflight checks, script hashes, approvals, crash
  * recovery, pauses, rollback, notifications and the report.
  */
 export function defineRunbook(definition: ScriptedDefinition): Runbook;
-export function defineRunbook(definition: ScriptedDefinition | Definition<Plan, never, never, string>): Runbook {
+export function defineRunbook(definition: ScriptedDefinition | Omit<Runbook, 'command'>): Runbook {
   if ('decide' in definition) return { command: 'recover', ...definition };
   const { name, title } = definition;
-  return { ...scriptedRunbook(name), title, definition, decide: (input) => decideScripted(definition, input) };
+  return {
+    ...scriptedRunbook(name),
+    title,
+    definition,
+    decide: (input) => decideScripted(definition, input),
+  };
 }

@@ -16,7 +16,12 @@ import type { Decision } from './verdict.ts';
  * What `defineRunbook` returns. Code that runs, displays or proposes runbooks uses only this interface. `Context` is what
  * the steps need, and `Detail` the name of `detailActivity`.
  */
-export interface Runbook<P extends Plan = Plan, Input extends AnyDecisionInput = never, Context = never, Detail = string> {
+export interface Runbook<
+  P extends Plan = Plan,
+  Input extends AnyDecisionInput = never,
+  Context = never,
+  Detail = string,
+> {
   /** The workflow type, and the heading of the runbook's page in docs/runbooks/. */
   name: P['runbook'];
   /** The command that starts the runbook. `recover` inspects the cluster to choose one. */

@@ -6,7 +6,10 @@ import type { Change, Plan, PlanStep, RunParameters } from './plan.ts';
  * One step of a runbook: when it is needed, the text that users approve, and how it runs. `Input` is the plan input; `S`
  * is the step context.
  */
-export interface Step<Input extends { pins: RunParameters }, S> extends ExecutableStep<Plan<string, Input['pins']>, S> {
+export interface Step<Input extends { pins: RunParameters }, S> extends ExecutableStep<
+  Plan<string, Input['pins']>,
+  S
+> {
   /** Plans the step once per name. */
   each?: (input: Input) => string[];
   /** Defaults to always. */

@@ -69,6 +69,13 @@ export const TIERS: readonly Tier[] = [
     run: inIsolation,
   },
   {
+    name: 'tutorial',
+    description: 'the example runbook from the package, on a kubeadm master',
+    onRequest: true,
+    suites: [suite('tutorial/*')],
+    run: onLab,
+  },
+  {
     name: 'node-scripts',
     description: 'node scripts and the slower activities on fake nodes',
     onRequest: true,

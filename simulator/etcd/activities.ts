@@ -1,4 +1,5 @@
-import type { AwaitEtcdInput, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
+import type { EtcdActivities } from '../../activities/etcd/activities.ts';
+import type { AwaitEtcdInput } from '../../activities/etcd/observe/await-etcd.ts';
 import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
@@ -6,20 +7,21 @@ import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
 import { addsMember } from '../../domain/platform/index.ts';
 import type {
   EtcdActivityInput,
-  EtcdRecoveryActivities,
-} from '../../domain/runbooks/etcd-recovery/activities.ts';
-import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+  EtcdParameters,
+} from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../actions.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
 import { serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
+type Reads = 'observeEtcd' | 'awaitEtcd' | 'readEtcdGate';
+
 /** The simulated duration of one tick. */
 const tickMs = 5_000;
 const snapshotSha256 = '5e'.repeat(32);
 
-export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): EtcdObserveActivities {
+export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): Pick<EtcdActivities, Reads> {
   return {
     observeEtcd: async ({ before }) => {
       const cluster = load();
@@ -87,7 +89,7 @@ function conditionResult(holds: boolean, description: string): { proofs: string[
 }
 
 /** Simulated EtcdRecovery actions. Like the real ones, they check first, so they are idempotent. */
-export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivities {
+export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities, Reads> {
   return {
     takeSnapshot: async ({ pins }) => {
       const cluster = load();

@@ -1,4 +1,4 @@
-import type { QuorumGuardStatus } from '../../activities/etcd/contract.ts';
+import type { QuorumGuardStatus } from '../../activities/etcd/observe/quorum-guard.ts';
 import { peerUrl } from '../../domain/cluster/etcd/addresses.ts';
 import type {
   CertificateFacts,

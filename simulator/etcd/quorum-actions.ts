@@ -1,7 +1,8 @@
+import type { QuorumActivities } from '../../activities/etcd-quorum/activities.ts';
+import type { Admission } from '../../activities/etcd-quorum/context.ts';
 import { failure } from '../../activities/failure.ts';
 import { heartbeating } from '../../activities/heartbeat.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
-import type { Admission, QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import {
   membersAtEnd,
   type QuorumParameters,
@@ -22,7 +23,10 @@ import { etcdMasterIn, type EtcdModel } from './state.ts';
 const ticksPerRound = 12;
 
 /** Simulated EtcdQuorumRestore actions. Like the real ones, they check first, so they are idempotent. */
-export function simulatedQuorumActions(load: () => EtcdModel, clock: () => Date): QuorumActivities {
+export function simulatedQuorumActions(
+  load: () => EtcdModel,
+  clock: () => Date,
+): Omit<QuorumActivities, 'surveyEtcd'> {
   const restores = () => (load().model.restores ??= {});
   const recheckPreconditions = (preflightCheck: typeof checkBeforeFence, pins: QuorumParameters) => {
     const because = preflightCheck(inspectionOf(load(), clock()), pins);

@@ -35,7 +35,7 @@ describe('the package, installed outside any checkout', () => {
     }
     assert.deepEqual(
       files.filter((name) =>
-        /^package\/(?!node_modules).*\.ts$|^package\/(dist\/)?(test|scripts)\//.test(name),
+        /^package\/(?!node_modules|examples).*(?<!\.d)\.ts$|^package\/(dist\/)?(test|scripts)\//.test(name),
       ),
       [],
     );

@@ -4,6 +4,7 @@ import { after, test } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { createNodeCertificateActivities } from '../../activities/node-certificates/activities.ts';
+import { scriptHashes } from '../../activities/node-scripts/scripts.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
@@ -88,7 +89,14 @@ test('200 nodes among 2,000 stale CSRs get their certificates without slowing do
       inventory: (name) => clusters[name],
       transportOf: () => kubelets.transport,
     });
-    const input = { cluster: lab.name, runId: 'many-nodes', nodes, atOnce: 10, attempt: 1 };
+    const input = {
+      cluster: lab.name,
+      runId: 'many-nodes',
+      scripts: scriptHashes(),
+      nodes,
+      atOnce: 10,
+      attempt: 1,
+    };
     const startedAt = Date.now();
     let report: Awaited<ReturnType<typeof activities.approveNodes>> | undefined;
     const underLoad = await latencies(lab.api, (done) => {

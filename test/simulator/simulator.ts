@@ -1,13 +1,15 @@
-import type { Activities, RunHistoryActivities, VerifyStatementInput } from '../../activities/contract.ts';
+import type { VerifyStatementInput } from '../../activities/approve/verify.ts';
+import type { Activities } from '../../activities/contract.ts';
 import { createDecideActivities } from '../../activities/decide/index.ts';
 import { failure } from '../../activities/failure.ts';
+import { runHistoryActivities } from '../../activities/temporal/activities.ts';
 import type { SignatureVerdict } from '../../domain/approvals/signed-fields.ts';
 import type { ActivityErrorType } from '../../domain/run/error-types.ts';
 import { activitiesOn } from '../../simulator/activities.ts';
 import type { TestCluster } from './state.ts';
 
 /** Activities that query Temporal itself, which are not simulated. */
-type NotSimulated = keyof RunHistoryActivities;
+type NotSimulated = keyof typeof runHistoryActivities;
 type Simulated = Omit<Activities, NotSimulated>;
 type Name = keyof Simulated;
 

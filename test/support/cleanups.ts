@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../activities/decide/index.ts';
+import { digestOf } from '../../activities/decide/digest.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
+import { decideRunbook } from '../../domain/run/decide.ts';
 import { planOf } from '../../domain/run/plan.ts';
+import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import { type CleanupDecision, decideCleanup } from '../../domain/runbooks/cleanup/decide.ts';
+import type { CleanupDecision } from '../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
+import { cleanup } from '../../domain/runbooks/cleanup/runbook.ts';
 import { observedAt, scripts } from './observations.ts';
 
 /** The ID of the deciding cleanup, which is itself an open run. */
@@ -20,12 +23,13 @@ export function cleanupVerdict(
     request: { cluster: 'lab', requester: 'anna', origin: 'cli' },
     runId: cleanupRunId,
     scripts,
+    policy: defaultPolicy,
     open: [cleanupRunId],
     leaseWatched: false,
     now: observedAt,
   };
   change(observation, decision);
-  return decideCleanup(decision, digestOf);
+  return decideRunbook(cleanup, decision, digestOf);
 }
 
 export function cleanupPlanIn(verdict: Verdict): CleanupPlan {

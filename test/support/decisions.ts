@@ -1,11 +1,10 @@
-import { digestOf } from '../../activities/decide/index.ts';
+import { digestOf } from '../../activities/decide/digest.ts';
 import type { KubeletEvidence, Observation } from '../../domain/cluster/observation.ts';
+import { decideRunbook } from '../../domain/run/decide.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import {
-  decideKubeletAuthRecovery,
-  type KubeletDecision,
-} from '../../domain/runbooks/kubelet-auth-recovery/decide.ts';
+import type { KubeletDecision } from '../../domain/runbooks/kubelet-auth-recovery/decide.ts';
+import { kubeletAuthRecovery } from '../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
 import { incidentOn, kubeletOf, scripts } from './observations.ts';
 
 /** Changes one thing about the incident on master-1: the observation or the decision input. */
@@ -23,14 +22,14 @@ export function decisionOn(observation: Observation): KubeletDecision {
 }
 
 export function decide(observation: Observation, change: Partial<KubeletDecision> = {}): Verdict {
-  return decideKubeletAuthRecovery({ ...decisionOn(observation), ...change }, digestOf);
+  return decideRunbook(kubeletAuthRecovery, { ...decisionOn(observation), ...change }, digestOf);
 }
 
 export function decideChanged(change: Change): Verdict {
   const observation = incidentOn('master-1');
   const decision = decisionOn(observation);
   change(observation, kubeletOf(observation, 'master-1'), decision);
-  return decideKubeletAuthRecovery(decision, digestOf);
+  return decideRunbook(kubeletAuthRecovery, decision, digestOf);
 }
 
 export function named(node: string): Pick<KubeletDecision, 'request'> {

@@ -1,11 +1,13 @@
-import { digestOf } from '../../activities/decide/index.ts';
+import { digestOf } from '../../activities/decide/digest.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { known } from '../../domain/cluster/reading.ts';
+import { decideRunbook } from '../../domain/run/decide.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import { decideEtcdSpace, type SpaceDecision } from '../../domain/runbooks/etcd-space/decide.ts';
+import type { SpaceDecision } from '../../domain/runbooks/etcd-space/decide.ts';
 import type { MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
 import type { EtcdSpacePlan } from '../../domain/runbooks/etcd-space/parameters.ts';
+import { etcdSpace } from '../../domain/runbooks/etcd-space/runbook.ts';
 import { spaceScripts } from '../../domain/runbooks/etcd-space/scripts.ts';
 import { knownValue } from './etcd/observations.ts';
 import { healthyObservation, masterOf, masters } from './observations.ts';
@@ -60,7 +62,7 @@ export function decideSpace(full: FullCluster, change: Partial<SpaceDecision> = 
     now: full.observation.at,
     ...change,
   };
-  return decideEtcdSpace(decision, digestOf);
+  return decideRunbook(etcdSpace, decision, digestOf);
 }
 
 export function spacePlanOf(full: FullCluster): EtcdSpacePlan {

@@ -1,4 +1,4 @@
-import { platformRefusals } from '../../domain/run/platform-refusals.ts';
+import { platformRefusals } from '../../domain/run/decide.ts';
 import { commonRefusals } from '../../domain/run/refusals.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 

@@ -1,19 +1,18 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../activities/decide/index.ts';
+import { digestOf } from '../../activities/decide/digest.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
+import { decideRunbook } from '../../domain/run/decide.ts';
 import { planOf } from '../../domain/run/plan.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { KubeletRestartPlan } from '../../domain/runbooks/kubelet-restart/context.ts';
-import {
-  decideKubeletRestart,
-  type KubeletRestartDecision,
-} from '../../domain/runbooks/kubelet-restart/decide.ts';
+import type { KubeletRestartDecision } from '../../domain/runbooks/kubelet-restart/decide.ts';
 import type {
   InspectedKubelet,
   InspectedNode,
   KubeletsInspection,
 } from '../../domain/runbooks/kubelet-restart/observation.ts';
+import { kubeletRestart } from '../../domain/runbooks/kubelet-restart/runbook.ts';
 import { simulatedKubeletRestart } from '../../simulator/kubelet-restart.ts';
 import { observationOf } from '../../simulator/observe.ts';
 import { nodeIn, type SimulatedNode } from '../../simulator/state.ts';
@@ -74,7 +73,7 @@ export async function restartVerdict(
     return kubelet.known ? kubelet.value : assert.fail(`${name} was not inspected`);
   };
   change({ observation, closer, decision, on, node });
-  return decideKubeletRestart(decision, digestOf);
+  return decideRunbook(kubeletRestart, decision, digestOf);
 }
 
 export function restartPlanIn(verdict: Verdict): KubeletRestartPlan {

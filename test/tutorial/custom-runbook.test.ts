@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -57,7 +65,10 @@ const startWorker = () => fixture.startWorker({ inventory, entry, path: shim.dir
 /** The client's inventory does not list the runbook. */
 async function cpr(command: string, args: string[], expected = 0): Promise<string> {
   const env = { TEMPORAL_ADDRESS: fixture.temporal.server.address, CPR_CONFIG: fixture.inventory };
-  const { code, stdout, stderr } = await run([join(team, 'node_modules/.bin/cpr'), command, lab.name, ...args], { env });
+  const { code, stdout, stderr } = await run(
+    [join(team, 'node_modules/.bin/cpr'), command, lab.name, ...args],
+    { env },
+  );
   assert.equal(code, expected, stdout + stderr);
   return stdout;
 }
@@ -65,7 +76,9 @@ async function cpr(command: string, args: string[], expected = 0): Promise<strin
 const asGrace = ['--by=grace', `--key=${key}`, '--reason=as planned'];
 
 async function startAndApprove(): Promise<void> {
-  const { state } = JSON.parse(await cpr('recover', ['--runbook=RollingRestart', '-o', 'json'], exitCodes.waiting));
+  const { state } = JSON.parse(
+    await cpr('recover', ['--runbook=RollingRestart', '-o', 'json'], exitCodes.waiting),
+  );
   await cpr('approve', [`--digest=${state.digest}`, ...asGrace]);
 }
 
@@ -82,7 +95,11 @@ test('the example type-checks and passes its test', () => {
 
 test('with a signed approval, each script runs once although the worker is killed during one', async (t) => {
   const worker = await startWorker();
-  const [files, apiServer, etcd] = [await manifests(), await containerOf('kube-apiserver'), await containerOf('etcd')];
+  const [files, apiServer, etcd] = [
+    await manifests(),
+    await containerOf('kube-apiserver'),
+    await containerOf('etcd'),
+  ];
   const began = nodeNow();
   await startAndApprove();
   await until(async () => (await scriptsSince(began)).length > 0);
@@ -108,7 +125,10 @@ test('an abort while the API server is stopped rolls the step back', async () =>
   await cpr('abort', asGrace);
   shim.release();
   const { outcome, state } = await waitForResult(recoveryOf(fixture));
-  assert.deepEqual([outcome.status, ...state.steps.map((step) => step.state)], ['aborted', 'undone', 'pending', 'pending']);
+  assert.deepEqual(
+    [outcome.status, ...state.steps.map((step) => step.state)],
+    ['aborted', 'undone', 'pending', 'pending'],
+  );
   assert.equal(await manifests(), files);
   await assertHealthyAndClean(fixture);
   await recordHistory(recoveryOf(fixture), 'custom-aborted');

@@ -16,7 +16,11 @@ describe('loading custom runbooks', () => {
     ['a missing file', '/nowhere/runbook.ts', /no such file/],
     ['a syntax error', withModule('export const = ;'), /token|expected/i],
     ['a module that throws', withModule('throw new Error("no license")'), /no license/],
-    ['a module that never finishes loading', withModule('export {}; await new Promise(() => {})'), /top-level await/],
+    [
+      'a module that never finishes loading',
+      withModule('export {}; await new Promise(() => {})'),
+      /top-level await/,
+    ],
     ['no export', withModule('export const one = 1'), /exports no runbook/],
     ['the name of a built-in runbook', writeRunbook("name: 'EtcdRecovery'"), /EtcdRecovery is the name of/],
     ['the name of another workflow', writeRunbook("name: 'Brake'"), /Brake is the name of/],
@@ -26,7 +30,11 @@ describe('loading custom runbooks', () => {
     ['an unstated rollback', withStep('rollback: undefined'), /Tune.steps.0.rollback: expected/],
     ['a missing script', withStep("script: 'typo.sh'"), /typo\.sh/],
     ['a script outside the folder', withStep("script: '../do.sh'"), /in the runbook's folder/],
-    ['a syntax error in a rollback', writeRunbook('', { 'undo.sh': 'if true; then\n' }), /undo\.sh.*syntax error/],
+    [
+      'a syntax error in a rollback',
+      writeRunbook('', { 'undo.sh': 'if true; then\n' }),
+      /undo\.sh.*syntax error/,
+    ],
     ['an empty script', writeRunbook('', { 'do.sh': '\n' }), /do\.sh is empty/],
     ['Windows line endings', writeRunbook('', { 'do.sh': 'true\r\n' }), /line endings/],
   ] as const)
@@ -39,7 +47,10 @@ describe('loading custom runbooks', () => {
 
   it('loads neither of two runbooks with the same name', () => {
     const files = [writeRunbook(), writeRunbook()];
-    assert.deepEqual(loadRunbooks(files), { runbooks: [], errors: [`Tune was not loaded: it is defined in ${files.join(' and ')}`] });
+    assert.deepEqual(loadRunbooks(files), {
+      runbooks: [],
+      errors: [`Tune was not loaded: it is defined in ${files.join(' and ')}`],
+    });
   });
 });
 
@@ -54,7 +65,10 @@ describe('the plan of a custom runbook', () => {
   it('covers the selected masters, and can be displayed without its code', () => {
     const { plan } = proposal("select: ({ name }) => name === 'master-1'");
     assert.equal(plan.target, 'master-1');
-    assert.deepEqual(Object.values(summaryOf(plan).steps), ['Tune the kernel on master-1', 'Verify the node on master-1']);
+    assert.deepEqual(Object.values(summaryOf(plan).steps), [
+      'Tune the kernel on master-1',
+      'Verify the node on master-1',
+    ]);
     assert.equal(summaryOf(plan).plan, 'Raise the limit.');
   });
 
@@ -93,7 +107,11 @@ describe('the plan of a custom runbook', () => {
   ] as const)
     it(`is refused with ${reason}: ${JSON.stringify([members, node, faults])}`, () => {
       const cluster = simulateCluster('openshift', faults);
-      const verdict = planRunbook(pathToFileURL(writeRunbook(members)), cluster, node === undefined ? {} : { node });
+      const verdict = planRunbook(
+        pathToFileURL(writeRunbook(members)),
+        cluster,
+        node === undefined ? {} : { node },
+      );
       assert.equal(verdict.kind === 'refuse' && verdict.reason, reason, verdict.because);
     });
 });

@@ -1,5 +1,5 @@
 import { ApplicationFailure, proxyActivities, workflowInfo } from '@temporalio/workflow';
-import type { ApproveActivities, ObserveActivities } from '../../activities/contract.ts';
+import type { Activities } from '../../activities/contract.ts';
 import type { PauseRequest } from '../../domain/approvals/pause.ts';
 import type { Subject, VerifiedSigner } from '../../domain/approvals/signed-fields.ts';
 import { sentStatement } from '../../domain/approvals/statement-checks.ts';
@@ -51,7 +51,7 @@ async function modeOf(cluster: string): Promise<ApprovalMode> {
 
 /** Retries indefinitely, because runs wait until the pause is verified or refused. */
 function approvalActivities(cluster: string) {
-  return proxyActivities<Pick<ObserveActivities, 'readPolicy'> & ApproveActivities>({
+  return proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
     startToCloseTimeout: '30s',
     retry: { initialInterval: '500ms', maximumInterval: '10s', nonRetryableErrorTypes: ['UnknownCluster'] },

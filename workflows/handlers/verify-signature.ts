@@ -1,5 +1,5 @@
 import { CancellationScope, proxyActivities } from '@temporalio/workflow';
-import type { ApproveActivities } from '../../activities/contract.ts';
+import type { Activities } from '../../activities/contract.ts';
 import type { SignatureRefusal, VerificationRefusal } from '../../domain/approvals/refusals.ts';
 import { type Attempts, type MessageKind, spendAttempt } from '../../domain/approvals/signature-attempts.ts';
 import type { VerifiedSigner } from '../../domain/approvals/signed-fields.ts';
@@ -64,7 +64,7 @@ export async function verifySignature(
 }
 
 function approvalActivities(cluster: string) {
-  return proxyActivities<ApproveActivities>({
+  return proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
     startToCloseTimeout: '10s',
     scheduleToCloseTimeout: '30s',

@@ -1,8 +1,7 @@
 import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
-import type { UnreachableEndpoints } from '../../activities/etcd/contract.ts';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { canAssess, sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
-import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
+import type { EtcdObservation, UnreachableEndpoints } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { isReached } from '../../domain/cluster/kubelet/classification/classify.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';

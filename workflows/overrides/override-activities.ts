@@ -1,6 +1,5 @@
 import { ActivityCancellationType, proxyActivities } from '@temporalio/workflow';
-import type { RunHistoryActivities } from '../../activities/contract.ts';
-import type { OverrideActivities } from '../../activities/overrides/contract.ts';
+import type { Activities } from '../../activities/contract.ts';
 import { clusterQueue } from '../messages.ts';
 import { nonRetryableErrorTypes } from '../temporal/activities.ts';
 
@@ -11,7 +10,7 @@ const attemptTimeouts = { startToCloseTimeout: '20s', heartbeatTimeout: '5s' } a
 export function overrideActivities(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
-    brief: proxyActivities<OverrideActivities>({
+    brief: proxyActivities<Activities>({
       ...attemptTimeouts,
       taskQueue,
       retry: {
@@ -21,7 +20,7 @@ export function overrideActivities(cluster: string) {
         nonRetryableErrorTypes,
       },
     }),
-    patient: proxyActivities<Pick<OverrideActivities, 'restoreLease'>>({
+    patient: proxyActivities<Pick<Activities, 'restoreLease'>>({
       ...attemptTimeouts,
       taskQueue,
       retry: { initialInterval: '1s', maximumInterval: '10s' },
@@ -30,7 +29,7 @@ export function overrideActivities(cluster: string) {
 }
 
 /** May run as long as the longest override. If the worker is killed, another one continues. */
-export const ownerWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitRunOver'>>({
+export const ownerWatch = proxyActivities<Pick<Activities, 'awaitRunOver'>>({
   startToCloseTimeout: '2h',
   heartbeatTimeout: '5s',
   cancellationType: ActivityCancellationType.TRY_CANCEL,

@@ -1,9 +1,6 @@
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import type { KubeletRestartPlan } from '../../domain/runbooks/kubelet-restart/context.ts';
-import {
-  type Hangs,
-  hangsIn,
-} from '../../domain/runbooks/kubelet-restart/observation.ts';
+import { type Hangs, hangsIn } from '../../domain/runbooks/kubelet-restart/observation.ts';
 import { kubeletRestart } from '../../domain/runbooks/kubelet-restart/runbook.ts';
 import { observeDetails, observeMasters } from '../engine/observe/observe-masters.ts';
 import { runRunbook } from '../engine/run-runbook.ts';

@@ -3,7 +3,12 @@ import { fieldsOf } from '../../domain/approvals/input.ts';
 import { scriptedRunbook } from '../../domain/run/scripted/runbook.ts';
 import { observeMasters } from '../engine/observe/observe-masters.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
-import { type RecoveryInput, type RecoveryResult, recoveryWorkflowId, type RunbookList } from '../messages.ts';
+import {
+  type RecoveryInput,
+  type RecoveryResult,
+  recoveryWorkflowId,
+  type RunbookList,
+} from '../messages.ts';
 import { clusterActivities } from '../temporal/activities.ts';
 
 /** Runs the scripted runbook that the workflow type names. */

@@ -10,8 +10,8 @@ import type { Activities } from '../../activities/contract.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Plan } from '../../domain/run/plan.ts';
-import { isScripted } from '../../domain/run/scripted/runbook.ts';
 import type { AnyDecisionInput, Runbook } from '../../domain/run/runbook.ts';
+import { isScripted } from '../../domain/run/scripted/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
 import { describeFailure } from './failures.ts';
@@ -57,10 +57,8 @@ const decide: ActivityOptions = {
 export function clusterActivities(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
-    observe: proxyActivities<ObserveActivities & DetailedObservations>({ ...observeOptions, taskQueue }),
-    change: proxyActivities<Activities>({ ...stepRetryPolicy,
-      taskQueue,
-    }),
+    observe: proxyActivities<Activities>({ ...observeOptions, taskQueue }),
+    change: proxyActivities<Activities>({ ...stepRetryPolicy, taskQueue }),
   };
 }
 
@@ -89,7 +87,7 @@ export async function observeBriefly(cluster: string, summary: string, withinMs?
 }
 
 /** Decisions run as activities so that the history records them and an upgrade cannot change them mid-run. */
-export const decisions = proxyActivities<DecideActivities & EtcdDecideActivities>(decide);
+export const decisions = proxyActivities<Activities>(decide);
 
 export function decisionOf<Input extends AnyDecisionInput>(
   runbook: Runbook<Plan, Input>,
@@ -105,8 +103,8 @@ export function decisionOf<Input extends AnyDecisionInput>(
 
 const readHistory = { ...decide, scheduleToCloseTimeout: '30s' } as const;
 
-export const runHistory = proxyActivities<RunHistoryActivities>(readHistory);
-const localActivities = proxyLocalActivities<Pick<RunHistoryActivities, 'readBrake'>>(readHistory);
+export const runHistory = proxyActivities<Activities>(readHistory);
+const localActivities = proxyLocalActivities<Pick<Activities, 'readBrake'>>(readHistory);
 
 /**
  * The pause state is read before every step, so it uses a fast local activity. Runs started by the first release keep
@@ -119,12 +117,12 @@ export function readBrakeOf(workflowId: string): Promise<PauseReading> {
   ]);
 }
 
-export const incidents = proxyActivities<IncidentActivities>(decide);
+export const incidents = proxyActivities<Activities>(decide);
 /** Local, because these are one or two calls to Temporal in every check of an unhealthy cluster. */
-export const incidentReports = proxyLocalActivities<IncidentActivities>(readHistory);
+export const incidentReports = proxyLocalActivities<Activities>(readHistory);
 
 /** Waits while recoveries are paused. If the worker is killed, another one continues the wait. */
-export const pauseWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitBrake'>>({
+export const pauseWatch = proxyActivities<Pick<Activities, 'awaitBrake'>>({
   startToCloseTimeout: '1h',
   heartbeatTimeout,
   cancellationType: ActivityCancellationType.TRY_CANCEL,

@@ -1,10 +1,10 @@
 import { type CopyRecord, shownRecipient } from '../../../domain/backups/record.ts';
 import { copiesToRemove } from '../../../domain/backups/retention.ts';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type {
-  EtcdRecoveryActivities,
+  EtcdParameters,
   SnapshotTaken,
-} from '../../../domain/runbooks/etcd-recovery/activities.ts';
-import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { ClusterConnection, SnapshotStorage } from '../../connections/cluster.ts';
 import { listCopies, nameOf, readAndCompare, removeCopy } from '../../connections/storage/copies.ts';
@@ -25,7 +25,7 @@ export async function copySnapshot(
   access: ClusterAccess,
   pins: EtcdParameters,
   snapshot: SnapshotTaken,
-): ReturnType<EtcdRecoveryActivities['copySnapshot']> {
+): Promise<ActivityResult & { path: string }> {
   const { name } = access.cluster;
   const { directory, keep } = destinationOf(access.cluster, pins);
   const store = directoryStore(directory);

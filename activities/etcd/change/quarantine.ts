@@ -1,5 +1,4 @@
 import type { ActivityResult } from '../../../domain/run/activities.ts';
-import type { EtcdRecoveryActivities } from '../../../domain/runbooks/etcd-recovery/activities.ts';
 import { membershipOf } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { failure } from '../../failure.ts';
@@ -14,7 +13,7 @@ const QUARANTINE_MS = 330_000;
 export async function quarantineEtcd(
   access: NodeAccess,
   { target: { node }, runId }: EtcdParameters,
-): ReturnType<EtcdRecoveryActivities['quarantineEtcd']> {
+): Promise<ActivityResult & { directory: string }> {
   reportWaiting([`the etcd pod on ${node} is stopping`]);
   const values = await runScript(access, node, ['quarantine-etcd.sh'], QUARANTINE_MS, runId);
   const directory = values['directory'] ?? '';

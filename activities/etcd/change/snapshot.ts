@@ -1,6 +1,9 @@
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
-import type { EtcdRecoveryActivities } from '../../../domain/runbooks/etcd-recovery/activities.ts';
-import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
+import type {
+  EtcdParameters,
+  SnapshotTaken,
+} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { snapshotFault } from '../../../domain/runbooks/etcd-recovery/snapshot-fault.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
@@ -23,7 +26,7 @@ interface SnapshotParameters extends Pick<EtcdParameters, 'clusterId' | 'runId'>
 export async function takeSnapshot(
   access: NodeAccess,
   pins: SnapshotParameters,
-): ReturnType<EtcdRecoveryActivities['takeSnapshot']> {
+): Promise<ActivityResult & SnapshotTaken> {
   const { executor, clusterId, runId } = pins;
   const { node } = executor;
   const before = highestRevision(await readAllMembers(access, pins, ['revision']));

@@ -22,12 +22,27 @@ import type { ClusterConnection } from '../../connections/cluster.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { describeUnmet, reportUnmet } from '../../wait-until-stable.ts';
-import type { AwaitEtcdInput } from '../contract.ts';
 import { parseEtcdPod } from '../parse/master.ts';
 import type { NodeAccess } from '../run-script.ts';
 import { observeEtcd, readNodeAndCertificates, readOperator } from './observe-etcd.ts';
 import { queryMember } from './observe-member.ts';
 import { readHashes } from './read-hashes.ts';
+
+export interface AwaitEtcdInput {
+  cluster: string;
+  pins: GoalParameters;
+  /**
+   * `revision`: a revision newer than `after` exists, with valid certificates if the plan renews them.
+   * `rolled-out`: the target's pod has the latest revision and the correct addresses.
+   * `voter`: every surviving member reaches a voting member at the target's addresses.
+   * `recovered`: all success criteria of EtcdRecovery are met.
+   */
+  goal: 'revision' | 'rolled-out' | 'voter' | 'recovered';
+  /** For `revision`: the latest revision before the override was set. */
+  after?: number;
+  soakMs: number;
+  timeoutMs: number;
+}
 
 /** Used while only one API object is read. */
 const API_POLL_MS = 700;
@@ -59,6 +74,11 @@ interface CheckResult extends VerificationResult {
 /** `full`: check everything even if a condition is already unmet, so that the error lists all of them. */
 type Checker = (full: boolean) => Promise<CheckResult>;
 
+/**
+ * Waits until `goal` is met; for `recovered`, until it has held for `soakMs`. After `timeoutMs`, throws
+ * `NotYetHealthy` with the unmet conditions, or `MachineNotFollowing` if the only obstacle is a Machine whose status
+ * still has an old address.
+ */
 export async function awaitEtcd(access: ClusterAccess, input: AwaitEtcdInput): Promise<{ proofs: string[] }> {
   const { goal, timeoutMs } = input;
   const soakMs = goal === 'recovered' ? input.soakMs : 0;

@@ -4,6 +4,7 @@ import type {
   EtcdMaster,
   EtcdObservation,
   NodeCertificates,
+  UnreachableEndpoints,
 } from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
@@ -31,7 +32,6 @@ import {
   parsePool,
   parseRemediators,
 } from '../../platform/parse-platform.ts';
-import type { UnreachableEndpoints } from '../contract.ts';
 import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
 import { parseEtcdPod, parseKubeletLease, parseMachine, parseNode } from '../parse/master.ts';
 import { observeMember, unknownMember } from './observe-member.ts';

@@ -3,7 +3,14 @@ import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.t
 import { readStaticPodOperator } from '../../connections/objects/platform-reads.ts';
 import { messageOf } from '../../failure.ts';
 import { parseEtcdOperator } from '../../platform/parse-platform.ts';
-import type { QuorumGuardStatus } from '../contract.ts';
+
+export interface QuorumGuardStatus {
+  latestAvailableRevision: number;
+  /** `unknown`: the operator's status is unreadable or inconclusive. No override is set in that case. */
+  gate: 'open' | 'shut' | 'unknown';
+  /** The operator's own message. */
+  because: string;
+}
 
 /** A read error makes the quorum guard's state unknown. Throws only if `signal` aborts. */
 export async function readQuorumGuard(access: ClusterAccess): Promise<QuorumGuardStatus> {

@@ -1,9 +1,7 @@
 import { matchCsr } from '../../../domain/cluster/kubelet/csr.ts';
+import type { CsrPredicate } from '../../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
-import type {
-  ApproveCsrInput,
-  KubeletActivities,
-} from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import type { ActivityResult, NodeRef } from '../../../domain/run/activities.ts';
 import { certificateFault } from '../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { poll, sleep } from '../../../lib/wait.ts';
 import { conditionOf, parseCsr } from '../../cluster/parse-objects.ts';
@@ -17,6 +15,12 @@ import { failure, isFailure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { observeNode } from '../observe-kubelet.ts';
 import { listParsedClientCsrs } from './read-csrs.ts';
+
+/** The approved criteria for a CSR that does not exist yet. */
+export interface ApproveCsrInput extends NodeRef, CsrPredicate {
+  /** UIDs of the CSRs that existed before the restart. */
+  before: string[];
+}
 
 const POLL_MS = 300;
 const NODE_TIMEOUT_MS = 15_000;
@@ -38,7 +42,7 @@ export async function approveKubeletCsr(
   access: ClusterAccess,
   input: ApproveCsrInput,
   { by, settleMs = SETTLE_MS }: { by: string; settleMs?: number },
-): ReturnType<KubeletActivities['approveKubeletCsr']> {
+): Promise<ActivityResult & { name: string; uid: string }> {
   const { signal } = access;
   const search = new AbortController();
   return await withApi(access, async (api) => {

@@ -2,11 +2,8 @@ import 'reflect-metadata';
 import { createHash } from 'node:crypto';
 import { Pkcs10CertificateRequest } from '@peculiar/x509';
 import { mismatchesOf } from '../../../domain/cluster/kubelet/csr.ts';
-import { clientSigner, manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
-import type {
-  KubeletActivities,
-  ManualCsrInput,
-} from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import { clientSigner, type CsrPredicate, manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
+import type { ActivityResult, RunRef } from '../../../domain/run/activities.ts';
 import { parseCsr } from '../../cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { isConflict } from '../../connections/api/kubernetes-errors.ts';
@@ -14,15 +11,24 @@ import type { CsrObject } from '../../connections/objects/objects.ts';
 import { readCsr } from '../../connections/objects/reads.ts';
 import { createCsr } from '../../connections/objects/writes.ts';
 import { failure } from '../../failure.ts';
-import { type KubeletActivity, runScript } from '../run-script.ts';
+import { runScript } from '../run-script.ts';
 import { approveCsr, waitUntilIssued } from './approve-csr.ts';
+
+export interface ManualCsrInput extends RunRef {
+  publicKeySha256: string;
+  csr: CsrPredicate;
+}
 
 /**
  * The "manual CSR" strategy: cpr creates the CSR for the node. The key is generated on the node and never leaves it.
  * The CSR and certificate are not secret, but are reread when needed to keep them out of the workflow history.
  */
 
-export const makeKubeletKey: KubeletActivity<'makeKubeletKey'> = async (access, run) => {
+/** Generates a private key that never leaves the node. Returns the hash of the public key in PEM form. */
+export async function makeKubeletKey(
+  access: ClusterAccess,
+  run: RunRef,
+): Promise<ActivityResult & { publicKeySha256: string }> {
   const { changed, values } = await runScript(access, run, 'make-kubelet-key.sh');
   const { publicKeySha256 = '' } = values;
   if (!/^[0-9a-f]{64}$/.test(publicKeySha256))
@@ -33,9 +39,13 @@ export const makeKubeletKey: KubeletActivity<'makeKubeletKey'> = async (access, 
     sentence: `${made}; the SHA-256 of its public key is ${publicKeySha256}`,
     publicKeySha256,
   };
-};
+}
 
-export const fileKubeletRequest: KubeletActivity<'fileKubeletRequest'> = async (access, input) => {
+/** Submits a CSR for that key, named after this run. An existing CSR with that name must be identical. */
+export async function fileKubeletRequest(
+  access: ClusterAccess,
+  input: ManualCsrInput,
+): Promise<ActivityResult & { name: string; uid: string }> {
   const { node, runId, publicKeySha256 } = input;
   const name = manualCsrName(runId, node);
   const { values } = await runScript(access, input, 'make-kubelet-key.sh');
@@ -61,13 +71,14 @@ export const fileKubeletRequest: KubeletActivity<'fileKubeletRequest'> = async (
     const sentence = `created CSR ${name} for ${input.csr.commonName}`;
     return { changed: true, sentence, name, uid: verifiedUid(created, input) };
   });
-};
+}
 
+/** Approves exactly this CSR if its public key matches the node's key, and waits for the certificate. */
 export async function approveOwnRequest(
   access: ClusterAccess,
   input: ManualCsrInput & { uid: string },
   by: string,
-): ReturnType<KubeletActivities['approveOwnRequest']> {
+): Promise<ActivityResult> {
   const { uid } = input;
   const name = manualCsrName(input.runId, input.node);
   return await withApi(access, async (api) => {

@@ -1,30 +1,37 @@
 import { kubeletStartOnApiClock } from '../../../domain/cluster/kubelet/clocks.ts';
 import { mismatchesOf } from '../../../domain/cluster/kubelet/csr.ts';
-import { nodeCommonName } from '../../../domain/cluster/kubelet/names.ts';
+import { type CsrPredicate, nodeCommonName } from '../../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
+import type { NodeRef } from '../../../domain/run/activities.ts';
 import { parseCsrs } from '../../cluster/parse-objects.ts';
-import { withApi } from '../../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import { listClientCsrs } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';
 import { observeNode } from '../observe-kubelet.ts';
-import type { KubeletActivity } from '../run-script.ts';
 
 export async function listParsedClientCsrs(api: Kubernetes): Promise<ClientCsr[]> {
   return parseCsrs(await listClientCsrs(api));
 }
 
-export const recordCsrs: KubeletActivity<'recordCsrs'> = async (access, { node }) => {
+/** Returns the UIDs of the node's existing client CSRs, to distinguish them from the one after the restart. */
+export async function recordCsrs(
+  access: ClusterAccess,
+  { node }: NodeRef,
+): Promise<{ uids: string[]; at: string }> {
   const requests = await withApi(access, listParsedClientCsrs);
   const own = requests.filter(({ commonName }) => commonName === nodeCommonName(node));
   return { uids: own.map(({ uid }) => uid), at: new Date().toISOString() };
-};
+}
 
 /**
  * The kubelet holds the key only for its newest CSR, so CSRs from before it started are useless. If there are two later
  * ones, the newest cannot be determined.
  */
-export const noteWaitingRequest: KubeletActivity<'noteWaitingRequest'> = async (access, { node, csr }) => {
+export async function noteWaitingRequest(
+  access: ClusterAccess,
+  { node, csr }: NodeRef & { csr: CsrPredicate },
+): Promise<{ before: string[]; startedAt: string }> {
   return await withApi(access, async (api) => {
     const requestedAt = Date.now();
     const [{ kubelet }, requests] = await Promise.all([
@@ -52,4 +59,4 @@ export const noteWaitingRequest: KubeletActivity<'noteWaitingRequest'> = async (
     }
     return { before: own.filter(({ uid }) => uid !== newest.uid).map(({ uid }) => uid), startedAt };
   });
-};
+}

@@ -13,7 +13,10 @@ export const declareRecover: Declare = (parent) => {
     )
     .argument('<cluster>', 'Cluster name from the inventory');
   addStartOptions(command, 'Node to recover (default: the affected node)')
-    .option('--runbook <name>', 'Built-in or custom runbook to start, such as EtcdRecovery (default: based on the diagnosis)')
+    .option(
+      '--runbook <name>',
+      'Built-in or custom runbook to start, such as EtcdRecovery (default: based on the diagnosis)',
+    )
     .option(
       '--break-glass',
       'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',

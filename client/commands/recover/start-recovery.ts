@@ -73,7 +73,10 @@ async function requireRunbook(context: Context, cluster: string, written: string
   const builtIn = recoveries.map(({ name }) => name);
   if (written === undefined || builtIn.includes(written)) return;
   const gateway = await connectFor(context, cluster);
-  const { names, errors } = await gateway.customRunbooks(cluster, { timeoutMs: 20_000, signal: context.io.signal });
+  const { names, errors } = await gateway.customRunbooks(cluster, {
+    timeoutMs: 20_000,
+    signal: context.io.signal,
+  });
   if (names.includes(written)) return;
   throw failure('BadUsage', {
     what: [`Unknown runbook: ${written}.`, ...errors.map((error) => `On the worker, ${error}`)].join('\n'),

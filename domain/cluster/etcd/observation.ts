@@ -1,7 +1,7 @@
 import type { WithInstallation } from '../../platform/installation.ts';
 import type { ApiEndpoint, ObservationCost } from '../observation.ts';
 import type { Remediator } from '../platform-view.ts';
-import type { Reading } from '../reading.ts';
+import type { Reading, Unknown } from '../reading.ts';
 import type { MemberView } from './member.ts';
 import type { ClusterVersion, CopyDestination, EtcdOperator, MachineConfigPool } from './operator.ts';
 import type { Sighting } from './sighting.ts';
@@ -178,3 +178,9 @@ export type CertificateFacts =
   | { name: string; state: 'missing' }
   | { name: string; state: 'unparsable' }
   | { name: string; state: 'present'; addresses: string[]; notBefore: string; notAfter: string };
+
+/** Why the API was unreachable on every route, and why each of these masters was unreachable. */
+export interface UnreachableEndpoints {
+  api?: Unknown;
+  masters: Record<string, Unknown>;
+}

@@ -180,5 +180,5 @@ function nodesOf(found: Pick<Found, 'master'>[]): string[] {
 }
 
 function remedyFor({ cluster }: Observation) {
-  return { runbook: 'ControlPlaneCertificates', target: cluster };
+  return { runbook: 'ControlPlaneCertificates', target: cluster } as const;
 }

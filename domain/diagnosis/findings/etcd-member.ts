@@ -4,6 +4,7 @@ import type { EtcdMember } from '../../cluster/etcd/member.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { toleranceOf } from '../../cluster/topology.ts';
 import { platformOf } from '../../platform/index.ts';
+import type { RunbookName } from '../../run/plan.ts';
 import { type DiagnosisContext, type FindingDefinition, isUpdating, type Occurrence } from '../definition.ts';
 import { unhealthy } from '../health.ts';
 import { hostFaults, kubeletOutages, runtimeOutages } from '../possible-causes.ts';
@@ -115,7 +116,7 @@ function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] 
 }
 
 /** The fault of the only unhealthy member, if it has one of these causes. */
-function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: string): Occurrence[] {
+function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: RunbookName): Occurrence[] {
   const fault = etcd?.fault;
   if (!fault || !causes.includes(fault.cause)) return [];
   const { node, sentence, signals } = fault;

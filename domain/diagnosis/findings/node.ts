@@ -123,7 +123,7 @@ export const nodeFindings = {
 function needsRestart(hasFault: (kubelet: Classification) => boolean): FindingDefinition['find'] {
   return onEachMaster((observed, { observation }) => {
     if (!hasFault(observed.kubelet)) return undefined;
-    const remedy = { runbook: 'KubeletRestart', target: observed.master.name };
+    const remedy = { runbook: 'KubeletRestart', target: observed.master.name } as const;
     return { ...kubeletOutage(observed, observation), remedy };
   });
 }

@@ -1,7 +1,7 @@
+import type { RemediatorActivities } from '../../../activities/etcd/activities.ts';
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { RunParameters } from '../plan.ts';
 import type { Step, StepText } from '../step.ts';
-import type { RemediatorActivities } from './activities.ts';
 import { describePauseState, remediatorName } from './pausing.ts';
 
 interface PausingPlanInput {

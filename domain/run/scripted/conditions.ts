@@ -8,7 +8,8 @@ import type { Condition } from './definition.ts';
 
 export const nodeReady: Condition = {
   description: 'the Node is Ready',
-  check: ({ node }) => (node.known ? node.value.ready === 'True' || `Ready is ${node.value.ready}` : node.why),
+  check: ({ node }) =>
+    node.known ? node.value.ready === 'True' || `Ready is ${node.value.ready}` : node.why,
 };
 
 export const etcdHealthy: Condition = {

@@ -31,7 +31,10 @@ export interface ScriptedDecision extends DecisionInput {
 }
 
 /** Throws whatever the definition's own functions throw. */
-export function decideScripted(definition: ScriptedDefinition, input: ScriptedDecision): Decision<ScriptedPlan> {
+export function decideScripted(
+  definition: ScriptedDefinition,
+  input: ScriptedDecision,
+): Decision<ScriptedPlan> {
   const { name, preflight = [] } = definition;
   const { observation } = input;
   const targets = selectMasters(definition, input);
@@ -83,14 +86,23 @@ function buildPlan(
   const { problem, plan, impact } = summary({ nodes, observation });
   requireStrings('the problem, plan and impact of the summary', [problem, plan, impact]);
   const actions: Record<string, Action> = {};
-  const pins = { runId, scripts, ...onPlatform(observation), version, summary: { title, problem, plan, impact }, actions };
+  const pins = {
+    runId,
+    scripts,
+    ...onPlatform(observation),
+    version,
+    summary: { title, problem, plan, impact },
+    actions,
+  };
   const planned = targets.flatMap((target) =>
     steps.map((step): PlanStep => {
       const key = `${step.id}-${target.name}`;
       if (key in actions) throw new TypeError(`two steps would have the ID ${key}`);
       const action = actionOf(name, step, target, observation);
       actions[key] = action;
-      const kind = action.script ? { id: 'run', script: action.script } : ({ id: 'verify', verifies: true } as const);
+      const kind = action.script
+        ? { id: 'run', script: action.script }
+        : ({ id: 'verify', verifies: true } as const);
       return planStep({ ...kind, text: () => textOf(step, action) }, { pins }, target.name, key);
     }),
   );
@@ -110,7 +122,12 @@ function buildPlan(
   };
 }
 
-function actionOf(runbook: string, step: ScriptStep | VerifyStep, master: MasterObservation, observation: Observation): Action {
+function actionOf(
+  runbook: string,
+  step: ScriptStep | VerifyStep,
+  master: MasterObservation,
+  observation: Observation,
+): Action {
   const { id, title, timeoutSeconds = 300 } = step;
   const common = { step: id, node: master.name, title: `${title} on ${master.name}`, timeoutSeconds };
   if (step.kind === 'verify') return common;
@@ -133,7 +150,10 @@ function textOf(step: ScriptStep | VerifyStep, { title, args = [] }: Action): St
   const sentence = args.length === 0 ? title : `${title}, with the arguments ${JSON.stringify(args)}`;
   const text = { sentence, changes, proof: `${script} exits with code 0` };
   if (rollback === 'impossible') return { ...text, risk: 'irreversible' };
-  return { ...text, undo: rollback === 'not needed' ? rollback : `${rollback.description} (${rollback.script})` };
+  return {
+    ...text,
+    undo: rollback === 'not needed' ? rollback : `${rollback.description} (${rollback.script})`,
+  };
 }
 
 /** An empty argument could turn the path of one file into that of its directory. */

@@ -35,7 +35,10 @@ const script: PlannedStep = {
     const run = () => runScript(context, name, 'run');
     try {
       if (!plan.pins.actions[name]!.irreversible) return await run();
-      return await context.pastPointOfNoReturn(run, 'only the steps since the last irreversible one are rolled back');
+      return await context.pastPointOfNoReturn(
+        run,
+        'only the steps since the last irreversible one are rolled back',
+      );
     } catch (error) {
       if (isFirst && context.describeFailure(error).notStarted) started.pop();
       throw error;
@@ -71,7 +74,10 @@ const verification: PlannedStep = {
 
 const steps = [script, verification];
 
-function inputOf({ cluster, runbook, pins: { runId, scripts, version, actions } }: ScriptedPlan, name: string) {
+function inputOf(
+  { cluster, runbook, pins: { runId, scripts, version, actions } }: ScriptedPlan,
+  name: string,
+) {
   return { cluster, runbook, runId, scripts, version, action: actions[name]! };
 }
 
@@ -111,7 +117,9 @@ export function scriptedRunbook(name: string): Runbook<ScriptedPlan, DecisionInp
       success: `Done when ${proof.join('; ')}.`,
       afterwards: 'Nothing.',
     }),
-    achieved: ({ target }) => ({ sentence: `${name} is complete on ${target}, and its verification passed.` }),
+    achieved: ({ target }) => ({
+      sentence: `${name} is complete on ${target}, and its verification passed.`,
+    }),
     changedParameters: ({ pins: before }, { pins: after }) =>
       before.version === after.version ? [] : [`the code of ${name} changed`],
   };

@@ -1,11 +1,11 @@
+import type { RemediatorActivities } from '../../../activities/etcd/activities.ts';
+import type { KubeletActivities } from '../../../activities/kubelet/activities.ts';
 import type { RetainedEtcdData, RunOnNode } from '../../cluster/observation.ts';
 import type { Override } from '../../overrides/override.ts';
 import type { LeaseEnd } from '../../overrides/state.ts';
 import type { ActivityResult } from '../../run/activities.ts';
 import type { StepContext } from '../../run/context.ts';
-import type { RemediatorActivities } from '../../run/remediators/activities.ts';
 import type { Step } from '../../run/step.ts';
-import type { KubeletActivities } from '../kubelet-auth-recovery/activities.ts';
 import type { CleanupParameters, CleanupPlan } from './parameters.ts';
 
 export type CleanupStep = Step<CleanupPlanInput, CleanupContext>;
@@ -21,7 +21,7 @@ export interface CleanupPlanInput {
 }
 
 /** The operations available to Cleanup steps. */
-export interface CleanupContext extends StepContext<CleanupPlan, CleanupActivities> {
+export interface CleanupContext extends StepContext<CleanupPlan, KubeletActivities & RemediatorActivities> {
   /** Reverts exactly this override. If the setting was modified externally, reports that instead of throwing. */
   restoreLease(lease: Override): Promise<LeaseEnd>;
   /** Checks that every master is still healthy, immediately before health checks are resumed. */
@@ -29,8 +29,3 @@ export interface CleanupContext extends StepContext<CleanupPlan, CleanupActiviti
   /** Checks that no leftovers remain, other than those the user skipped. */
   verifyClean(): Promise<ActivityResult>;
 }
-
-type CleanupActivities = Pick<
-  KubeletActivities & RemediatorActivities,
-  'concludeRun' | 'installDurableBootstrap' | 'restoreKubeletBackup' | 'resumeRemediators'
->;

@@ -5,21 +5,18 @@ import {
   type LeftoverOverrides,
 } from '../../overrides/leftovers.ts';
 import { onPlatform } from '../../platform/index.ts';
-import type { Plan } from '../../run/plan.ts';
-import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
-import type { Refuse, Verdict, Wait } from '../../run/verdict.ts';
+import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
 import { evidenceOf, judgeNode, type NodeCleanup, type NodeQuestion } from './node.ts';
+import type { CleanupPlan } from './parameters.ts';
 import { judgePauses, type PausesFound } from './pauses.ts';
 import { planCleanup } from './plan.ts';
-import { refuse, refuseFor } from './refusals.ts';
+import { refuse } from './refusals.ts';
 
 export interface CleanupDecision extends NodeQuestion {
   /** The cluster's override watchdog is running. */
   leaseWatched: boolean;
   /** Limits the decision to one kind of leftover. Used by cleanup steps. */
   about?: 'node' | 'pauses';
-  /** ISO 8601. */
-  now: string;
 }
 
 /**
@@ -35,15 +32,12 @@ export interface CleanupDecision extends NodeQuestion {
  * The cluster is never reported clean while a setting is unreadable (`EvidenceIncomplete`), or has an override
  * annotation but was modified afterwards (`LeaseForeign`).
  */
-export function decideCleanup(decision: CleanupDecision, digestOf: (plan: Plan) => string): Verdict {
-  const early =
-    checkObservationAge(decision.observation, decision.now) ?? checkApiReachable(decision.observation);
-  if (early) return refuseFor(early);
+export function decideCleanup(decision: CleanupDecision): Decision<CleanupPlan> {
   const found = findLeftovers(decision);
   const { leases, pauses, onNode } = found;
   const hasClusterLeftovers = leases.held.length > 0 || pauses.resumable.length > 0;
   if (onNode.kind === 'tidying' || (hasClusterLeftovers && onNode.reason !== 'UnknownNode'))
-    return proceedWithPlan(decision, found, digestOf);
+    return proceedWithPlan(decision, found);
   return onNode.reason === 'NothingLeft' ? (overrideRefusal(leases) ?? pauses.refusal ?? onNode) : onNode;
 }
 
@@ -81,8 +75,7 @@ function evidenceOfSetting({ facts, source }: LeftoverOverrides['changed'][numbe
 function proceedWithPlan(
   { observation, runId, scripts }: CleanupDecision,
   found: FoundLeftovers,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+): Decision<CleanupPlan> {
   const { leases, pauses, onNode } = found;
   const node = onNode.kind === 'tidying' ? onNode : undefined;
   const because = reasonsFor(found).join(' ');
@@ -106,7 +99,7 @@ function proceedWithPlan(
     ...pauses.evidence,
     ...(onNode.kind === 'tidying' ? evidenceOf(onNode) : onNode.evidence),
   ];
-  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+  return propose(plan, evidence);
 }
 
 function reasonsFor({ leases, pauses, onNode }: FoundLeftovers): string[] {

@@ -4,15 +4,12 @@ import type { MasterObservation, Observation } from '../../cluster/observation.t
 import { type Evidence, evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { checkEndpoint } from '../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret, type Situation } from '../../run/preflight/masters.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { scriptsOf } from '../../run/step.ts';
 import { type Refuse, wait, type Wait } from '../../run/verdict.ts';
 import type { LeftoverBootstrap } from './parameters.ts';
 import { refuse, refuseFor } from './refusals.ts';
-import { cleanupSteps } from './steps/index.ts';
 
-export interface NodeQuestion extends Omit<DecisionInput, 'policy' | 'now'> {
+export interface NodeQuestion extends DecisionInput {
   /** IDs of the recoveries that are running in Temporal, possibly including this one. */
   open: string[];
 }
@@ -117,8 +114,6 @@ function planNodeCleanup(
 ): NodeCleanup | Refuse {
   const bootstrap = credentialParameters(chosen, observation);
   if (bootstrap && 'kind' in bootstrap) return bootstrap;
-  const scriptsFailure = checkScriptHashes(scriptsOf(cleanupSteps), { scripts, runId });
-  if (scriptsFailure) return refuseFor(scriptsFailure);
   return { kind: 'tidying', ...chosen, ...(bootstrap ? { bootstrap } : {}) };
 }
 

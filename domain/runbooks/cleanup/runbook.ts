@@ -1,5 +1,5 @@
-import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { decideCleanup } from './decide.ts';
 import { cleanupRefusals } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';

@@ -1,6 +1,6 @@
+import type { RenewalActivities } from '../../../activities/control-plane-certificates/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
-import type { RenewalActivities } from './activities.ts';
 import type { RenewalPlan, RenewalPlanInput } from './parameters.ts';
 
 /** `restarted`: the masters whose restart step has finished, so not those that a user skipped. */

@@ -3,21 +3,16 @@ import { isTokenExpired } from '../../cluster/own-token.ts';
 import { factOf } from '../../cluster/reading.ts';
 import { toleranceOf } from '../../cluster/topology.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
-import type { Plan } from '../../run/plan.ts';
 import { checkEtcdData, checkManifests } from '../../run/preflight/masters.ts';
-import { checkObservationAge } from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { scriptsOf } from '../../run/step.ts';
-import type { Refuse, Verdict } from '../../run/verdict.ts';
+import { type Decision, propose, type Refuse } from '../../run/verdict.ts';
 import { evidenceOf, isExpired, isUrgent, needsRenewal, renewalOf } from './needs.ts';
 import type { CertificatesInspection, Master } from './observation.ts';
-import type { MasterRenewal, RenewalParameters } from './parameters.ts';
+import type { MasterRenewal, RenewalParameters, RenewalPlan } from './parameters.ts';
 import { planRenewal } from './plan.ts';
 import { checkAllHealthy, checkClock, checkRenewable, checkRuntime, checkTools } from './preflight.ts';
 import { refuse, refuseFor, type RenewalPreflightFailure } from './refusals.ts';
-import { renewalSteps } from './steps/index.ts';
 
 export interface RenewalDecision extends DecisionInput {
   closer?: CertificatesInspection;
@@ -34,17 +29,12 @@ export interface RenewalDecision extends DecisionInput {
  * 6. Each planned master has disk space (`NoRoomForBackup`) and the right kubeadm (`KubeadmMissing`, `KubeadmMismatch`),
  *    its etcd would not start empty (`EtcdWouldStartEmpty`), and a kubelet that restarts would not replace a static
  *    pod (`ManifestChanged`). Its containers are known (`EvidenceIncomplete`).
- * 7. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
- *
- * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
-export function decideRenewal(question: RenewalDecision, digestOf: (plan: Plan) => string): Verdict {
+export function decideRenewal(question: RenewalDecision): Decision<RenewalPlan> {
   const { observation, closer, now } = question;
   const { title, credentials } = platformOf(observation);
   if (credentials.controlPlaneRenewedBy === 'operator')
     return refuse('RenewedByOperators', `on ${title}, operators renew the control plane certificates`, []);
-  const stale = checkObservationAge(observation, now);
-  if (stale) return refuseFor(stale);
   if (!closer) return refuse('EvidenceIncomplete', 'the certificates were not inspected', []);
   const nowMs = Date.parse(now);
   const reached = mastersIn(closer);
@@ -57,9 +47,9 @@ export function decideRenewal(question: RenewalDecision, digestOf: (plan: Plan) 
   if (unhealthy && urgent.length === 0) return refuseFor(unhealthy);
   // Masters that can wait are left for a later run, which restarts them while all others are healthy.
   if (unhealthy || urgent.some((master) => isExpired(master, nowMs)))
-    return propose(question, { reached, chosen: urgent, mode: 'urgent' }, digestOf);
+    return proposeRenewal(question, { reached, chosen: urgent, mode: 'urgent' });
   const mode = toleranceOf(reached.length, reached.length) > 0 ? 'rolling' : 'downtime';
-  return propose(question, { reached, chosen: reached, mode }, digestOf);
+  return proposeRenewal(question, { reached, chosen: reached, mode });
 }
 
 /** An upgrade renews the certificates too, but cannot continue once they have expired. */
@@ -79,23 +69,21 @@ interface Selection {
   mode: RenewalParameters['mode'];
 }
 
-function propose(
+function proposeRenewal(
   question: RenewalDecision,
   { reached, chosen, mode }: Selection,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+): Decision<RenewalPlan> {
   const { observation, runId, scripts, now } = question;
   const nowMs = Date.parse(now);
   const planned = chosen.flatMap((master) => {
     const renewal = renewalOf(master, nowMs);
     return renewal ? [{ master, renewal }] : [];
   });
-  const failure =
-    firstOf(
-      planned,
-      ({ master, renewal }) =>
-        checkTools(master, renewal) ?? checkPods(question, renewal) ?? checkRuntime(master),
-    ) ?? checkScriptHashes(scriptsOf(renewalSteps), { scripts, runId });
+  const failure = firstOf(
+    planned,
+    ({ master, renewal }) =>
+      checkTools(master, renewal) ?? checkPods(question, renewal) ?? checkRuntime(master),
+  );
   if (failure) return refuseFor(failure);
   const { cluster, ownToken, masters } = observation;
   const pins: RenewalParameters = {
@@ -108,7 +96,7 @@ function propose(
   };
   const plan = planRenewal({ cluster, pins }, { all: masters.map(({ name }) => name), reached, nowMs });
   const evidence = reached.flatMap(evidenceOf);
-  return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+  return propose(plan, evidence);
 }
 
 function checkPods({ observation }: RenewalDecision, { node, kubelet }: MasterRenewal) {

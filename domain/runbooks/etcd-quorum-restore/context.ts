@@ -1,16 +1,13 @@
+import type { QuorumActivities } from '../../../activities/etcd-quorum/activities.ts';
 import type { ActivityResult } from '../../run/activities.ts';
 import { type StepContext, type StepTimeouts, upTo } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
-import type { QuorumActivities, QuorumActivityInput } from './activities.ts';
-import type { QuorumPlan } from './plan/parameters.ts';
+import type { QuorumActivityInput, QuorumPlan } from './plan/parameters.ts';
 
 export type QuorumStep = Step<QuorumActivityInput, QuorumContext>;
 
 /** The operations available to an EtcdQuorumRestore step. */
-export interface QuorumContext extends StepContext<
-  QuorumPlan,
-  Omit<QuorumActivities, 'awaitOldMembers' | 'fenceOldMember'>
-> {
+export interface QuorumContext extends StepContext<QuorumPlan, QuorumActivities> {
   /** `changes`: the lost changes, once listed. `askedForRevision`: a run requests a revision only once. */
   memory: { changes?: string[]; askedForRevision?: true; proofs?: string[] };
   /** Starts the workflow that fences unreachable masters when they return. */

@@ -1,10 +1,8 @@
 import { canQuarantineBeside, dataDirectoriesOf } from '../../cluster/etcd/quarantine.ts';
 import { addsMember, onPlatform } from '../../platform/index.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
-import { checkObservationAge } from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { type Verdict, wait } from '../../run/verdict.ts';
+import { type Decision, propose, wait } from '../../run/verdict.ts';
 import { inspectionFacts } from './facts.ts';
 import {
   highestRevision,
@@ -15,7 +13,7 @@ import {
   unreachableMasters,
 } from './inspection.ts';
 import { chooseMethod, type ChosenMethod } from './plan/choose-method.ts';
-import { type QuorumParameters, type QuorumPlan } from './plan/parameters.ts';
+import type { QuorumParameters, QuorumPlan } from './plan/parameters.ts';
 import { planQuorumRestore } from './plan/plan.ts';
 import { checkMasterNames, checkMasters } from './preflight/masters.ts';
 import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
@@ -44,18 +42,9 @@ export interface QuorumDecision extends DecisionInput<Inspection> {
  *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
  *    `SourceMayBeCorrupt`, `EtcdToolMissing`).
  * 5. Quorum has been lost for longer than a restart takes, in two observations. Otherwise the run waits.
- *
- * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
-export function decideQuorumRestore(
-  decision: QuorumDecision,
-  digestOf: (plan: QuorumPlan) => string,
-): Verdict<QuorumPlan> {
-  const { observation: inspection, request, now, firstSeen = inspection.at } = decision;
-  const unusable =
-    checkObservationAge(inspection, now) ?? checkScriptHashes(quorumScripts(inspection), decision);
-  if (unusable) return refuse(unusable.reason, unusable.because, unusable.evidence);
-
+export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPlan> {
+  const { observation: inspection, request, firstSeen = inspection.at } = decision;
   const evidence = inspectionFacts(inspection, request.restore ?? {});
   const chosen = firstPreflightFailure(decision) ?? chooseMethod(inspection, request);
   if (Array.isArray(chosen)) return refuse(...chosen, evidence);
@@ -79,7 +68,7 @@ export function decideQuorumRestore(
       evidence,
     );
   const plan = planQuorumRestore({ cluster: inspection.cluster, pins }, because);
-  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+  return propose(plan, evidence);
 }
 
 function firstPreflightFailure({

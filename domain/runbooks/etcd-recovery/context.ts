@@ -1,11 +1,11 @@
+import type { EtcdActivities } from '../../../activities/etcd/activities.ts';
 import type { MemberStateName } from '../../cluster/etcd/assessment/member-state.ts';
 import type { ActivityResult } from '../../run/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { RollbackResult, Step } from '../../run/step.ts';
-import type { EtcdRecoveryActivities, SnapshotTaken } from './activities.ts';
 import type { Touches } from './before-change.ts';
 import type { PlanInput } from './plan/build-parameters.ts';
-import type { EtcdParameters, EtcdPlan } from './plan/parameters.ts';
+import type { EtcdParameters, EtcdPlan, SnapshotTaken } from './plan/parameters.ts';
 
 export type EtcdStep = Step<EtcdPlanInput, EtcdContext>;
 
@@ -14,7 +14,7 @@ export interface EtcdPlanInput extends PlanInput {
 }
 
 /** The operations available to an EtcdRecovery step. */
-export interface EtcdContext extends StepContext<EtcdPlan, EtcdRecoveryActivities> {
+export interface EtcdContext extends StepContext<EtcdPlan, EtcdActivities> {
   /** This run's snapshot, once taken. */
   memory: { snapshot?: SnapshotTaken };
   /** Rechecks the approved plan immediately before a change. `touches` defaults to the member. */

@@ -4,12 +4,10 @@ import { quorumGuardOf } from '../../cluster/etcd/operator-kind.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeQuorumImpact } from '../../cluster/topology.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
-import { checkObservationAge } from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import type { Refuse, Verdict, Wait } from '../../run/verdict.ts';
-import { type PlanInput, scriptsNeeded } from './plan/build-parameters.ts';
+import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
+import type { PlanInput } from './plan/build-parameters.ts';
 import type { EtcdPlan } from './plan/parameters.ts';
 import { planEtcdRecovery } from './plan/plan.ts';
 import { strategyFor } from './plan/strategy.ts';
@@ -49,8 +47,6 @@ export interface EtcdDecision extends DecisionInput<EtcdObservation, EtcdPolicy>
   owner?: OverrideOwnerRef;
 }
 
-export type EtcdVerdict = Verdict<EtcdPlan>;
-
 /**
  * Decides whether and how to replace or repair one etcd member. All of these checks must pass, in this order; the first
  * failure determines the verdict:
@@ -77,13 +73,8 @@ export type EtcdVerdict = Verdict<EtcdPlan>;
  *
  * Without an operator, checks 3, 5 and 10 do not apply, the kubelet only has to respond, and only a fault that a new
  * member repairs gets a plan (`ManualRepairNeeded`).
- *
- * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
-export function decideEtcdRecovery(
-  decision: EtcdDecision,
-  digestOf: (plan: EtcdPlan) => string,
-): EtcdVerdict {
+export function decideEtcdRecovery(decision: EtcdDecision): Decision<EtcdPlan> {
   const { observation, policy } = decision;
   const early = checkObservation(decision);
   if (early) return refuseFor(early);
@@ -98,13 +89,12 @@ export function decideEtcdRecovery(
   if (held) return held;
   if (!target) return refuseFor(nothingToRepair(assessment));
   const input = { ...target, assessment, kind: found.kind, decision };
-  return targetVerdict(input) ?? preflightRefusal(input) ?? proceed(input, digestOf);
+  return targetVerdict(input) ?? preflightRefusal(input) ?? proceed(input);
 }
 
-function checkObservation({ observation, now }: EtcdDecision): EtcdPreflightFailure | undefined {
+function checkObservation({ observation }: EtcdDecision): EtcdPreflightFailure | undefined {
   const other = checkTopology(observation);
   return (
-    checkObservationAge(observation, now) ??
     (hasArbiter(observation) ? undefined : other) ??
     checkQuorum(observation) ??
     other ??
@@ -145,12 +135,11 @@ function preflightRefusal(input: PlanInput): Refuse | undefined {
   const room =
     checkSnapshotTools(assessment.clusterView.survivors.map(({ master }) => [master.name, master.host])) ??
     checkSnapshotSpace(assessment) ??
-    checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy)) ??
-    checkScriptHashes(scriptsNeeded(input), decision);
+    checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy));
   return room && refuseFor(room);
 }
 
-function proceed(input: PlanInput, digestOf: (plan: EtcdPlan) => string): EtcdVerdict {
+function proceed(input: PlanInput): Decision<EtcdPlan> {
   const { fault, assessment } = input;
   const plan = planEtcdRecovery(input);
   if ('reason' in plan) return refuseFor(plan);
@@ -166,13 +155,7 @@ function proceed(input: PlanInput, digestOf: (plan: EtcdPlan) => string): EtcdVe
     fact: `the operator's quorum guard is ${operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
     source: observation.operator.source,
   };
-  return {
-    kind: 'proceed',
-    plan,
-    digest: digestOf(plan),
-    because: plan.because,
-    evidence: [...fault.signals, ...quorumImpact, ...(operator ? [quorumGuard] : [])],
-  };
+  return propose(plan, [...fault.signals, ...quorumImpact, ...(operator ? [quorumGuard] : [])]);
 }
 
 function changeOf({ steps, pins }: EtcdPlan): 'remove' | 'removed' | 'keep' {

@@ -1,7 +1,7 @@
+import type { EtcdSpaceActivities } from '../../../activities/etcd-space/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
-import type { EtcdSpaceActivities, SpaceActivityInput } from './activities.ts';
-import type { EtcdSpacePlan } from './parameters.ts';
+import type { EtcdSpacePlan, SpaceActivityInput } from './parameters.ts';
 
 export type SpaceContext = StepContext<EtcdSpacePlan, EtcdSpaceActivities>;
 

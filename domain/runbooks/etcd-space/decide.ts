@@ -3,11 +3,9 @@ import { snapshotToolProblem } from '../../cluster/etcd/support.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { onPlatform } from '../../platform/index.ts';
-import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { type Verdict, wait } from '../../run/verdict.ts';
+import { type Decision, propose, wait } from '../../run/verdict.ts';
 import { checkSnapshotTools } from '../etcd-recovery/preflight/target.ts';
 import type { SpaceMeasured } from './observation.ts';
 import type { EtcdSpaceParameters, EtcdSpacePlan } from './parameters.ts';
@@ -39,17 +37,10 @@ export interface SpaceDecision extends DecisionInput {
  * 4. Database and disk sizes are known (`EvidenceIncomplete`), each disk has space for the defragmentation copy
  *    (`NoRoomToDefragment`), and one also has space and tools for a snapshot (`NoRoomForSnapshot`, `EtcdToolMissing`).
  * 5. No member is being defragmented. Otherwise the run waits.
- *
- * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
-export function decideEtcdSpace(
-  decision: SpaceDecision,
-  digestOf: (plan: EtcdSpacePlan) => string,
-): Verdict<EtcdSpacePlan> {
-  const { observation, closer, now } = decision;
+export function decideEtcdSpace(decision: SpaceDecision): Decision<EtcdSpacePlan> {
+  const { observation, closer } = decision;
   const failure =
-    checkObservationAge(observation, now) ??
-    checkApiReachable(observation) ??
     withSizeEvidence(checkAlarms(observation), closer) ??
     checkMembers(observation) ??
     checkMeasurements(closer, observation);
@@ -67,7 +58,7 @@ export function decideEtcdSpace(
   const pins = parametersFor(decision, closer);
   if ('reason' in pins) return refuseFor(pins);
   const plan = planEtcdSpace({ cluster: observation.cluster, pins });
-  return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+  return propose(plan, evidence);
 }
 
 function checkSnapshotTool(measured: SpaceMeasured): SpacePreflightFailure | undefined {
@@ -93,8 +84,6 @@ function parametersFor(
   closer: SpaceMeasured,
 ): EtcdSpaceParameters | SpacePreflightFailure {
   const needed = Object.values(spaceScripts);
-  const unnamed = checkScriptHashes(needed, { runId, scripts });
-  if (unnamed) return unnamed;
   const members = observation.masters.map(({ name, member }) => ({
     node: name,
     memberId: (member && valueOf(member.self)?.memberId) ?? '',

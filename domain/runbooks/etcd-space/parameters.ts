@@ -19,3 +19,8 @@ export function hasOneMember({ members }: EtcdSpaceParameters): boolean {
 
 export const singleNodeDowntime =
   'Downtime: this is the only etcd member, so the API also stops serving reads while it is defragmented: about 3 s per GiB on a fast disk, minutes on a slow one. Running containers continue.';
+
+export interface SpaceActivityInput {
+  cluster: string;
+  pins: EtcdSpaceParameters;
+}

@@ -1,8 +1,12 @@
 import { snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { platformOf } from '../../platform/index.ts';
 import { planSteps } from '../../run/step.ts';
-import type { SpaceActivityInput } from './activities.ts';
-import { type EtcdSpacePlan, hasOneMember, singleNodeDowntime } from './parameters.ts';
+import {
+  type EtcdSpacePlan,
+  hasOneMember,
+  singleNodeDowntime,
+  type SpaceActivityInput,
+} from './parameters.ts';
 import { spaceSteps } from './steps/index.ts';
 
 export function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {

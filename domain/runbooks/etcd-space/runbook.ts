@@ -1,5 +1,5 @@
-import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { decideEtcdSpace } from './decide.ts';
 import { hasOneMember, singleNodeDowntime } from './parameters.ts';
 import { spaceRefusals } from './refusals.ts';

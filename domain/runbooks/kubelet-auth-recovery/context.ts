@@ -1,8 +1,8 @@
-import type { ActivityResult } from '../../run/activities.ts';
+import type { RemediatorActivities } from '../../../activities/etcd/activities.ts';
+import type { KubeletActivities } from '../../../activities/kubelet/activities.ts';
+import type { ActivityResult, Conclusion } from '../../run/activities.ts';
 import type { StepContext } from '../../run/context.ts';
-import type { RemediatorActivities } from '../../run/remediators/activities.ts';
 import type { Step } from '../../run/step.ts';
-import type { Conclusion, KubeletActivities } from './activities.ts';
 import type { KubeletPlanInput } from './plan/input.ts';
 import type { KubeletPlan } from './plan/parameters.ts';
 

@@ -6,7 +6,6 @@ import { bootstrapPath, kubeconfigPath, removableAdminFiles } from '../../cluste
 import { valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import { platformOf } from '../../platform/index.ts';
-import type { Plan } from '../../run/plan.ts';
 import { type Endpoint, endpointFor } from '../../run/preflight/endpoint.ts';
 import {
   checkBackupSpace,
@@ -18,22 +17,14 @@ import {
   checkRemediators,
   type Situation,
 } from '../../run/preflight/masters.ts';
-import {
-  checkApiReachable,
-  checkKubernetesVersion,
-  checkObservationAge,
-} from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { scriptsOf } from '../../run/step.ts';
-import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
+import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { sentenceCase } from '../../text.ts';
 import { buildParameters } from './plan/build-parameters.ts';
+import type { KubeletPlan } from './plan/parameters.ts';
 import { planRecovery } from './plan/plan.ts';
 import { type KubeletPreflightFailure, refuse, refuseFor } from './refusals.ts';
-import { kubeletSteps } from './steps/index.ts';
-import { signCertificate } from './steps/sign.ts';
 import { chooseStrategy, mostUsefulReason } from './strategies/choose-strategy.ts';
 import { kubeletStrategies, type KubeletStrategy, type StrategyInput } from './strategies/strategy.ts';
 import { chooseTargets, type ChosenTarget, targetRefusal } from './target.ts';
@@ -61,22 +52,15 @@ export type KubeletDecision = DecisionInput;
  *    unremovable admin credential exists (`ClassNotSupported`), and the worker reports the hashes of its scripts
  *    (`EvidenceIncomplete`).
  *
- * The workflow adds `ApprovalsNotConfigured` before any change. Never throws; `digestOf` is SHA-256 of canonical JSON.
+ * The workflow adds `ApprovalsNotConfigured` before any change.
  */
-export function decideKubeletAuthRecovery(
-  decision: KubeletDecision,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+export function decideKubeletAuthRecovery(decision: KubeletDecision): Decision<KubeletPlan> {
   const { observation, request } = decision;
-  const early =
-    checkObservationAge(observation, decision.now) ??
-    firstPreflightFailure(observation, [checkApiReachable, checkKubernetesVersion]);
-  if (early) return refuseFor(early);
 
   const classes = observation.masters.map((master) => classify(master, observation));
   const targets = chooseTargets(observation, request, classes);
   if ('kind' in targets) return targets;
-  const verdicts = targets.map((chosen) => judgeTarget(chosen, classes, decision, digestOf));
+  const verdicts = targets.map((chosen) => judgeTarget(chosen, classes, decision));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
 }
 
@@ -84,8 +68,7 @@ function judgeTarget(
   { target, seen }: ChosenTarget,
   classes: Classification[],
   decision: KubeletDecision,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+): Decision<KubeletPlan> {
   const { observation, request } = decision;
   const situation: Situation = { observation, target, classes };
   const refusal = targetRefusal(target, seen, classes);
@@ -95,18 +78,10 @@ function judgeTarget(
 
   if (seen.class === 'C2' && isBeingIssued(decision))
     return wait('CsrBeingIssued', seen.sentence, seen.evidence);
-  return judgeStrategy(
-    { ...situation, seen, kubelet: valueOf(target.kubelet)!, request },
-    decision,
-    digestOf,
-  );
+  return judgeStrategy({ ...situation, seen, kubelet: valueOf(target.kubelet)!, request }, decision);
 }
 
-function judgeStrategy(
-  input: StrategyInput,
-  decision: KubeletDecision,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+function judgeStrategy(input: StrategyInput, decision: KubeletDecision): Decision<KubeletPlan> {
   const { seen } = input;
   const { rung, failures, evidence: passedOver } = chooseStrategy(input);
   const evidence = [...seen.evidence, ...passedOver];
@@ -122,16 +97,14 @@ function judgeStrategy(
   const late = firstPreflightFailure(input, [checkEtcdData, checkManifests, checkBackupSpace]);
   if (late) return refuseFor(late);
   const plan = adminRefusal(input) ?? planFor(input, rung, decision);
-  return 'kind' in plan
-    ? plan
-    : { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+  return 'kind' in plan ? plan : propose(plan, evidence);
 }
 
 /** An API server that just started is not a fault on the other master; it is ready within a minute. */
 function waitForStart(
   { observation, target }: Situation,
   { reason, because, evidence }: KubeletPreflightFailure,
-): Verdict | undefined {
+): Decision<KubeletPlan> | undefined {
   const isTransient = reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, target.name);
   return isTransient ? wait('ApiServerStarting', because, evidence) : undefined;
 }
@@ -164,16 +137,12 @@ function planFor(
   input: StrategyInput,
   rung: KubeletStrategy,
   { runId, scripts }: KubeletDecision,
-): Plan | Refuse {
+): KubeletPlan | Refuse {
   const { observation, target, seen, kubelet } = input;
   const endpoint = endpointFor(input);
   if ('reason' in endpoint) return refuseFor(endpoint);
   const secretRefusal = bootstrapSecretRefusal(input, rung, endpoint);
   if (secretRefusal) return secretRefusal;
-  // A run that an earlier release started has no hash for the signing script, and does not need it.
-  const steps = kubeletSteps.filter((step) => step !== signCertificate || rung === 'CA');
-  const scriptsFailure = checkScriptHashes(scriptsOf(steps), { scripts, runId });
-  if (scriptsFailure) return refuseFor(scriptsFailure);
   const pins = buildParameters(input, rung, endpoint, { runId, scripts });
   if (!pins)
     return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);

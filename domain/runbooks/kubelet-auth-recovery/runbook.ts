@@ -1,5 +1,5 @@
-import { checkApiReachable, checkKubernetesVersion } from '../../run/preflight/observation.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { checkApiReachable, checkKubernetesVersion } from '../../run/preflight/observation.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { decideKubeletAuthRecovery } from './decide.ts';
 import { followUpWorkflowId } from './follow-up.ts';

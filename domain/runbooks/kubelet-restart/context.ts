@@ -1,10 +1,10 @@
+import type { KubeletRestartActivities } from '../../../activities/kubelet-restart/activities.ts';
+import type { KubeletActivities } from '../../../activities/kubelet/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { PriorFaults } from '../../run/postconditions/kubelet.ts';
 import type { OnSingleNode } from '../../run/single-node.ts';
 import type { Step } from '../../run/step.ts';
-import type { KubeletActivities } from '../kubelet-auth-recovery/activities.ts';
-import type { KubeletRestartActivities } from './activities.ts';
 import type { Stall } from './stall.ts';
 
 /** The input to planning. It stays the same as long as the fault does. */

@@ -3,7 +3,6 @@ import type { Observation } from '../../cluster/observation.ts';
 import { evidenceFrom, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import { onPlatform } from '../../platform/index.ts';
-import type { Plan } from '../../run/plan.ts';
 import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
 import {
   checkEtcdData,
@@ -11,15 +10,14 @@ import {
   checkRemediators,
   type Situation,
 } from '../../run/preflight/masters.ts';
-import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { onSingleNode } from '../../run/single-node.ts';
-import { scriptsOf } from '../../run/step.ts';
-import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
+import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { listOf, sentenceCase } from '../../text.ts';
 import { chooseNodes } from './choose-node.ts';
+import type { KubeletRestartPlan } from './context.ts';
 import { evidenceOf } from './facts.ts';
 import type { InspectedNode, KubeletsInspection } from './observation.ts';
 import { planRestart } from './plan.ts';
@@ -27,7 +25,6 @@ import { checkStaticPods } from './pods.ts';
 import { checkNode, type StalledNode } from './preflight.ts';
 import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
 import { describeStall, stallOf } from './stall.ts';
-import { kubeletRestartSteps } from './steps/index.ts';
 
 export interface KubeletRestartDecision extends DecisionInput {
   closer?: KubeletsInspection;
@@ -48,26 +45,18 @@ export interface KubeletRestartDecision extends DecisionInput {
  * 7. For a master: the other masters are healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`; the run waits for one
  *    that is starting), etcd would not start empty (`EtcdWouldStartEmpty`), and its static pods match their manifests
  *    (`ManifestChanged`).
- * 8. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
- *
- * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
-export function decideKubeletRestart(
-  question: KubeletRestartDecision,
-  digestOf: (plan: Plan) => string,
-): Verdict {
-  const { observation, closer, request, now } = question;
-  const early = checkObservationAge(observation, now) ?? checkApi(observation);
-  if (early) return refuseFor(early);
+export function decideKubeletRestart(question: KubeletRestartDecision): Decision<KubeletRestartPlan> {
+  const { closer, request } = question;
   if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
   if ('kind' in chosen) return chosen;
-  const verdicts = chosen.map((node) => judgeNode(node, question, digestOf));
+  const verdicts = chosen.map((node) => judgeNode(node, question));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
 }
 
 /** The API server is one of the kubelet's pods, so after a reboot a stopped kubelet may be why it is down. */
-function checkApi(observation: Observation): KubeletRestartPreflightFailure | undefined {
+export function checkApi(observation: Observation): KubeletRestartPreflightFailure | undefined {
   const failure = checkApiReachable(observation);
   const stopped = observation.masters.filter(
     (master) =>
@@ -78,11 +67,7 @@ function checkApi(observation: Observation): KubeletRestartPreflightFailure | un
   return { ...failure, because: `${failure.because}. ${advice}` };
 }
 
-function judgeNode(
-  node: InspectedNode,
-  question: KubeletRestartDecision,
-  digestOf: (plan: Plan) => string,
-): Verdict {
+function judgeNode(node: InspectedNode, question: KubeletRestartDecision): Decision<KubeletRestartPlan> {
   const { kubelet, name, isMaster } = node;
   if (!kubelet.known) return notInspectedRefusal(node, kubelet);
   const seen = kubelet.value;
@@ -99,8 +84,6 @@ function judgeNode(
   if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
     return wait('ApiServerStarting', failure.because, failure.evidence);
   if (failure) return refuseFor(failure);
-  const scriptsFailure = checkScriptHashes(scriptsOf(kubeletRestartSteps), { scripts, runId });
-  if (scriptsFailure) return refuseFor(scriptsFailure);
   const because = `${sentenceCase(describeStall(name, stall))}.`;
   const pins = {
     runId,
@@ -116,7 +99,7 @@ function judgeNode(
   };
   const plan = planRestart({ cluster: observation.cluster, node: name, because, pins });
   const evidence = [...evidenceOf(node), ...evidenceFrom(kubelet.source, seen.traces)];
-  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+  return propose(plan, evidence);
 }
 
 function notInspectedRefusal(node: InspectedNode, { why, cause = 'NodeUnreachable' }: Unknown): Refuse {

@@ -1,9 +1,8 @@
+import type { NodeCertificateActivities } from '../../../activities/node-certificates/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { OnSingleNode } from '../../run/single-node.ts';
 import type { Step } from '../../run/step.ts';
-import type { NodeCertificateActivities } from './activities.ts';
-import type { PendingCertificates } from './observation.ts';
 
 export type NodeCertificatePlan = Plan<'NodeCertificates', NodeCertificateParameters>;
 
@@ -28,15 +27,8 @@ export interface NodeCertificatePlanInput {
 }
 
 /** The operations available to NodeCertificates steps. */
-export interface NodeCertificateContext extends StepContext<
-  NodeCertificatePlan,
-  NodeCertificateActivities & ReadActivities
-> {
+export interface NodeCertificateContext extends StepContext<NodeCertificatePlan, NodeCertificateActivities> {
   memory: NodeCertificateMemory;
-}
-
-interface ReadActivities {
-  readAwaitedCertificates(input: { cluster: string }): Promise<PendingCertificates>;
 }
 
 /** State that steps pass to later steps. */

@@ -1,21 +1,17 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
 import { onPlatform } from '../../platform/index.ts';
-import type { Plan } from '../../run/plan.ts';
 import { checkSigner } from '../../run/preflight/masters.ts';
-import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
-import { checkScriptHashes } from '../../run/preflight/scripts.ts';
 import { type PreflightFailure, preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { onSingleNode } from '../../run/single-node.ts';
-import { scriptsOf } from '../../run/step.ts';
-import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
+import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { listOf } from '../../text.ts';
+import type { NodeCertificatePlan } from './context.ts';
 import { isWaiting, type NodeCsrStatus, type PendingCertificates } from './observation.ts';
 import { planCertificates } from './plan.ts';
 import { checkEtcdMajority } from './quorum.ts';
 import { type CertificateRefusal, refuse, refuseFor } from './refusals.ts';
-import { certificateSteps } from './steps/index.ts';
 
 export interface CertificateQuestion extends DecisionInput {
   closer: PendingCertificates;
@@ -30,15 +26,9 @@ export interface CertificateQuestion extends DecisionInput {
  *    CSRs that no kubelet in the cluster could have submitted are ignored.
  * 3. The signer is running (`SignerDown`), and cpr has permission to approve CSRs (`PowersMissing`).
  * 4. A majority of etcd members is known to be healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`).
- * 5. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
  */
-export function decideNodeCertificates(
-  question: CertificateQuestion,
-  digestOf: (plan: Plan) => string,
-): Verdict {
-  const { observation, closer, request, runId, scripts, now } = question;
-  const early = checkObservationAge(observation, now) ?? checkApiReachable(observation);
-  if (early) return refuseFor(early);
+export function decideNodeCertificates(question: CertificateQuestion): Decision<NodeCertificatePlan> {
+  const { observation, closer, request, runId, scripts } = question;
   if (!closer.nodes.known)
     return refuse('EvidenceIncomplete', 'could not determine which nodes are waiting for certificates', [
       factOf(closer.nodes, 'Nodes and CSRs', () => ''),
@@ -51,8 +41,6 @@ export function decideNodeCertificates(
   const evidence = evidenceOf(closer, nodes);
   const late = notWaitingVerdict(question, nodes, evidence) ?? runPreflightChecks(question, all);
   if (late) return late;
-  const scriptsFailure = checkScriptHashes(scriptsOf(certificateSteps), { scripts, runId });
-  if (scriptsFailure) return refuseFor(scriptsFailure);
   const namesOf = (isMaster: boolean) =>
     nodes.filter((node) => node.isMaster === isMaster).map(({ name }) => name);
   const plan = planCertificates({
@@ -67,7 +55,7 @@ export function decideNodeCertificates(
       ...workerParameters(namesOf(false), closer),
     },
   });
-  return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+  return propose(plan, evidence);
 }
 
 function workerParameters(workers: string[], closer: PendingCertificates) {
@@ -79,7 +67,7 @@ function notWaitingVerdict(
   question: CertificateQuestion,
   nodes: NodeCsrStatus[],
   evidence: Evidence[],
-): Verdict | undefined {
+): Decision<NodeCertificatePlan> | undefined {
   const { observation, request } = question;
   if (nodes.some(isWaiting)) return undefined;
   // A bootstrap CSR is trusted only once the kubelet stops posting status, and the Node lags by a minute or more.

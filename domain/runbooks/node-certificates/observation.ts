@@ -34,3 +34,10 @@ export interface UnmatchedCsrs {
   /** The names of a few of the CSRs. */
   examples: string[];
 }
+
+/** A node that needs manual attention: it was unreachable, or two of its CSRs arrived at the same time. */
+export interface UnrecoveredNode {
+  node: string;
+  /** Without a final period. */
+  because: string;
+}

@@ -1,6 +1,6 @@
-import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { platformOf } from '../../platform/index.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { checkApiReachable } from '../../run/preflight/observation.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { kubeletDowntime } from '../../run/single-node.ts';
 import type { NodeCertificatePlan } from './context.ts';

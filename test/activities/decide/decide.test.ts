@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDecideActivities, digestOf } from '../../../activities/decide/index.ts';
+import { digestOf } from '../../../activities/decide/digest.ts';
+import { createDecideActivities } from '../../../activities/decide/index.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { decisionOn } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';

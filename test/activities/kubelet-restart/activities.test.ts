@@ -5,6 +5,7 @@ import type { NodeScriptCall } from '../../../activities/connections/node/transp
 import { failure } from '../../../activities/failure.ts';
 import { examineKubelets } from '../../../activities/kubelet-restart/examine-kubelets.ts';
 import { restartRuntime, restartStalledKubelet } from '../../../activities/kubelet-restart/restart.ts';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { fakeApi, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 import { healthyOutput, stubTransport } from '../support/stub-transport.ts';
@@ -103,7 +104,7 @@ describe('examineKubelets', () => {
 });
 
 describe('restarting a master’s kubelet', () => {
-  const run = { cluster: 'fake', node: 'master-0', runId: 'kr-1', attempt: 1 };
+  const run = { cluster: 'fake', node: 'master-0', runId: 'kr-1', scripts: scriptHashes(), attempt: 1 };
   const restarted = { changed: 'yes', stacks: 'yes', started: 'Sun 2026-11-22 20:45:00 UTC' };
 
   /** The health argument that the restart script receives when the other master reports `output`. */

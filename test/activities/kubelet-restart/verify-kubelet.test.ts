@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { proveKubeletServes } from '../../../activities/kubelet-restart/verify-kubelet.ts';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { fails } from '../support/failures.ts';
 import { fakeApi } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
@@ -23,7 +24,7 @@ async function verify(
   });
   const { signal } = new AbortController();
   const access = { cluster: clusterWith(master, api.kubeconfig), transport: on.transport, signal };
-  const input = { cluster: 'fake', node, runId: 'kr-1', soakMs: 0, timeoutMs: 1 };
+  const input = { cluster: 'fake', node, runId: 'kr-1', scripts: scriptHashes(), soakMs: 0, timeoutMs: 1 };
   return { on, result: proveKubeletServes(access, input) };
 }
 

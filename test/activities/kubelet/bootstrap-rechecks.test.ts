@@ -4,6 +4,7 @@ import {
   installBootstrapCredential,
   installDurableBootstrap,
 } from '../../../activities/kubelet/install-bootstrap.ts';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { token } from '../support/certificates.ts';
 import { fakeCluster } from '../support/fakes/cluster.ts';
@@ -14,6 +15,7 @@ const input = {
   cluster: 'fake',
   node: 'master-1',
   runId: 'r1',
+  scripts: scriptHashes(),
   server,
   caSha256: 'ca',
   expectedBootstrapSha256: 'file',

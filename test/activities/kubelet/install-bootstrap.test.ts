@@ -10,6 +10,7 @@ import {
   installDurableBootstrap,
 } from '../../../activities/kubelet/install-bootstrap.ts';
 import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { token } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
@@ -19,7 +20,7 @@ import { stubTransport } from '../support/stub-transport.ts';
 
 const file = 'etc/kubernetes/kubeconfig';
 const { signal } = new AbortController();
-const ref = { cluster: 'fake', node: 'master-1', runId: 'run-1' };
+const ref = { cluster: 'fake', node: 'master-1', runId: 'run-1', scripts: scriptHashes() };
 const parameters = { ...ref, server: nodeServer, caSha256: hashOf(nodeCa) };
 
 function hashOf(text: string): string {

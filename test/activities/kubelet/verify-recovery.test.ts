@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { VerifyInput } from '../../../activities/contract.ts';
-import { verifyKubeletRecovery } from '../../../activities/kubelet/verify-recovery.ts';
+import { type VerifyInput, verifyKubeletRecovery } from '../../../activities/kubelet/verify-recovery.ts';
 import { clientCertificatePath } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';

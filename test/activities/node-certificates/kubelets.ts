@@ -5,6 +5,7 @@ import type { NodeScriptCall } from '../../../activities/connections/node/transp
 import type { CsrObject } from '../../../activities/connections/objects/objects.ts';
 import { failure } from '../../../activities/failure.ts';
 import { createNodeCertificateActivities } from '../../../activities/node-certificates/activities.ts';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate, certificateRequest } from '../support/certificates.ts';
 import type { FakeCall, FakeResponse } from '../support/fakes/api.ts';
@@ -144,7 +145,16 @@ export async function waitingCluster(
     file,
     run,
     approve: (wanted, attempt = 1) =>
-      run((all) => all.approveNodes({ cluster: 'fake', runId: 'run-1', nodes: wanted, atOnce: 5, attempt })),
+      run((all) =>
+        all.approveNodes({
+          cluster: 'fake',
+          runId: 'run-1',
+          scripts: scriptHashes(),
+          nodes: wanted,
+          atOnce: 5,
+          attempt,
+        }),
+      ),
   };
 }
 

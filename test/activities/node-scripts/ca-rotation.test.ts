@@ -7,7 +7,7 @@ import {
   installBootstrapCredential,
   installDurableBootstrap,
 } from '../../../activities/kubelet/install-bootstrap.ts';
-import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import { type NodeScriptName, scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { certificate, token } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { fakeCluster } from '../support/fakes/cluster.ts';
@@ -102,7 +102,14 @@ describe('when the machine-config operator updates the API CA bundle on a node',
       transport: on.transport,
       signal: new AbortController().signal,
     };
-    const parameters = { cluster: 'fake', node, runId, server: nodeServer, caSha256: hashOf(oldCa) };
+    const parameters = {
+      cluster: 'fake',
+      node,
+      runId,
+      scripts: scriptHashes(),
+      server: nodeServer,
+      caSha256: hashOf(oldCa),
+    };
     assert.equal((await backUpKubelet(access, parameters)).changed, false);
     cluster.interfere = ({ path }) => {
       if (path.endsWith('/token')) queueMicrotask(() => on.acceptTokens(...cluster.minted));

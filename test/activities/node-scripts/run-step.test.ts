@@ -4,22 +4,34 @@ import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
 
 const files = 'var/lib/cpr-runbooks/r1/files';
 
-async function run(on: FakeNode, input: string, { node = 'master-1', mode = 'run', seconds = '60', args = [] as string[] } = {}) {
+async function run(
+  on: FakeNode,
+  input: string,
+  { node = 'master-1', mode = 'run', seconds = '60', args = [] as string[] } = {},
+) {
   const call = { node: 'master-1', script: 'run-step.sh', runId: 'r1', input } as const;
-  return (await on.transport.run({ ...call, args: [node, mode, 'tune', 'Tune/do.sh', seconds, ...args] }))['output'];
+  return (await on.transport.run({ ...call, args: [node, mode, 'tune', 'Tune/do.sh', seconds, ...args] }))[
+    'output'
+  ];
 }
 
 describe("running a custom runbook's script", { concurrency: 4 }, () => {
   it('passes the arguments unchanged, and returns the last line', async (t) => {
     const script = 'echo first; echo "$CPR_NODE $CPR_PLATFORM ${CPR_RUN_DIR#"$CPR_ROOT"/} $# $1"';
     const argument = `it's $(not) "a" *`;
-    assert.equal(await run(fakeNode(t), script, { args: [argument] }), `master-1 openshift ${files} 1 ${argument}`);
+    assert.equal(
+      await run(fakeNode(t), script, { args: [argument] }),
+      `master-1 openshift ${files} 1 ${argument}`,
+    );
   });
 
   it('repeats a script that failed, but not one that succeeded', async (t) => {
     const node = fakeNode(t);
     const script = 'echo x >>count; ls fixed; echo finished';
-    await assert.rejects(run(node, script), { type: 'NodeScriptFailed', message: /Tune\/do.sh exited with code \d: ls: .*fixed/ });
+    await assert.rejects(run(node, script), {
+      type: 'NodeScriptFailed',
+      message: /Tune\/do.sh exited with code \d: ls: .*fixed/,
+    });
     node.write(`${files}/fixed`, '');
     assert.deepEqual(await Promise.all([run(node, script), run(node, script)]), ['finished', 'finished']);
     assert.equal(node.read(`${files}/count`), 'x\nx\n');
@@ -50,6 +62,9 @@ describe("running a custom runbook's script", { concurrency: 4 }, () => {
   });
 
   it('does not pass the lock or the connection on to what the script starts', async (t) => {
-    assert.equal(await run(fakeNode(t), 'for fd in 3 4 9; do test ! -e /dev/fd/$fd; done; echo closed'), 'closed');
+    assert.equal(
+      await run(fakeNode(t), 'for fd in 3 4 9; do test ! -e /dev/fd/$fd; done; echo closed'),
+      'closed',
+    );
   });
 });

@@ -6,7 +6,9 @@ import { createScriptTransport } from '../../../activities/connections/node/scri
 import { observeNodeHealth } from '../../../activities/kubelet/observe-kubelet.ts';
 import { askForInstallation } from '../../../activities/platform/read-installation.ts';
 import type { PlatformName } from '../../../domain/platform/platform.ts';
-import { decideOnPlatform } from '../../../domain/run/platform-refusals.ts';
+import { decideRunbook } from '../../../domain/run/decide.ts';
+import { healthyObservation } from '../../../simulator/observations/control-plane.ts';
+import { decisionOn } from '../../support/decisions.ts';
 import { fakeApi } from '../support/fakes/api.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 
@@ -80,8 +82,16 @@ describe('the installation of a master', { concurrency: 2 }, () => {
     const files = { ...kubeadm, 'etc/kubernetes/manifests/kube-apiserver.yaml': 'spec: [' };
     const { installation = {} } = await masterWith(t, 'kubeadm', files);
     const decide = (target: string, more = {}) => {
-      const runbook = { decide: () => ({ kind: 'proceed', plan: { cluster: 'fake', target } }), ...more };
-      return decideOnPlatform(runbook as never, { observation: { installation } } as never, () => '');
+      const plan = {
+        cluster: 'fake',
+        target,
+        steps: [],
+        residualRisk: [],
+        pins: { runId: 'r1', scripts: {} },
+      };
+      const runbook = { decide: () => ({ kind: 'proceed', plan }), ...more };
+      const input = decisionOn({ ...healthyObservation(), installation });
+      return decideRunbook(runbook as never, input, () => '');
     };
     assert.match(decide('master-1').because, /master-1, .*kube-apiserver.yaml is not valid YAML/);
     assert.deepEqual(

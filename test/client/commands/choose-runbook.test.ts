@@ -6,6 +6,7 @@ import { known } from '../../../domain/cluster/reading.ts';
 import { timedOut } from '../../../domain/cluster/timed-out.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import type { Finding, FindingCode } from '../../../domain/diagnosis/finding.ts';
+import type { RunbookName } from '../../../domain/run/plan.ts';
 import { apiUnreachable, healthyObservation } from '../../support/observations.ts';
 import { cpr } from '../support/console.ts';
 import { run, runThrough } from '../support/runs.ts';
@@ -147,7 +148,7 @@ async function started(line: string, gateway: Partial<Gateway>): Promise<string>
   return runbooks[0] ?? '';
 }
 
-function finding(code: FindingCode, runbook: string, node: string): Finding {
+function finding(code: FindingCode, runbook: RunbookName, node: string): Finding {
   return {
     code,
     severity: 'critical',

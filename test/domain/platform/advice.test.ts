@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
-import { platformRefusals } from '../../../domain/run/platform-refusals.ts';
+import { platformRefusals } from '../../../domain/run/decide.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { gapsIn } from '../../../must-gather/gaps.ts';
 import { componentFaults } from '../../support/faults/components.ts';

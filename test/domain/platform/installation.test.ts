@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/decide/index.ts';
+import { digestOf } from '../../../activities/decide/digest.ts';
 import { known, type Reading, unknown } from '../../../domain/cluster/reading.ts';
 import type { Detection } from '../../../domain/platform/detect.ts';
 import {
@@ -8,7 +8,7 @@ import {
   installationOf,
   type NodeInstallation,
 } from '../../../domain/platform/installation.ts';
-import { decideOnPlatform } from '../../../domain/run/platform-refusals.ts';
+import { decideRunbook } from '../../../domain/run/decide.ts';
 import { checkOtherMasters } from '../../../domain/run/preflight/masters.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
@@ -99,7 +99,7 @@ describe('the shared refusals', () => {
     const input = decisionOn({ ...healthyObservation(), installation });
     return Object.fromEntries(
       runbooks.map((runbook) => {
-        const verdict = decideOnPlatform({ ...runbook, decide: () => own }, input, digestOf);
+        const verdict = decideRunbook({ ...runbook, decide: () => own }, input as never, digestOf);
         return [runbook.name, verdict.kind === 'proceed' ? 'proceed' : verdict.reason];
       }),
     );

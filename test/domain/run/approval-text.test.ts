@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/decide/index.ts';
+import { digestOf } from '../../../activities/decide/digest.ts';
 import { planNotes, renderPlan } from '../../../domain/pages/plan-text.ts';
 import { summaryOf } from '../../../domain/pages/summaries.ts';
 import { managerOf } from '../../../domain/platform/cluster-api.ts';
+import { decideRunbook } from '../../../domain/run/decide.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
-import { decideOnPlatform } from '../../../domain/run/platform-refusals.ts';
+import type { Runbook } from '../../../domain/run/runbook.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
+import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
+import { healthyObservation } from '../../../simulator/observations/control-plane.ts';
+import { decisionOn } from '../../support/decisions.ts';
 
 const pins = { runId: 'r1', scripts: { 'restore-etcd.sh': 'abc' } };
 const plan: Plan = {
@@ -23,9 +27,14 @@ const proposal: Proceed = { kind: 'proceed', plan, digest: digestOf(plan), becau
 
 function decideWith(...keys: string[]) {
   const policy = managerOf([{ metadata: { annotations: Object.fromEntries(keys.map((key) => [key, ''])) } }]);
-  return decideOnPlatform(
-    { name: 'Any', decide: () => proposal },
-    { observation: {}, policy } as never,
+  const input = decisionOn(healthyObservation());
+  const { scripts } = input;
+  return decideRunbook(
+    {
+      ...kubeletAuthRecovery,
+      decide: () => ({ ...proposal, plan: { ...plan, pins: { ...pins, scripts } } }),
+    } as Runbook,
+    { ...input, policy } as never,
     digestOf,
   ) as Proceed;
 }

@@ -5,7 +5,7 @@ import { mustRun, run, type RunResult } from '../../../lab/host/run.ts';
 export const root = join(import.meta.dirname, '../../..');
 
 /** PATH without the checkout's node_modules/.bin, which `npm run` adds. */
-const machinePath = (process.env['PATH'] ?? '')
+export const machinePath = (process.env['PATH'] ?? '')
   .split(delimiter)
   .filter((folder) => !folder.includes('node_modules'))
   .join(delimiter);

@@ -11,9 +11,11 @@ import { clusterViewOf } from '../../../domain/cluster/etcd/assessment/cluster-v
 import type { FaultKind } from '../../../domain/cluster/etcd/assessment/fault.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
+import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../domain/run/etcd-policy.ts';
-import { decideEtcdRecovery, type EtcdVerdict } from '../../../domain/runbooks/etcd-recovery/decide.ts';
-import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { Verdict } from '../../../domain/run/verdict.ts';
+import type { EtcdParameters, EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
@@ -33,9 +35,10 @@ const transport = createSshTransport(cluster);
 /** Do not wait for the operator to repair the fault. */
 const policy = { ...defaultEtcdPolicy, operatorGraceMs: 0 };
 
-function decide(observation: EtcdObservation): EtcdVerdict {
+function decide(observation: EtcdObservation): Verdict<EtcdPlan> {
   const request = { cluster: lab.name, runbook: 'EtcdRecovery', reason: 'test', requestedBy: 'test' };
-  return decideEtcdRecovery(
+  return decideRunbook(
+    etcdRecovery,
     {
       observation,
       request: request as never,
@@ -48,12 +51,12 @@ function decide(observation: EtcdObservation): EtcdVerdict {
   );
 }
 
-function describeVerdict(verdict: EtcdVerdict): string {
+function describeVerdict(verdict: Verdict<EtcdPlan>): string {
   return [verdict.kind, verdict.kind === 'proceed' ? '' : verdict.reason, verdict.because].join(' ');
 }
 
 /** Observes every 15 seconds, like a run, until there is a plan. */
-async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sighting: Sighting }> {
+async function untilPlanned(t: TestContext): Promise<{ verdict: Verdict<EtcdPlan>; sighting: Sighting }> {
   const deadline = Date.now() + 12 * 60_000;
   let before: Sighting | undefined;
   let lastVerdict = '';

@@ -1,13 +1,12 @@
-import { digestOf } from '../../../activities/decide/index.ts';
+import { digestOf } from '../../../activities/decide/digest.ts';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
+import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../domain/run/etcd-policy.ts';
-import {
-  decideEtcdRecovery,
-  type EtcdDecision,
-  type EtcdVerdict,
-} from '../../../domain/runbooks/etcd-recovery/decide.ts';
+import type { Verdict } from '../../../domain/run/verdict.ts';
+import type { EtcdDecision } from '../../../domain/runbooks/etcd-recovery/decide.ts';
 import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { secondsAfter } from '../observations.ts';
 
 export const etcdScripts = {
@@ -37,8 +36,12 @@ export function decideAfter(
   observation: EtcdObservation,
   seconds: number,
   change: Partial<EtcdDecision> = {},
-): EtcdVerdict {
-  return decideEtcdRecovery({ ...etcdDecisionOn(seenFor(observation, seconds)), ...change }, digestOf);
+): Verdict<EtcdPlan> {
+  return decideRunbook(
+    etcdRecovery,
+    { ...etcdDecisionOn(seenFor(observation, seconds)), ...change },
+    digestOf,
+  );
 }
 
 export function seenFor(observation: EtcdObservation, seconds: number): EtcdObservation {
@@ -50,7 +53,10 @@ export function seenFor(observation: EtcdObservation, seconds: number): EtcdObse
 /** Outlasts every wait except those that end in a refusal. */
 const longEnough = 600;
 
-export function decideEtcd(observation: EtcdObservation, change: Partial<EtcdDecision> = {}): EtcdVerdict {
+export function decideEtcd(
+  observation: EtcdObservation,
+  change: Partial<EtcdDecision> = {},
+): Verdict<EtcdPlan> {
   return decideAfter(observation, longEnough, change);
 }
 
@@ -65,6 +71,6 @@ export function idsOf({ steps }: EtcdPlan): string[] {
 }
 
 /** The verdict's kind and reason, or `proceed`. */
-export function outcomeOf(verdict: EtcdVerdict): string {
+export function outcomeOf(verdict: Verdict<EtcdPlan>): string {
   return verdict.kind === 'proceed' ? 'proceed' : `${verdict.kind} ${verdict.reason}`;
 }

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../../activities/decide/index.ts';
+import { digestOf } from '../../../activities/decide/digest.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
 import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
-import {
-  decideQuorumRestore,
-  type QuorumDecision,
-} from '../../../domain/runbooks/etcd-quorum-restore/decide.ts';
+import type { QuorumDecision } from '../../../domain/runbooks/etcd-quorum-restore/decide.ts';
 import type { Inspection, SnapshotFile } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { etcdQuorumRestore } from '../../../domain/runbooks/etcd-quorum-restore/runbook.ts';
 import { inspectionOf } from '../../../simulator/etcd/inspect.ts';
 import { knownValue } from '../../../simulator/observations/etcd.ts';
 import { etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
@@ -62,7 +61,8 @@ export function decideQuorum(
   restore: RestoreChoices = {},
   more: Partial<QuorumDecision> = {},
 ) {
-  return decideQuorumRestore(
+  return decideRunbook(
+    etcdQuorumRestore,
     {
       observation,
       request: { cluster: 'prod', requester: 'ada', origin: 'cli', restore },

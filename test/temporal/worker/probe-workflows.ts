@@ -5,8 +5,7 @@ import {
   setHandler,
   upsertSearchAttributes,
 } from '@temporalio/workflow';
-import type { DecideActivities } from '../../../activities/contract.ts';
-import type { KubeletActivities } from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import type { Activities } from '../../../activities/contract.ts';
 import { clusterQueue } from '../../../workflows/messages.ts';
 
 /** A workflow that uses only what the worker itself provides: queues, heartbeats, search attributes and signals. */
@@ -27,16 +26,22 @@ export async function Probe({ queue, cluster, wait = false }: ProbeInput): Promi
     going = true;
   });
   upsertSearchAttributes({ ClusterId: [cluster], RunbookPhase: ['observing'] });
-  const { diagnoseObservation } = proxyActivities<DecideActivities>({ startToCloseTimeout: '5s' });
+  const { diagnoseObservation } = proxyActivities<Activities>({ startToCloseTimeout: '5s' });
   const findings = await diagnoseObservation({ observation: {} as never, open: {} as never });
   await condition(() => going);
-  const { restartKubelet } = proxyActivities<KubeletActivities>({
+  const { restartKubelet } = proxyActivities<Activities>({
     taskQueue: clusterQueue(queue),
     startToCloseTimeout: '60s',
     heartbeatTimeout: '5s',
     retry: { initialInterval: '100ms' },
   });
-  const { sentence } = await restartKubelet({ cluster, node: 'master-1', runId: 'run', attempt: 1 });
+  const { sentence } = await restartKubelet({
+    cluster,
+    node: 'master-1',
+    runId: 'run',
+    scripts: {},
+    attempt: 1,
+  });
   return `${findings.length} findings; ${sentence}`;
 }
 

@@ -56,5 +56,8 @@ function bindActivities(options: ActivityOptions, label: ActivityOptions) {
       return proxy[name]!.executeWithOptions({ ...summary, ...timeouts }, [input]);
     };
   // Like the SDK's proxy, it has a property for every activity name.
-  return new Proxy({}, { get: (_target, name) => bind(String(name)) }) as StepContext<Plan, Activities>['activities'];
+  return new Proxy({}, { get: (_target, name) => bind(String(name)) }) as StepContext<
+    Plan,
+    Activities
+  >['activities'];
 }

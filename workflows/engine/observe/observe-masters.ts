@@ -33,8 +33,8 @@ export function observeMasters<Detail extends keyof Activities>(
     ]);
     setPolicy(run, policy);
     reportApiRoute(run, observation.api);
-    const input = { observation, ...details, request, policy, runId, scripts, now: now() };
-    return await decisionOf(runbook, labelled('Decide'), input);
+    const standard: DecisionInput = { observation, request, policy, runId, scripts, now: now() };
+    return await decisionOf(runbook, labelled('Decide'), Object.assign(standard, details));
   };
 }
 

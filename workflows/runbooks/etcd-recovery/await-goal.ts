@@ -1,4 +1,4 @@
-import type { AwaitEtcdInput } from '../../../activities/etcd/contract.ts';
+import type { AwaitEtcdInput } from '../../../activities/etcd/observe/await-etcd.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';

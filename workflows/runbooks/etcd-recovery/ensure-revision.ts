@@ -1,5 +1,5 @@
 import { ApplicationFailure, condition } from '@temporalio/workflow';
-import type { QuorumGuardStatus } from '../../../activities/etcd/contract.ts';
+import type { QuorumGuardStatus } from '../../../activities/etcd/observe/quorum-guard.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
 import { logEvent } from '../../engine/run.ts';

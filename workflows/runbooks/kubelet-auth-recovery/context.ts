@@ -1,5 +1,5 @@
 import type { ActivityOptions } from '@temporalio/workflow';
-import type { VerifyInput } from '../../../activities/contract.ts';
+import type { VerifyInput } from '../../../activities/kubelet/verify-recovery.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
 import { type KubeletContext, newMemory } from '../../../domain/runbooks/kubelet-auth-recovery/context.ts';

@@ -102,3 +102,8 @@ export function peerUrlOf({ hosts, peerUrls }: QuorumParameters, node: string): 
 export function guardWorkflowId(cluster: string, runId: string): string {
   return `guard/${cluster}/${runId}`;
 }
+
+export interface QuorumActivityInput {
+  cluster: string;
+  pins: QuorumParameters;
+}

@@ -1,10 +1,10 @@
 import { platformOf } from '../../../platform/index.ts';
 import { planSteps } from '../../../run/step.ts';
-import type { QuorumActivityInput } from '../activities.ts';
 import { quorumSteps } from '../steps/index.ts';
 import {
   endsHealthy,
   masterCount,
+  type QuorumActivityInput,
   type QuorumParameters,
   type QuorumPlan,
   remainingAlarms,

@@ -5,9 +5,10 @@ import {
   vendorRestoreWarning,
 } from '../../../cluster/etcd/quarantine.ts';
 import { addsMember } from '../../../platform/index.ts';
+import { upTo } from '../../../run/context.ts';
 import { listOf } from '../../../text.ts';
 import { deletionHint } from '../../etcd-recovery/context.ts';
-import { approvedInput, type QuorumStep, upTo } from '../context.ts';
+import { approvedInput, type QuorumStep } from '../context.ts';
 import { guardWorkflowId, joiningLater } from '../plan/parameters.ts';
 
 export const fence: QuorumStep = {

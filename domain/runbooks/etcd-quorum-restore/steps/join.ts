@@ -1,8 +1,8 @@
+import type { Admission } from '../../../../activities/etcd-quorum/context.ts';
 import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
 import { addsMember } from '../../../platform/index.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import { listOf } from '../../../text.ts';
-import type { Admission } from '../activities.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, withRetries } from '../context.ts';
 import { joining, peerUrlOf } from '../plan/parameters.ts';
 import { abortMeans } from './start.ts';

@@ -1,6 +1,7 @@
 import { platformOf } from '../../../platform/index.ts';
+import { upTo } from '../../../run/context.ts';
 import { listOf } from '../../../text.ts';
-import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
+import { approvedInput, type QuorumContext, type QuorumStep } from '../context.ts';
 import { membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
 

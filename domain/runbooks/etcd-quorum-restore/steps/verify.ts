@@ -1,7 +1,8 @@
 import { platformOf } from '../../../platform/index.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
+import { upTo } from '../../../run/context.ts';
 import { shortListOf } from '../../../text.ts';
-import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
+import { approvedInput, type QuorumContext, type QuorumStep } from '../context.ts';
 import { endsHealthy, masterCount, type QuorumParameters, remainingAlarms } from '../plan/parameters.ts';
 import { afterRestoreAdvice, inWords } from '../plan/text.ts';
 

@@ -59,3 +59,18 @@ export interface MemberRef {
 export function survivorsIn({ survivors }: EtcdParameters, separator: string): string {
   return survivors.map(({ node }) => node).join(separator);
 }
+
+/** Every activity receives the approved plan parameters and derives nothing itself. */
+export interface EtcdActivityInput {
+  cluster: string;
+  pins: EtcdParameters;
+}
+
+export interface SnapshotTaken {
+  /** The path on the executor. */
+  path: string;
+  sha256: string;
+  bytes: number;
+  /** The revision in the snapshot: at least the cluster's when the snapshot was started. */
+  revision: number;
+}

@@ -12,7 +12,7 @@ import { isWaiting } from '../observation.ts';
 const scripts = {
   script: 'restart-waiting-kubelet.sh',
   alsoRuns: ['await-certificate.sh', 'observe-kubelet.sh'],
-};
+} as const;
 
 export const approveMasters: NodeCertificateStep = {
   id: 'masters',

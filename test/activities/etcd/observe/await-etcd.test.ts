@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeScriptCall } from '../../../../activities/connections/node/transport.ts';
-import type { AwaitEtcdInput } from '../../../../activities/etcd/contract.ts';
-import { awaitEtcd, pollDelayMs } from '../../../../activities/etcd/observe/await-etcd.ts';
+import {
+  awaitEtcd,
+  type AwaitEtcdInput,
+  pollDelayMs,
+} from '../../../../activities/etcd/observe/await-etcd.ts';
 import { readQuorumGuard } from '../../../../activities/etcd/observe/quorum-guard.ts';
 import { isFailure } from '../../../../activities/failure.ts';
 import type { EtcdParameters } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';

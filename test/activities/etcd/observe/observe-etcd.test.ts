@@ -5,8 +5,9 @@ import { failure } from '../../../../activities/failure.ts';
 import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { type Reading, unknown, valueOf } from '../../../../domain/cluster/reading.ts';
+import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
-import { decideEtcdRecovery } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
+import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { refused } from '../../support/fakes/api.ts';
 import { fakeEtcd, type FakeEtcd, gone, observeEtcdOutput, secretKey } from '../../support/fakes/etcd.ts';
 
@@ -24,7 +25,8 @@ async function observeWith(
 }
 
 function decide(observation: EtcdObservation) {
-  return decideEtcdRecovery(
+  return decideRunbook(
+    etcdRecovery,
     {
       observation,
       request: { cluster: 'fake', runbook: 'EtcdRecovery', by: 'ada', reason: 'test' } as never,

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { approveKubeletCsr } from '../../../../activities/kubelet/certificate/approve-csr.ts';
+import {
+  type ApproveCsrInput,
+  approveKubeletCsr,
+} from '../../../../activities/kubelet/certificate/approve-csr.ts';
 import { bootstrapRequester } from '../../../../domain/cluster/kubelet/names.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
-import type { ApproveCsrInput } from '../../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { until } from '../../../temporal/support/processes.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';

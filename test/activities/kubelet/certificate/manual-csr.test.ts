@@ -10,9 +10,9 @@ import {
   approveOwnRequest,
   fileKubeletRequest,
   makeKubeletKey,
+  type ManualCsrInput,
 } from '../../../../activities/kubelet/certificate/manual-csr.ts';
 import { bootstrapRequester, manualCsrName } from '../../../../domain/cluster/kubelet/names.ts';
-import type { ManualCsrInput } from '../../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeCluster, kubeletCsr } from '../../support/fakes/cluster.ts';
 import { stubTransport } from '../../support/stub-transport.ts';

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { digestOf } from '../../../../activities/decide/index.ts';
+import { digestOf } from '../../../../activities/decide/digest.ts';
 import { hostsOf, includesHost } from '../../../../domain/cluster/etcd/addresses.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown, valueOf } from '../../../../domain/cluster/reading.ts';
+import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
-import { decideEtcdRecovery } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
 import type { EtcdPlan } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideEtcd, etcdDecisionOn, outcomeOf, seenFor } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,
@@ -81,7 +82,8 @@ for (const [name, fixture] of Object.entries(cases)) {
       const { before } = seenFor(observation, 600);
       makeUnknown(observation, path);
       // The sighting is from before the reading became unknown.
-      const verdict = decideEtcdRecovery(
+      const verdict = decideRunbook(
+        etcdRecovery,
         { ...etcdDecisionOn({ ...observation, ...(before ? { before } : {}) }) },
         digestOf,
       );

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/decide/index.ts';
+import { digestOf } from '../../../../activities/decide/digest.ts';
 import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
+import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
-import { decideEtcdRecovery } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
+import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideAfter, decideEtcd, etcdDecisionOn, outcomeOf } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberRemoved } from '../../../support/etcd/faults.ts';
 import {
@@ -38,7 +39,10 @@ test('a different fault on the same master is a new sighting', () => {
   });
   assert.ok(before);
   const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(etcdObservedAt, -1) } };
-  assert.equal(outcomeOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
+  assert.equal(
+    outcomeOf(decideRunbook(etcdRecovery, etcdDecisionOn(observation), digestOf)),
+    'wait SeenOnlyOnce',
+  );
 });
 
 test('an address change stays the same fault if the operator removes the stale member in the meantime', () => {
@@ -56,14 +60,20 @@ test('an observation from an hour ago does not count as an earlier sighting', ()
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, -3_600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
-  assert.equal(outcomeOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
+  assert.equal(
+    outcomeOf(decideRunbook(etcdRecovery, etcdDecisionOn(observation), digestOf)),
+    'wait SeenOnlyOnce',
+  );
 });
 
 test('a clock that moved backward does not extend a sighting', () => {
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, 600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
-  assert.equal(outcomeOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
+  assert.equal(
+    outcomeOf(decideRunbook(etcdRecovery, etcdDecisionOn(observation), digestOf)),
+    'wait SeenOnlyOnce',
+  );
 });
 
 test('the run waits for a Machine that still has the old address, and says so', () => {
@@ -118,7 +128,7 @@ test('a rollout that has progressed since the previous observation is not stalle
   assert.ok(before);
   const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(etcdObservedAt, -1) } };
   rollingOutAt(observation, 2);
-  const verdict = decideEtcdRecovery(etcdDecisionOn(observation), digestOf);
+  const verdict = decideRunbook(etcdRecovery, etcdDecisionOn(observation), digestOf);
   assert.equal(outcomeOf(verdict), 'wait RollOutInProgress');
 });
 

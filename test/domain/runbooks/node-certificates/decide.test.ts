@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/decide/index.ts';
+import { digestOf } from '../../../../activities/decide/digest.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
+import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
-import {
-  type CertificateQuestion,
-  decideNodeCertificates,
-} from '../../../../domain/runbooks/node-certificates/decide.ts';
+import type { CertificateQuestion } from '../../../../domain/runbooks/node-certificates/decide.ts';
 import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificates/observation.ts';
 import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
+import { nodeCertificates } from '../../../../domain/runbooks/node-certificates/runbook.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
 import { withKubeadmKubelets } from '../../../support/kubeadm-kubelets.ts';
@@ -34,7 +33,7 @@ async function decideWith(
     now: observation.at,
   };
   change(input, closer.nodes.known ? closer.nodes.value : []);
-  return decideNodeCertificates(input, digestOf);
+  return decideRunbook(nodeCertificates, input, digestOf);
 }
 
 async function plan(change?: Parameters<typeof decideWith>[0]) {

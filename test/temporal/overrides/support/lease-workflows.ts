@@ -1,5 +1,5 @@
 import { ApplicationFailure, condition, defineSignal, setHandler, sleep } from '@temporalio/workflow';
-import type { OverrideRef } from '../../../../activities/overrides/contract.ts';
+import type { OverrideRef } from '../../../../activities/overrides/activities.ts';
 import type { Stop } from '../../../../workflows/engine/run.ts';
 import { overrideActivities } from '../../../../workflows/overrides/override-activities.ts';
 import {

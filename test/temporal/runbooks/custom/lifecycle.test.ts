@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { createScriptedActivities } from '../../../../activities/scripted/activities.ts';
 import { failure } from '../../../../activities/failure.ts';
+import { createScriptedActivities } from '../../../../activities/scripted/activities.ts';
 import { exitCodes } from '../../../../client/exit-codes.ts';
 import { simulateCluster } from '../../../../sdk/testing.ts';
 import { createActivities } from '../../../../worker/activities.ts';
@@ -34,7 +34,10 @@ describe('a custom runbook', () => {
     temporal = await startTestTemporal();
     const entry = { simulated: './unused.db', approvals: 'open', policy: { soak: '1s' } };
     const file = 'clusters.yaml';
-    const inventory = { file, ...parseInventory(JSON.stringify({ clusters: { [cluster]: entry } }), { file, baseDir: '/nowhere' }) };
+    const inventory = {
+      file,
+      ...parseInventory(JSON.stringify({ clusters: { [cluster]: entry } }), { file, baseDir: '/nowhere' }),
+    };
     const observe = async () => simulateCluster('openshift', faults());
     async function run({ args = [] as string[] }) {
       calls.push(args.slice(0, 3).join(' '));
@@ -51,7 +54,11 @@ describe('a custom runbook', () => {
       shutdownGraceMs: 0,
     });
   });
-  afterEach(() => recovery().terminate().catch(() => {}));
+  afterEach(() =>
+    recovery()
+      .terminate()
+      .catch(() => {}),
+  );
   after(async () => {
     await workers.stop();
     await temporal.close();
@@ -59,7 +66,9 @@ describe('a custom runbook', () => {
 
   const recovery = () => temporal.client.workflow.getHandle(recoveryWorkflowId(cluster)) as Recovery;
   async function cpr(command: string, flags = '', expected = 0) {
-    const { code, out, err } = await typeCommand(`${command} ${cluster} ${flags}`, { TEMPORAL_ADDRESS: temporal.server.address });
+    const { code, out, err } = await typeCommand(`${command} ${cluster} ${flags}`, {
+      TEMPORAL_ADDRESS: temporal.server.address,
+    });
     assert.equal(code, expected, out + err);
     return (out + err).replaceAll(/\s+/g, ' ');
   }
@@ -132,7 +141,9 @@ describe('a custom runbook', () => {
   });
 
   it('does not go on to the next master if a verification fails', async () => {
-    await start("steps: [step('a'), { ...verify, timeoutSeconds: 1, until: [{ description: 'it works', check: (m) => m.no.such }] }]");
+    await start(
+      "steps: [step('a'), { ...verify, timeoutSeconds: 1, until: [{ description: 'it works', check: (m) => m.no.such }] }]",
+    );
     await approve();
     await blockedWith(/a condition of Tune failed/);
     assert.deepEqual(calls, ['master-0 run a']);
@@ -151,7 +162,10 @@ describe('a custom runbook', () => {
     load();
     await approve();
     const { outcome } = await recovery().result();
-    assert.deepEqual([outcome.reason, outcome.sentence, calls], ['RunbookUnavailable', 'The worker has no runbook Tune.', []]);
+    assert.deepEqual(
+      [outcome.reason, outcome.sentence, calls],
+      ['RunbookUnavailable', 'The worker has no runbook Tune.', []],
+    );
   });
 
   it('runs only approved scripts after it was removed or changed halfway', async () => {
