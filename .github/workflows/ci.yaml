@@ -23,7 +23,7 @@ jobs:
           - name: unit
             tiers: check fast activities temporal node-scripts runbooks
           - name: integration
-            tiers: installed crashes integrations generated
+            tiers: installed tutorial crashes integrations generated
           - name: openshift
             tiers: e2e-openshift
           - name: kubeadm

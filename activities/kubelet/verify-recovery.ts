@@ -84,7 +84,7 @@ interface CheckResult extends VerificationResult {
 /** Polls a node until the criteria have held for `soakMs`. A failed check counts as unmet; the next may succeed. */
 export function waitUntilVerified(
   access: ClusterAccess,
-  { node, runId, ...timing }: RunRef & { soakMs: number; timeoutMs: number; pollMs: number },
+  { node, runId, ...timing }: Omit<RunRef, 'scripts'> & { soakMs: number; timeoutMs: number; pollMs: number },
   { verify, lacksIdentity }: Criteria,
 ): Promise<CheckResult> {
   const { transport, signal } = access;

@@ -148,13 +148,13 @@ async function started(line: string, gateway: Partial<Gateway>): Promise<string>
   return runbooks[0] ?? '';
 }
 
-function finding(code: FindingCode, runbook: RunbookName, node: string): Finding {
+function finding(code: FindingCode, runbook: string, node: string): Finding {
   return {
     code,
     severity: 'critical',
     node,
     sentence: `Something is wrong with ${node}.`,
     evidence: [{ fact: 'observed', source: 'test' }],
-    remedy: { runbook, target: node },
+    remedy: { runbook: runbook as RunbookName, target: node },
   };
 }
