@@ -8,7 +8,7 @@ import {
   superseded,
   versionOf,
 } from '../activities/node-scripts/released.ts';
-import { filesOf, nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { filesOf, nodeScripts, readScript, scriptHashes } from '../activities/node-scripts/scripts.ts';
 
 /**
  * A run finishes or rolls back with the node scripts that were approved, so every release stays available.
@@ -35,7 +35,7 @@ for (const version of needed.difference(stored)) {
 function writeManifest(path: string): void {
   const hashes = scriptHashes();
   const lines = nodeScripts.map((name) => {
-    const versions = filesOf(name).map((file) => versionOf(file, readFileSync(join(scripts, file), 'utf8')));
+    const versions = filesOf(name).map((file) => versionOf(file, readScript(file)));
     return `${hashes[name]} ${versions.join(' ')}\n`;
   });
   if (existsSync(path) && readFileSync(path, 'utf8') !== lines.join(''))
@@ -45,7 +45,7 @@ function writeManifest(path: string): void {
 
 function findInGit(version: string): string {
   const file = version.replace(/\.\w+\.sh$/, '.sh');
-  const changes = git('log', '--format=', '--raw', '--no-abbrev', '--no-renames', '--', file, `lib/${file}`);
+  const changes = git('log', '--format=', '--raw', '--no-abbrev', '--no-renames', '--', `:(glob)**/${file}`);
   for (const [, blob] of changes.matchAll(/ (\w+) [AM]\t/g)) {
     const text = git('cat-file', 'blob', blob!);
     if (versionOf(file, text) === version) return text;

@@ -1,6 +1,6 @@
 import { type Command, parse } from 'unbash';
-import type { Platform } from '../../domain/platform/platform.ts';
-import { filesOf, nodeScripts, readScript } from './scripts.ts';
+import { type Platform, platformNames } from '../../domain/platform/platform.ts';
+import { sources } from './released.ts';
 
 const builtins = new Set(
   `. : [ break cd command compgen continue declare echo eval exec exit export false kill local mapfile printf read return set shift
@@ -11,14 +11,10 @@ const optional = new Set(['chcon', 'ctr', 'ionice', 'logger', 'renice', 'restore
 /** Commands that run another command, and how many operands come before it. */
 const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 
-let inAllScripts: string[] | undefined;
-
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
-export function requiredPrograms({ hasOperators }: Platform): string[] {
-  inAllScripts ??= nodeScripts.flatMap((name) => programsIn(...filesOf(name).map(readScript)));
-  // Scripts run kubeadm only where no operator does its work.
-  const common = [...new Set(inAllScripts)].filter((name) => name !== 'kubeadm');
-  return (hasOperators ? common : [...common, 'kubeadm']).toSorted();
+export function requiredPrograms({ name }: Platform): string[] {
+  const unused = platformNames.filter((other) => other !== name).map((other) => `lib/platform/${other}.sh`);
+  return programsIn(...[...sources].flatMap(([file, text]) => (unused.includes(file) ? [] : text))).toSorted();
 }
 
 /** The external commands that a script made of these files calls by name. */
@@ -32,7 +28,7 @@ export function programsIn(...files: string[]): string[] {
 
 type Names = Record<'called' | 'defined', string[]>;
 
-/** Parsing each library again for every script would block the worker for long enough to time out its connections. */
+/** Parsing blocks the worker, so it is not repeated for every node. */
 const parsed = new Map<string, Names>();
 
 function namesIn(code: string): Names {

@@ -20,11 +20,17 @@ export function versionOf(file: string, text: string): string {
   return `${basename(file, '.sh')}.${hash('sha256', text).slice(0, 12)}.sh`;
 }
 
+/** The text of each current script and library, by its path in this folder. Base names are unique. */
+export const sources = new Map(
+  globSync('{*,lib/*}/*.sh', { cwd: import.meta.dirname }).map((file) => [
+    file,
+    readFileSync(join(import.meta.dirname, file), 'utf8'),
+  ]),
+);
+
 /** The text of each current script and library, by version. */
 export function currentVersions(): Map<string, string> {
-  const files = globSync(['*.sh', 'lib/*.sh'], { cwd: import.meta.dirname });
-  const texts = files.map((file) => [file, readFileSync(join(import.meta.dirname, file), 'utf8')] as const);
-  return new Map(texts.map(([file, text]) => [versionOf(file, text), text]));
+  return new Map([...sources].map(([file, text]) => [versionOf(file, text), text]));
 }
 
 /** The scripts of one release, or of all releases. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import type { PlatformName } from '../../domain/platform/platform.ts';
-import { releasedCode } from './released.ts';
+import { releasedCode, sources } from './released.ts';
 
 /** Every script that may run on a node. Those that observe, read or stream are read-only. */
 export const nodeScripts = [
@@ -77,12 +77,35 @@ export interface ScriptCall {
   hasUpload?: boolean;
 }
 
+const paths = new Map(sources.keys().map((path) => [basename(path), path]));
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 
-/** A script's files, in order: the prelude, the platform, the libraries in its `# uses:` line, and the script itself. */
+/** The paths of a script's files, in order: its libraries, and the script itself. */
 export function filesOf(name: NodeScriptName): string[] {
-  const libraries = /^# uses: (.+)$/m.exec(readScript(name))?.[1]?.split(' ') ?? [];
-  return [...['prelude', 'platform', ...libraries].map((library) => `lib/${library}.sh`), name];
+  const path = paths.get(name) ?? name;
+  return [...librariesOf(readScript(path)), path];
+}
+
+/** Prepends the prelude, the platform code and the libraries that the text names in `# uses:` lines. */
+export function assembleScript(text: string): string {
+  return librariesOf(text).map(readScript).join('') + text;
+}
+
+/** Each library appears once, after those that it uses itself. */
+function librariesOf(text: string): string[] {
+  return [...new Set(['prelude', 'platform', ...usedBy(text)].flatMap(withDependencies))];
+}
+
+function withDependencies(library: string): string[] {
+  const path = paths.get(`${library}.sh`);
+  if (path?.startsWith('lib/')) return [...usedBy(readScript(path)).flatMap(withDependencies), path];
+  const known = [...sources.keys()].filter((file) => file.startsWith('lib/'));
+  const names = known.map((file) => basename(file, '.sh')).toSorted();
+  throw new Error(`unknown library '${library}' in "# uses:". The libraries are: ${names.join(', ')}`);
+}
+
+function usedBy(text: string): string[] {
+  return [...text.matchAll(/^# uses:(.*)/gm)].flatMap(([, names]) => names!.match(/\S+/g) ?? []);
 }
 
 /** SHA-256 of each assembled script. An approval covers this code; `docs/node-access.md` shows how to verify it. */
@@ -139,5 +162,7 @@ function quote(text: string): string {
 }
 
 export function readScript(file: string): string {
-  return readFileSync(new URL(file, import.meta.url), 'utf8');
+  const text = sources.get(file);
+  if (text === undefined) throw new Error(`no shell file ${file}`);
+  return text;
 }

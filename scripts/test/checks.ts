@@ -18,16 +18,16 @@ export interface CheckFailure {
 export const CHECKS: readonly Check[] = [
   { name: 'Format (remedy: npx oxfmt .)', argv: ['oxfmt', '--check', '.'] },
   { name: 'Lint', argv: ['oxlint', '--deny-warnings', '.'] },
-  { name: 'ShellCheck', argv: [process.execPath, 'scripts/shellcheck.ts'], leftOut: noShellCheck },
+  { name: 'ShellCheck and shfmt', argv: [process.execPath, 'scripts/shellcheck.ts'], leftOut: noShellCheck },
   { name: 'Types', argv: ['tsc', '-p', '.'] },
   { name: 'Types of the browser script', argv: ['tsc', '-p', 'client/page/assets'] },
   { name: 'Unused files, exports and dependencies', argv: ['knip', '--no-progress'] },
 ];
 
 function noShellCheck(machine: Machine): string | undefined {
-  return machine.has('shellcheck') || (machine.has('apt-get') && machine.uid === 0)
+  return (machine.has('shellcheck') && machine.has('shfmt')) || (machine.has('apt-get') && machine.uid === 0)
     ? undefined
-    : 'ShellCheck was skipped: install the package shellcheck.';
+    : 'ShellCheck and shfmt were skipped: install the packages shellcheck and shfmt.';
 }
 
 /** A sentence for each check that this machine cannot run. */

@@ -68,7 +68,7 @@ test('the fake lists have only fields that the real ones have, and an empty list
 });
 
 for (const { title, seconds, command, expected } of containerCases) {
-  test(`in_container with the real crictl ${title}`, async () => {
+  test(`container::exec with the real crictl ${title}`, async () => {
     const { code, stdout, stderr } = await lab.sh(node, inContainer(id, seconds, command));
     assert.deepEqual([code, stdout, stderr.replace('Terminated\n', '')], expected);
   });

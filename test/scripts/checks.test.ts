@@ -8,9 +8,9 @@ const machine = (uid: number, ...commands: string[]) => ({
   has: (command: string) => commands.includes(command),
 });
 
-test('ShellCheck is skipped only where it is missing and cannot be installed', () => {
-  assert.deepEqual(skippedOn(machine(1000, 'shellcheck')), []);
+test('ShellCheck and shfmt are skipped only where one is missing and cannot be installed', () => {
+  assert.deepEqual(skippedOn(machine(1000, 'shellcheck', 'shfmt')), []);
   assert.deepEqual(skippedOn(machine(0, 'apt-get')), []);
-  for (const without of [machine(1000, 'apt-get'), machine(0)])
-    assert.match(skippedOn(without).join(), /install the package shellcheck/);
+  for (const without of [machine(1000, 'apt-get'), machine(0), machine(1000, 'shellcheck')])
+    assert.match(skippedOn(without).join(), /install the packages shellcheck and shfmt/);
 });

@@ -34,8 +34,8 @@ const cases: [what: string, stderr: string, code: number, forwarded: string][] =
 ];
 
 for (const [what, stderr, code, forwarded] of cases)
-  test(`in_bare_container reports ${what}`, () => {
-    const script = `${library}\ncri() { echo out; echo "$SAID" >&2; return 1; }\nin_bare_container id 5 etcdctl`;
+  test(`container::exec_without_shell reports ${what}`, () => {
+    const script = `${library}\ncontainer::crictl() { echo out; echo "$SAID" >&2; return 1; }\ncontainer::exec_without_shell id 5 etcdctl`;
     const result = spawnSync('bash', ['-uc', script], {
       env: { ...process.env, SAID: stderr },
       encoding: 'utf8',

@@ -76,7 +76,7 @@ const cases: [error: RegExp, commands: string[], files?: Record<string, string>]
   [
     /was recreated in the meantime/,
     ['fence-etcd.sh 1'],
-    whileStopping(`[ "$quiet" != 9 ] || cp "$kept" "$manifest"; cri_list() { :; }`),
+    whileStopping(`[ "$quiet" != 9 ] || cp "$SAVED_MANIFEST" "$ETCD_MANIFEST"; container::list() { :; }`),
   ],
   [/there is no restored data/, ['start-etcd.sh restored']],
   [/old data has reappeared/, ['start-etcd.sh restored'], prepared],
@@ -122,7 +122,7 @@ describe('the checks immediately before a change to etcd', { concurrency: 4 }, (
   it('keeps the old data in quarantine if etcd writes new data while it is being stopped', async (t) => {
     const on = fakeMasters(t).of(node);
     await run(on, 'quarantine-etcd.sh');
-    on.write('fake/die', 'sleep() { mkdir -p "$member"; }');
+    on.write('fake/die', 'sleep() { mkdir -p "$MEMBER_DIR"; }');
     await assert.rejects(run(on, 'restore-etcd.sh all'), /has written new data/);
     assert.ok(on.has(`${quarantine}/member/wal/0.wal`) && on.has(manifest));
   });

@@ -5,12 +5,12 @@ const library = readFileSync(
   'utf8',
 );
 
-/** A command line that calls `in_container` alone. */
+/** A command line that calls `container::exec` alone. */
 export function inContainer(id: string, seconds: number, command: string): string[] {
   return [
     'bash',
     '-euc',
-    `CPR_NONCE=1\n${library}\nin_container "$@"`,
+    `CPR_NONCE=1\n${library}\ncontainer::exec "$@"`,
     'bash',
     id,
     String(seconds),

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeScripts } from '../../../activities/node-scripts/scripts.ts';
+import { filesOf, nodeScripts } from '../../../activities/node-scripts/scripts.ts';
 
 const project = join(import.meta.dirname, '../../..');
 const copied = [
@@ -36,9 +36,9 @@ export function makeUpgradedCopy(): string {
   git('commit', '--quiet', '--no-gpg-sign', '--no-verify', '--message=Release');
   keep('present');
   for (const name of nodeScripts) {
-    const file = join(directory, 'activities/node-scripts', name);
+    const file = join(directory, 'activities/node-scripts', filesOf(name).at(-1)!);
     const isReadOnly = /^(observe|read|hash|stream)-/.test(name);
-    const first = isReadOnly ? '# The next release.' : 'fail "this text was not approved"';
+    const first = isReadOnly ? '# The next release.' : 'cpr::fail "this text was not approved"';
     writeFileSync(file, `${first}\n${readFileSync(file, 'utf8')}`);
   }
   keep();

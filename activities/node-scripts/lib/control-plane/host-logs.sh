@@ -1,0 +1,100 @@
+# For observe-host.sh: the state and recent errors of the static pod containers, the kubelet and the container runtime.
+# uses: container http
+
+# The static pods of the control plane.
+COMPONENTS='etcd kube-apiserver kube-controller-manager kube-scheduler'
+
+# Lists the newest instance of each container. An exited instance is inspected if it is the newest or its successor has
+# just started. Init containers, which exited long ago, are not.
+host::list_containers() {
+    local ids id log
+    container::list 3 containers 'map({id, state, created: (.createdAt | tonumber / 1e9), name: .metadata.name,
+            restarts: (.annotations["io.kubernetes.container.restartCount"] // .metadata.attempt // 0 | tonumber),
+            pod: (.labels["io.kubernetes.pod.name"] // ""), namespace: .labels["io.kubernetes.pod.namespace"]}
+            | select(.pod | endswith("-" + $node) and (test("^(installer|revision-pruner)-|-guard-") | not)))
+        | group_by([.namespace, .pod, .name])[] | sort_by(-.created) | . as $all | .[0]
+        | (.name as $name | $components | split(" ") | index($name)) as $main
+        | if now - .created < 600 and (.restarts > 0 or .state == "CONTAINER_EXITED")
+            or ($main and .state != "CONTAINER_RUNNING")
+            then .exited = ($all | map(select(.state == "CONTAINER_EXITED"))[0].id) else . end' \
+        --arg node "$NODE" --arg components "$COMPONENTS" >"$WORK_DIR/containers" 2>"$WORK_DIR/containers.error" || {
+        rm "$WORK_DIR/containers"
+        return
+    }
+    file::read "$WORK_DIR/containers"
+    ids=''
+    while [[ $FILE_TEXT =~ \"exited\":\"([A-Za-z0-9-]+)\"(.*) ]]; do
+        ids+=" ${BASH_REMATCH[1]}"
+        FILE_TEXT=${BASH_REMATCH[2]}
+    done
+    for id in $ids; do
+        {
+            container::crictl 2 inspect "$id" |
+                jq -c '.status | {id, exitCode, reason, message, finishedAt, logPath}' >"$WORK_DIR/exit.$id" || exit 0
+            log=$(jq -r .logPath "$WORK_DIR/exit.$id")
+            tail -n 300 "$ROOT$log" | cut -c 1-4000 | tail -c 131072 >"$WORK_DIR/last.$id"
+        } 2>/dev/null &
+    done
+    wait
+}
+
+# Reports what host::list_containers found.
+host::report_containers() {
+    local file number=0
+    [ -e "$WORK_DIR/containers" ] || return 0
+    cpr::report_file containers "$WORK_DIR/containers"
+    for file in "$WORK_DIR"/exit.*; do
+        [ -s "$file" ] || continue
+        cpr::report_file "exit.$number" "$file"
+        if [ -e "$WORK_DIR/last.${file##*.}" ]; then
+            cpr::report_file "exit.$number.log" "$WORK_DIR/last.${file##*.}"
+        fi
+        number=$((number + 1))
+    done
+}
+
+# Prints each component's recent warnings and errors.
+# Reads the log files directly, which also works while the container runtime is down.
+host::container_errors() {
+    local name file newest files=()
+    for name in $COMPONENTS; do
+        newest=''
+        for file in "$ROOT"/var/log/pods/*"$name-$NODE"_*/"$name"/*.log; do
+            if [ -f "$file" ] && { [ -z "$newest" ] || [ "$file" -nt "$newest" ]; }; then
+                newest=$file
+            fi
+        done
+        if [ -n "$newest" ]; then
+            files+=("$newest")
+        fi
+    done
+    if [ ${#files[@]} = 0 ]; then
+        return 0
+    fi
+    { tail -vc 524288 -- "${files[@]}" || : >"$WORK_DIR/unread-logs"; } | awk '
+        function flush(i) { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400]; n = 0 }
+        /^==> / { flush(); print; next }
+        $4 ~ /^([WEF][0-9]|[{]"level":"[wefp])/ { kept[n++ % 400] = substr($0, 1, 1500) }
+        END { flush() }'
+}
+
+# Prints the warnings and errors of the kubelet and the runtime in the last two minutes.
+# Arguments: RUNTIME_UNIT
+host::recent_journal() {
+    { timeout 3 journalctl -u kubelet -u "$1" --since '2 minutes ago' -o short-unix -q --no-pager 2>/dev/null ||
+        : >"$WORK_DIR/unread-logs"; } |
+        awk '$4 ~ /^[WEF][0-9]/ || / level=[wefp]/ { kept[n++ % 400] = substr($0, 1, 1500) }
+            END { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400] }'
+}
+
+# Reports a unit's properties.
+# Adds the end of the unit's journal if the unit is down or was restarted by systemd.
+# Arguments: KEY UNIT PROPERTIES
+host::report_unit() {
+    cpr::report "$1" "$3"
+    if [[ $3 == *SubState=running* && $3 == *NRestarts=0* ]]; then
+        return 0
+    fi
+    cpr::report "$1.journal" \
+        "$({ timeout 3 journalctl -u "$2" -n 400 -o short-unix -q --no-pager 2>/dev/null || :; } | cut -c 1-1500)"
+}

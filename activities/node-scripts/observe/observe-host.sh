@@ -1,0 +1,105 @@
+# observe-host.sh NODE: reports this master's resources, units, static pod containers and recent errors, and probes its
+# connections. Read-only, takes no lock. Returns certificates and log lines, which the worker redacts, but never a key.
+# uses: host-probes host-logs kubeadm-pki
+
+NODE=$1
+
+# Reports the node's clock.
+# Arguments: KEY
+report_time() {
+    cpr::report "$1" "${EPOCHREALTIME:-$(date +%s.%6N)}"
+}
+
+report_time startedAt
+cpr::expect_node "$NODE"
+
+# Runs in the background, so that a hung container runtime delays nothing else.
+host::list_containers &
+probes::run_all &
+probing=$!
+
+# A stopped kubelet may not show its endpoint, and that is when the runtime's errors matter most.
+runtime=$(node::runtime_unit || platform::guess_runtime_unit)
+cpr::report runtimeName "$runtime"
+host::report_unit kubelet kubelet "$KUBELET_PROPERTIES"
+host::report_unit runtime "$runtime" \
+    "$(exec systemctl show "$runtime" \
+        -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)"
+cpr::report_output journal host::recent_journal "$runtime"
+if [ -r "$ROOT/proc/meminfo" ]; then
+    cpr::report_file memory "$ROOT/proc/meminfo"
+fi
+cpr::report ports "${ETCD_URL##*:} $ETCD_PEER_PORT ${LOCAL_API_URL##*:}"
+cpr::report listening "$(exec ss -Hltn 2>/dev/null)"
+
+# Reports the usage of each disk that the control plane writes to, and what fills a nearly full one.
+report_file_systems() {
+    local directories=() directory number=0 id size blocks free inodes free_inodes
+    local -A searched=()
+    local etcd_directories=("$ETCD_DATA_DIR")
+    if etcd::has_separate_wal; then
+        etcd_directories+=("$ETCD_WAL_DIR")
+    fi
+    for directory in "${etcd_directories[@]}" "$ROOT${KUBELET_FLAGS["root-dir"]:-/var/lib/kubelet}" \
+        "$ROOT"/var/lib/{containers,containerd,docker} "$ROOT"/var/log{,/pods,/kube-apiserver} \
+        "$ROOT/etc/kubernetes"; do
+        if [ -d "$directory" ]; then
+            directories+=("$directory")
+        fi
+    done
+    while read -r id size blocks free inodes free_inodes directory; do
+        cpr::report "disk.$number" "$id $((size * blocks)) $((size * free)) $inodes $free_inodes ${directory#"$ROOT"}"
+        if [ ! -w "$directory" ]; then
+            cpr::report "disk.$number.readOnly" yes
+        fi
+        if [ -z "${searched[$id]:-}" ]; then
+            searched[$id]=yes
+            if ((free * 10 < blocks && size * free < 2 ** 31)); then
+                cpr::report "disk.$number.largest" "$(largest_files "$directory")"
+            elif ((free_inodes * 30 < inodes)); then
+                cpr::report "disk.$number.fullest" "$(fullest_directories "$directory")"
+            fi
+        fi
+        number=$((number + 1))
+    done < <(exec timeout 3 stat -fc '%i %S %b %a %c %d %n' -- "${directories[@]}")
+    if [ "$number" != ${#directories[@]} ] || [ -n "$LAYOUT_ERROR" ]; then
+        cpr::report unmeasuredDisk yes
+    fi
+}
+
+# A large file system is only searched in part.
+# Arguments: DIRECTORY EXPRESSION...
+search_file_system() {
+    timeout 2 find "$(stat -c %m -- "$1")" -xdev "${@:2}" 2>/dev/null || :
+}
+
+# Prints the three largest files on the file system.
+# etcd's own files are left out, so that nobody deletes them.
+# Arguments: DIRECTORY
+largest_files() {
+    search_file_system "$1" -type f -size +1024k -not -path '*/member/*' -not -name '*.wal' -printf '%s %p\n' |
+        sort -rn | awk 'NR <= 3'
+}
+
+# Prints the three directories with the most entries on the file system.
+# Arguments: DIRECTORY
+fullest_directories() {
+    search_file_system "$1" -printf '%h\n' | awk '{ n[$0]++ } END { for (d in n) print n[d], d }' | sort -rn |
+        awk 'NR <= 3'
+}
+
+report_file_systems
+
+cpr::report_output certificates platform::print_certificates
+
+wait "$probing" || cpr::fail 'could not probe the control plane'
+cat "$WORK_DIR/probes/values" >>"$WORK_DIR/values"
+# Read after the probes, so that the logs explain a probe that failed.
+cpr::report_output logs host::container_errors
+if [ -e "$WORK_DIR/unread-logs" ]; then
+    cpr::report unreadLogs yes
+fi
+wait
+host::report_containers
+report_time endedAt
+cpr::finish ok
