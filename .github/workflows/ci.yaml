@@ -23,11 +23,11 @@ jobs:
           - name: unit
             tiers: check fast activities temporal node-scripts runbooks
           - name: integration
-            tiers: installed tutorial crashes integrations generated
+            tiers: installed crashes integrations generated
           - name: openshift
             tiers: e2e-openshift
           - name: kubeadm
-            tiers: smoke e2e-kubeadm
+            tiers: smoke tutorial e2e-kubeadm
     uses: ./.github/workflows/test.yaml
     with:
       arguments: ${{ matrix.tiers }}

@@ -60,6 +60,7 @@ export const nodeScripts = [
   'check-backup-source.sh',
   'back-up-etcd.sh',
   'stage-snapshot.sh',
+  'run-step.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];
