@@ -51,19 +51,9 @@ export function gapsIn({ observation, etcd }: GatheredObservation, findings: Fin
   return gaps.filter((gap) => gap !== false);
 }
 
-function commandsOn({ hasOperators, layout }: Platform, master = '<master>') {
-  const login = layout.sshUser === undefined ? '' : `${layout.sshUser}@`;
-  return hasOperators
-    ? {
-        login,
-        nodes: 'oc adm inspect nodes',
-        members: `oc rsh -n ${layout.etcdNamespace} etcd-${master} etcdctl endpoint status --cluster -w table`,
-        metrics: 'oc adm must-gather -- gather_metrics',
-      }
-    : {
-        login,
-        nodes: 'kubectl get nodes -o wide',
-        members: `ssh ${master} sudo crictl ps -a --name etcd`,
-        metrics: `ssh ${master} curl -s 127.0.0.1:2381/metrics | grep etcd_disk`,
-      };
+function commandsOn({ advice, layout }: Platform, master = '<master>') {
+  return {
+    login: layout.sshUser === undefined ? '' : `${layout.sshUser}@`,
+    ...advice.gatherCommands(master),
+  };
 }

@@ -84,7 +84,7 @@ export function simulatedEtcdSpace(
       if (model.alarms) throw failure('NotYetHealthy', `the ${model.alarms} alarm is active`);
       const proofs = ['no member reports an alarm', 'etcd commits writes', 'all members have the same hash'];
       const space = spaceOn(model, pins.executor.node);
-      const outlook = outlookOf({ space, kinds: kindsIn(model), isOpenShift: true });
+      const outlook = outlookOf({ space, kinds: kindsIn(model) }, cluster);
       return { changed: false, sentence: `${proofs.join('; ')}.`, proofs, outlook };
     },
   };

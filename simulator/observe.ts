@@ -24,8 +24,8 @@ import {
   unreachableBySsh,
 } from './observations/control-plane.ts';
 import { knownValue, yearsAfter } from './observations/etcd.ts';
-import { describeKubeadmFiles } from './observations/kubelet.ts';
 import { pendingCsrsIn } from './pending-csrs.ts';
+import { simulationOf } from './platforms.ts';
 import { type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
@@ -42,9 +42,8 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
   };
   for (const [name, node] of Object.entries(cluster.nodes)) describeNode(observation, node, name, now);
   hideUnreachable(observation, cluster);
-  if (cluster.platformName === 'kubeadm')
-    for (const { kubelet, address } of observation.masters)
-      if (kubelet.known) describeKubeadmFiles(kubelet.value, address);
+  for (const { kubelet, address } of observation.masters)
+    if (kubelet.known) simulationOf(cluster).adaptKubelet(kubelet.value, address);
   knownValue(observation.csrs).push(...structuredClone(cluster.csrs));
   if (observation.waitingRequests?.known) observation.waitingRequests.value = pendingCsrsIn(cluster);
   knownValue(observation.signer).alive = cluster.signerAlive;

@@ -48,12 +48,10 @@ export async function checkClusterAccess(
   return [...checks, ...etcd.checks, await checkSnapshotStorage(cluster, etcd.sizes), ...bucket];
 }
 
-/** The oldest and newest minor versions in the kubeadm lab. */
-const testedKubernetes = { oldest: 29, newest: 37 };
-
-/** The runbooks check OpenShift's release themselves, and `checkApi` reports an API that does not respond. */
+/** `checkApi` reports an API that does not respond. */
 async function checkKubernetesVersion(access: ClusterAccess): Promise<Check[]> {
-  if (platformOf(access.cluster).hasOperators) return [];
+  const { testedKubernetes } = platformOf(access.cluster);
+  if (!testedKubernetes) return [];
   const version = await withApi(access, readVersion).catch(() => undefined);
   if (!version) return [];
   const { gitVersion = 'of an unknown version' } = version;

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { onPlatform, platformOf } from '../../domain/platform/index.ts';
+import { onPlatform } from '../../domain/platform/index.ts';
 import { canI, type ResourceAttributes } from '../cluster/read-permissions.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
@@ -32,7 +32,7 @@ interface Permission {
 /** Compares the worker's actual permissions with those in deploy/rbac/. Access reviews create no objects. */
 export async function checkPermissions(api: Kubernetes, cluster: ClusterConnection): Promise<Check[]> {
   const masters = Object.keys(cluster.masters);
-  const remediators = await readRemediators(api, masters, platformOf(cluster).hasOperators).catch(() => []);
+  const remediators = await readRemediators(api, masters, cluster).catch(() => []);
   const own = ownNamesOf(
     masters,
     remediators.filter(({ coversMasters }) => coversMasters),

@@ -7,13 +7,13 @@ import { platformOf } from '../../domain/platform/index.ts';
 import { progressOf } from '../../domain/text.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
-import { readClusterVersion } from '../connections/objects/platform-reads.ts';
 import { eachCopy, nameOf } from '../connections/storage/copies.ts';
 import type { ObjectStore } from '../connections/storage/object-store.ts';
 import { createSnapshotReader } from '../connections/storage/snapshot-reader.ts';
 import { type CopyContent, storeCopy } from '../connections/storage/store-copy.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
+import { accessOn } from '../platform/platforms.ts';
 import { redact } from '../redact.ts';
 import { authoritiesIn } from './authorities.ts';
 import { inspectSources } from './sources.ts';
@@ -110,9 +110,7 @@ async function readVersions(access: ClusterAccess): Promise<Versions> {
   const versions: Versions = {};
   await withApi({ ...access, signal }, async (api) => {
     versions.kubernetes = redact((await api.get<{ gitVersion: string }>('/version')).gitVersion, 60);
-    if (!platformOf(access.cluster).hasOperators) return;
-    const [{ version } = {}] = (await readClusterVersion(api)).status?.history ?? [];
-    if (version !== undefined) versions.openshift = redact(version, 60);
+    Object.assign(versions, await accessOn(access.cluster).readRelease(api));
   }).catch(() => {});
   return versions;
 }

@@ -1,11 +1,9 @@
-import type { MasterObservation, Observation, OverridableSetting } from '../../domain/cluster/observation.ts';
+import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
 import { known, notOnPlatform, valueOf } from '../../domain/cluster/reading.ts';
 import { timedOut } from '../../domain/cluster/timed-out.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { activeTargets, isOverrideTarget, overrideTargets } from '../../domain/overrides/override.ts';
-import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
@@ -15,6 +13,7 @@ import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { readPlatform } from '../platform/observe-platform.ts';
+import { accessOn } from '../platform/platforms.ts';
 import { readDetection, readInstallation } from '../platform/read-installation.ts';
 import { readUnreached } from '../platform/read-unreached.ts';
 import {
@@ -119,8 +118,8 @@ async function observe(context: ObservationContext): Promise<Observation> {
       ),
     ),
   );
-  const { hasOperators, credentials, layout } = platformOf(cluster);
-  const operators = readPlatform(session, names, hasOperators);
+  const { credentials, layout } = platformOf(cluster);
+  const operators = readPlatform(session, names, cluster);
   const [
     masters,
     signer,
@@ -141,7 +140,7 @@ async function observe(context: ObservationContext): Promise<Observation> {
       : notOnPlatform,
     readUnlessBrief(session, 'POST selfsubjectreviews, selfsubjectaccessreviews', readPermissions),
     operators,
-    hasOperators ? readOverrides(session) : [],
+    accessOn(cluster).readOverrides(session),
     nodes.workers,
     readUnreachedIfUnhealthy(session, operators, observed),
     context.forDiagnosis ? readFunctions(session, layout) : undefined,
@@ -200,23 +199,6 @@ export function readSigner(session: ApiSession): Promise<Observation['signer']> 
     if (!lease) throw failure('ApiUnreachable', 'Lease kube-system/kube-controller-manager not found');
     return parseSigner(lease, Date.now() + api.clockOffsetMs());
   });
-}
-
-/** An object that is missing, or that cpr may not read, cannot carry one of cpr's temporary overrides. */
-async function readOverrides(session: ApiSession): Promise<OverridableSetting[]> {
-  // An override that no release sets anymore is harmless if it is still in place.
-  const targets = Object.keys(session.isBrief ? activeTargets : overrideTargets).filter(isOverrideTarget);
-  const settings = await Promise.all(
-    targets.map(async (target) => {
-      const { object } = overrideTargets[target];
-      const lease = await read(session, `GET ${object}`, async (api) =>
-        readOverrideIn(await reads.readOverrideTarget(api, object), target),
-      );
-      return { target, lease };
-    }),
-  );
-  const notOurs = ['ApiForbidden', 'PreconditionFailed'];
-  return settings.filter(({ lease }) => lease.known || !notOurs.includes(lease.cause ?? ''));
 }
 
 async function readSecret(api: Kubernetes) {

@@ -1,6 +1,7 @@
 import type { EtcdMember } from '../../domain/cluster/etcd/member.ts';
 import type { Admission } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { peerUrlOf } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { restoreOn } from '../../domain/runbooks/etcd-quorum-restore/platforms.ts';
 import { stuckMessages } from '../../domain/runbooks/etcd-quorum-restore/steps/join.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
@@ -8,6 +9,7 @@ import { readStaticPodOperator } from '../connections/objects/platform-reads.ts'
 import { parseMembers } from '../etcd/parse/etcdctl.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseEtcdOperator } from '../platform/parse-platform.ts';
+import { addMembers } from './add-members.ts';
 import { inspectMember, type RestoreContext, runOn } from './context.ts';
 import { wakeControlPlane } from './restore.ts';
 
@@ -24,8 +26,14 @@ interface Membership {
   podRevisions: (node: string) => string[];
 }
 
+/** Both join steps use this activity, as does OldMemberGuard. */
+export function admitNext(context: RestoreContext, nodes: string[]): Promise<Admission> {
+  const byStep = { join: admitThroughOperator, 'add-members': addMembers };
+  return byStep[restoreOn(context.pins).joinStep](context, nodes);
+}
+
 /** The next master is derived from observed state, so a retry or a second caller never starts a second join. */
-export async function admitNext(context: RestoreContext, nodes: string[]): Promise<Admission> {
+async function admitThroughOperator(context: RestoreContext, nodes: string[]): Promise<Admission> {
   const waitingIn = (memberOf: MemberOf) => nodes.filter((node) => memberOf(node)?.learner !== false);
   let membership = await promoteLearners(context);
   const next = await pickNextMaster(context, waitingIn(membership.memberOf), membership.memberOf);

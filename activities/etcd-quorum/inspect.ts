@@ -1,5 +1,5 @@
 import { known, type Reading } from '../../domain/cluster/reading.ts';
-import { onPlatform, platformOf } from '../../domain/platform/index.ts';
+import { onPlatform } from '../../domain/platform/index.ts';
 import {
   type EtcdNodeState,
   type Inspection,
@@ -11,8 +11,9 @@ import { readNode } from '../connections/objects/reads.ts';
 import { newestStored } from '../connections/storage/stores.ts';
 import { observeMember } from '../etcd/observe/observe-member.ts';
 import { runScript } from '../etcd/run-script.ts';
+import { accessOn } from '../platform/platforms.ts';
 import { parseNodeState } from './parse-inspection.ts';
-import { matchPeers, peersInInventory } from './peers.ts';
+import { peersInInventory } from './peers.ts';
 
 /** An observation must complete within one minute. */
 const INSPECT_TIMEOUT_MS = 50_000;
@@ -41,7 +42,7 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
   access.signal.throwIfAborted();
   const copy = stored.known ? stored.value : undefined;
   const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
-  const masters = platformOf(access.cluster).hasOperators ? inspected : matchPeers(inspected, all);
+  const masters = accessOn(access.cluster).matchPeers(inspected, all);
   return {
     ...onPlatform(access.cluster),
     cluster,

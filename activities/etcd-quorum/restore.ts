@@ -1,5 +1,5 @@
 import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
-import { addsMember } from '../../domain/platform/index.ts';
+import { platformOf } from '../../domain/platform/index.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import { type Inspection, reachedIn } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import {
@@ -64,7 +64,9 @@ export async function unfenceMasters(context: RestoreContext, nodes: string[]): 
   let changed = false;
   for (const node of new Set([...startsOf(context.pins).map((start) => start.node), ...nodes]))
     if ((await runOn(context, node, ['unfence-etcd.sh']))['changed'] === 'yes') changed = true;
-  const exception = addsMember(context.pins) ? ' etcd stays stopped where it had no data.' : '';
+  const exception = platformOf(context.pins).members.startsWithoutData
+    ? ' etcd stays stopped where it had no data.'
+    : '';
   return {
     changed,
     sentence: `The original etcd data and manifest are in place on ${listOf(nodes)}.${exception}`,
@@ -76,8 +78,8 @@ export async function startQuorum(context: RestoreContext): Promise<ActivityResu
   const starts = startsOf(context.pins);
   await recheckPreconditions(context, checkBeforeStart);
   for (const { node, path } of starts) await runOn(context, node, ['start-etcd.sh', path], 15);
-  // Under an operator, a member without data is harmless, and this is the state that EtcdRecovery expects.
-  if (!restore && !addsMember(context.pins))
+  // A pod that waits for its member is harmless, and this is the state that EtcdRecovery expects.
+  if (!restore && !platformOf(context.pins).members.startsWithoutData)
     for (const node of fenced) await runOn(context, node, ['release-etcd.sh']);
   const nodes = listOf(starts.map(({ node }) => node));
   return {

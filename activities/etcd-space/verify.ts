@@ -1,13 +1,9 @@
-import { platformOf } from '../../domain/platform/index.ts';
 import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import type { EtcdSpaceActivities } from '../../domain/runbooks/etcd-space/activities.ts';
 import { outlookOf } from '../../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../../domain/text.ts';
-import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
-import type { Kubernetes } from '../connections/api/kubernetes.ts';
-import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
-import { orUndefined } from '../connections/objects/reads.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
@@ -35,33 +31,31 @@ export async function verifySpace(
   pins: EtcdSpaceParameters,
   { soakMs, timeoutMs }: { soakMs: number; timeoutMs: number },
 ): ReturnType<EtcdSpaceActivities['proveSpace']> {
-  return await withApi(access, async (api) => {
-    const startRevision = revisionOf(await measureIdleMembers(access, pins));
-    let first: Sample | undefined;
-    const last = await waitUntilStable(
-      async (): Promise<Sample> => {
-        const members = await measureIdleMembers(access, pins);
-        const missing = faultsOf(members);
-        if (revisionOf(members) <= startRevision)
-          missing.push(`etcd has not committed a write since revision ${startRevision}`);
-        const sample = { missing, members, at: Date.now() };
-        first = missing.length === 0 ? (first ?? sample) : undefined;
-        return sample;
-      },
-      (missing) => failure('NotYetHealthy', missing),
-      { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal },
-    );
-    const { hash, revision } = await verifySameHash(access, last.members);
-    const proofs = [
-      `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
-      `every member's database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
-      `etcd commits writes: its revision went from ${startRevision} to ${revisionOf(last.members)}`,
-      `all members hold the same data: hash ${hash} at revision ${revision}`,
-    ];
-    const notes = [growthWarning(first ?? last, last), await outlookNow(access, api, last.members)];
-    const outlook = notes.filter(Boolean).join(' ');
-    return { changed: false, sentence: 'etcd accepts writes and has free space', proofs, outlook };
-  });
+  const startRevision = revisionOf(await measureIdleMembers(access, pins));
+  let first: Sample | undefined;
+  const last = await waitUntilStable(
+    async (): Promise<Sample> => {
+      const members = await measureIdleMembers(access, pins);
+      const missing = faultsOf(members);
+      if (revisionOf(members) <= startRevision)
+        missing.push(`etcd has not committed a write since revision ${startRevision}`);
+      const sample = { missing, members, at: Date.now() };
+      first = missing.length === 0 ? (first ?? sample) : undefined;
+      return sample;
+    },
+    (missing) => failure('NotYetHealthy', missing),
+    { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal },
+  );
+  const { hash, revision } = await verifySameHash(access, last.members);
+  const proofs = [
+    `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
+    `every member's database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
+    `etcd commits writes: its revision went from ${startRevision} to ${revisionOf(last.members)}`,
+    `all members hold the same data: hash ${hash} at revision ${revision}`,
+  ];
+  const notes = [growthWarning(first ?? last, last), await outlookNow(access, last.members)];
+  const outlook = notes.filter(Boolean).join(' ');
+  return { changed: false, sentence: 'etcd accepts writes and has free space', proofs, outlook };
 }
 
 function faultsOf(members: MemberMeasurement[]): string[] {
@@ -118,11 +112,7 @@ function usageRatio({ fileBytes, quotaBytes }: MemberMeasurement): number {
   return fileBytes / quotaBytes;
 }
 
-async function outlookNow(
-  access: ClusterAccess,
-  api: Kubernetes,
-  members: MemberMeasurement[],
-): Promise<string> {
+async function outlookNow(access: ClusterAccess, members: MemberMeasurement[]): Promise<string> {
   const [space] = members.toSorted((one, other) => usageRatio(other) - usageRatio(one));
   const node = pickMemberToMeasure(members)?.node;
   if (!space || node === undefined) return '';
@@ -132,8 +122,5 @@ async function outlookNow(
     (weighed) => weighed.kinds,
     () => [],
   );
-  const operator = platformOf(access.cluster).hasOperators
-    ? await orUndefined(readStaticPodOperator(api, 'etcds')).catch(() => undefined)
-    : undefined;
-  return outlookOf({ space, kinds, isOpenShift: operator !== undefined });
+  return outlookOf({ space, kinds }, access.cluster);
 }

@@ -1,5 +1,10 @@
 import type { Reading } from '../../domain/cluster/reading.ts';
-import { detectFencing, type Detection, detectPlatform } from '../../domain/platform/detect.ts';
+import {
+  detectFencing,
+  type Detection,
+  detectPlatform,
+  mayHaveFencing,
+} from '../../domain/platform/detect.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import {
   type InspectedMaster,
@@ -15,6 +20,7 @@ import { readInfrastructure } from '../connections/objects/platform-reads.ts';
 import { listApiServerPods, listSomeNodes, orUndefined, readVersion } from '../connections/objects/reads.ts';
 import { observeNodeInstallation } from '../kubelet/observe-kubelet.ts';
 import { verbatim } from '../redact.ts';
+import { accessOn } from './platforms.ts';
 
 const TIMEOUT_MS = 12_000;
 
@@ -43,11 +49,10 @@ export async function readDetection(api: Kubernetes): Promise<Detection | undefi
         : [],
     ),
   });
-  if (found?.platformName !== 'openshift') return found;
   const masters = new Set(
     nodes.filter((node) => parseNode(node).isMaster).map(({ metadata }) => metadata?.name),
   );
-  if (masters.size !== 2) return found;
+  if (!mayHaveFencing(found?.platformName, masters.size)) return found;
   const infrastructure = await orUndefined(readInfrastructure(api));
   return detectFencing(infrastructure?.status?.controlPlaneTopology, 'GET infrastructures/cluster') ?? found;
 }
@@ -59,8 +64,8 @@ export async function readInstallation(
   detect: () => Promise<Detection | undefined>,
 ): Promise<Found> {
   const found = installationOf(cluster, masters);
-  const mayHaveFencing = platformOf(cluster).hasOperators && Object.keys(cluster.masters).length === 2;
-  if (found.installation?.mismatch || (masters.some(isRecognized) && !mayHaveFencing)) return found;
+  const isAmbiguous = mayHaveFencing(platformOf(cluster).name, Object.keys(cluster.masters).length);
+  if (found.installation?.mismatch || (masters.some(isRecognized) && !isAmbiguous)) return found;
   return installationOf(cluster, masters, await detect());
 }
 
@@ -70,8 +75,7 @@ export async function inspectInstallation(
   seen: { name: string; reading: Reading<unknown> }[],
   apiResponds: boolean,
 ): Promise<Found> {
-  // Operators report upgrades, and always run etcd on the masters.
-  if (platformOf(access.cluster).hasOperators && seen.some(({ reading }) => reading.known)) return {};
+  if (accessOn(access.cluster).isInstallationKnown(seen.map(({ reading }) => reading))) return {};
   const masters = seen.filter(({ reading }) => reading.known || reading.cause !== 'NodeUnreachable');
   return askForInstallation(
     access,

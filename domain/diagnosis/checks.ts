@@ -123,7 +123,7 @@ const definitions = {
     needs: ({ functions }) => evidence.leaderIn(functions?.scheduler),
   },
   operators: {
-    appliesTo: (observation) => platformOf(observation).hasOperators,
+    appliesTo: (observation) => platformOf(observation).extraChecks.includes('operators'),
     failsWith: ['OperatorDegraded', 'UpdateStuck', 'ConfigurationStuck'],
     needs: evidence.operators,
   },

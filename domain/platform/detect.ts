@@ -22,6 +22,10 @@ export const unknownDistribution = 'an unknown or hosted Kubernetes distribution
 /** Pacemaker runs etcd and the kubelets there. `node-scripts/lib/platform.sh` reports the same words. */
 export const twoNodesWithFencing = 'two-node OpenShift with fencing';
 
+export function mayHaveFencing(platformName: PlatformName | undefined, masters: number): boolean {
+  return platformName === 'openshift' && masters === 2;
+}
+
 /** `topology`: the `controlPlaneTopology` of OpenShift's Infrastructure. */
 export function detectFencing(topology: string | undefined, source: string): Detection | undefined {
   if (topology !== 'DualReplica') return undefined;

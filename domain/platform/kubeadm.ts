@@ -1,15 +1,21 @@
+import { stoppedManifest } from '../cluster/etcd/names.ts';
 import type { Platform } from './platform.ts';
+
+const etcdManifest = '/etc/kubernetes/manifests/etcd.yaml';
 
 export const kubeadm: Platform = {
   name: 'kubeadm',
   title: 'kubeadm',
   cli: 'kubectl',
-  hasOperators: false,
+  describeRelease: (release) => `${release} (kubeadm)`,
+  testedKubernetes: { oldest: 29, newest: 37 },
+  extraChecks: [],
   layout: {
     etcdNamespace: 'kube-system',
     etcdSelector: 'component=etcd,tier=control-plane',
-    etcdManifest: '/etc/kubernetes/manifests/etcd.yaml',
+    etcdManifest,
     etcdImageHasShell: false,
+    identifyingObject: '/api/v1/namespaces/kube-system/configmaps/kubeadm-config',
     apiServerManifestName: 'kube-apiserver.yaml',
     adminKubeconfigName: 'admin.conf',
     schedulerNamespace: 'kube-system',
@@ -17,13 +23,35 @@ export const kubeadm: Platform = {
     bootstrapKubeconfig: '/etc/kubernetes/bootstrap-kubelet.conf',
     localServerNames: ['kubernetes.default.svc'],
   },
-  members: { addedBy: 'runbook', apiServerUsesLocalMember: true },
+  members: {
+    startsWithoutData: true,
+    promotesLearners: false,
+    manualRepairs: ['address-changed', 'certificate', 'manifest'],
+    apiServerUsesLocalMember: true,
+  },
   credentials: {
     controlPlaneRenewedBy: 'runbook',
     keepsBootstrapKubeconfig: false,
-    approvesClientCsrs: true,
     approvesServingCsrs: false,
     kubeletCertificateLifetime: 'one year',
     adminGroups: ['system:masters', 'kubeadm:cluster-admins'],
+  },
+  advice: {
+    sshRisks: () => [],
+    defragmentationRisk: 'The liveness probe may restart a member whose defragmentation takes more than 80 s',
+    raiseQuota: () =>
+      'The quota can be raised (--quota-backend-bytes in the etcd manifest, the same on every member, one master at a time); etcd advises against more than 8 GiB.',
+    onKeptData: () => '',
+    onQuarantinedManifest:
+      'leave it there and run `cpr recover`, because without its data it can start a second cluster',
+    stopSplitMember: [
+      `sudo mkdir -p ${stoppedManifest.replace(/\/[^/]*$/, '')}`,
+      `sudo mv ${etcdManifest} ${stoppedManifest}`,
+    ],
+    gatherCommands: (master) => ({
+      nodes: 'kubectl get nodes -o wide',
+      members: `ssh ${master} sudo crictl ps -a --name etcd`,
+      metrics: `ssh ${master} curl -s 127.0.0.1:2381/metrics | grep etcd_disk`,
+    }),
   },
 };

@@ -1,4 +1,4 @@
-import { etcdNamespace } from '../cluster/etcd/names.ts';
+import { defaultDataDirectory, etcdNamespace } from '../cluster/etcd/names.ts';
 import { bootstrapPath, kubeconfigPath } from '../cluster/kubelet/names.ts';
 import type { Platform } from './platform.ts';
 
@@ -6,12 +6,15 @@ export const openshift: Platform = {
   name: 'openshift',
   title: 'OpenShift',
   cli: 'oc',
-  hasOperators: true,
+  describeRelease: (release) => release,
+  extraChecks: ['operators'],
   layout: {
     etcdNamespace,
     etcdSelector: 'app=etcd',
     etcdManifest: '/etc/kubernetes/manifests/etcd-pod.yaml',
     etcdImageHasShell: true,
+    fixedDataDirectory: defaultDataDirectory,
+    identifyingObject: `/api/v1/namespaces/${etcdNamespace}`,
     sshUser: 'core',
     apiServerManifestName: 'kube-apiserver-pod.yaml',
     adminKubeconfigName: 'localhost-recovery.kubeconfig',
@@ -21,13 +24,39 @@ export const openshift: Platform = {
     // The second certificate is valid for ten years.
     localServerNames: ['localhost', 'localhost-recovery'],
   },
-  members: { addedBy: 'operator', apiServerUsesLocalMember: false },
+  members: {
+    startsWithoutData: false,
+    promotesLearners: true,
+    manualRepairs: [],
+    apiServerUsesLocalMember: false,
+  },
   credentials: {
     controlPlaneRenewedBy: 'operator',
     keepsBootstrapKubeconfig: true,
-    approvesClientCsrs: false,
     approvesServingCsrs: true,
     kubeletCertificateLifetime: '30 days',
     adminGroups: ['system:masters'],
+  },
+  advice: {
+    sshRisks: (node) => [
+      `On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`,
+    ],
+    defragmentationRisk:
+      'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s',
+    raiseQuota: (quotaBytes) =>
+      quotaBytes >= 32 * 1024 ** 3
+        ? 'The quota is already the largest that OpenShift supports.'
+        : 'OpenShift can raise the quota up to 32 GiB (backendQuotaGiB in etcds/cluster, behind a feature gate), but cannot lower it again.',
+    onKeptData: (directory) =>
+      directory.startsWith('/var/lib/etcd/')
+        ? ' Move it out of /var/lib/etcd before you run cluster-restore.sh, which would either refuse to run or delete it.'
+        : '',
+    onQuarantinedManifest: 'move it back to /etc/kubernetes/manifests before deleting anything',
+    nodeShell: 'oc debug node/NAME -- chroot /host',
+    gatherCommands: (master) => ({
+      nodes: 'oc adm inspect nodes',
+      members: `oc rsh -n ${etcdNamespace} etcd-${master} etcdctl endpoint status --cluster -w table`,
+      metrics: 'oc adm must-gather -- gather_metrics',
+    }),
   },
 };

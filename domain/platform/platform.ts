@@ -6,26 +6,34 @@ export interface OnPlatform {
   platformName?: PlatformName;
 }
 
-/** How one kind of control plane differs from another. Runbooks use these properties, never the name. */
+/** How one kind of control plane differs from another. What only one runbook needs is in its `platforms.ts`. */
 export interface Platform {
   name: PlatformName;
   title: string;
   /** The command-line client, for advice. */
   cli: string;
-  /** Operators roll out the static pods and report on them, in `operator.openshift.io` and `config.openshift.io`. */
-  hasOperators: boolean;
+  describeRelease: (release: string) => string;
+  /** The minor versions that the lab has run, unless the runbooks check the platform's own release. */
+  testedKubernetes?: { oldest: number; newest: number };
+  /** Checks of a diagnosis for components that not every platform has. */
+  extraChecks: readonly 'operators'[];
   layout: Layout;
   members: MemberLifecycle;
   credentials: Credentials;
+  advice: Advice;
 }
 
-/** Default paths and names. Node scripts read the actual ones on the node: see `node-scripts/lib/platform.sh`. */
+/** Default paths and names. Node scripts read the actual ones on the node. */
 export interface Layout {
   etcdNamespace: string;
   /** A label selector for the etcd pods. */
   etcdSelector: string;
   etcdManifest: string;
   etcdImageHasShell: boolean;
+  /** The etcd data directory, if it cannot be configured. */
+  fixedDataDirectory?: string;
+  /** An API path that identifies the platform if its mirror pods are missing or edited. Only administrators can read it. */
+  identifyingObject: string;
   /** The account that every node has, if there is one. */
   sshUser?: string;
   apiServerManifestName: string;
@@ -40,8 +48,12 @@ export interface Layout {
 }
 
 export interface MemberLifecycle {
-  /** Who adds a new etcd member as a learner, starts it and promotes it. */
-  addedBy: 'operator' | 'runbook';
+  /** etcd starts even without data, and may then form a second cluster. It must stay stopped until it is added. */
+  startsWithoutData: boolean;
+  /** A learner becomes a voter without cpr. */
+  promotesLearners: boolean;
+  /** Faults that a new member would have too, because nothing on the platform rewrites the files. */
+  manualRepairs: readonly ('address-changed' | 'certificate' | 'manifest')[];
   /**
    * Each API server uses only the etcd member on its own master, and the kubelet there may use only that API server.
    * A failed member then makes its Node NotReady and leaves the status of its pods outdated.
@@ -54,12 +66,25 @@ export interface Credentials {
   controlPlaneRenewedBy: 'operator' | 'runbook';
   /** A healthy node keeps a valid bootstrap kubeconfig. */
   keepsBootstrapKubeconfig: boolean;
-  /** The kube-controller-manager approves kubelet client CSRs, so they do not normally wait. */
-  approvesClientCsrs: boolean;
   /** Something approves kubelet serving CSRs. Otherwise they wait at every rotation, if the kubelets submit any. */
   approvesServingCsrs: boolean;
   /** The default lifetime of a kubelet certificate, in words. */
   kubeletCertificateLifetime: string;
   /** The certificate groups that are cluster-admin. */
   adminGroups: readonly string[];
+}
+
+/** The risks are part of plans, so rewording one invalidates the approvals of open runs. */
+export interface Advice {
+  sshRisks: (node: string) => string[];
+  defragmentationRisk: string;
+  raiseQuota: (quotaBytes: number) => string;
+  /** A sentence to append if the platform's own tools would destroy this directory. */
+  onKeptData: (directory: string) => string;
+  onQuarantinedManifest: string;
+  /** Stops a member that has formed its own cluster, so that EtcdRecovery can replace it. */
+  stopSplitMember?: string[];
+  /** Opens a shell on a node without SSH, using an image that the cluster is sure to have. */
+  nodeShell?: string;
+  gatherCommands: (master: string) => Record<'nodes' | 'members' | 'metrics', string>;
 }

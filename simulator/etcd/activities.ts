@@ -3,7 +3,7 @@ import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
-import { addsMember } from '../../domain/platform/index.ts';
+import { platformOf } from '../../domain/platform/index.ts';
 import type {
   EtcdActivityInput,
   EtcdRecoveryActivities,
@@ -11,8 +11,9 @@ import type {
 import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../actions.ts';
+import { simulationOf } from '../platforms.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
-import { serving, tick } from './operator.ts';
+import { serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
 /** The simulated duration of one tick. */
@@ -23,7 +24,7 @@ export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): 
   return {
     observeEtcd: async ({ before }) => {
       const cluster = load();
-      tick(cluster);
+      simulationOf(cluster).tick(cluster);
       return etcdObservationOf(cluster, clock(), before);
     },
     readEtcdGate: async () => {
@@ -42,7 +43,7 @@ export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): 
             machineLags(cluster, input) ? 'MachineNotFollowing' : 'NotYetHealthy',
             missing.join('; '),
           );
-        tick(cluster);
+        simulationOf(cluster).tick(cluster);
       }
     },
   };
@@ -113,7 +114,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
         return { ...unchanged(`${directory} already exists.`), directory };
       master.quarantine[input.pins.runId] = master.data === 'aside' ? 'lost' : master.data;
       master.data = 'aside';
-      if (addsMember(input.pins)) master.manifest = 'quarantined';
+      if (platformOf(input.pins).members.startsWithoutData) master.manifest = 'quarantined';
       return { ...change(cluster, `quarantine ${node}`, `Moved the data to ${directory}.`), directory };
     },
     restoreEtcd: async (input) => {
@@ -125,7 +126,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivit
       const data = master.quarantine[pins.runId];
       if (!data) return unchanged(`Run ${pins.runId} has nothing in quarantine.`);
       master.data = data;
-      if (addsMember(pins)) master.manifest = 'present';
+      if (platformOf(pins).members.startsWithoutData) master.manifest = 'present';
       delete master.quarantine[pins.runId];
       return change(cluster, `restore ${node}`, `Restored the etcd data on ${node}.`);
     },

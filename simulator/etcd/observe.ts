@@ -1,5 +1,4 @@
 import type { QuorumGuardStatus } from '../../activities/etcd/contract.ts';
-import { peerUrl } from '../../domain/cluster/etcd/addresses.ts';
 import type {
   CertificateFacts,
   EtcdMaster,
@@ -9,9 +8,8 @@ import type {
 } from '../../domain/cluster/etcd/observation.ts';
 import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
-import { known, notOnPlatform, unknown } from '../../domain/cluster/reading.ts';
+import { known, unknown } from '../../domain/cluster/reading.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
-import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import {
   certificatesFor,
@@ -26,6 +24,7 @@ import {
   podOf,
   replaceCondition,
 } from '../observations/etcd.ts';
+import { simulationOf } from '../platforms.ts';
 import { kubeletReports } from '../state.ts';
 import { spaceOn } from './database.ts';
 import {
@@ -36,7 +35,7 @@ import {
   quorumGuardAllows,
   serving,
 } from './operator.ts';
-import { etcdMasterIn, type EtcdModel, type SimulatedMaster, type SimulatedMember } from './state.ts';
+import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
 /** The observation at `at`: a healthy cluster, modified by the model's state. */
 export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sighting): EtcdObservation {
@@ -53,32 +52,7 @@ export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sightin
   });
   observation.remediators = remediatorsIn(cluster);
   if (!cluster.apiReachable) observation.api = unknown('connect ECONNREFUSED', 'GET /version');
-  return platformOf(cluster).hasOperators ? observation : withoutOperator(observation, cluster);
-}
-
-function withoutOperator(observation: EtcdObservation, cluster: EtcdModel): EtcdObservation {
-  for (const master of observation.masters) {
-    Object.assign(master, {
-      certificates: notOnPlatform,
-      machine: known({ state: 'none' }, 'the inventory'),
-    });
-    if (!master.host.known) continue;
-    const host = master.host.value;
-    const apiServerReady = serving(cluster, master.name) !== undefined;
-    Object.assign(host, {
-      kubeletResponds: true,
-      apiServerReady,
-      peerUrl: peerUrl(etcdMasterIn(cluster, master.name).address),
-    });
-    if (host.manifest.state === 'quarantined') master.pod = known({ state: 'absent' }, master.pod.source);
-  }
-  return {
-    ...observation,
-    ...onPlatform(cluster),
-    operator: notOnPlatform,
-    version: notOnPlatform,
-    pools: notOnPlatform,
-  };
+  return simulationOf(cluster).adaptEtcd(observation, cluster);
 }
 
 function describeMaster(observation: EtcdObservation, cluster: EtcdModel, name: string): void {

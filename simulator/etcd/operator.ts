@@ -1,7 +1,6 @@
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { quorumOf, toleranceOf } from '../../domain/cluster/topology.ts';
 import { overrideTargets } from '../../domain/overrides/override.ts';
-import { platformOf } from '../../domain/platform/index.ts';
 import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
@@ -56,7 +55,6 @@ function isOverridden(cluster: EtcdModel): boolean {
 
 /** Simulates about five seconds of platform activity: Machine, certificates, revision, installer and membership. */
 export function tick(cluster: EtcdModel): void {
-  if (!platformOf(cluster).hasOperators) return;
   syncMachines(cluster);
   renewCertificates(cluster);
   requestRevision(cluster);

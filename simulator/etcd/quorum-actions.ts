@@ -14,9 +14,10 @@ import {
 import { sleep } from '../../lib/wait.ts';
 import { change, unchanged } from '../actions.ts';
 import { observationOf } from '../observe.ts';
+import { simulationOf } from '../platforms.ts';
 import { kubeletReports } from '../state.ts';
 import { inspectionOf } from './inspect.ts';
-import { hasQuorum, serving, tick } from './operator.ts';
+import { hasQuorum, serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
 const ticksPerRound = 12;
@@ -127,7 +128,7 @@ function admit(cluster: EtcdModel, nodes: string[]): Admission {
   const master = etcdMasterIn(cluster, node);
   if (master.stopped) cluster.effects.push(`release ${node}`);
   master.stopped = false;
-  for (let ticks = 0; ticks < ticksPerRound; ticks++) tick(cluster);
+  for (let ticks = 0; ticks < ticksPerRound; ticks++) simulationOf(cluster).tick(cluster);
   const waiting = waitingAmong(cluster, nodes);
   return { waiting, turn: { node, state: waiting.includes(node) ? 'not-added' : 'joined' } };
 }

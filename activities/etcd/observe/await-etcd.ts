@@ -21,11 +21,12 @@ import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
+import { readOperator } from '../../platform/openshift.ts';
 import { describeUnmet, reportUnmet } from '../../wait-until-stable.ts';
 import type { AwaitEtcdInput } from '../contract.ts';
 import { parseEtcdPod } from '../parse/master.ts';
 import type { NodeAccess } from '../run-script.ts';
-import { observeEtcd, readNodeAndCertificates, readOperator } from './observe-etcd.ts';
+import { observeEtcd, readNodeAndCertificates } from './observe-etcd.ts';
 import { queryMember } from './observe-member.ts';
 import { readHashes } from './read-hashes.ts';
 

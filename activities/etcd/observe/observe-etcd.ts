@@ -1,14 +1,9 @@
 import { hostOf } from '../../../domain/cluster/etcd/addresses.ts';
-import { allCertsSecret, certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
-import type {
-  EtcdMaster,
-  EtcdObservation,
-  NodeCertificates,
-} from '../../../domain/cluster/etcd/observation.ts';
+import type { EtcdMaster, EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { known, notOnPlatform, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
-import { onPlatform, platformOf } from '../../../domain/platform/index.ts';
+import { onPlatform } from '../../../domain/platform/index.ts';
 import {
   type ApiSession,
   finalEndpoint,
@@ -19,21 +14,15 @@ import {
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
-import type { Kubernetes } from '../../connections/api/kubernetes.ts';
-import type { ClusterConnection } from '../../connections/cluster.ts';
 import type { NodeObject } from '../../connections/objects/objects.ts';
 import type { MachineObject } from '../../connections/objects/platform-objects.ts';
-import * as platform from '../../connections/objects/platform-reads.ts';
 import { readLease, readNode } from '../../connections/objects/reads.ts';
-import {
-  parseClusterVersion,
-  parseEtcdOperator,
-  parsePool,
-  parseRemediators,
-} from '../../platform/parse-platform.ts';
+import { readHealthChecks } from '../../platform/observe-platform.ts';
+import { readCertificates } from '../../platform/openshift.ts';
+import { parseRemediators } from '../../platform/parse-platform.ts';
+import { accessOn } from '../../platform/platforms.ts';
 import type { UnreachableEndpoints } from '../contract.ts';
-import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
-import { parseEtcdPod, parseKubeletLease, parseMachine, parseNode } from '../parse/master.ts';
+import { parseKubeletLease, parseMachine, parseNode } from '../parse/master.ts';
 import { observeMember, unknownMember } from './observe-member.ts';
 import { readCopyDestination } from './read-copy-destination.ts';
 
@@ -59,8 +48,9 @@ export async function observeEtcd(
     : await openApiSession(cluster, transport, budget, signal);
   if (reader.api && forDiagnosis) reader.api = withResponseLimit(reader.api);
   try {
-    const [{ checks, ...readings }, masters, copies] = await Promise.all([
-      platformOf(cluster).hasOperators ? readClusterObjects(reader) : withoutOperators(reader, cluster),
+    const [readings, checks, masters, copies] = await Promise.all([
+      accessOn(cluster).readEtcdObjects(reader, cluster),
+      read(reader, accessOn(cluster).healthChecksSource, (api) => readHealthChecks(api, cluster)),
       observeMasters(access, reader, silent?.masters ?? {}, forDiagnosis === true),
       readCopyDestination(cluster),
     ]);
@@ -80,51 +70,6 @@ export async function observeEtcd(
   } finally {
     reader.api?.close();
   }
-}
-
-export function readOperator(reader: ApiSession) {
-  return read(reader, 'GET etcds/cluster', async (api) =>
-    parseEtcdOperator(await platform.readStaticPodOperator(api, 'etcds')),
-  );
-}
-
-async function readClusterObjects(reader: ApiSession) {
-  const [operator, version, pools, topology, checks] = await Promise.all([
-    readOperator(reader),
-    read(reader, 'GET clusterversions/version', async (api) =>
-      parseClusterVersion(await platform.readClusterVersion(api)),
-    ),
-    read(reader, 'GET machineconfigpools', async (api) => (await platform.listPools(api)).map(parsePool)),
-    read(reader, 'GET infrastructures/cluster', async (api) => {
-      const { status } = await platform.readInfrastructure(api);
-      if (!status?.controlPlaneTopology) throw new Error('the control plane topology is not set');
-      return { controlPlane: status.controlPlaneTopology };
-    }),
-    read(reader, 'GET machinehealthchecks, nodehealthchecks', readHealthChecks),
-  ]);
-  return { operator, version, pools, topology, checks };
-}
-
-async function withoutOperators(reader: ApiSession, { masters }: ClusterConnection) {
-  const controlPlane = Object.keys(masters).length === 1 ? 'SingleReplica' : 'HighlyAvailable';
-  return {
-    operator: notOnPlatform,
-    version: notOnPlatform,
-    pools: notOnPlatform,
-    topology: known({ controlPlane }, 'the inventory'),
-    checks: await read(reader, 'GET nodehealthchecks', async (api) => ({
-      machineChecks: [],
-      nodeChecks: await platform.listNodeHealthChecks(api),
-    })),
-  };
-}
-
-async function readHealthChecks(api: Kubernetes) {
-  const [machineChecks, nodeChecks] = await Promise.all([
-    platform.listMachineHealthChecks(api),
-    platform.listNodeHealthChecks(api),
-  ]);
-  return { machineChecks, nodeChecks };
 }
 
 type HealthChecks = Awaited<ReturnType<typeof readHealthChecks>>;
@@ -162,16 +107,16 @@ function observeMasters(
   forDiagnosis: boolean,
 ): Promise<ObservedMaster[]> {
   const isBrief = forDiagnosis && Object.keys(silent).length > 0;
-  const ofOperator = platformOf(access.cluster).hasOperators ? operatorObjectsReader(reader) : undefined;
+  const readObjects = accessOn(access.cluster).memberObjectsReader(reader);
   return Promise.all(
     Object.keys(access.cluster.masters).map(async (name): Promise<ObservedMaster> => {
       const [node, kubelet, objects, member] = await Promise.all([
         readNodeObject(reader, name),
         readKubeletLease(reader, name),
-        ofOperator?.(name),
+        readObjects(name),
         silent[name] ? unknownMember(silent[name]) : observeMember(access, name, isBrief),
       ]);
-      const { machines = known(undefined, 'the inventory'), ...readings } = objects ?? {};
+      const { machines = known(undefined, 'the inventory'), ...readings } = objects;
       const peerUrl = valueOf(member.host)?.peerUrl;
       const master: EtcdMaster = {
         name,
@@ -188,18 +133,6 @@ function observeMasters(
       return { master, node, machines };
     }),
   );
-}
-
-/** Reads the lists once for all masters. */
-function operatorObjectsReader(reader: ApiSession) {
-  const pods = read(reader, 'GET pods in openshift-etcd', platform.listEtcdPods);
-  const machines = read(reader, 'GET machines', platform.listMachines);
-  const allCerts = readAllCerts(reader);
-  return async (name: string) => ({
-    certificates: certificatesOf(name, await readOwnSecrets(reader, name), await allCerts),
-    pod: mapReading(await pods, (all) => parseEtcdPod(all, name)),
-    machines: await machines,
-  });
 }
 
 function readNodeObject(reader: ApiSession, name: string): Promise<Reading<NodeObject>> {
@@ -227,34 +160,10 @@ function readKubeletLease(reader: ApiSession, name: string): Promise<EtcdMaster[
   });
 }
 
-function readOwnSecrets(reader: ApiSession, node: string): Promise<Reading<NodeCertificates['secrets']>> {
-  const names = certificateSecrets(node);
-  return read(reader, `GET secrets ${names.join(', ')}`, (api) =>
-    Promise.all(names.map(async (name) => factsOfSecret(name, await platform.readEtcdSecret(api, name)))),
-  );
-}
-
-/** Contains private keys: only the result of `factsInAllCerts` may leave this file. */
-function readAllCerts(reader: ApiSession) {
-  return read(reader, `GET secrets/${allCertsSecret}`, (api) => platform.readEtcdSecret(api, allCertsSecret));
-}
-
 export async function readNodeAndCertificates(reader: ApiSession, name: string) {
-  const [node, secrets, allCerts] = await Promise.all([
+  const [node, certificates] = await Promise.all([
     readNodeObject(reader, name),
-    readOwnSecrets(reader, name),
-    readAllCerts(reader),
+    readCertificates(reader, name),
   ]);
-  return { name, node: mapReading(node, parseNode), certificates: certificatesOf(name, secrets, allCerts) };
-}
-
-function certificatesOf(
-  node: string,
-  secrets: Reading<NodeCertificates['secrets']>,
-  allCerts: Reading<Awaited<ReturnType<typeof platform.readEtcdSecret>>>,
-): EtcdMaster['certificates'] {
-  if (!secrets.known) return secrets;
-  if (!allCerts.known) return allCerts;
-  const value = { secrets: secrets.value, inAllCerts: factsInAllCerts(node, allCerts.value) };
-  return known(value, `${secrets.source}, ${allCertsSecret}`);
+  return { name, node: mapReading(node, parseNode), certificates };
 }

@@ -12,10 +12,9 @@ export function renderCluster(
   style: Style,
 ): string {
   const width = Math.max(...Object.keys(masters).map((name) => name.length));
-  const release = platform.hasOperators ? seen.release : `${seen.release} (${platform.title})`;
   const checks = seen.healthChecks.map(({ kind, name }) => `${kind} ${name}`);
   return [
-    wrap(`${style.bold(cluster)} runs ${release} at ${server}`),
+    wrap(`${style.bold(cluster)} runs ${platform.describeRelease(seen.release)} at ${server}`),
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
     ...(checks.length > 0 ? [wrap(`Paused during a recovery: ${checks.join(', ')}`, '  ')] : []),
     ...(seen.managedBy ? ['', wrap(clusterApiNote)] : []),
@@ -37,9 +36,8 @@ export function userNote(cluster: string, user: string): string {
 }
 
 /** Host keys cannot be verified automatically, so the user must compare them. */
-function renderKeys(hostKeys: SetupPlan['hostKeys'], { hasOperators }: SetupPlan['platform']): string {
-  // `kubectl debug` needs an image that the cluster can pull.
-  const debug = hasOperators ? ' or, for a node, through `oc debug node/NAME -- chroot /host`' : '';
+function renderKeys(hostKeys: SetupPlan['hostKeys'], { advice }: SetupPlan['platform']): string {
+  const debug = advice.nodeShell ? ` or, for a node, through \`${advice.nodeShell}\`` : '';
   const how = `Verify these host keys before you continue. Run \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the console of each machine${debug}.`;
   const width = Math.max(...hostKeys.map(({ name }) => name.length));
   const rows = hostKeys.map(({ name, fingerprint }) => {

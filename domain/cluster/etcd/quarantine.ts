@@ -44,9 +44,6 @@ export function quarantinesOn(
   return [...groups].map(([directory, group]) => [directory, listOf(group)]);
 }
 
-/** Empty unless OpenShift's own restore would destroy this directory. */
-export function vendorRestoreWarning(directory: string, on: OnPlatform = {}): string {
-  return platformOf(on).hasOperators && directory.startsWith('/var/lib/etcd/')
-    ? ' Move it out of /var/lib/etcd before you run cluster-restore.sh, which would either refuse to run or delete it.'
-    : '';
+export function vendorRestoreWarning(directory: string, on: OnPlatform): string {
+  return platformOf(on).advice.onKeptData(directory);
 }

@@ -12,14 +12,12 @@ const kindDescriptions: Record<RetainedEtcdData['kind'], string> = {
 export function describeRetainedData(
   { kind, runId, path, bytes, changedAt, manifestOut, empty }: RetainedEtcdData,
   now: string,
-  { hasOperators }: Pick<Platform, 'hasOperators'>,
+  { advice }: Platform,
 ): string {
   const run = runId === undefined ? '' : `, from run ${runId}`;
   const what = `${path}: ${empty ? 'a quarantine without data' : kindDescriptions[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
   if (!manifestOut) return `${what}; when no longer needed: sudo rm -rf -- ${path}`;
-  return hasOperators
-    ? `${what}; contains the etcd manifest: move it back to /etc/kubernetes/manifests before deleting anything`
-    : `${what}; contains the etcd manifest: leave it there and run \`cpr recover\`, because without its data it can start a second cluster`;
+  return `${what}; contains the etcd manifest: ${advice.onQuarantinedManifest}`;
 }
 
 function ageOf(changedAt: string, now: string): string {

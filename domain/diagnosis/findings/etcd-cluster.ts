@@ -1,8 +1,7 @@
-import { stoppedManifest } from '../../cluster/etcd/names.ts';
 import { healthFact } from '../../cluster/health-fact.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { quorumOf } from '../../cluster/topology.ts';
-import { addsMember, platformOf } from '../../platform/index.ts';
+import { platformOf } from '../../platform/index.ts';
 import { listOf } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { healthyComponents } from '../impact.ts';
@@ -52,8 +51,8 @@ export const etcdClusterFindings = {
         evidence,
         consequences: ['an API server that uses this member reads and writes different data'],
       }));
-      if (!addsMember(observation) || largest.length < 2) return splits;
-      const commands = stopCommands(platformOf(observation).layout.etcdManifest);
+      const commands = platformOf(observation).advice.stopSplitMember;
+      if (!commands || largest.length < 2) return splits;
       return splits.map((one) => Object.assign(one, { commands }));
     },
   },
@@ -203,11 +202,3 @@ export const etcdClusterFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
-
-/** EtcdRecovery then finds the manifest, quarantines the data and adds a new member. */
-function stopCommands(manifest: string): string[] {
-  return [
-    `sudo mkdir -p ${stoppedManifest.replace(/\/[^/]*$/, '')}`,
-    `sudo mv ${manifest} ${stoppedManifest}`,
-  ];
-}

@@ -1,4 +1,4 @@
-import { type Cause, type FaultKind, isRepairedByReplacement } from '../../cluster/etcd/assessment/fault.ts';
+import { type Cause, type FaultKind, needsManualRepair } from '../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../cluster/etcd/assessment/member-state.ts';
 import type { EtcdMember } from '../../cluster/etcd/member.ts';
 import { valueOf } from '../../cluster/reading.ts';
@@ -92,7 +92,7 @@ const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
 function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
   const find = (context: DiagnosisContext) => {
-    const isRepairable = platformOf(context.observation).hasOperators || isRepairedByReplacement(cause);
+    const isRepairable = !needsManualRepair(cause, context.observation);
     return [
       ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),
       ...dataFaults(context, cause),

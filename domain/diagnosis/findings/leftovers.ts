@@ -107,9 +107,8 @@ export const leftoverFindings = {
         const { nodeTime } = kubelet.value;
         const isStopped = left.etcd.some(({ manifestOut }) => manifestOut);
         const withData = left.etcd.filter(({ empty }) => !empty);
-        const warning = platformOf(observation).hasOperators
-          ? (withData.map(({ path }) => vendorRestoreWarning(path)).find(Boolean) ?? '')
-          : '';
+        const warning =
+          withData.map(({ path }) => vendorRestoreWarning(path, observation)).find(Boolean) ?? '';
         const kept =
           withData.length > 0
             ? `Data kept by etcd recoveries is still on ${name}, and it contains every Secret in the cluster.${warning}`

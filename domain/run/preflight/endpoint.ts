@@ -5,7 +5,7 @@ import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { isSingleNode } from '../../cluster/topology.ts';
 import { platformOf } from '../../platform/index.ts';
-import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
+import { type CommonRefusal, type PreflightFailure, preflightFailure } from '../refusals.ts';
 import type { Situation } from './masters.ts';
 
 /** The server and CA for a new bootstrap kubeconfig, and the file on the node that supplies them. */
@@ -19,8 +19,8 @@ type EndpointInput = Pick<Situation, 'observation' | 'target'>;
 
 /** The server and CA that the kubelet will use after its recovery. */
 export function endpointFor(input: EndpointInput): Endpoint | PreflightFailure<CommonRefusal> {
-  const { keepsBootstrapKubeconfig } = platformOf(input.observation).credentials;
-  return keepsBootstrapKubeconfig ? sharedEndpoint(input) : ownEndpoint(input);
+  const { apiServerUsesLocalMember } = platformOf(input.observation).members;
+  return apiServerUsesLocalMember ? ownEndpoint(input) : sharedEndpoint(input);
 }
 
 /** Each master's kubelet may use its own API server, so there is nothing to compare. */

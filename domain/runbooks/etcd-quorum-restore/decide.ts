@@ -1,5 +1,5 @@
 import { canQuarantineBeside, dataDirectoriesOf } from '../../cluster/etcd/quarantine.ts';
-import { addsMember, onPlatform } from '../../platform/index.ts';
+import { onPlatform } from '../../platform/index.ts';
 import type { EtcdPolicy } from '../../run/etcd-policy.ts';
 import { checkObservationAge } from '../../run/preflight/observation.ts';
 import { checkScriptHashes } from '../../run/preflight/scripts.ts';
@@ -17,6 +17,7 @@ import {
 import { chooseMethod, type ChosenMethod } from './plan/choose-method.ts';
 import { type QuorumParameters, type QuorumPlan } from './plan/parameters.ts';
 import { planQuorumRestore } from './plan/plan.ts';
+import { restoreOn } from './platforms.ts';
 import { checkMasterNames, checkMasters } from './preflight/masters.ts';
 import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
 import { checkComparable } from './preflight/source.ts';
@@ -109,7 +110,7 @@ function parametersFor(
     ...chosen,
     ...onPlatform(inspection),
     ...dataDirectoriesOf(reachedIn(inspection).map(({ name, host }) => [name, host])),
-    ...(addsMember(inspection) && joinParameters(inspection)),
+    ...restoreOn(inspection).joinParameters(inspection),
     runId,
     scripts: Object.fromEntries(quorumScripts(inspection).map((name) => [name, scripts[name] ?? ''])),
     hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
@@ -119,16 +120,5 @@ function parametersFor(
     silent,
     off: silent.filter((node) => request.restore?.off?.includes(node)),
     lastSeen: { revision: highestRevision(inspection), ...(until && { until }) },
-  };
-}
-
-function joinParameters(
-  inspection: Inspection,
-): Pick<QuorumParameters, 'peerUrls' | 'empty' | 'mixedImages'> {
-  const masters = reachedIn(inspection);
-  return {
-    peerUrls: Object.fromEntries(masters.flatMap(({ name, peerUrl }) => (peerUrl ? [[name, peerUrl]] : []))),
-    empty: mastersWhere(inspection, ({ leadsEmptyCluster }) => leadsEmptyCluster),
-    mixedImages: new Set(masters.map(({ images }) => images)).size > 1,
   };
 }

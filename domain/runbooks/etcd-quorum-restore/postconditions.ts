@@ -1,7 +1,6 @@
 import type { Observation } from '../../cluster/observation.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
-import { platformOf } from '../../platform/index.ts';
-import { verifyPlatformOperators, workersNotReady } from '../../run/postconditions/platform.ts';
+import { workersNotReady } from '../../run/postconditions/platform.ts';
 import {
   evaluatePostconditions,
   faultOf,
@@ -10,6 +9,7 @@ import {
 } from '../../run/postconditions/postcondition.ts';
 import { listOf } from '../../text.ts';
 import type { DataHash } from '../etcd-recovery/postconditions.ts';
+import { restoreOn } from './platforms.ts';
 
 /** Compares the objects in one API server's cache with those in etcd. */
 export interface Comparison {
@@ -74,10 +74,7 @@ export function verifyOperatorsSettled(
   observation: Observation,
 ): VerificationResult & { notReady: string[] } {
   const { masters, workers } = observation;
-  const { hasOperators } = platformOf(observation);
-  const each = masters
-    .filter(({ node }) => hasOperators && !valueOf(node)?.isArbiter)
-    .map(({ name }) => verifyPlatformOperators(observation, name));
+  const own = restoreOn(observation).postconditions(observation);
   const notReady = workersNotReady(observation);
   const nodes = workers?.known && notReady.length === 0 ? 'every Node is Ready' : 'every master is Ready';
   const { proofs, missing } = evaluatePostconditions([
@@ -99,10 +96,8 @@ export function verifyOperatorsSettled(
     },
   ]);
   return {
-    proofs: hasOperators
-      ? [...proofs, `the ${notReady.length > 0 ? 'control plane ' : ''}operators have settled`]
-      : proofs,
-    missing: [...new Set([...missing, ...each.flatMap((one) => one.missing)])],
+    proofs: [...proofs, ...own.proofs],
+    missing: [...new Set([...missing, ...own.missing])],
     notReady,
   };
 }

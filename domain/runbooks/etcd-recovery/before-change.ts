@@ -1,7 +1,7 @@
 import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
 import type { EtcdMember, EtcdObservation, MemberView } from '../../cluster/etcd/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { addsMember } from '../../platform/index.ts';
+import { platformOf } from '../../platform/index.ts';
 import type { EtcdParameters, EtcdPlan, MemberRef } from './plan/parameters.ts';
 import { checkQuorum, checkRemediation, checkRequiredReadings } from './preflight/cluster.ts';
 import { checkEtcdCluster, type PreflightOptions } from './preflight/index.ts';
@@ -87,7 +87,7 @@ function checkStopped({ masters }: EtcdObservation, pins: EtcdParameters): strin
   const target = masters.find(({ name }) => name === pins.target.node);
   const isStopped =
     valueOf(target?.host)?.manifest.state === 'quarantined' && valueOf(target?.pod)?.state === 'absent';
-  return isStopped || !addsMember(pins)
+  return isStopped || !platformOf(pins).members.startsWithoutData
     ? undefined
     : `etcd on ${pins.target.node} is not known to be stopped, and could start a second cluster`;
 }

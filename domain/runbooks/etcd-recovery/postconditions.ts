@@ -8,7 +8,8 @@ import { overrideKey } from '../../cluster/etcd/names.ts';
 import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
 import type { Rollout } from '../../cluster/etcd/rollout.ts';
-import { isNotOnPlatform, valueOf } from '../../cluster/reading.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { perPlatform } from '../../platform/index.ts';
 import {
   evaluatePostconditions,
   faultOf,
@@ -51,11 +52,14 @@ export function verifyEtcdRecovered(
     },
     { claim: 'there are no alarms', fault: alarmFault(observation) },
     { claim: 'all members have the same data at the same revision', fault: hashFault(assessment, hashes) },
-    ...(isNotOnPlatform(observation.operator)
-      ? [nodeIsReady(observation, pins)]
-      : ofOperator(assessment, pins)),
+    ...platformPostconditions(observation)(assessment, pins),
   ]);
 }
+
+const platformPostconditions = perPlatform({
+  openshift: ofOperator,
+  kubeadm: ({ observation }: Assessment, pins: GoalParameters) => [nodeIsReady(observation, pins)],
+});
 
 /** The kubelet may use only the local API server, which uses only this member. */
 function nodeIsReady({ masters }: EtcdObservation, { target }: GoalParameters) {

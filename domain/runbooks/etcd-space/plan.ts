@@ -8,9 +8,6 @@ import { spaceSteps } from './steps/index.ts';
 export function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
   const { cluster, pins } = input;
   const { executor, runId, members } = pins;
-  const probe = platformOf(pins).hasOperators
-    ? 'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s'
-    : 'The liveness probe may restart a member whose defragmentation takes more than 80 s';
   return {
     runbook: 'EtcdSpace',
     cluster,
@@ -30,7 +27,7 @@ export function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
       'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
       ...(hasOneMember(pins) ? [singleNodeDowntime] : []),
       `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
-      `${probe}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
+      `${platformOf(pins).advice.defragmentationRisk}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
       'Clients that watch from an old revision must relist, as after any compaction.',
       'This run does not stop whatever filled etcd. Find the cause, or etcd will fill up again.',
     ],

@@ -1,7 +1,7 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
+import { platformOf } from '../../platform/index.ts';
 import { kubeletDowntime } from '../../run/single-node.ts';
 import { planSteps } from '../../run/step.ts';
-import { sshAccessNote } from '../kubelet-auth-recovery/plan/plan.ts';
 import type { KubeletRestartPlan, KubeletRestartPlanInput } from './context.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 
@@ -24,7 +24,7 @@ export function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan 
       ...kubeletDowntime(pins),
       `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
       'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
-      ...sshAccessNote(node, pins),
+      ...platformOf(pins).advice.sshRisks(node),
     ],
     pins,
   };

@@ -4,7 +4,6 @@ import type { NodeScriptCall } from '../../../activities/connections/node/transp
 import { verifySpace } from '../../../activities/etcd-space/verify.ts';
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import { fails } from '../support/failures.ts';
-import { fakeApi, refused } from '../support/fakes/api.ts';
 import { hashOutput } from '../support/fakes/etcd.ts';
 import { fullEtcd, mebibyte, names, spaceParameters } from '../support/fakes/full-etcd.ts';
 import { memberIds } from '../support/fakes/masters.ts';
@@ -25,18 +24,13 @@ async function etcdWithSpace(
   }
   masters.of('master-0').remove('fake/etcd/alarm');
   let calls = 0;
-  const api = await fakeApi(t, ({ path }) => {
-    if (path === '/version') return { body: { gitVersion: 'v1.34.4' } };
-    return refused(404, `there is no ${path}`);
-  });
   const run = async (call: NodeScriptCall) => {
     if (writes && ++calls === 4) masters.writeShared('revision', '4712');
     if (call.script !== 'hash-etcd.sh') return await masters.transport.run(call);
     const id = decimalId(memberIds[call.node] ?? '');
     return { hash: hashOutput(id, call.args?.[1] ?? '', hashOf(call.node)) };
   };
-  const cluster = { ...access.cluster, api: { kubeconfig: api.kubeconfig } };
-  return { masters, access: { ...access, cluster, transport: { ...masters.transport, run } } };
+  return { masters, access: { ...access, transport: { ...masters.transport, run } } };
 }
 
 describe('verifySpace', { concurrency: 2 }, () => {

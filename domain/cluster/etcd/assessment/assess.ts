@@ -31,8 +31,7 @@ export function assess(observation: EtcdObservation): Assessment {
   const { masters, operator, before, at } = observation;
   const clusterView = clusterViewOf(observation);
   const memberStates = memberStatesOf(masters, clusterView);
-  // Without an operator, nothing promotes a learner that was left behind.
-  const stuck = platformOf(observation).members.addedBy === 'runbook' ? ['joining'] : [];
+  const stuck = platformOf(observation).members.promotesLearners ? [] : ['joining'];
   const broken = memberStates.filter(({ state }) => ['bad', 'absent', 'unmatched', ...stuck].includes(state));
   const [only, ...more] = broken;
   const isOne = only !== undefined && more.length === 0 && only.state !== 'unmatched';

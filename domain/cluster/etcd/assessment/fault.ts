@@ -1,4 +1,5 @@
 import { platformOf } from '../../../platform/index.ts';
+import type { OnPlatform } from '../../../platform/platform.ts';
 import { sentenceCase } from '../../../text.ts';
 import { valueOf } from '../../reading.ts';
 import { hostsOf, replacementAddress } from '../addresses.ts';
@@ -72,8 +73,8 @@ export function faultOf(state: MemberState, clusterView: ClusterView, observatio
   };
 }
 
-export function isRepairedByReplacement(cause: Cause): boolean {
-  return cause === 'data-lost' || cause === 'data-corrupt' || cause === 'not-rejoined';
+export function needsManualRepair(cause: Cause, on: OnPlatform): boolean {
+  return platformOf(on).members.manualRepairs.some((fault) => fault === cause);
 }
 
 /** The number of independent sources that show the fault. */
@@ -103,8 +104,8 @@ function ownCause(state: MemberState, observation: EtcdObservation): Explanation
   const { master } = state;
   const pod = podSignals(master);
   const lost = dataLostSignals(state);
-  // No operator's script keeps etcd from starting without its data, and the files that it then creates look corrupt.
-  const startsEmpty = lost.length > 0 && !platformOf(observation).hasOperators;
+  // The files that etcd creates when it starts without its data look corrupt.
+  const startsEmpty = lost.length > 0 && platformOf(observation).members.startsWithoutData;
   const explanations: Explanation[] = [
     { cause: 'data-lost' as const, signals: lost },
     { cause: 'data-corrupt' as const, signals: startsEmpty ? [] : dataCorruptSignals(state) },

@@ -1,4 +1,4 @@
-import { addsMember } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { RestoreChoices } from '../../../run/restore-choices.ts';
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf } from '../../../text.ts';
@@ -90,10 +90,10 @@ function asTheyAre(
   };
 }
 
-/** Without an operator, a member without data starts as well: with an empty log, or as a cluster of its own. */
+/** A member without data may start as well: with an empty log, or as a cluster of its own. */
 function canStart(inspection: Inspection, { name }: ReachableMaster): boolean {
   return (
-    addsMember(inspection) ||
+    platformOf(inspection).members.startsWithoutData ||
     readableDataDirectories(inspection).some((history) => history.master.name === name && isInPlace(history))
   );
 }

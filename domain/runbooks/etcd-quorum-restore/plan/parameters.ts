@@ -1,12 +1,13 @@
 import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
-import { addsMember } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
 import type { RestoreMethod } from '../../../run/restore-choices.ts';
 import type { Alarm, Progress } from '../inspection.ts';
+import { type JoinParameters, restoreOn } from '../platforms.ts';
 
 export type QuorumPlan = Plan<'EtcdQuorumRestore', QuorumParameters>;
 
-export interface QuorumParameters extends RunParameters, QuarantineParameters {
+export interface QuorumParameters extends RunParameters, QuarantineParameters, JoinParameters {
   /** The host in each master's member URLs. */
   hosts: Record<string, string>;
   /** The master to query once etcd is serving: the restored one, or one of `asTheyAre`. */
@@ -37,12 +38,6 @@ export interface QuorumParameters extends RunParameters, QuarantineParameters {
   /** Masters whose kubelet has no valid client certificate. */
   unauthenticated?: string[];
   arbiters?: string[];
-  /** Of the reachable masters. This field and the next two are set only if the run adds the members itself. */
-  peerUrls?: Record<string, string>;
-  /** Masters whose member leads an empty cluster. */
-  empty?: string[];
-  /** The masters run different images of etcd or the API server, as during an upgrade. */
-  mixedImages?: boolean;
 }
 
 export interface Source extends Progress {
@@ -66,10 +61,12 @@ export function masterCount({ hosts }: QuorumParameters): number {
   return Object.keys(hosts).length;
 }
 
-/** Where the run starts members itself, it also restarts each API server whose cache comes from other data. */
+/** The API servers whose cache comes from other data. */
 export function restartedApiServers(pins: QuorumParameters): string[] {
   const { restore, first, empty = [] } = pins;
-  return restore && addsMember(pins) ? [first] : membersAtEnd(pins).filter((node) => empty.includes(node));
+  return restore && platformOf(pins).members.apiServerUsesLocalMember
+    ? [first]
+    : membersAtEnd(pins).filter((node) => empty.includes(node));
 }
 
 /** Masters that are added during the run. */
@@ -78,10 +75,12 @@ export function joining(pins: QuorumParameters): string[] {
   return restore ? fenced.filter((node) => node !== first && !joiningLater(pins).includes(node)) : [];
 }
 
-/** Left to OldMemberGuard. The operator does not add a member while its kubelet cannot report the pod. */
+/** Left to OldMemberGuard. */
 export function joiningLater(pins: QuorumParameters): string[] {
   const { restore, silent, first, unauthenticated = [] } = pins;
-  const unreported = addsMember(pins) ? [] : unauthenticated.filter((node) => node !== first);
+  const unreported = restoreOn(pins)
+    .cannotJoin(unauthenticated)
+    .filter((node) => node !== first);
   return restore ? [...silent, ...unreported] : [];
 }
 

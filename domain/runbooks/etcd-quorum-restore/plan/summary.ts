@@ -1,7 +1,7 @@
 import { toleranceOf } from '../../../cluster/topology.ts';
-import { addsMember } from '../../../platform/index.ts';
 import type { PlanResult, PlanSummary } from '../../../run/runbook.ts';
 import { listOf } from '../../../text.ts';
+import { restoreOn } from '../platforms.ts';
 import {
   endsHealthy,
   guardWorkflowId,
@@ -12,7 +12,7 @@ import {
   remainingAlarms,
   withoutMember,
 } from './parameters.ts';
-import { afterRestoreAdvice, confirmations, downtime, lossText, sourceText, warnings } from './text.ts';
+import { confirmations, downtime, lossText, sourceText, warnings } from './text.ts';
 
 export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSummary, 'steps'> {
   const common = {
@@ -32,14 +32,12 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
     };
   const source = sourceText(pins.restore.source);
   const others =
-    joining(pins).length > 0
-      ? ` Then ${addsMember(pins) ? 'add' : 'the operator adds'} ${listOf(joining(pins))}.`
-      : '';
+    joining(pins).length > 0 ? ` Then ${restoreOn(pins).describeJoin(listOf(joining(pins)))}.` : '';
   return {
     ...common,
     plan: `Quarantine the old data and start a new cluster from ${source}.${others}`,
     done: `Old data quarantined, new cluster restored from ${source}.`,
-    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${afterRestoreAdvice(pins)}`,
+    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${restoreOn(pins).afterwards}`,
   };
 }
 

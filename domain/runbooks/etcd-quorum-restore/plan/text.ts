@@ -1,4 +1,3 @@
-import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { progressText, timeText } from '../facts.ts';
 import { masterCount, type QuorumParameters, remainingAlarms, type Source } from './parameters.ts';
@@ -126,10 +125,4 @@ export function warnings(pins: QuorumParameters): string[] {
   return cases
     .filter(([subjects]) => subjects.length > 0)
     .map(([subjects, sentence]) => sentence(listOf(subjects)));
-}
-
-export function afterRestoreAdvice(pins: QuorumParameters): string {
-  if (!platformOf(pins).hasOperators)
-    return 'If workloads or pod networking do not recover: restart the kubelets one at a time, then the pods of the network plugin and kube-proxy.';
-  return 'If operators or pod networking do not recover: restart the kubelets, force a rollout of etcd, kube-apiserver, kube-controller-manager and kube-scheduler, and rebuild the OVN databases. `cpr explain EtcdQuorumRestore` has the details.';
 }

@@ -1,18 +1,16 @@
-import { defaultDataDirectory, stoppedManifest } from '../../../cluster/etcd/names.ts';
+import { defaultDataDirectory } from '../../../cluster/etcd/names.ts';
 import { layoutProblem } from '../../../cluster/etcd/support.ts';
 import { platformOf } from '../../../platform/index.ts';
-import type { Platform } from '../../../platform/platform.ts';
 import { listOf, sizeOf } from '../../../text.ts';
 import { spaceForMember } from '../../etcd-space/disk-space.ts';
 import { isInPlace, readableDataDirectories } from '../data-directories.ts';
 import { type Inspection, type ReachableMaster, reachedIn } from '../inspection.ts';
+import { type Obstacle, restoreOn } from '../platforms.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import type { SizedSource } from '../sources.ts';
 
-type Obstacle = [is: unknown, what: string];
-
 /** Faults that keep etcd from running on a master, with either old or restored data. */
-function obstaclesOn(master: ReachableMaster, platform: Platform): Obstacle[] {
+function obstaclesOn(master: ReachableMaster, inspection: Inspection): Obstacle[] {
   const { stalled, host } = master;
   const directory = dataDirectoryOf(master);
   const layout = layoutProblem(host?.data) ?? '';
@@ -20,7 +18,7 @@ function obstaclesOn(master: ReachableMaster, platform: Platform): Obstacle[] {
     [stalled === 'runtime', 'the container runtime is not responding (restart it, then the kubelet)'],
     [stalled === 'kubelet', 'the kubelet is hung (`sudo systemctl restart kubelet`)'],
     [!master.kubeletRuns, 'the kubelet is not running (`sudo systemctl start kubelet`)'],
-    ...(platform.hasOperators ? [] : manifestFaults(master)),
+    ...restoreOn(inspection).obstacles(master),
     [layout, layout],
     [master.unmounted, `the ${directory} disk is not mounted`],
     [host?.data.writable === false, `${directory} is missing or read-only`],
@@ -29,7 +27,7 @@ function obstaclesOn(master: ReachableMaster, platform: Platform): Obstacle[] {
     [master.probeError, `etcd cannot be asked whether it has a leader (${master.probeError})`],
     [
       !master.hasApiServer && !master.isArbiter,
-      `${platform.layout.apiServerManifestName} is not in /etc/kubernetes/manifests`,
+      `${platformOf(inspection).layout.apiServerManifestName} is not in /etc/kubernetes/manifests`,
     ],
   ];
 }
@@ -48,19 +46,6 @@ function configurationFaults({ host }: ReachableMaster): Obstacle[] {
   ];
 }
 
-/** Without an operator, nothing writes a new manifest. */
-function manifestFaults({ installed, host, peerUrl, forcesNewCluster }: ReachableMaster): Obstacle[] {
-  return [
-    [!installed, `there is no etcd manifest (copy it to ${stoppedManifest}, where it starts nothing)`],
-    [host?.manifest.state === 'unparsable', 'the etcd manifest is not a valid pod'],
-    [!peerUrl, 'the etcd manifest has no single --initial-advertise-peer-urls'],
-    [
-      forcesNewCluster,
-      'the etcd manifest has --force-new-cluster, which drops the other members at every start (remove it)',
-    ],
-  ];
-}
-
 function dataDirectoryOf({ host }: ReachableMaster): string {
   return host?.data.path ?? defaultDataDirectory;
 }
@@ -70,7 +55,7 @@ export function checkMasters(inspection: Inspection): QuorumPreflightFailure | u
   if (masters.every(({ isArbiter }) => isArbiter))
     return ['MastersSilent', 'only the arbiter is reachable, and it has no API server'];
   const found = masters.flatMap((master) => {
-    const [, what] = obstaclesOn(master, platformOf(inspection)).find(([is]) => is) ?? [];
+    const [, what] = obstaclesOn(master, inspection).find(([is]) => is) ?? [];
     return what === undefined ? [] : [`on ${master.name}, ${what}`];
   });
   return found.length > 0 ? ['MasterUnfit', found.join('; ')] : checkSingleCluster(inspection);

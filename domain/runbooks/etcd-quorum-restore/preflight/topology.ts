@@ -1,8 +1,8 @@
 import { isSupportedSize, quorumOf } from '../../../cluster/topology.ts';
-import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { type Inspection, ownDirectory, reachedIn } from '../inspection.ts';
 import { sourceText } from '../plan/text.ts';
+import { restoreOn } from '../platforms.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import type { SizedSource } from '../sources.ts';
 
@@ -15,16 +15,12 @@ export function checkTopology(inspection: Inspection): QuorumPreflightFailure | 
       'TopologyNotSupported',
       `a quorum restore requires one, three or five masters, but the inventory has ${length}`,
     ];
-  if (platformOf(inspection).hasOperators && !reachedIn(inspection).some(({ installed }) => installed))
-    return [
-      'TopologyNotSupported',
-      'these masters were not installed by an etcd operator, so the other members would not be added back',
-    ];
-  return checkUnlistedMembers(inspection);
+  const obstacle = restoreOn(inspection).joinObstacle(reachedIn(inspection));
+  return obstacle ? ['TopologyNotSupported', obstacle] : checkUnlistedMembers(inspection);
 }
 
 export function checkUnlistedMembers(inspection: Inspection): QuorumPreflightFailure | undefined {
-  if (mayHaveExtraMember(inspection)) return undefined;
+  if (restoreOn(inspection).mayHaveExtraMember(inspection)) return undefined;
   const masters = reachedIn(inspection);
   const running = masters.flatMap(({ otherPeers = [] }) => otherPeers).filter(({ port }) => port === 'open');
   if (running.length > 0)
@@ -45,18 +41,16 @@ export function checkSourceMembers(
   source: SizedSource,
 ): QuorumPreflightFailure | undefined {
   const masters = reachedIn(inspection);
-  if (mayHaveExtraMember(inspection) || masters.some((master) => ownDirectory(master)?.database))
+  if (
+    restoreOn(inspection).mayHaveExtraMember(inspection) ||
+    masters.some((master) => ownDirectory(master)?.database)
+  )
     return undefined;
   const { snapshots = [], directories = [] } = masters.find(({ name }) => name === source.node) ?? {};
   const members =
     snapshots.find(({ path }) => path === source.path)?.hosts ??
     directories.find(({ path }) => path === source.path)?.database?.members;
   return checkMemberCount(inspection, sourceText(source), members);
-}
-
-/** An operator adds the member of a fourth master before it removes the one being replaced. */
-function mayHaveExtraMember(inspection: Inspection): boolean {
-  return platformOf(inspection).hasOperators && inspection.masters.length === 3;
 }
 
 function checkMemberCount(

@@ -4,7 +4,7 @@ import {
   quarantinesOn,
   vendorRestoreWarning,
 } from '../../../cluster/etcd/quarantine.ts';
-import { addsMember } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { deletionHint } from '../../etcd-recovery/context.ts';
 import { approvedInput, type QuorumStep, upTo } from '../context.ts';
@@ -19,9 +19,9 @@ export const fence: QuorumStep = {
     changes: fenced.map((node) => ({
       what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
       from: 'in place, if they exist',
-      to: `in ${quarantineDirectory(pins, node)}${addsMember(pins) ? '; the kubelet is restarted, so that it cannot start etcd again' : ''}`,
+      to: `in ${quarantineDirectory(pins, node)}${platformOf(pins).members.startsWithoutData ? '; the kubelet is restarted, so that it cannot start etcd again' : ''}`,
     })),
-    undo: `move the data and manifests back${addsMember(pins) ? '; etcd stays stopped on a master without data' : ''}`,
+    undo: `move the data and manifests back${platformOf(pins).members.startsWithoutData ? '; etcd stays stopped on a master without data' : ''}`,
     proof: 'none of these masters has a data directory or a listening etcd',
   }),
   script: 'fence-etcd.sh',

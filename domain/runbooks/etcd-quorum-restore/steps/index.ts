@@ -1,7 +1,7 @@
-import { addsMember } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import { scriptsOf } from '../../../run/step.ts';
 import type { QuorumStep } from '../context.ts';
+import { restoreOn } from '../platforms.ts';
 import { fence, fenceOnReturn } from './fence.ts';
 import { addMembers, join } from './join.ts';
 import { noteLoss, prepare } from './prepare.ts';
@@ -26,6 +26,6 @@ export const quorumSteps: readonly QuorumStep[] = [
 
 /** Includes the scripts of steps that a plan omits, because OldMemberGuard may add a member later. */
 export function quorumScripts(on: OnPlatform): string[] {
-  const unused = addsMember(on) ? join : addMembers;
-  return scriptsOf(quorumSteps.filter((step) => step !== unused));
+  const unused = [join, addMembers].filter(({ id }) => id !== restoreOn(on).joinStep);
+  return scriptsOf(quorumSteps.filter((step) => !unused.includes(step)));
 }

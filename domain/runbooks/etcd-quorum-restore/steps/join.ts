@@ -1,10 +1,10 @@
 import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
-import { addsMember } from '../../../platform/index.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import { listOf } from '../../../text.ts';
 import type { Admission } from '../activities.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, withRetries } from '../context.ts';
 import { joining, peerUrlOf } from '../plan/parameters.ts';
+import { restoreOn } from '../platforms.ts';
 import { abortMeans } from './start.ts';
 
 /** Each round takes a minute. A learner with an 8 GB database needs several. */
@@ -15,7 +15,7 @@ const roundsBeforeRevision = 8;
 export const join: QuorumStep = {
   id: 'join',
   title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
-  when: ({ pins }) => joining(pins).length > 0 && !addsMember(pins),
+  when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === join.id,
   text: ({ pins }) => ({
     sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${joining(pins).length > 1 ? ', one at a time' : ''}`,
     changes: [
@@ -43,7 +43,7 @@ export const join: QuorumStep = {
 export const addMembers: QuorumStep = {
   id: 'add-members',
   title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
-  when: ({ pins }) => joining(pins).length > 0 && addsMember(pins),
+  when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === addMembers.id,
   text: ({ pins }) => ({
     sentence: `Add ${listOf(joining(pins))} to the new cluster, each as a learner that is promoted once it has caught up`,
     changes: joining(pins).map((node) => ({

@@ -1,8 +1,8 @@
-import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
 import { membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
+import { restoreOn } from '../platforms.ts';
 
 export const abortMeans =
   'the run stops without a rollback: masters that have not joined are left without etcd';
@@ -75,7 +75,7 @@ export const api: QuorumStep = {
     sentence: 'Wait for the API to respond and for etcd to have a leader',
     changes: [
       {
-        what: `failed containers of kube-apiserver, kube-controller-manager${platformOf(pins).hasOperators ? ', kube-scheduler and the etcd operator' : ' and kube-scheduler'}`,
+        what: `failed containers of ${restoreOn(pins).controlPlaneContainers}`,
         from: 'in restart backoff, which can take minutes',
         to: 'removed, so that the kubelet skips the backoff',
       },

@@ -3,7 +3,8 @@ import type { ActivityResult } from '../../../run/activities.ts';
 import { shortListOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
 import { endsHealthy, masterCount, type QuorumParameters, remainingAlarms } from '../plan/parameters.ts';
-import { afterRestoreAdvice, inWords } from '../plan/text.ts';
+import { inWords } from '../plan/text.ts';
+import { restoreOn } from '../platforms.ts';
 
 export const verifyServing: QuorumStep = {
   id: 'verify-serving',
@@ -37,7 +38,7 @@ export const verifyMembers: QuorumStep = {
   title: ({ pins }) => `Verify that all ${inWords(pins)} members are healthy`,
   when: ({ pins }) => verifiesMembers(pins),
   text: ({ pins }) => ({
-    sentence: `Verify that all ${inWords(pins)} members are healthy voters${platformOf(pins).hasOperators ? ' and that the operator has settled' : ''}`,
+    sentence: restoreOn(pins).verifyMembers.sentence(inWords(pins)),
     proof: 'the success criteria of EtcdRecovery hold for the soak time',
   }),
   alsoRuns: ['observe-etcd.sh'],
@@ -46,30 +47,14 @@ export const verifyMembers: QuorumStep = {
     const proofs = await verifyForSoakTime(context, 'proveEtcdWhole', 30, context.soakMs);
     return withEarlier(context, proofs);
   },
-  advice: ({ pins }) =>
-    !platformOf(pins).hasOperators
-      ? 'The cluster is serving. Run `cpr diagnose` to see what is wrong with the member, then retry.'
-      : 'The cluster is serving. After a restore, the operator rolls out one or two revisions. Check what the rollout is waiting for, then retry.',
+  advice: ({ pins }) => restoreOn(pins).verifyMembers.advice,
 };
 
 export const verifyPlatform: QuorumStep = {
   id: 'verify-platform',
-  title: ({ pins }) => `Verify the ${platformOf(pins).hasOperators ? 'operators and ' : ''}Nodes`,
+  title: ({ pins }) => restoreOn(pins).verifyPlatform.title,
   when: ({ pins }) => pins.restore !== undefined && endsHealthy(pins),
-  text: ({ pins }) =>
-    !platformOf(pins).hasOperators
-      ? {
-          sentence: 'Verify the Nodes after the restore',
-          proof: 'every master is Ready and its member is healthy',
-          skipMeans: 'etcd and the API work, but Nodes and pod networking are not verified.',
-        }
-      : {
-          sentence: 'Verify the operators and Nodes after the restore',
-          proof:
-            'static pods at their latest revision, ClusterOperators available and not degraded, Nodes Ready',
-          skipMeans:
-            'etcd and the API work, but operators, worker nodes and pod networking are not verified.',
-        },
+  text: ({ pins }) => restoreOn(pins).verifyPlatform.text,
   alsoRuns: ['observe-kubelet.sh'],
   verifies: true,
   run: async (context) => {
@@ -77,11 +62,11 @@ export const verifyPlatform: QuorumStep = {
       { ...approvedInput(context), soakMs: 0, timeoutMs: 30 * 60_000 },
       upTo(35),
     );
-    const next = `Not Ready: ${shortListOf(notReady)}.${platformOf(context.plan.pins).hasOperators ? ' Operators that run pods there were not verified.' : ''}`;
+    const next = restoreOn(context.plan.pins).verifyPlatform.notReady(shortListOf(notReady));
     return { ...withEarlier(context, proofs), ...(notReady.length > 0 && { next }) };
   },
   advice: ({ pins }) =>
-    `etcd and the API work. ${afterRestoreAdvice(pins)} Then retry, or skip this step if ${platformOf(pins).hasOperators ? 'an operator was already degraded' : 'a master was already not Ready'}.`,
+    `etcd and the API work. ${restoreOn(pins).afterwards} Then retry, or skip this step if ${restoreOn(pins).verifyPlatform.skipIf}.`,
 };
 
 function withEarlier({ memory }: QuorumContext, proofs: string[]): ActivityResult {

@@ -11,10 +11,11 @@ import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import type { Json } from '../../../cluster/etcd/operator.ts';
 import { canQuarantineBeside, dataDirectoriesOf } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
-import { addsMember, onPlatform } from '../../../platform/index.ts';
+import { onPlatform } from '../../../platform/index.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { recoveryOn } from '../platforms.ts';
 import { withSnapshotSpace } from '../preflight/target.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import type { EtcdParameters, MemberRef } from './parameters.ts';
@@ -34,7 +35,7 @@ export function scriptsNeeded({ fault, state, assessment: { observation } }: Pla
     ...Object.values(etcdScripts.always),
     ...(fault.member === undefined ? [] : [etcdScripts.changeMember]),
     ...(needsQuarantine(fault, state, observation) ? [etcdScripts.quarantine, etcdScripts.restore] : []),
-    ...(addsMember(observation) ? [etcdScripts.addLearner, etcdScripts.join] : []),
+    ...recoveryOn(observation).joinScripts,
   ];
 }
 

@@ -4,13 +4,12 @@ import { isUnreviewedRelease } from '../../../cluster/etcd/operator-kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
-import { addsMember } from '../../../platform/index.ts';
 import { planSteps } from '../../../run/step.ts';
+import { recoveryOn } from '../platforms.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import { etcdSteps } from '../steps/index.ts';
 import { parametersFor, type PlanInput } from './build-parameters.ts';
 import type { EtcdParameters, EtcdPlan } from './parameters.ts';
-import { type Strategy } from './strategy.ts';
 
 export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFailure {
   const pins = parametersFor(input);
@@ -20,29 +19,13 @@ export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFail
     runbook: 'EtcdRecovery',
     cluster: assessment.observation.cluster,
     target: fault.node,
-    because: `${fault.sentence}. ${describeStrategy(pins)}`,
+    because: `${fault.sentence}. ${recoveryOn(pins).describe(pins).because}`,
     steps: planSteps(etcdSteps, { ...input, pins }, fault.node),
     proof: successCriteriaFor(pins),
     residualRisk: residualRisk(pins, assessment),
     pins,
   };
 }
-
-function describeStrategy(pins: EtcdParameters): string {
-  const { strategy, target } = pins;
-  if (addsMember(pins))
-    return `The plan stops etcd there, ${target.member ? 'removes the member, ' : ''}and adds a new member.`;
-  return strategy === 'replace' && target.member === undefined
-    ? 'No removal is needed, and the plan makes the operator add a new member.'
-    : strategyDescriptions[strategy];
-}
-
-const strategyDescriptions: Record<Strategy, string> = {
-  replace: 'The plan removes the member, and the operator adds a replacement.',
-  'in-place':
-    'The member keeps its ID and data and gets its new address, as this cluster’s policy requests; the platform vendor does not document this procedure.',
-  rewrite: 'The data is intact, so the member stays and the operator rewrites its files.',
-};
 
 function successCriteriaFor(pins: EtcdParameters): string[] {
   const { target, survivors, strategy } = pins;
@@ -54,15 +37,7 @@ function successCriteriaFor(pins: EtcdParameters): string[] {
       : []),
     'one leader, one term, little replication lag, and no alarms',
     'the same data hash on every member at the same revision',
-    ...(addsMember(pins) ? [`Node ${target.node} is Ready`] : operatorCriteria(pins)),
-  ];
-}
-
-function operatorCriteria({ target, certificates }: EtcdParameters): string[] {
-  return [
-    `certificates for ${target.addresses.join(', ')}, in the secrets${certificates.cure === 'none' ? '' : ', renewed,'} and in etcd-all-certs`,
-    'the operator’s conditions have settled, and every node is at the latest revision',
-    'unsupportedConfigOverrides is exactly as it was before',
+    ...recoveryOn(pins).successCriteria(pins),
   ];
 }
 

@@ -5,7 +5,7 @@ import { certificateFaults } from '../../../cluster/etcd/certificates.ts';
 import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
 import type { Rollout } from '../../../cluster/etcd/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
-import { addsMember } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
 
@@ -60,12 +60,9 @@ export function needsOverride({ cause }: Fault, rollOut: Rollout): boolean {
   return rollOut.state === 'settled' || cause !== 'address-changed';
 }
 
-/**
- * OpenShift's pod waits for its member and archives old data itself. Any other etcd must be stopped before its member is
- * removed, or it may start a cluster of its own.
- */
+/** A pod that waits for its member also archives old data itself. Any other is stopped before its member is removed. */
 export function needsQuarantine(fault: Fault, { master }: MemberState, on: OnPlatform): boolean {
-  if (fault.cause === 'data-corrupt' || addsMember(on)) return true;
+  if (fault.cause === 'data-corrupt' || platformOf(on).members.startsWithoutData) return true;
   return fault.cause === 'not-rejoined' && (valueOf(master.host)?.data.faults.length ?? 0) > 0;
 }
 

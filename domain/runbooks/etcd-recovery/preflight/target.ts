@@ -3,7 +3,7 @@ import {
   type Cause,
   countOrigins,
   type Fault,
-  isRepairedByReplacement,
+  needsManualRepair,
 } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import { unreadFacts } from '../../../cluster/etcd/facts.ts';
@@ -11,12 +11,13 @@ import { operatorUsesMachines } from '../../../cluster/etcd/machines.ts';
 import type { EtcdImage } from '../../../cluster/etcd/observation.ts';
 import { layoutProblem, snapshotToolProblem } from '../../../cluster/etcd/support.ts';
 import { factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
-import { addsMember, platformOf } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
-import { type PreflightFailure, preflightFailure } from '../../../run/refusals.ts';
+import { preflightFailure, type PreflightFailure } from '../../../run/refusals.ts';
 import { sizeOf } from '../../../text.ts';
 import { spaceForMember } from '../../etcd-space/disk-space.ts';
 import { type Strategy } from '../plan/strategy.ts';
+import { recoveryOn } from '../platforms.ts';
 import type { EtcdPreflightFailure, EtcdRefusal } from '../refusals.ts';
 import { nodeFact } from './members.ts';
 
@@ -57,25 +58,17 @@ function checkKubeletResponds({ name, host }: MemberState['master']): EtcdPrefli
     : preflightFailure('EvidenceIncomplete', `${name} could not be inspected`, [fact]);
 }
 
-/** Without an operator, a run can only replace the member, using the manifest and certificates that the node has. */
 export function checkRepairable(
   fault: Fault,
   { master }: MemberState,
   on: OnPlatform,
 ): EtcdPreflightFailure | undefined {
   const host = valueOf(master.host);
-  if (!addsMember(on) || !host) return undefined;
-  const refusal = (why: string) =>
-    preflightFailure('ManualRepairNeeded', `${fault.sentence}; ${why}`, fault.signals);
-  if (!isRepairedByReplacement(fault.cause)) return refusal('a new member would fail in the same way');
-  if (host.peerUrl === undefined)
-    return refusal(
-      'its manifest is missing or lacks --name, --initial-cluster or --initial-advertise-peer-urls, so it cannot be edited to join the cluster',
-    );
-  if (host.certificates.state === 'usable') return undefined;
-  return refusal(
-    `its certificates (${host.certificates.detail}) are ${host.certificates.state}, so a new member could not join`,
-  );
+  if (!host) return undefined;
+  const why = needsManualRepair(fault.cause, on)
+    ? 'a new member would fail in the same way'
+    : recoveryOn(on).joinObstacle(host);
+  return why ? preflightFailure('ManualRepairNeeded', `${fault.sentence}; ${why}`, fault.signals) : undefined;
 }
 
 export function checkLayout({ master: { name, host } }: MemberState): EtcdPreflightFailure | undefined {

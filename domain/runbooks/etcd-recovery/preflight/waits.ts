@@ -6,10 +6,10 @@ import { isMachineStale } from '../../../cluster/etcd/machines.ts';
 import { isBlockedBy } from '../../../cluster/etcd/rollout.ts';
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
-import { addsMember } from '../../../platform/index.ts';
 import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
-import { type Refuse, wait, type Wait } from '../../../run/verdict.ts';
+import { type Refuse, type Wait, wait } from '../../../run/verdict.ts';
 import { type Strategy } from '../plan/strategy.ts';
+import { recoveryOn } from '../platforms.ts';
 import { refuse } from '../refusals.ts';
 import { checkRemediation } from './cluster.ts';
 
@@ -113,7 +113,8 @@ export function machineWait(
 
 /** The operator may recover the cluster on its own, which took two minutes when measured. */
 export function graceWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
-  if (addsMember(assessment.observation) || seenMs(assessment) >= policy.operatorGraceMs) return undefined;
-  const because = `${fault.sentence}; the operator has ${policy.operatorGraceMs / 1_000} s to fix it automatically`;
+  const graceMs = recoveryOn(assessment.observation).graceMs(policy);
+  if (graceMs === undefined || seenMs(assessment) >= graceMs) return undefined;
+  const because = `${fault.sentence}; the operator has ${graceMs / 1_000} s to fix it automatically`;
   return wait('OperatorGrace', because, fault.signals);
 }

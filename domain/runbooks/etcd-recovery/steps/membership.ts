@@ -1,10 +1,11 @@
 import { memberStateText } from '../../../cluster/etcd/assessment/member-state.ts';
 import { etcdScripts } from '../../../cluster/etcd/names.ts';
-import { addsMember, platformOf } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { EtcdStep } from '../context.ts';
 import { survivorsIn } from '../plan/parameters.ts';
 import { needsUpdate } from '../plan/strategy.ts';
+import { recoveryOn } from '../platforms.ts';
 
 /** Covers the change and confirming it with every survivor. */
 const changeTimeouts: StepTimeouts = { startToCloseTimeout: '4m' };
@@ -13,9 +14,6 @@ const promptChangeTimeouts: StepTimeouts = { ...changeTimeouts, scheduleToCloseT
 
 /** Covers the transfer of a large database. */
 const joinTimeouts: StepTimeouts = { startToCloseTimeout: '20m', scheduleToCloseTimeout: '30m' };
-
-const staysStopped =
-  'the health checks that this run paused are resumed, and the master stays without a voting member; `cpr recover` plans the rest';
 
 export function memberUnchangedAdvice(): string {
   return 'This step has not changed the member unless the error says so. Fix the reported error, then retry: the step first queries every surviving member again. Aborting rolls everything back, as long as the member has not been removed.';
@@ -46,9 +44,7 @@ export const removeMember: EtcdStep = {
     const { cluster, pins } = context.plan;
     return await context.pastPointOfNoReturn(
       () => context.activities.removeMember({ cluster, pins }, promptChangeTimeouts),
-      addsMember(pins)
-        ? staysStopped
-        : 'the override is reverted and the health checks that this run paused are resumed; quarantined data stays in quarantine, and you must finish the remaining steps manually',
+      recoveryOn(pins).abortMeans,
     );
   },
   advice: memberUnchangedAdvice,
@@ -57,7 +53,7 @@ export const removeMember: EtcdStep = {
 export const addMember: EtcdStep = {
   id: 'add-member',
   title: ({ target }) => `Add a new member on ${target}`,
-  when: ({ pins }) => addsMember(pins),
+  when: ({ pins }) => recoveryOn(pins).joinStep === addMember.id,
   text: ({ pins, pins: { target, executor, clusterId } }) => ({
     sentence: `Add a new member on ${target.node} as a learner through ${executor.node}, start it, and promote it once it has caught up`,
     changes: [
@@ -87,7 +83,7 @@ export const addMember: EtcdStep = {
     const { cluster, pins } = context.plan;
     return context.pastPointOfNoReturn(
       () => context.activities.addMember({ cluster, pins }, joinTimeouts),
-      staysStopped,
+      recoveryOn(pins).abortMeans,
     );
   },
   advice: ({ target }) =>

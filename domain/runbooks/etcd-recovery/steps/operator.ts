@@ -6,9 +6,9 @@ import {
   overrideKey,
   signerTrigger,
 } from '../../../cluster/etcd/names.ts';
-import { addsMember } from '../../../platform/index.ts';
 import { deletionHint, type EtcdPlanInput, type EtcdStep } from '../context.ts';
 import { needsOverride } from '../plan/strategy.ts';
+import { recoveryOn } from '../platforms.ts';
 
 /**
  * Masters get a revision one at a time. Each waits 30 s for its installer, up to a minute for connections on the etcd
@@ -108,7 +108,7 @@ export const awaitRollout: EtcdStep = {
 
 export const awaitVoter: EtcdStep = {
   id: 'await-voter',
-  when: ({ pins }) => !addsMember(pins),
+  when: ({ pins }) => recoveryOn(pins).joinStep === awaitVoter.id,
   title: ({ target, pins }) =>
     pins.strategy === 'replace' ? `Wait for the new member on ${target}` : `Wait for the member on ${target}`,
   text: ({ pins: { target, strategy } }) => ({

@@ -4,11 +4,12 @@ import {
   quarantineDirectory,
   vendorRestoreWarning,
 } from '../../../cluster/etcd/quarantine.ts';
-import { addsMember, platformOf } from '../../../platform/index.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { RollbackResult } from '../../../run/step.ts';
 import { deletionHint, type EtcdContext, type EtcdStep } from '../context.ts';
 import { needsQuarantine } from '../plan/strategy.ts';
+import { recoveryOn } from '../platforms.ts';
 import { memberUnchangedAdvice } from './membership.ts';
 
 /** Allows time for the containers to stop. */
@@ -31,13 +32,11 @@ export const quarantine: EtcdStep = {
       {
         what: `${platformOf(pins).layout.etcdManifest} on ${target.node}`,
         from: 'in place',
-        to: addsMember(pins)
-          ? 'removed until the new member is added, and the kubelet restarted, so that etcd cannot start a second cluster'
-          : 'removed while the data is moved, then restored',
+        to: recoveryOn(pins).quarantine.manifest,
       },
     ],
-    undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${addsMember(pins) ? 'restored only with the data' : 'always restored'}`,
-    proof: `the data is in quarantine, and ${addsMember(pins) ? 'etcd is stopped' : 'the manifest is back in place'}`,
+    undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${recoveryOn(pins).quarantine.undo}`,
+    proof: `the data is in quarantine, and ${recoveryOn(pins).quarantine.proof}`,
   }),
   script: etcdScripts.quarantine,
   alsoRuns: [etcdScripts.restore],

@@ -1,5 +1,6 @@
 import { shownRecipient } from '../../../backups/record.ts';
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { StepText } from '../../../run/step.ts';
 import { deletionHint, type EtcdStep } from '../context.ts';
@@ -37,11 +38,17 @@ export function snapshotText({ executor, runId }: SnapshotTarget, contents: stri
   };
 }
 
-/** Recorded before the activity, which also leaves files if it fails partway. */
-export function partialSnapshotNote({ executor: { node }, runId }: SnapshotTarget): string {
+/** Recorded before the activity, which also leaves files if it fails partway. `data`: etcd's data directory. */
+export function partialSnapshotNote(
+  { executor: { node }, runId }: SnapshotTarget,
+  data: string | undefined,
+): string {
   const directory = snapshotDirectory(runId);
-  const beside = `/var/lib/etcd/.cpr-snapshot-${runId}.*`;
-  return `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${deletionHint(node, `${directory} ${beside}`)}`;
+  const name = `.cpr-snapshot-${runId}.*`;
+  const [beside, paths] = data
+    ? [`${data}/${name}`, `${directory} ${data}/${name}`]
+    : [`${name} in the etcd data directory`, directory];
+  return `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${deletionHint(node, paths)}`;
 }
 
 export function snapshotNote(
@@ -59,7 +66,8 @@ export const snapshot: EtcdStep = {
   script: etcdScripts.always.snapshot,
   run: async (context) => {
     const { cluster, pins } = context.plan;
-    context.keep('snapshot', partialSnapshotNote(pins));
+    // The plan records the data directory of the target only.
+    context.keep('snapshot', partialSnapshotNote(pins, platformOf(pins).layout.fixedDataDirectory));
     try {
       const taken = await context.activities.takeSnapshot({ cluster, pins }, snapshotTimeouts);
       const { changed, sentence, path, sha256, bytes, revision } = taken;

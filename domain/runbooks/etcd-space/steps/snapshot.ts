@@ -1,3 +1,4 @@
+import { dataDirectory } from '../../../cluster/etcd/quarantine.ts';
 import {
   partialSnapshotNote,
   snapshotNote,
@@ -15,7 +16,7 @@ export const snapshot: SpaceStep = {
   alsoRuns: [spaceScripts.read],
   run: async (context) => {
     const { cluster, pins } = context.plan;
-    context.keep('snapshot', partialSnapshotNote(pins));
+    context.keep('snapshot', partialSnapshotNote(pins, dataDirectory(pins, pins.executor.node)));
     const taken = await context.activities.saveEtcdSnapshot({ cluster, pins }, snapshotTimeouts);
     const { changed, sentence, path, revision } = taken;
     context.keep('snapshot', snapshotNote(pins, path, `revision ${revision}, taken before compaction`));

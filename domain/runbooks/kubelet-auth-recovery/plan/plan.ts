@@ -1,7 +1,6 @@
 import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { platformOf } from '../../../platform/index.ts';
-import type { OnPlatform } from '../../../platform/platform.ts';
 import { kubeletDowntime } from '../../../run/single-node.ts';
 import { planSteps } from '../../../run/step.ts';
 import { stepsByStrategy } from '../steps/index.ts';
@@ -52,14 +51,8 @@ function residualRiskOf(input: KubeletPlanInput): string[] {
     `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
     `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
     'The kubelet rotates its certificate at 70–90% of its lifetime. The first rotation has not been observed yet; if the certificate is new, the KubeletFollowUp workflow watches for it.',
-    ...sshAccessNote(node, pins),
+    ...platformOf(pins).advice.sshRisks(node),
   ];
-}
-
-export function sshAccessNote(node: string, on: OnPlatform): string[] {
-  return platformOf(on).hasOperators
-    ? [`On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`]
-    : [];
 }
 
 function strategyRisks(input: KubeletPlanInput): string[] {

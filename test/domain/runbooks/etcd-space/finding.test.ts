@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
+import type { PlatformName } from '../../../../domain/platform/platform.ts';
 import { outlookOf } from '../../../../domain/runbooks/etcd-space/outlook.ts';
 import { type FullCluster, fullCluster, viewOf } from '../../../support/etcd-space.ts';
 import { knownValue } from '../../../support/etcd/observations.ts';
@@ -30,20 +31,20 @@ test('the finding says when an already compacted database is mostly free space',
   );
 });
 
-const outlooks: [string, number, boolean, RegExp][] = [
-  ['with free space', 2, true, /\(25%\).*Find out what wrote so much/],
-  ['that is almost full, on OpenShift', 7, true, /soon be full.*to 32 GiB.*cannot lower it again/],
-  ['that is almost full, on other platforms', 7, false, /soon be full.*--quota-backend-bytes/],
+const outlooks: [string, number, PlatformName, RegExp][] = [
+  ['with free space', 2, 'openshift', /\(25%\).*Find out what wrote so much/],
+  ['that is almost full, on OpenShift', 7, 'openshift', /soon be full.*to 32 GiB.*cannot lower it again/],
+  ['that is almost full, on kubeadm', 7, 'kubeadm', /soon be full.*--quota-backend-bytes/],
 ];
 
-for (const [name, file, isOpenShift, expected] of outlooks) {
+for (const [name, file, platformName, expected] of outlooks) {
   test(`the outlook gives advice for a database ${name}`, () => {
     const space = { fileBytes: file * gibibyte, quotaBytes: 8 * gibibyte };
-    assert.match(outlookOf({ space, kinds: [], isOpenShift }), expected);
+    assert.match(outlookOf({ space, kinds: [] }, { platformName }), expected);
   });
 }
 
 test('no larger quota is suggested at the maximum', () => {
   const space = { fileBytes: 31 * gibibyte, quotaBytes: 32 * gibibyte };
-  assert.match(outlookOf({ space, kinds: [], isOpenShift: true }), /the largest that OpenShift supports/);
+  assert.match(outlookOf({ space, kinds: [] }, {}), /the largest that OpenShift supports/);
 });
