@@ -1,8 +1,7 @@
-import { addsMember, onPlatform } from '../../domain/platform/index.ts';
+import { onPlatform } from '../../domain/platform/index.ts';
 import type { QuorumActivityInput } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { inspectInstallation } from '../platform/read-installation.ts';
-import { addMembers } from './add-members.ts';
 import { admitNext } from './admit.ts';
 import type { RestoreContext } from './context.ts';
 import { inspectEtcd } from './inspect.ts';
@@ -39,7 +38,7 @@ export function createQuorumActivities(access: ClusterRegistry) {
     bringApiBack: (input: QuorumActivityInput & { timeoutMs: number }) =>
       onMasters(input, (context) => bringApiBack(context, input.timeoutMs)),
     admitNext: (input: QuorumActivityInput & { nodes: string[] }) =>
-      onMasters(input, (context) => (addsMember(input.pins) ? addMembers : admitNext)(context, input.nodes)),
+      onMasters(input, (context) => admitNext(context, input.nodes)),
     proveQuorumServes: (input: VerifyInput) =>
       onMasters(input, (context) => verifyQuorumServes(context, input)),
     proveEtcdWhole: (input: VerifyInput) =>

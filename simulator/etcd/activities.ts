@@ -4,15 +4,16 @@ import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
-import { addsMember } from '../../domain/platform/index.ts';
+import { platformOf } from '../../domain/platform/index.ts';
 import type {
   EtcdActivityInput,
   EtcdParameters,
 } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../actions.ts';
+import { simulationOf } from '../platforms.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
-import { serving, tick } from './operator.ts';
+import { serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
 type Reads = 'observeEtcd' | 'awaitEtcd' | 'readEtcdGate';
@@ -25,7 +26,7 @@ export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): 
   return {
     observeEtcd: async ({ before }) => {
       const cluster = load();
-      tick(cluster);
+      simulationOf(cluster).tick(cluster);
       return etcdObservationOf(cluster, clock(), before);
     },
     readEtcdGate: async () => {
@@ -44,7 +45,7 @@ export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): 
             machineLags(cluster, input) ? 'MachineNotFollowing' : 'NotYetHealthy',
             missing.join('; '),
           );
-        tick(cluster);
+        simulationOf(cluster).tick(cluster);
       }
     },
   };
@@ -115,7 +116,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
         return { ...unchanged(`${directory} already exists.`), directory };
       master.quarantine[input.pins.runId] = master.data === 'aside' ? 'lost' : master.data;
       master.data = 'aside';
-      if (addsMember(input.pins)) master.manifest = 'quarantined';
+      if (platformOf(input.pins).members.startsWithoutData) master.manifest = 'quarantined';
       return { ...change(cluster, `quarantine ${node}`, `Moved the data to ${directory}.`), directory };
     },
     restoreEtcd: async (input) => {
@@ -127,7 +128,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
       const data = master.quarantine[pins.runId];
       if (!data) return unchanged(`Run ${pins.runId} has nothing in quarantine.`);
       master.data = data;
-      if (addsMember(pins)) master.manifest = 'present';
+      if (platformOf(pins).members.startsWithoutData) master.manifest = 'present';
       delete master.quarantine[pins.runId];
       return change(cluster, `restore ${node}`, `Restored the etcd data on ${node}.`);
     },
