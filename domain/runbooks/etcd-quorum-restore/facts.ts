@@ -92,3 +92,9 @@ export function progressText({ revision, until }: Progress): string {
 export function timeText(time: string): string {
   return `${time.slice(0, 19).replace('T', ' ')} UTC`;
 }
+
+export const stuckMessages = {
+  'no-manifest': 'the operator has not installed etcd on',
+  'not-added': 'the operator has not added a learner for',
+  learner: 'the learner has not caught up on',
+};

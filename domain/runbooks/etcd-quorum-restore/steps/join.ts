@@ -1,3 +1,4 @@
+import { stuckMessages } from '../facts.ts';
 import type { Admission } from '../../../../activities/etcd-quorum/context.ts';
 import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
@@ -75,11 +76,6 @@ export const addMembers: QuorumStep = {
     `etcd is serving on ${pins.first}. Check etcd on the joining master with \`crictl logs\`, and its connection to ${peerUrlOf(pins, pins.first)}. Its etcd must not be of an older minor version. Then retry. Do not put a quarantined manifest back: without data, it can start a second cluster.`,
 };
 
-export const stuckMessages = {
-  'no-manifest': 'the operator has not installed etcd on',
-  'not-added': 'the operator has not added a learner for',
-  learner: 'the learner has not caught up on',
-};
 
 async function joinAll(context: QuorumContext): Promise<ActivityResult> {
   const nodes = joining(context.plan.pins);
