@@ -90,8 +90,8 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
 
 async function isDevServer(address: string): Promise<boolean> {
   const [{ isHeld }, { devServerLockName }] = await Promise.all([
-    import('../lab/host/lock.ts'),
-    import('../lab/temporal/dev-lock.ts'),
+    import('../lib/locks.ts'),
+    import('../worker/local-server/dev-lock.ts'),
   ]);
   return isHeld(devServerLockName(address));
 }

@@ -77,3 +77,8 @@ export function formatDuration(ms: number, { pad = true } = {}): string {
   if (hours < 48) return twoUnits(`${hours} h`, minutes % 60, 'min');
   return twoUnits(`${Math.floor(hours / 24)} d`, hours % 24, 'h');
 }
+
+/** The message of any thrown value. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -46,6 +46,7 @@ export async function hashFile(path: string, algorithm = 'sha256'): Promise<{ he
   return { hex: hash.digest('hex'), bytes: stream.bytesRead };
 }
 
-export function cacheDirectory(): string {
-  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
+/** Cache for built and downloaded artifacts. Deleting it only causes a rebuild. */
+export function cacheDirectory(env: NodeJS.ProcessEnv = process.env): string {
+  return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
 }

@@ -64,3 +64,12 @@ export async function retry<T>(
   if (last.status === 'rejected') throw last.reason;
   return last.value;
 }
+
+/** A failure that waiting or retrying cannot fix. */
+export class PermanentFailure extends Error {}
+
+/** Whether `work` resolves instead of rejecting. */
+export async function succeeds(work: Promise<unknown>): Promise<boolean> {
+  const [{ status }] = await Promise.allSettled([work]);
+  return status === 'fulfilled';
+}

@@ -1,5 +1,6 @@
+import { type Progress, silentProgress, terminalProgress } from '../../lib/progress.ts';
 import type { Context } from '../context.ts';
-import { printNote } from './output.ts';
+import { isText, printNote } from './output.ts';
 import { showWaiting } from './show-waiting.ts';
 
 const PRINT_EVERY_MS = 15_000;
@@ -32,3 +33,9 @@ export function showProgress<T>(
 function phaseOf(status: string): string {
   return status.split(':')[0] ?? '';
 }
+
+/** Reports progress on stderr, unless the output is JSON or YAML. */
+export function progressOf(context: Context): Progress {
+  return isText(context) ? terminalProgress() : silentProgress();
+}
+

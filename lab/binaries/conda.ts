@@ -1,19 +1,10 @@
-import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { exists } from '../../lib/files.ts';
-import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
+import { cacheDirectory, exists } from '../../lib/files.ts';
+import { buildOnce, keyOf } from '../../lib/install/cache.ts';
+import { during, type TaskOptions } from '../../lib/progress.ts';
 import { thisMachine } from '../host/requirements.ts';
-import { mustRun } from '../host/run.ts';
+import { type CondaBuild, installFromConda } from '../../lib/install/conda.ts';
 import { KUBERNETES_COMMANDS } from './ensure.ts';
-
-/** conda-forge packages of one version and build, with the SHA-256 of each, and the commands to keep. */
-interface CondaBuild {
-  version: string;
-  build: string;
-  packages: Record<string, string>;
-  commands: readonly string[];
-}
 
 const KUBERNETES: CondaBuild = {
   version: '1.34.3',
@@ -37,13 +28,6 @@ const KUBERNETES_1_29: CondaBuild = {
   commands: KUBERNETES_COMMANDS,
 };
 
-export const CONDA_TEMPORAL: CondaBuild = {
-  version: '1.7.0',
-  build: 'h643be8f_0',
-  packages: { 'temporalio-cli': 'e9f74c86435a94c29c3dd4118c68743d0e6ab871fb58a1413899a79a3b97eb72' },
-  commands: ['temporal'],
-};
-
 const SEAWEEDFS: CondaBuild = {
   version: '4.18',
   build: 'hfc2019e_0',
@@ -54,7 +38,7 @@ const SEAWEEDFS: CondaBuild = {
 export const CONDA_KUBERNETES = `v${KUBERNETES.version}`;
 
 export function condaDir({ version, build }: CondaBuild = KUBERNETES): string {
-  return join(cacheDir(), 'bin', `kubernetes-v${version}-${build}-${keyOf(...KUBERNETES_COMMANDS)}`);
+  return join(cacheDirectory(), 'bin', `kubernetes-v${version}-${build}-${keyOf(...KUBERNETES_COMMANDS)}`);
 }
 
 /** conda-forge has the server packages for x86-64 only. */
@@ -79,7 +63,7 @@ export async function ensureOldestKubernetes(options: TaskOptions): Promise<{ di
 
 /** Installs SeaweedFS, the S3 server for tests, if it is missing. Returns its command. */
 export async function ensureSeaweedFs(options: TaskOptions): Promise<string> {
-  const directory = join(cacheDir(), 'bin', `seaweedfs-${SEAWEEDFS.version}-${SEAWEEDFS.build}`);
+  const directory = join(cacheDirectory(), 'bin', `seaweedfs-${SEAWEEDFS.version}-${SEAWEEDFS.build}`);
   return join(await ensure(`SeaweedFS ${SEAWEEDFS.version}`, SEAWEEDFS, directory, options), 'weed');
 }
 
@@ -87,32 +71,4 @@ function ensure(what: string, wanted: CondaBuild, directory: string, { progress,
   const build = (out: string) =>
     during(progress, `Installing ${what} from conda-forge`, () => installFromConda(wanted, out, { signal }), { usually: '20 s' });
   return buildOnce(directory, build, { what, progress, signal, needs: 1_500_000_000 });
-}
-
-/** Puts the commands of the build into `out`. */
-export async function installFromConda(
-  { version, build, packages, commands }: CondaBuild,
-  out: string,
-  { signal, env = {} }: { signal?: AbortSignal | undefined; env?: NodeJS.ProcessEnv | undefined },
-): Promise<void> {
-  // A private root prefix leaves the user's own environments and package cache alone.
-  const root = join(out, 'mamba');
-  const prefix = join(root, 'environment');
-  const specs = Object.keys(packages).map((name) => `${name}=${version}=${build}`);
-  const flags = ['--yes', '--quiet', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
-  try {
-    await mustRun(['micromamba', 'create', '--root-prefix', root, '--prefix', prefix, ...flags, ...specs], {
-      dieWithParent: true,
-      signal,
-      env,
-    });
-    for (const [name, expected] of Object.entries(packages)) {
-      const record = await readFile(join(prefix, 'conda-meta', `${name}-${version}-${build}.json`), 'utf8');
-      const { sha256 } = JSON.parse(record) as { sha256?: string };
-      if (sha256 !== expected) throw new Error(`${name} has SHA-256 ${sha256}, expected ${expected}`);
-    }
-    for (const name of commands) await rename(join(prefix, 'bin', name), join(out, name));
-  } finally {
-    await rm(root, { recursive: true, force: true });
-  }
 }

@@ -1,24 +1,13 @@
-import { exists } from '../../lib/files.ts';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
-import { DEFAULT_KUBERNETES } from '../platforms.ts';
-import { buildFlags, goBuild, type GoBuild, requiredVersion } from './go.ts';
-import { ensureGo } from './toolchain.ts';
-
-/** A build and its cache directory, which exists only once the build is complete. */
-export interface CachedBuild extends GoBuild {
-  dir: string;
-  /** Typical duration on an idle machine. */
-  usually: string;
-}
+import type { TaskOptions } from '../../lib/progress.ts';
+import { DEFAULT_KUBERNETES } from '../../lib/lab-variants.ts';
+import { cachedBuild, type CachedBuild, ensureBuilt, moduleVersion } from '../../lib/install/go.ts';
 
 const KUBERNETES = { '1.34': join(import.meta.dirname, 'kubernetes'), '1.37': join(import.meta.dirname, 'kubernetes-1.37') };
 const TOOLS = join(import.meta.dirname, 'tools');
 const CRICTL = join(import.meta.dirname, 'crictl');
 const ETCD = { '3.6': join(import.meta.dirname, 'etcd'), '3.7': join(import.meta.dirname, 'etcd-3.7') };
-const TEMPORAL = join(import.meta.dirname, 'temporal');
 const TEMPORAL_SERVER = join(import.meta.dirname, 'temporal-server');
 
 /** The Kubernetes binaries that the lab runs. */
@@ -34,7 +23,7 @@ export const KUBERNETES_COMMANDS = [
 const OWN_COMMANDS = ['pause', 'etcd-readyz'] as const;
 
 export async function kubernetesVersion(minor: keyof typeof KUBERNETES = DEFAULT_KUBERNETES): Promise<string> {
-  return requiredVersion(await readFile(join(KUBERNETES[minor], 'go.mod'), 'utf8'), 'k8s.io/kubernetes');
+  return moduleVersion(KUBERNETES[minor], 'k8s.io/kubernetes');
 }
 
 export async function kubernetesBuild(minor: keyof typeof KUBERNETES = DEFAULT_KUBERNETES): Promise<CachedBuild> {
@@ -67,7 +56,7 @@ export async function toolsBuild(): Promise<CachedBuild> {
 }
 
 export async function crictlBuild(): Promise<CachedBuild> {
-  const version = requiredVersion(await readFile(join(CRICTL, 'go.mod'), 'utf8'), 'sigs.k8s.io/cri-tools');
+  const version = await moduleVersion(CRICTL, 'sigs.k8s.io/cri-tools');
   return cachedBuild(`crictl-${version}`, {
     what: `crictl ${version}`,
     module: CRICTL,
@@ -79,7 +68,7 @@ export async function crictlBuild(): Promise<CachedBuild> {
 
 /** An etcd that Debian does not package. Go names the etcd binary `server`, after its module. */
 export async function etcdBuild(minor: keyof typeof ETCD): Promise<CachedBuild> {
-  const version = requiredVersion(await readFile(join(ETCD[minor], 'go.mod'), 'utf8'), 'go.etcd.io/etcd/server/v3');
+  const version = await moduleVersion(ETCD[minor], 'go.etcd.io/etcd/server/v3');
   return cachedBuild(`etcd-${version}`, {
     what: `etcd ${version}`,
     module: ETCD[minor],
@@ -89,26 +78,9 @@ export async function etcdBuild(minor: keyof typeof ETCD): Promise<CachedBuild> 
   });
 }
 
-/** Builds the `temporal` CLI, including the server and Web UI, if it is missing. Returns its path. */
-export async function ensureTemporal(options: TaskOptions): Promise<string> {
-  const goMod = await readFile(join(TEMPORAL, 'go.mod'), 'utf8');
-  const version = requiredVersion(goMod, 'github.com/temporalio/cli');
-  const build = await cachedBuild(`temporal-${version}`, {
-    what: `the Temporal server ${version}`,
-    module: TEMPORAL,
-    packages: ['github.com/temporalio/cli/cmd/temporal'],
-    variables: {},
-    mainModule: `github.com/temporalio/cli@${version}`,
-    moduleBytes: 1_900_000_000,
-    usually: '5 min on 2 cores',
-  });
-  return join(await ensureBuilt(build, options), 'temporal');
-}
-
 /** The binaries of a production Temporal deployment: `server`, and `sql` for its schema. */
 export async function ensureTemporalServer(options: TaskOptions): Promise<{ server: string; sql: string }> {
-  const goMod = await readFile(join(TEMPORAL_SERVER, 'go.mod'), 'utf8');
-  const version = requiredVersion(goMod, 'go.temporal.io/server');
+  const version = await moduleVersion(TEMPORAL_SERVER, 'go.temporal.io/server');
   const build = await cachedBuild(`temporal-server-${version}`, {
     what: `the Temporal server ${version} for PostgreSQL`,
     module: TEMPORAL_SERVER,
@@ -120,27 +92,6 @@ export async function ensureTemporalServer(options: TaskOptions): Promise<{ serv
   });
   const dir = await ensureBuilt(build, options);
   return { server: join(dir, 'server'), sql: join(dir, 'sql') };
-}
-
-/** Builds if necessary and returns the directory, which never contains a partial build. */
-export async function ensureBuilt(build: CachedBuild, { progress, signal }: TaskOptions): Promise<string> {
-  if (await exists(build.dir)) return build.dir;
-  const { what, usually } = build;
-  await ensureGo(build, { progress, signal });
-  const work = (out: string) =>
-    during(progress, `Building ${what}`, (step) => goBuild(build, out, step, signal), { usually });
-  return buildOnce(build.dir, work, { what, progress, signal });
-}
-
-/** The cache key covers everything that affects the binaries: modules, flags and local sources. */
-async function cachedBuild(
-  name: string,
-  build: Omit<CachedBuild, 'dir'>,
-  sources: readonly Uint8Array[] = [],
-): Promise<CachedBuild> {
-  const modules = await Promise.all(['go.mod', 'go.sum'].map((file) => readFile(join(build.module, file))));
-  const key = keyOf(...modules, ...sources, ...build.packages, ...buildFlags(build.variables));
-  return { ...build, dir: join(cacheDir(), 'bin', `${name}-${key}`) };
 }
 
 /** Values for `--version` and /version. A Go module has no commit or date. */

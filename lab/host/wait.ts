@@ -1,15 +1,12 @@
-import { poll } from '../../lib/wait.ts';
-import { messageOf } from './message.ts';
-import { during, type Progress, type StepOptions } from './progress.ts';
+import { PermanentFailure, poll } from '../../lib/wait.ts';
+import { messageOf } from '../../domain/text.ts';
+import { during, type Progress, type StepOptions } from '../../lib/progress.ts';
 
 export interface WaitOptions {
   withinMs: number;
   everyMs?: number;
   signal?: AbortSignal | undefined;
 }
-
-/** A failure that waiting or retrying cannot fix. */
-export class PermanentFailure extends Error {}
 
 /**
  * Waits until `probe` returns `true`. Any other result describes what is missing and is included in the timeout error.
@@ -46,8 +43,3 @@ export async function showWaiting(
   await during(progress, what, () => waitUntil(what, probe, options), options);
 }
 
-/** Whether `work` resolves instead of rejecting. */
-export async function succeeds(work: Promise<unknown>): Promise<boolean> {
-  const [{ status }] = await Promise.allSettled([work]);
-  return status === 'fulfilled';
-}

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import type * as NodeScripts from '../../activities/node-scripts/scripts.ts';
-import { mustRun, run } from '../../lab/host/run.ts';
+import { mustRun, run } from '../../lib/process.ts';
 import { installed, type Installed, packed, root } from './support/install.ts';
 
 describe('the package, installed outside any checkout', () => {

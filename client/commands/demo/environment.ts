@@ -1,12 +1,13 @@
+import { loadLab } from '../lab/lab-work.ts';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ChooseSource } from '../../../lab/binaries/kubernetes.ts';
-import { cacheDir } from '../../../lab/host/cache.ts';
-import type { Progress } from '../../../lab/host/progress.ts';
-import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
-import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
-import { type DevServerInfo, runDev } from '../../../lab/temporal/dev.ts';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { cacheDirectory } from '../../../lib/files.ts';
+import type { Progress } from '../../../lib/progress.ts';
+import type { Lab } from '../../../lab/lab.ts';
+import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
+import { type DevServerInfo, runDev } from '../../../worker/local-server/dev.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { createLogger } from '../../../worker/logger.ts';
@@ -45,6 +46,7 @@ export async function withLabEnvironment<T>(
   runScenario: (stage: DemoEnvironment) => Promise<T>,
 ): Promise<T> {
   const { progress, signal, chooseSource, scenario } = options;
+  const { labDown, labUp, openLab } = await loadLab();
   const wasUp = (await openLab()) !== undefined;
   // Build first: it takes twice as long while the masters are running.
   await resolveTemporalBinary({ progress, signal });
@@ -67,7 +69,7 @@ export async function withTemporal<T>(
   prepareCluster: (directory: string) => Promise<DemoCluster>,
   runScenario: (stage: DemoEnvironment) => Promise<T>,
 ): Promise<T> {
-  const parent = join(cacheDir(), 'demo');
+  const parent = join(cacheDirectory(), 'demo');
   await mkdir(parent, { recursive: true });
   // Use a new directory, so that runs from an earlier demo do not interfere.
   const directory = await mkdtemp(join(parent, 'run-'));

@@ -1,9 +1,9 @@
-import { faultNamed } from '../../../lab/faults/index.ts';
-import { messageOf } from '../../../lab/host/message.ts';
+import { loadLab } from '../lab/lab-work.ts';
+import { messageOf } from '../../../domain/text.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { type PracticeFault, type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
 import type { Context } from '../../context.ts';
-import { progressOf } from '../lab/lab-work.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
 import type { DemoEnvironment } from './environment.ts';
 import type { Narrator } from './narrator.ts';
 import type { Scenario } from './scenario.ts';
@@ -26,6 +26,7 @@ export async function injectFault(
   narrator.say(`${sentence} cpr has to diagnose this on its own.`);
   // A simulated control plane has its fault from the start.
   if (!lab) return;
+  const { faultNamed } = await loadLab();
   await faultNamed(fault).break(lab, node, { progress: progressOf(context), signal: context.io.signal });
   await showEvidence(narrator, lab, scenario);
 }

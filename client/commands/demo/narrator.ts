@@ -1,4 +1,4 @@
-import { elapsed } from '../../../lab/host/progress.ts';
+import { elapsed } from '../../../lib/progress.ts';
 import type { Context } from '../../context.ts';
 import { wrap } from '../../render/text.ts';
 import { isText, styleOf } from '../../terminal/output.ts';

@@ -1,6 +1,6 @@
 import { approvalLink } from '../../../domain/pages/run-link.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { messageOf } from '../../../lab/host/message.ts';
+import { messageOf } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
@@ -13,7 +13,8 @@ import { openGateway } from '../../temporal/gateway.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
 import { isText, printResult } from '../../terminal/output.ts';
 import { chooseSource, type SourceOptions } from '../lab/kubernetes-source.ts';
-import { progressOf, requireLabSupport } from '../lab/lab-work.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
+import { requireLabSupport } from '../lab/lab-work.ts';
 import { type DemoEnvironment, withLabEnvironment } from './environment.ts';
 import { injectFault, showEvidence } from './incident.ts';
 import { keepRunning } from './keep-running.ts';
@@ -35,7 +36,7 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   const { io } = context;
   const { signal } = io;
   const withEnvironment = options.simulated ? withSimulatedEnvironment : withLabEnvironment;
-  if (!options.simulated) requireLabSupport('DemoFailed');
+  if (!options.simulated) await requireLabSupport('DemoFailed');
   const scenario = await chooseScenario(options);
   const texts = textsOf(scenario);
   const narrator = createNarrator(context);

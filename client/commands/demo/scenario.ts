@@ -1,6 +1,6 @@
-import { whyNotApplicable } from '../../../lab/faults/index.ts';
-import { type Lab, openLab } from '../../../lab/lab.ts';
-import type { Platform } from '../../../lab/platforms.ts';
+import { loadLab } from '../lab/lab-work.ts';
+import type { Lab } from '../../../lab/lab.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
 import type { UpOptions } from '../../../lab/up.ts';
 import {
   isPracticeFault,
@@ -33,7 +33,7 @@ const faults: Record<string, PracticeFault> = practiceFaults;
 /** Fails before anything is started. A running lab is used if the fault can be repaired on it. */
 export async function chooseScenario(
   { simulated, platform, fault: written }: ScenarioOptions,
-  findLab: () => Promise<RunningLab | undefined> = openLab,
+  findLab: () => Promise<RunningLab | undefined> = async () => (await loadLab()).openLab(),
 ): Promise<Scenario> {
   const named = written === undefined ? undefined : requireRepairable(written);
   if (simulated) return { fault: named ?? 'kubelet-anonymous', node: defaultFaultNode };
@@ -42,7 +42,7 @@ export async function chooseScenario(
   const fault = named ?? (chosen === 'kubeadm' ? 'certificates-expired' : 'kubelet-anonymous');
   const lab = labFor(fault, chosen, running);
   const node = lab.masters === 1 ? 'master-0' : defaultFaultNode;
-  const why = whyUnsuitable(lab, fault, node);
+  const why = await whyUnsuitable(lab, fault, node);
   if (why === undefined) return { fault, node, lab };
   throw failure('BadUsage', {
     what: why,
@@ -60,9 +60,10 @@ function labFor(fault: PracticeFaultName, chosen: Platform | undefined, running:
   return { platform, masters: isSingle ? (1 as const) : (3 as const), worker };
 }
 
-function whyUnsuitable(lab: ReturnType<typeof labFor>, fault: PracticeFaultName, node: string) {
+async function whyUnsuitable(lab: ReturnType<typeof labFor>, fault: PracticeFaultName, node: string) {
   if (lab.platform === 'none' && addsMembers(fault)) return `${fault} needs a lab with an etcd operator.`;
   const masters = Array.from({ length: lab.masters }, (_, index) => `master-${index}`);
+  const { whyNotApplicable } = await loadLab();
   return whyNotApplicable({ platform: lab.platform, masters }, fault, node);
 }
 

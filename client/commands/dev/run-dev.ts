@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { cacheDir } from '../../../lab/host/cache.ts';
-import { describeDev, type DevServerInfo, runDev } from '../../../lab/temporal/dev.ts';
-import { isFree, type RequestedPorts } from '../../../lab/temporal/ports.ts';
+import { cacheDirectory } from '../../../lib/files.ts';
+import { describeDev, type DevServerInfo, runDev } from '../../../worker/local-server/dev.ts';
+import { isFree, type RequestedPorts } from '../../../worker/local-server/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
@@ -9,7 +9,7 @@ import { failure } from '../../failure.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
 import { startLocalPage } from '../../page/local-page.ts';
 import { printItem, printNote } from '../../terminal/output.ts';
-import { progressOf } from '../lab/lab-work.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
 
 export interface DevOptions {
   port?: number;
@@ -28,7 +28,7 @@ export async function dev(context: Context, options: DevOptions): Promise<void> 
   if (named !== undefined && loopbackPort(named) === undefined)
     printNote(context, 'Ignoring --address: a dev server listens only on 127.0.0.1. Use --port.');
   const inventory = await requireInventory(context);
-  const workerLog = join(cacheDir(io.env), 'temporal', 'worker.log');
+  const workerLog = join(cacheDirectory(io.env), 'temporal', 'worker.log');
   const logger = createLogger({ destination: workerLog });
   const ready = Promise.withResolvers<DevServerInfo>();
   const port = options.pagePort ?? (await defaultPagePort(ports));

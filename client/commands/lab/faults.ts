@@ -1,10 +1,11 @@
+import { asLabFailure, loadLab } from './lab-work.ts';
 import type { Fault } from '../../../lab/faults/index.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import type { CprCommand, Declare } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { printResult } from '../../terminal/output.ts';
-import { asLabFailure, progressOf } from './lab-work.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
 import { renderFaults } from './render.ts';
 import { requireLab, requireNode } from './running-lab.ts';
 
@@ -63,8 +64,7 @@ export const declareFaults: Declare = (lab) => {
     )
     .examples(['cpr lab faults -o wide', 'List the faults with all details'])
     .handle(async (context) => {
-      const { faultsOf } = await import('../../../lab/faults/index.ts');
-      const { openLab } = await import('../../../lab/lab.ts');
+      const { faultsOf, openLab } = await loadLab();
       const data = faultsOf(await asLabFailure(context.io, () => openLab())).map(
         ({ name, sentence, symptom, heal }) => ({ name, sentence, symptom, heal }),
       );
@@ -81,7 +81,7 @@ function addTarget(command: CprCommand, node: string): CprCommand {
 }
 
 async function requireTarget(name: string, argument?: string, option?: string): Promise<FaultTarget> {
-  const { faultsOf, whyNotApplicable } = await import('../../../lab/faults/index.ts');
+  const { faultsOf, whyNotApplicable } = await loadLab();
   const names = faultsOf().map((each) => each.name);
   if (!names.includes(name))
     throw failure('UnknownFault', {

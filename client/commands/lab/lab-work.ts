@@ -1,24 +1,23 @@
-import { messageOf } from '../../../lab/host/message.ts';
-import { type Progress, silentProgress, terminalProgress } from '../../../lab/host/progress.ts';
-import { thisMachine, unsupportedHostReason } from '../../../lab/host/requirements.ts';
-import type { Context, Io } from '../../context.ts';
+import { messageOf } from '../../../domain/text.ts';
+import type { Io } from '../../context.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
-import { isText } from '../../terminal/output.ts';
+
+/** The only way into lab/, so that commands that use no lab do not load it. */
+export function loadLab() {
+  // oxlint-disable-next-line no-restricted-imports
+  return import('../../../lab/cli.ts');
+}
 
 /** Fails fast if this machine cannot run a lab. */
-export function requireLabSupport(code: 'LabFailed' | 'DemoFailed'): void {
+export async function requireLabSupport(code: 'LabFailed' | 'DemoFailed'): Promise<void> {
+  const { thisMachine, unsupportedHostReason } = await loadLab();
   const what = unsupportedHostReason(thisMachine());
   if (what === undefined) return;
   throw failure(code, {
     what,
     next: 'Run `cpr demo --simulated` to use a simulated control plane (macOS or Linux, no root, about a minute).',
   });
-}
-
-/** Reports progress on stderr, unless the output is JSON or YAML. */
-export function progressOf(context: Context): Progress {
-  return isText(context) ? terminalProgress() : silentProgress();
 }
 
 /** Lab errors have user-facing messages, so they are reported as command failures, not as bugs. */

@@ -1,23 +1,13 @@
+import { asLabFailure, loadLab, requireLabSupport } from './lab-work.ts';
 import { Option } from 'commander';
-import {
-  DEFAULT_KUBERNETES,
-  ETCD_OPERATORS,
-  type EtcdOperator,
-  hasOperators,
-  KUBERNETES_MINORS,
-  type KubernetesMinor,
-  MASTER_COUNTS,
-  type Platform,
-  PLATFORMS,
-} from '../../../lab/platforms.ts';
-import { type LabVariant, whyUnsupported } from '../../../lab/variant.ts';
+import { DEFAULT_KUBERNETES, ETCD_OPERATORS, type EtcdOperator, hasOperators, KUBERNETES_MINORS, type KubernetesMinor, type LabVariant, MASTER_COUNTS, type Platform, PLATFORMS, whyUnsupported } from '../../../lib/lab-variants.ts';
 import type { Declare } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { printResult } from '../../terminal/output.ts';
 import { declareBreak, declareFaults, declareHeal } from './faults.ts';
 import { buildOption, chooseSource, downloadOption, type SourceOptions } from './kubernetes-source.ts';
-import { asLabFailure, progressOf, requireLabSupport } from './lab-work.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
 import { renderLabStatus, renderLabUp } from './render.ts';
 import { declareSsh } from './ssh.ts';
 
@@ -87,8 +77,8 @@ const declareUp: Declare = (lab) => {
     .handle(async (context, options: UpCommandOptions) => {
       requireKnownVariant(options);
       requirePlatformFor(options);
-      requireLabSupport('LabFailed');
-      const { labUp } = await import('../../../lab/lab.ts');
+      await requireLabSupport('LabFailed');
+      const { labUp } = await loadLab();
       const { io } = context;
       const up = await asLabFailure(io, () =>
         labUp({
@@ -155,7 +145,7 @@ const declareDown: Declare = (lab) => {
     )
     .examples(['cpr lab down', 'Remove the lab'])
     .handle(async (context) => {
-      const { labDown } = await import('../../../lab/lab.ts');
+      const { labDown } = await loadLab();
       const { io } = context;
       await asLabFailure(io, () => labDown({ progress: progressOf(context), signal: io.signal }));
       await printResult(context, { data: { state: 'down' }, text: () => 'The lab is down.' });
@@ -171,7 +161,7 @@ const declareStatus: Declare = (lab) => {
     )
     .examples(['cpr lab status', 'Show the status of the lab'])
     .handle(async (context) => {
-      const { labStatus } = await import('../../../lab/lab.ts');
+      const { labStatus } = await loadLab();
       const status = await asLabFailure(context.io, () => labStatus());
       await printResult(context, { data: status, text: () => renderLabStatus(status) });
       return status.state === 'up' ? exitCodes.done : exitCodes.findings;

@@ -1,9 +1,10 @@
+import { loadLab } from './lab-work.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 
 export async function requireLab(): Promise<Lab> {
-  const { openLab } = await import('../../../lab/lab.ts');
+  const { openLab } = await loadLab();
   const lab = await openLab();
   if (lab) return lab;
   throw failure('NoLab', {

@@ -1,3 +1,4 @@
+import { loadLab } from './lab-work.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Declare } from '../../declare-command.ts';
@@ -20,7 +21,7 @@ export const declareSsh: Declare = (lab) => {
     .handle(async (_context, node: string, command: string[]) => {
       const running = await requireLab();
       requireNode(running, node);
-      const { sshConfigPath } = await import('../../../lab/node/ssh.ts');
+      const { sshConfigPath } = await loadLab();
       return runSsh(sshConfigPath(running.settings), node, command);
     });
 };

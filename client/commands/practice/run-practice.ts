@@ -2,7 +2,7 @@ import { duration } from '../../../domain/pages/markdown.ts';
 import type { EtcdPolicy } from '../../../domain/run/etcd-policy.ts';
 import { findStep } from '../../../domain/run/step.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
-import { messageOf } from '../../../lab/host/message.ts';
+import { messageOf } from '../../../domain/text.ts';
 import { isPracticeFault, type PracticeFault, practiceFaults } from '../../../simulator/faults.ts';
 import {
   defaultFaultNode,

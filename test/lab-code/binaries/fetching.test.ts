@@ -3,10 +3,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { fetchModules } from '../../../lab/binaries/go.ts';
-import { ensureGo } from '../../../lab/binaries/toolchain.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
-import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
+import { fetchModules } from '../../../lib/install/go.ts';
+import { ensureGo } from '../../../lib/install/go-toolchain.ts';
+import { silentProgress } from '../../../lib/progress.ts';
+import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 
 const { PATH, XDG_CACHE_HOME = '' } = process.env;
 const build = () => Promise.resolve('built');

@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { withLock } from '../../../lab/host/lock.ts';
-import { type Progress, silentProgress } from '../../../lab/host/progress.ts';
+import { withLock } from '../../lib/locks.ts';
+import { type Progress, silentProgress } from '../../lib/progress.ts';
 
 const only = { skip: process.platform === 'linux' ? false : 'locks are used on Linux only' };
-const lockModule = join(import.meta.dirname, '../../../lab/host/lock.ts');
+const lockModule = join(import.meta.dirname, '../../lib/locks.ts');
 
 describe('a lock', only, () => {
   it('serializes its holders, and does not report waiting within one process', async () => {

@@ -1,7 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { cacheDir, keyOf } from '../cache.ts';
-import { mustRun } from '../run.ts';
+import { cacheDirectory } from '../files.ts';
+import { keyOf } from './cache.ts';
+import { mustRun } from '../process.ts';
 import { download, type DownloadOptions, type PinnedFile } from './download.ts';
 
 /**
@@ -16,7 +17,7 @@ export async function unpackDownload(
 ): Promise<void> {
   const { step, signal, env } = options;
   // Another version's archive may have the same name.
-  const archive = join(cacheDir(env), 'downloads', `${keyOf(file.digest)}-${basename(file.url)}`);
+  const archive = join(cacheDirectory(env), 'downloads', `${keyOf(file.digest)}-${basename(file.url)}`);
   await download(file, archive, options);
   step.update('unpacking');
   await mkdir(out, { recursive: true });

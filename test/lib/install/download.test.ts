@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { unpackDownload } from '../../../lab/host/downloads/archive.ts';
-import { download, type PinnedFile } from '../../../lab/host/downloads/download.ts';
-import { mustRun } from '../../../lab/host/run.ts';
+import { unpackDownload } from '../../../lib/install/archive.ts';
+import { download, type PinnedFile } from '../../../lib/install/download.ts';
+import { mustRun } from '../../../lib/process.ts';
 import { serverCertificate } from '../../activities/support/certificates.ts';
 
 const content = randomBytes(300_000);
@@ -142,7 +142,7 @@ describe('a download', () => {
     await writeFile(join(dir, 'authorities.pem'), pem);
     // Needs a separate process, because Node reads the system CAs only once.
     const program = `
-      import { download } from ${JSON.stringify(join(import.meta.dirname, '../../../lab/host/downloads/download.ts'))};
+      import { download } from ${JSON.stringify(join(import.meta.dirname, '../../../lib/install/download.ts'))};
       const step = { update() {}, done() {}, fail() {} };
       await download(${JSON.stringify({ url, digest })}, ${JSON.stringify(path)}, { step, env: {} });`;
     await mustRun([process.execPath, '--input-type=module', '--eval', program], {

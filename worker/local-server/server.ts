@@ -1,11 +1,10 @@
+import { mkdir, open, readFile } from 'node:fs/promises';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
 import { untilHealthy } from './health.ts';
 import { freePorts, isFree, loopback } from './ports.ts';
-import { portWasTaken, startFailure } from './server-log.ts';
 
 const startTimeoutMs = 30_000;
 /** A server that has just started can take five seconds to stop. */
@@ -161,4 +160,30 @@ async function requireFree({ grpc, ui }: { grpc: number; ui: number }): Promise<
       `Port ${port} on ${loopback}, needed for the Temporal ${what}, is in use. Stop the process that listens on it, or choose another port.`,
     );
   }
+}
+
+const lastLines = 5;
+
+/**
+ * True if the server exited because a port was in use. Searches the whole log, because the server (1.29) then crashes
+ * and appends a 200-line stack trace.
+ */
+async function portWasTaken(logFile: string): Promise<boolean> {
+  return (await linesOf(logFile)).some((line) => line.includes('address already in use'));
+}
+
+/** Why a server did not start: the first error in its log, and the last lines. */
+async function startFailure(logFile: string, how: string): Promise<string> {
+  const lines = await linesOf(logFile);
+  const firstError = lines.find((line) => /level=ERROR|^(Error|panic):/.test(line));
+  const end = lines.slice(-lastLines);
+  const shown = firstError === undefined || end.includes(firstError) ? end : [firstError, '…', ...end];
+  return [`The Temporal server ${how} before it was ready; its log ${logFile} ends with:`, ...shown].join(
+    '\n    ',
+  );
+}
+
+async function linesOf(logFile: string): Promise<string[]> {
+  const log = await readFile(logFile, 'utf8').catch(() => '');
+  return log.trim().split('\n');
 }

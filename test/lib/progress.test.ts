@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
-import { during, elapsed, type Output, type Progress, terminalProgress } from '../../../lab/host/progress.ts';
+import { during, elapsed, type Output, type Progress, terminalProgress } from '../../lib/progress.ts';
 
 const ESC = '\u001b';
 

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { run, type RunOptions } from '../run.ts';
+import { run, type RunOptions } from '../process.ts';
 
 /** A prebuilt program on PyPI, with one archive per platform. pip selects and extracts the archive. */
 export interface Wheel {

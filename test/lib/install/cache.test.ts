@@ -3,8 +3,9 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { buildOnce, cacheDir, keyOf } from '../../../lab/host/cache.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { buildOnce, keyOf } from '../../../lib/install/cache.ts';
+import { cacheDirectory } from '../../../lib/files.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 
 const options = { what: 'a thing', progress: silentProgress() };
 const dirs: string[] = [];
@@ -81,7 +82,7 @@ describe('a cached build', () => {
 
 describe('the cache', () => {
   it('is under XDG_CACHE_HOME if that is set', () => {
-    assert.equal(cacheDir({ XDG_CACHE_HOME: '/big/disk' }), '/big/disk/control-plane-recovery');
+    assert.equal(cacheDirectory({ XDG_CACHE_HOME: '/big/disk' }), '/big/disk/control-plane-recovery');
   });
 
   it('has different keys for different parts with the same concatenation', () => {

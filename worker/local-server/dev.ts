@@ -1,15 +1,15 @@
+import { Connection } from '@temporalio/client';
 import { join } from 'node:path';
 import type { Activities } from '../../activities/contract.ts';
-import type { Inventory } from '../../worker/config/inventory.ts';
-import type { Logger } from '../../worker/logger.ts';
-import { runWorker } from '../../worker/process.ts';
-import { cacheDir } from '../host/cache.ts';
-import { withLock } from '../host/lock.ts';
-import { during, type Progress, silentProgress } from '../host/progress.ts';
+import type { Inventory } from '../config/inventory.ts';
+import type { Logger } from '../logger.ts';
+import { runWorker } from '../process.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { withLock } from '../../lib/locks.ts';
+import { during, type Progress, silentProgress } from '../../lib/progress.ts';
 import { resolveTemporalBinary } from './binary.ts';
 import { devServerLockName } from './dev-lock.ts';
 import { choosePorts, defaultPorts, type RequestedPorts } from './ports.ts';
-import { keepClosedRuns } from './retention.ts';
 import { startTemporalServer } from './server.ts';
 
 export interface DevOptions {
@@ -40,7 +40,7 @@ export interface DevServerInfo {
  * If either exits unexpectedly, stops the other and throws.
  */
 export async function runDev(options: DevOptions): Promise<void> {
-  const dbFile = options.dbFile ?? join(cacheDir(), 'temporal', 'dev.db');
+  const dbFile = options.dbFile ?? join(cacheDirectory(), 'temporal', 'dev.db');
   await withDatabaseLock(dbFile, () => serve({ ...options, dbFile }));
 }
 
@@ -101,4 +101,20 @@ function withDatabaseLock(dbFile: string, run: () => Promise<void>): Promise<voi
   };
   const progress: Progress = { ...silentProgress(), say };
   return withLock(dbFile, { what: 'the dev server', progress, signal: other.signal }, run);
+}
+
+const KEPT_DAYS = 90;
+
+/** By default a dev server deletes closed runs after a day, including their reports and which plans were rejected. */
+async function keepClosedRuns(address: string): Promise<void> {
+  const connection = await Connection.connect({ address });
+  try {
+    const seconds = KEPT_DAYS * 86_400;
+    await connection.workflowService.updateNamespace({
+      namespace: 'default',
+      config: { workflowExecutionRetentionTtl: { seconds: seconds as never } },
+    });
+  } finally {
+    await connection.close();
+  }
 }

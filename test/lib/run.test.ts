@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { mustRun, run } from '../../../lab/host/run.ts';
+import { mustRun, run } from '../../lib/process.ts';
 
 describe('running a command', () => {
   it('passes input and returns the exit code, stdout and stderr', async () => {

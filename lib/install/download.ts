@@ -5,10 +5,10 @@ import * as https from 'node:https';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { getCACertificates } from 'node:tls';
-import { sizeOf } from '../../../domain/text.ts';
-import { exists } from '../../../lib/files.ts';
-import { digestOf } from '../cache.ts';
-import { isDiskFull } from '../disk.ts';
+import { sizeOf } from '../../domain/text.ts';
+import { exists } from '../files.ts';
+import { digestOf } from './cache.ts';
+import { isDiskFull } from './disk.ts';
 import type { Step } from '../progress.ts';
 import { PermanentFailure } from '../wait.ts';
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
-import { succeeds } from '../host/wait.ts';
+import { succeeds } from '../../lib/wait.ts';
 
 /** The only listen address, because a dev server has no authorization. */
 export const loopback = '127.0.0.1';

@@ -1,16 +1,16 @@
+import { cachedBuild, ensureBuilt, moduleVersion } from '../../lib/install/go.ts';
+import { type CondaBuild, installFromConda } from '../../lib/install/conda.ts';
 import { constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { exists } from '../../lib/files.ts';
-import { CONDA_TEMPORAL, installFromConda } from '../binaries/conda.ts';
-import { ensureTemporal } from '../binaries/ensure.ts';
-import { buildOnce, cacheDir } from '../host/cache.ts';
-import { DiskError } from '../host/disk.ts';
-import { unpackDownload } from '../host/downloads/archive.ts';
-import type { DownloadOptions, PinnedFile } from '../host/downloads/download.ts';
-import { unpackWheel, type Wheel } from '../host/downloads/wheel.ts';
-import { messageOf } from '../host/message.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
-import { run } from '../host/run.ts';
+import { cacheDirectory, exists } from '../../lib/files.ts';
+import { buildOnce } from '../../lib/install/cache.ts';
+import { DiskError } from '../../lib/install/disk.ts';
+import { unpackDownload } from '../../lib/install/archive.ts';
+import type { DownloadOptions, PinnedFile } from '../../lib/install/download.ts';
+import { unpackWheel, type Wheel } from '../../lib/install/wheel.ts';
+import { messageOf } from '../../domain/text.ts';
+import { during, type TaskOptions } from '../../lib/progress.ts';
+import { run } from '../../lib/process.ts';
 
 /** The oldest server with the updates, update-with-start and summaries that the runbooks need. */
 const oldestServer = [1, 28] as const;
@@ -33,6 +33,13 @@ const ARCHIVES: Readonly<Record<string, string>> = {
   linux_arm64: '6c57c352d52fc3df34412376fd9ba6f74b7e3ace8e426e6cba8600156d36a145',
   darwin_amd64: '48cdd6c84c56e27ae8e4d9a47052b89289a9c552dee029b49dd312c6fb72873f',
   darwin_arm64: '41e0425378fcb4fb5766340b97435e20fe47bbff2d7bf644ec2d51f7662b7c56',
+};
+
+export const CONDA_TEMPORAL: CondaBuild = {
+  version: '1.7.0',
+  build: 'h643be8f_0',
+  packages: { 'temporalio-cli': 'e9f74c86435a94c29c3dd4118c68743d0e6ab871fb58a1413899a79a3b97eb72' },
+  commands: ['temporal'],
 };
 
 interface Source {
@@ -105,6 +112,22 @@ async function buildFromSource({
   }
 }
 
+/** Builds the `temporal` CLI, including the server and Web UI, if it is missing. Returns its path. */
+async function ensureTemporal(options: TaskOptions): Promise<string> {
+  const module = join(import.meta.dirname, 'go');
+  const version = await moduleVersion(module, 'github.com/temporalio/cli');
+  const build = await cachedBuild(`temporal-${version}`, {
+    what: `the Temporal server ${version}`,
+    module,
+    packages: ['github.com/temporalio/cli/cmd/temporal'],
+    variables: {},
+    mainModule: `github.com/temporalio/cli@${version}`,
+    moduleBytes: 1_900_000_000,
+    usually: '5 min on 2 cores',
+  });
+  return join(await ensureBuilt(build, options), 'temporal');
+}
+
 async function requireUsable(path: string, signal?: AbortSignal): Promise<string> {
   const problem = (await exists(path, constants.X_OK))
     ? await unusableReason(path, signal)
@@ -131,7 +154,7 @@ async function unusableReason(path: string, signal?: AbortSignal): Promise<strin
 /** Downloads and caches a pinned version of the official CLI. Undefined if the download fails. */
 async function downloadPrebuilt(options: ResolveOptions): Promise<string | undefined> {
   const { progress, signal, env = process.env } = options;
-  const directoryOf = (version: string) => join(cacheDir(env), 'temporal', version);
+  const directoryOf = (version: string) => join(cacheDirectory(env), 'temporal', version);
   const binaryOf = (version: string) => join(directoryOf(version), 'bin', 'temporal');
   for (const version of [VERSION, CONDA_TEMPORAL.version])
     if (await exists(binaryOf(version))) return binaryOf(version);

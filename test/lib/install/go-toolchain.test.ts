@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { goProblem, goVersionIn } from '../../../lab/binaries/toolchain.ts';
+import { goProblem, goVersionIn } from '../../../lib/install/go-toolchain.ts';
 
 describe('Go', () => {
   it('is accepted if it is new enough for the module', () => {

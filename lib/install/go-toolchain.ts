@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buildOnce, cacheDir } from '../host/cache.ts';
-import { DiskError } from '../host/disk.ts';
-import { messageOf } from '../host/message.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
-import { run } from '../host/run.ts';
-import { unpackWheel, type Wheel } from '../host/downloads/wheel.ts';
+import { buildOnce } from './cache.ts';
+import { cacheDirectory } from '../files.ts';
+import { DiskError } from './disk.ts';
+import { messageOf } from '../../domain/text.ts';
+import { during, type TaskOptions } from '../progress.ts';
+import { run } from '../process.ts';
+import { unpackWheel, type Wheel } from './wheel.ts';
 
 /** The unchanged official distribution. */
 const GO: Wheel = {
@@ -56,7 +57,7 @@ export async function ensureGo(
 }
 
 function ownGo(): string {
-  return join(cacheDir(), `go-${GO.version}`);
+  return join(cacheDirectory(), `go-${GO.version}`);
 }
 
 /** Explains why `installed` (undefined: no Go) cannot build this and how to fix it. Undefined if it can. */

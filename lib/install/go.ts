@@ -1,11 +1,11 @@
-import { exists } from '../../lib/files.ts';
-import { mkdir } from 'node:fs/promises';
+import { cacheDirectory, exists } from '../files.ts';
+import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheDir } from '../host/cache.ts';
-import { isDiskFull, requireSpace } from '../host/disk.ts';
-import type { Step } from '../host/progress.ts';
-import { mustRun, type RunOptions } from '../host/run.ts';
-import { goEnvironment } from './toolchain.ts';
+import { buildOnce, keyOf } from './cache.ts';
+import { isDiskFull, requireSpace } from './disk.ts';
+import { during, type Step, type TaskOptions } from '../progress.ts';
+import { mustRun, type RunOptions } from '../process.ts';
+import { ensureGo, goEnvironment } from './go-toolchain.ts';
 
 /** Commands of a Go module. */
 export interface GoBuild {
@@ -23,6 +23,13 @@ export interface GoBuild {
   moduleBytes?: number;
 }
 
+/** A build and its cache directory, which exists only once the build is complete. */
+export interface CachedBuild extends GoBuild {
+  dir: string;
+  /** Typical duration on an idle machine. */
+  usually: string;
+}
+
 interface GoCaches {
   GOCACHE: string;
   GOMODCACHE: string;
@@ -32,11 +39,37 @@ interface GoCaches {
 const CACHE_BYTES_PER_PACKAGE = 1_200_000;
 const BINARY_BYTES = 250_000_000;
 
+/** Builds if necessary and returns the directory, which never contains a partial build. */
+export async function ensureBuilt(build: CachedBuild, { progress, signal }: TaskOptions): Promise<string> {
+  if (await exists(build.dir)) return build.dir;
+  const { what, usually } = build;
+  await ensureGo(build, { progress, signal });
+  const work = (out: string) =>
+    during(progress, `Building ${what}`, (step) => goBuild(build, out, step, signal), { usually });
+  return buildOnce(build.dir, work, { what, progress, signal });
+}
+
+/** The cache key covers everything that affects the binaries: modules, flags and local sources. */
+export async function cachedBuild(
+  name: string,
+  build: Omit<CachedBuild, 'dir'>,
+  sources: readonly Uint8Array[] = [],
+): Promise<CachedBuild> {
+  const modules = await Promise.all(['go.mod', 'go.sum'].map((file) => readFile(join(build.module, file))));
+  const key = keyOf(...modules, ...sources, ...build.packages, ...buildFlags(build.variables));
+  return { ...build, dir: join(cacheDirectory(), 'bin', `${name}-${key}`) };
+}
+
+/** The version of a dependency that the module in `directory` requires. */
+export async function moduleVersion(directory: string, dependency: string): Promise<string> {
+  return requiredVersion(await readFile(join(directory, 'go.mod'), 'utf8'), dependency);
+}
+
 /**
  * Builds the commands of `build` into `out` in a single call, so that linking and compiling overlap.
  * An interrupted build resumes from Go's build cache.
  */
-export async function goBuild(build: GoBuild, out: string, step: Step, signal?: AbortSignal): Promise<void> {
+async function goBuild(build: GoBuild, out: string, step: Step, signal?: AbortSignal): Promise<void> {
   await withCaches(build, signal, (caches, options) => compile(build, out, step, caches, options));
 }
 
@@ -171,7 +204,7 @@ function offlineMessage({ what }: GoBuild, why: string): string {
 function diskFullMessage(build: GoBuild, { GOCACHE, GOMODCACHE }: GoCaches): string {
   return (
     `The disk filled up while building ${build.what}. ` +
-    `Go's caches are in ${GOCACHE} and ${GOMODCACHE}, and build output is in ${cacheDir()}. ` +
+    `Go's caches are in ${GOCACHE} and ${GOMODCACHE}, and build output is in ${cacheDirectory()}. ` +
     'Free some space there and run the same command again to resume.'
   );
 }

@@ -1,6 +1,6 @@
-import { cut, formatDuration } from '../../domain/text.ts';
-import { liveLine } from '../../lib/live-line.ts';
-import { styleFor } from '../../lib/style.ts';
+import { cut, formatDuration } from '../domain/text.ts';
+import { liveLine } from './live-line.ts';
+import { styleFor } from './style.ts';
 
 /** Progress reporter for long-running work. */
 export interface Progress {

@@ -1,15 +1,9 @@
 import { createHash } from 'node:crypto';
 import { readdir, rename, rm } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { exists, hashFile } from '../../lib/files.ts';
+import { exists, hashFile } from '../files.ts';
 import { explainFullDisk, requireWritable } from './disk.ts';
-import { type LockOptions, withLock } from './lock.ts';
-
-/** Cache for built and downloaded artifacts. Deleting it only causes a rebuild. */
-export function cacheDir(env: NodeJS.ProcessEnv = process.env): string {
-  return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
-}
+import { type LockOptions, withLock } from '../locks.ts';
 
 /** An eight-digit hex hash of `parts`, used as the version in a cache directory's name. */
 export function keyOf(...parts: readonly (string | Uint8Array)[]): string {
