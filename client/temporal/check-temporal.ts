@@ -4,6 +4,7 @@ import {
   hasSearchAttributes,
   howToEnableUpdates,
 } from '../../worker/temporal/check-namespace.ts';
+import { isOutdatedServer, OLDEST_SERVER } from '../../worker/temporal/server-version.ts';
 import { checkTls } from './check-tls.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
@@ -12,8 +13,6 @@ import { howToRegister } from './search-attributes.ts';
 
 const DAY_MS = 86_400_000;
 const MIN_RETENTION_DAYS = 30;
-/** The first version with Updates enabled by default. */
-const MIN_VERSION = [1, 25] as const;
 
 export async function checkTemporal(session: Session): Promise<Check[]> {
   const { client, place } = session;
@@ -60,12 +59,8 @@ function checkTarget({ place }: Session): Check {
 }
 
 function checkVersion(version: string): Check {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [goodMajor, goodMinor] = MIN_VERSION;
-  const isOld = major < goodMajor || (major === goodMajor && minor < goodMinor);
-  // Temporal Cloud may report a different format.
-  if (!/^\d+\.\d+/.test(version) || !isOld) return good('version', `Version: ${version || 'not reported'}`);
-  const remedy = `Upgrade Temporal to ${MIN_VERSION.join('.')} or later, one minor version at a time.`;
+  if (!isOutdatedServer(version)) return good('version', `Version: ${version || 'not reported'}`);
+  const remedy = `Upgrade Temporal to ${OLDEST_SERVER} or later, one minor version at a time.`;
   return warning('version', `Version: ${version} is outdated`, remedy);
 }
 

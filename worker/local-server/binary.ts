@@ -1,19 +1,17 @@
-import { cachedBuild, ensureBuilt, moduleVersion } from '../../lib/install/go.ts';
-import { type CondaBuild, installFromConda } from '../../lib/install/conda.ts';
 import { constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { cacheDirectory, exists } from '../../lib/files.ts';
-import { buildOnce } from '../../lib/install/cache.ts';
-import { DiskError } from '../../lib/install/disk.ts';
-import { unpackDownload } from '../../lib/install/archive.ts';
-import type { DownloadOptions, PinnedFile } from '../../lib/install/download.ts';
-import { unpackWheel, type Wheel } from '../../lib/install/wheel.ts';
 import { messageOf } from '../../domain/text.ts';
-import { during, type TaskOptions } from '../../lib/progress.ts';
+import { cacheDirectory, exists } from '../../lib/files.ts';
+import { unpackDownload } from '../../lib/install/archive.ts';
+import { buildOnce } from '../../lib/install/cache.ts';
+import { type CondaBuild, installFromConda } from '../../lib/install/conda.ts';
+import { DiskError } from '../../lib/install/disk.ts';
+import type { DownloadOptions, PinnedFile } from '../../lib/install/download.ts';
+import { cachedBuild, ensureBuilt, moduleVersion } from '../../lib/install/go.ts';
+import { unpackWheel, type Wheel } from '../../lib/install/wheel.ts';
 import { run } from '../../lib/process.ts';
-
-/** The oldest server with the updates, update-with-start and summaries that the runbooks need. */
-const oldestServer = [1, 28] as const;
+import { during, type TaskOptions } from '../../lib/progress.ts';
+import { isOutdatedServer, OLDEST_SERVER } from '../temporal/server-version.ts';
 
 const VERSION = '1.9.1';
 /** The official binary, but Temporal does not publish this wheel. */
@@ -142,12 +140,10 @@ async function unusableReason(path: string, signal?: AbortSignal): Promise<strin
     signal?.throwIfAborted();
     return { code: -1, stdout: String(error) };
   });
-  const version = /Server (\d+)\.(\d+)/.exec(stdout);
-  if (code !== 0 || version === null) return '`--version` did not print a Temporal server version';
-  const [major, minor] = [Number(version[1]), Number(version[2])];
-  const isOld = major < oldestServer[0] || (major === oldestServer[0] && minor < oldestServer[1]);
-  if (isOld)
-    return `its server version is ${major}.${minor}, but at least ${oldestServer.join('.')} is needed`;
+  const version = /Server (\d+\.\d+)/.exec(stdout)?.[1];
+  if (code !== 0 || version === undefined) return '`--version` did not print a Temporal server version';
+  if (isOutdatedServer(version))
+    return `its server version is ${version}, but at least ${OLDEST_SERVER} is needed`;
   return undefined;
 }
 
