@@ -33,7 +33,9 @@ function pageAt(path: string): string {
   return basename(path.replace(/\/README\.md$/, ''), '.md');
 }
 
-function topicsOf(page: string, text: string): Topic[] {
+function topicsOf(page: string, source: string): Topic[] {
+  // Comments mark the generated tables.
+  const text = source.replaceAll(/^<!--.*-->\n/gm, '');
   const [, title = ''] = /^# (\w+)$/m.exec(text) ?? [];
   return [
     // A runbook page is named after the runbook, not the file.

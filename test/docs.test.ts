@@ -14,12 +14,10 @@ import {
   verificationRefusals,
 } from '../domain/approvals/refusals.ts';
 import { kubeletClassNames } from '../domain/cluster/kubelet/classification/classes.ts';
-import { findingCodes } from '../domain/diagnosis/finding.ts';
 import { activityErrorTypes } from '../domain/run/error-types.ts';
-import { recoveries, runbooks } from '../domain/runbooks/index.ts';
+import { runbooks } from '../domain/runbooks/index.ts';
 import { stepsByStrategy } from '../domain/runbooks/kubelet-auth-recovery/steps/index.ts';
 import { kubeletStrategies } from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
-import { refusalReasons } from './support/refusals.ts';
 
 function page(name: string): string {
   return readFileSync(new URL(`../docs/${name}`, import.meta.url), 'utf8');
@@ -27,10 +25,6 @@ function page(name: string): string {
 
 function runbookPages(): string[] {
   return globSync('docs/runbooks/*.md', { cwd: root }).map((file) => readFileSync(join(root, file), 'utf8'));
-}
-
-function headingsOf(text: string): string[] {
-  return [...text.matchAll(/^## (\w+)$/gm)].map((match) => match[1] ?? '');
 }
 
 /** First cells in code style: `| \`Name\` | … |`. */
@@ -42,30 +36,11 @@ function assertSame(documented: string[], existing: readonly string[]): void {
   assert.deepEqual(documented.toSorted(), [...existing].toSorted());
 }
 
-test('docs/findings.md has a section for every finding, and no others', () => {
-  assertSame(headingsOf(page('findings.md')), findingCodes);
-});
-
 test('every runbook has a page in docs/runbooks/, and there are no others', () => {
   assertSame(
     runbookPages().map((text) => text.split('\n')[0] ?? ''),
     runbooks.map(({ name }) => `# ${name}`),
   );
-});
-
-test('the page of each recovery lists all of its steps, by their titles', () => {
-  for (const { name, steps } of recoveries) {
-    const text = runbookPages().find((each) => each.startsWith(`# ${name}\n`)) ?? '';
-    for (const { id, title } of steps) {
-      assert.ok(text.includes(`(\`${id}\`)`), `${name}: ${id}`);
-      // A title that depends on the plan is documented with placeholders.
-      if (typeof title === 'string') assert.ok(text.includes(title), `${name}: ${title}`);
-    }
-  }
-});
-
-test('docs/refusals.md has a section for every refusal, and no others', () => {
-  assertSame(headingsOf(page('refusals.md')), refusalReasons);
 });
 
 function kubeletRows(code: RegExp): { name: string; code: string; text: string }[] {
@@ -160,9 +135,8 @@ test('docs/approvals.md lists each refusal of an approval, decision or pause onc
   assertSame(namesIn(page('approvals.md')), Object.values(expected).flat());
 });
 
-test('docs/errors.md has a section for every error type, and no others, and states whether it is retried', () => {
+test('docs/errors.md states in each section whether the error is retried', () => {
   const text = page('errors.md');
-  assertSame(headingsOf(text), Object.keys(activityErrorTypes));
   for (const [name, { retryable }] of Object.entries(activityErrorTypes)) {
     const [, section = ''] = text.split(`## ${name}\n`);
     const [body = ''] = section.split('\n## ');

@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import type { Argument, Command } from 'commander';
+import type { Argument } from 'commander';
 import { renderHealth } from '../../client/commands/diagnose/render.ts';
-import { exitCodeMeanings } from '../../client/exit-codes.ts';
 import { renderDangerousSteps } from '../../client/render/plan.ts';
 import { renderEnd } from '../../client/render/run-end.ts';
 import { plain } from '../../client/render/text.ts';
@@ -19,20 +18,8 @@ const page = readFileSync(join(import.meta.dirname, '../../docs/commands.md'), '
 const sections = sectionsOf(page);
 
 describe('docs/commands.md', () => {
-  it('has a section for exactly the existing commands', () => {
-    const commands = allCommands()
-      .filter(({ path }) => path !== '')
-      .map(({ path }) => `cpr ${path}`);
-    const documented = [...sections.keys()].filter((title) => title.startsWith('cpr '));
-    assert.deepEqual(new Set(documented), new Set(commands));
-  });
-
   for (const { path, command } of allCommands()) {
-    const title = path === '' ? 'Global options' : `cpr ${path}`;
-    it(`lists exactly the options of ${title}`, () => {
-      const [line = ''] = /^Options: .*$/m.exec(sections.get(title) ?? '') ?? [];
-      assert.deepEqual(new Set(line.match(/--[a-z-]+/g)), new Set(flagsOf(command, path === '')));
-    });
+    const title = `cpr ${path}`;
     if (command.registeredArguments.length === 0) continue;
     it(`shows the arguments of ${title}`, () => {
       const usage = command.registeredArguments.map(usageOf).join(' ');
@@ -48,11 +35,6 @@ describe('docs/commands.md', () => {
       assert.ok(page.includes(`\n${screen}\n`), `docs/commands.md does not show:\n${screen}`);
     });
   }
-
-  it('describes every exit code as the help does', () => {
-    const rows = [...(sections.get('Exit codes') ?? '').matchAll(/^\| (\d) \| (.*) \|$/gm)];
-    assert.deepEqual(Object.fromEntries(rows.map(([, code, meaning]) => [code, meaning])), exitCodeMeanings);
-  });
 });
 
 /** The sample output on the page, rendered by the current code. */
@@ -75,12 +57,6 @@ function screens(): Record<string, string> {
 function sectionsOf(text: string): Map<string, string> {
   const parts = text.split(/^## /m).slice(1);
   return new Map(parts.map((part) => [part.slice(0, part.indexOf('\n')).trim(), part]));
-}
-
-/** `--help` is documented once, with the global options. */
-function flagsOf(command: Command, root: boolean): string[] {
-  const own = command.options.filter(({ hidden }) => !hidden).map((option) => option.long ?? '');
-  return root ? [...own, '--help'] : own;
 }
 
 function usageOf(argument: Argument): string {

@@ -7,7 +7,7 @@ import { approvalRefusals, commandRefusals, signatureRefusals } from '../../../d
 import { kubeletClassNames } from '../../../domain/cluster/kubelet/classification/classes.ts';
 import { findingCodes } from '../../../domain/diagnosis/finding.ts';
 import { activityErrorTypes } from '../../../domain/run/error-types.ts';
-import { recoveries, runbooks } from '../../../domain/runbooks/index.ts';
+import { runbooks } from '../../../domain/runbooks/index.ts';
 import { kubeletStrategies } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { faultsOf } from '../../../lab/faults/index.ts';
 import { practiceFaults } from '../../../simulator/faults.ts';
@@ -32,7 +32,7 @@ describe('cpr explain', () => {
       'gateDeadline',
       ...faultsOf().map(({ name }) => name),
       ...runbooks.map(({ name }) => name),
-      ...recoveries.flatMap(({ steps }) => steps.map(({ id }) => id)),
+      ...runbooks.flatMap(({ steps }) => steps.map(({ id }) => id)),
       ...allCommands().flatMap(({ path }) => (path === '' ? [] : [path])),
     ];
     assert.deepEqual(
@@ -94,7 +94,7 @@ describe('cpr explain', () => {
       const { out } = await cpr(`explain ${name.replaceAll(/[^\w -]/g, ' ')}`);
       for (const line of out.split('\n').filter((each) => !each.startsWith('    '))) {
         assert.ok(line.length <= 80 || /`[^`]{60,}/.test(line), `${name}: ${line}`);
-        assert.doesNotMatch(line.replaceAll(/`[^`]*`/g, ''), /\]\(|\*\*|^#|^\|/, `${name}: ${line}`);
+        assert.doesNotMatch(line.replaceAll(/`[^`]*`/g, ''), /\]\(|\*\*|^#|^\||<!--/, `${name}: ${line}`);
       }
     }
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -98,14 +98,6 @@ describe('the faults of practice clusters', () => {
     assert.deepEqual(
       own.map(([name]) => name),
       ['cluster-unreachable'],
-    );
-  });
-
-  it('are listed in docs/practice.md', () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../docs/practice.md'), 'utf8');
-    assert.deepEqual(
-      page.match(/^\| `.*/gm),
-      faults.map(([name, { runbook = 'None', sentence }]) => `| \`${name}\` | ${runbook} | ${sentence} |`),
     );
   });
 });

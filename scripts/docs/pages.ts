@@ -1,0 +1,160 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import { exitCodeMeanings } from '../../client/exit-codes.ts';
+import { buildProgram } from '../../client/program.ts';
+import { findings } from '../../domain/diagnosis/finding.ts';
+import { activityErrorTypes } from '../../domain/run/error-types.ts';
+import { platformRefusals } from '../../domain/run/platform-refusals.ts';
+import { runbooks } from '../../domain/runbooks/index.ts';
+import { messageOf } from '../../domain/text.ts';
+import { type Fault, faultsOf } from '../../lab/faults/index.ts';
+import { MASTERS } from '../../lab/settings.ts';
+import { type PracticeFault, practiceFaults } from '../../simulator/faults.ts';
+import { createGauges } from '../../worker/metrics/gauges.ts';
+import { workflowMetrics } from '../../workflows/temporal/metrics.ts';
+import { code, fillRegions, fromPlainText, type Region, requireSame, table } from './markdown.ts';
+import { stepsTable } from './steps.ts';
+
+interface Page {
+  /** Relative to docs/. */
+  file: string;
+  regions: Record<string, Region>;
+  /** The commands or one-word names that each need a section, which a person writes. */
+  sections?: string[];
+}
+
+/** The pages that differ from the code, with their new text. Throws if a page needs text that cannot be generated. */
+export async function stalePages(): Promise<{ path: string; text: string }[]> {
+  const pages = [
+    commandsPage(),
+    findingsPage(),
+    refusalsPage(),
+    errorsPage(),
+    ...runbookPages(),
+    await metricsPage(),
+    practicePage(),
+    ...labPages(),
+  ];
+  return pages.flatMap(({ file, regions, sections }) => {
+    const path = join(import.meta.dirname, '../../docs', file);
+    try {
+      const current = readFileSync(path, 'utf8');
+      const headings = current.match(/(?<=^## )(?:\w+|cpr .*)$/gm) ?? [];
+      if (sections) requireSame(headings, sections, (name) => `the section "## ${name}"`);
+      const text = fillRegions(current, regions);
+      return text === current ? [] : { path, text };
+    } catch (error) {
+      throw new Error(`docs/${file}: ${messageOf(error)}`, { cause: error });
+    }
+  });
+}
+
+function commandsPage(): Page {
+  const regions: Page['regions'] = {
+    'exit codes': () => table(['Code', 'Meaning'], Object.entries(exitCodeMeanings)),
+  };
+  const sections: string[] = [];
+  const visit = (command: Command, name: string) => {
+    if (command.parent) sections.push(name);
+    const rows = optionRows(command);
+    if (rows.length > 0) regions[`${name} options`] = () => table(['Option', 'Description'], rows);
+    for (const child of command.commands) visit(child, `${name} ${child.name()}`);
+  };
+  const program = buildProgram(async () => {});
+  visit(program, 'cpr');
+  return { file: 'commands.md', regions, sections };
+}
+
+/** `--help` is listed once, with the global options. */
+function optionRows(command: Command): string[][] {
+  const help = command.createHelp();
+  return help
+    .visibleOptions(command)
+    .filter(({ long }) => long !== '--help' || !command.parent)
+    .map((option) => [
+      code(option.flags),
+      `${fromPlainText(help.optionDescription(option))}${option.mandatory ? ' (required)' : ''}`,
+    ]);
+}
+
+/** A page with a section for each name, and an alphabetical index of them. */
+function indexedPage(file: string, header: string[], rows: (readonly [name: string, text: string])[]): Page {
+  const index = rows
+    .toSorted(([a], [b]) => a.localeCompare(b, 'en'))
+    .map(([name, text]) => [`[${name}](#${name.toLowerCase()})`, text]);
+  return { file, regions: { index: () => table(header, index) }, sections: rows.map(([name]) => name) };
+}
+
+function findingsPage(): Page {
+  const rows = Object.entries(findings).map(
+    ([name, { headline }]) =>
+      [name, [headline].flat().join('; or ').replaceAll('NODE', code('<node>'))] as const,
+  );
+  return indexedPage('findings.md', ['Finding', 'Default headline'], rows);
+}
+
+function refusalsPage(): Page {
+  const reasons = new Set(
+    [platformRefusals, ...runbooks.map(({ refusals }) => refusals)].flatMap(Object.keys),
+  );
+  const rows = [...reasons].map((reason) => {
+    const names = runbooks.filter(({ refusals }) => reason in refusals).map(({ name }) => name);
+    // Runbooks include the common refusals as a whole, so a list would name some that never give this one.
+    const isShared = reason in platformRefusals || names.length > 1;
+    return [reason, isShared ? 'Shared' : names.join()] as const;
+  });
+  return indexedPage('refusals.md', ['Refusal', 'Runbook'], rows);
+}
+
+function errorsPage(): Page {
+  const rows = Object.entries(activityErrorTypes).map(
+    ([name, { retryable }]) => [name, retryable ? 'Yes' : 'No'] as const,
+  );
+  return indexedPage('errors.md', ['Error', 'Retried automatically'], rows);
+}
+
+function runbookPages(): Page[] {
+  return runbooks.map(({ name, steps }) => ({
+    file: `runbooks/${name.replaceAll(/\B[A-Z]/g, '-$&').toLowerCase()}.md`,
+    // KubeletAuthRecovery has no single order: each strategy has its own.
+    regions: {
+      steps: (current) => stepsTable(steps, current, { keepOrder: name === 'KubeletAuthRecovery' }),
+    },
+  }));
+}
+
+async function metricsPage(): Promise<Page> {
+  const scraped = await createGauges()(undefined, false);
+  const gauges = [...scraped.matchAll(/^# HELP (cpr_\w+) (.*)$/gm)].map((match) => match.slice(1));
+  const rows = [...gauges, ...Object.entries(workflowMetrics)].map(([name = '', help = '']) => [
+    code(name),
+    help,
+  ]);
+  return { file: 'operation.md', regions: { metrics: () => table(['Metric', 'Meaning'], rows) } };
+}
+
+function practicePage(): Page {
+  const faults = Object.entries<PracticeFault>(practiceFaults);
+  const rows = faults.map(([name, { runbook = 'None', sentence }]) => [code(name), runbook, sentence]);
+  return { file: 'practice.md', regions: { faults: () => table(['Fault', 'Runbook', 'Description'], rows) } };
+}
+
+function labPages(): Page[] {
+  const single = faultsOf({ platform: 'kubeadm', masters: MASTERS.slice(0, 1) });
+  const others = faultsOf({ platform: 'kubeadm', masters: MASTERS }).filter(
+    (fault) => !single.includes(fault),
+  );
+  return [
+    { file: 'lab.md', regions: { faults: faultsRegion(faultsOf({ platform: 'main', masters: MASTERS })) } },
+    {
+      file: 'lab-kubeadm.md',
+      regions: { faults: faultsRegion(single), 'three masters': faultsRegion(others) },
+    },
+  ];
+}
+
+function faultsRegion(faults: readonly Fault[]): Region {
+  const rows = faults.map(({ name, sentence }) => [code(name), sentence]);
+  return () => table(['Fault', 'Description'], rows);
+}
