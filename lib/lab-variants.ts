@@ -1,3 +1,5 @@
+// Outside lab/, because the CLI lists these choices in its help without loading the lab.
+
 /**
  * The platform around the control plane: OpenShift's layout alone (`none`), with OpenShift's objects and stand-in
  * operators, or a cluster that kubeadm installs. The etcd operator's quorum guard blocks all of its operations in 4.16,

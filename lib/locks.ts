@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { TaskOptions } from './progress.ts';
-import { sleep, succeeds } from './wait.ts';
 import { mkdir, rm, rmdir, stat } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
 import type { DatabaseSync } from 'node:sqlite';
 import { type StagedFile, stageFile } from './atomic-file.ts';
+import type { TaskOptions } from './progress.ts';
+import { sleep, succeeds } from './wait.ts';
 
 /** SQLITE_BUSY: another process holds the lock. */
 const busy = 5;

@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs';
-import { createInterface } from 'node:readline';
-import { cut } from '../domain/text.ts';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { cut } from '../domain/text.ts';
 import { type CommandResult, type Limits, watchLimits } from './command-limits.ts';
 
 export interface ProcessOptions extends Limits {
@@ -41,9 +41,9 @@ export async function runProcess(
   const { take, signal, kill = ({ pid }) => killGroup(pid) } = options;
   signal?.throwIfAborted();
   const child = start(argv, options);
-  let cut: string | undefined;
+  let exceeded: string | undefined;
   const watcher = watchLimits(options, (why) => {
-    cut ??= why;
+    exceeded ??= why;
     kill(child);
   });
   const consumer = createConsumer(child.stdout, take, () => kill(child));
@@ -59,7 +59,7 @@ export async function runProcess(
     code: code ?? undefined,
     stdout,
     stderr: watcher.stderr(),
-    ...(cut && { cut }),
+    ...(exceeded && { cut: exceeded }),
     ...(killedBy && { killedBy }),
   };
 }

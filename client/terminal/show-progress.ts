@@ -38,4 +38,3 @@ function phaseOf(status: string): string {
 export function progressOf(context: Context): Progress {
   return isText(context) ? terminalProgress() : silentProgress();
 }
-

@@ -1,8 +1,8 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { mustRun, run } from '../../lib/process.ts';
 import { during, type Progress } from '../../lib/progress.ts';
 import { aptProxies } from './proxies.ts';
-import { mustRun, run } from '../../lib/process.ts';
 
 /** The host properties that the checks use. Tests pass a fake. */
 export interface Machine {

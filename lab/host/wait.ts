@@ -1,6 +1,6 @@
-import { PermanentFailure, poll } from '../../lib/wait.ts';
 import { messageOf } from '../../domain/text.ts';
 import { during, type Progress, type StepOptions } from '../../lib/progress.ts';
+import { PermanentFailure, poll } from '../../lib/wait.ts';
 
 export interface WaitOptions {
   withinMs: number;
@@ -42,4 +42,3 @@ export async function showWaiting(
 ): Promise<void> {
   await during(progress, what, () => waitUntil(what, probe, options), options);
 }
-

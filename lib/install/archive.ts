@@ -1,8 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { cacheDirectory } from '../files.ts';
-import { keyOf } from './cache.ts';
 import { mustRun } from '../process.ts';
+import { keyOf } from './cache.ts';
 import { download, type DownloadOptions, type PinnedFile } from './download.ts';
 
 /**

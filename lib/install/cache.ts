@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { exists, hashFile } from '../files.ts';
-import { explainFullDisk, requireWritable } from './disk.ts';
 import { type LockOptions, withLock } from '../locks.ts';
+import { explainFullDisk, requireWritable } from './disk.ts';
 
 /** An eight-digit hex hash of `parts`, used as the version in a cache directory's name. */
 export function keyOf(...parts: readonly (string | Uint8Array)[]): string {

@@ -10,7 +10,6 @@ export interface CondaBuild {
   commands: readonly string[];
 }
 
-
 /** Puts the commands of the build into `out`. */
 export async function installFromConda(
   { version, build, packages, commands }: CondaBuild,

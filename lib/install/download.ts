@@ -7,10 +7,10 @@ import { pipeline } from 'node:stream/promises';
 import { getCACertificates } from 'node:tls';
 import { sizeOf } from '../../domain/text.ts';
 import { exists } from '../files.ts';
-import { digestOf } from './cache.ts';
-import { isDiskFull } from './disk.ts';
 import type { Step } from '../progress.ts';
 import { PermanentFailure } from '../wait.ts';
+import { digestOf } from './cache.ts';
+import { isDiskFull } from './disk.ts';
 
 /** A file with a known checksum. */
 export interface PinnedFile {

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buildOnce } from './cache.ts';
-import { cacheDirectory } from '../files.ts';
-import { DiskError } from './disk.ts';
 import { messageOf } from '../../domain/text.ts';
-import { during, type TaskOptions } from '../progress.ts';
+import { cacheDirectory } from '../files.ts';
 import { run } from '../process.ts';
+import { during, type TaskOptions } from '../progress.ts';
+import { buildOnce } from './cache.ts';
+import { DiskError } from './disk.ts';
 import { unpackWheel, type Wheel } from './wheel.ts';
 
 /** The unchanged official distribution. */

@@ -1,10 +1,10 @@
-import { cacheDirectory, exists } from '../files.ts';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cacheDirectory, exists } from '../files.ts';
+import { mustRun, type RunOptions } from '../process.ts';
+import { during, type Step, type TaskOptions } from '../progress.ts';
 import { buildOnce, keyOf } from './cache.ts';
 import { isDiskFull, requireSpace } from './disk.ts';
-import { during, type Step, type TaskOptions } from '../progress.ts';
-import { mustRun, type RunOptions } from '../process.ts';
 import { ensureGo, goEnvironment } from './go-toolchain.ts';
 
 /** Commands of a Go module. */
@@ -126,12 +126,7 @@ async function compile(
  * -l, -dwarf: without inlining and debug information, the build takes two thirds of the time, and the lab's CPU usage
  * does not increase.
  */
-const COMPILE_FLAGS = [
-  '-mod=readonly',
-  '-buildvcs=false',
-  '-trimpath',
-  '-gcflags=all=-l -dwarf=false',
-];
+const COMPILE_FLAGS = ['-mod=readonly', '-buildvcs=false', '-trimpath', '-gcflags=all=-l -dwarf=false'];
 
 /** The flags that determine a binary's content. */
 export function buildFlags(variables: Readonly<Record<string, string>>): string[] {
@@ -172,7 +167,8 @@ async function packagesToCompile(build: GoBuild, step: Step, options: RunOptions
   const template = '{{if .Stale}}{{.StaleReason}}{{"\\n"}}{{end}}';
   const list = ['go', 'list', ...COMPILE_FLAGS, '-deps', '-f', template, ...build.packages];
   const { stdout } = await mustRun(list, { ...options, onLine });
-  return stdout.split('\n').filter((reason) => reason !== '' && !reason.includes('available in build cache')).length;
+  return stdout.split('\n').filter((reason) => reason !== '' && !reason.includes('available in build cache'))
+    .length;
 }
 
 async function requireSpaceForModules(
@@ -212,7 +208,10 @@ function diskFullMessage(build: GoBuild, { GOCACHE, GOMODCACHE }: GoCaches): str
 /** The version of `module` that a go.mod requires, such as "v1.34.4". */
 export function requiredVersion(goMod: string, module: string): string {
   for (const line of goMod.split('\n')) {
-    const [name, version] = line.replace(/^require\s+/, '').trim().split(/\s+/);
+    const [name, version] = line
+      .replace(/^require\s+/, '')
+      .trim()
+      .split(/\s+/);
     if (name === module && version?.startsWith('v')) return version;
   }
   throw new Error(`go.mod does not require ${module}`);

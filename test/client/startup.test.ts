@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, it } from 'node:test';
+import { mustRun } from '../../lib/process.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -22,6 +23,37 @@ describe('starting cpr', () => {
       [...files].filter((file) => /^(activities|lab)\//.test(file)),
       [],
     );
+  });
+
+  it('loads the lab only for a command that uses it', async () => {
+    // Invalid arguments end a command after it has loaded its code, and before it starts anything.
+    const dev = 'dev --port 7300 --ui-port 7300';
+    const demo = 'demo --simulated --fault unknown';
+    const lab = 'lab break unknown';
+    const others = [
+      '--help',
+      'lab up --help',
+      'completion bash --words=lab',
+      'status',
+      'diagnose lab',
+      'recover lab',
+      'explain lab',
+      'practice faults',
+      dev,
+      demo,
+    ];
+    const recorder = join(import.meta.dirname, 'support/loaded-modules.ts');
+    const { stdout } = await mustRun([process.execPath, recorder, ...others, lab]);
+    const loaded = JSON.parse(stdout) as Record<string, string[]>;
+    for (const line of others)
+      assert.deepEqual(
+        loaded[line]?.filter((file) => file.startsWith('lab/')),
+        [],
+        line,
+      );
+    assert.ok(loaded[dev]?.includes('worker/local-server/server.ts'));
+    assert.ok(loaded[demo]?.includes('client/commands/demo/run-demo.ts'));
+    assert.ok(loaded[lab]?.includes('lab/up.ts'));
   });
 });
 

@@ -29,6 +29,8 @@ describe('the package, installed outside any checkout', () => {
       'dist/activities/node-scripts/lib/prelude.sh',
       'dist/deploy/rbac/00-identity.yaml',
       'dist/lab/binaries/kubernetes/go.mod',
+      'dist/worker/local-server/while-starter-lives.sh',
+      'dist/worker/local-server/go/go.mod',
       'docs/refusals.md',
     ]) {
       assert.ok(files.includes(`package/${wanted}`), `${wanted} is missing`);

@@ -1,12 +1,12 @@
-import { Connection } from '@temporalio/client';
 import { join } from 'node:path';
+import { Connection } from '@temporalio/client';
 import type { Activities } from '../../activities/contract.ts';
-import type { Inventory } from '../config/inventory.ts';
-import type { Logger } from '../logger.ts';
-import { runWorker } from '../process.ts';
 import { cacheDirectory } from '../../lib/files.ts';
 import { withLock } from '../../lib/locks.ts';
 import { during, type Progress, silentProgress } from '../../lib/progress.ts';
+import type { Inventory } from '../config/inventory.ts';
+import type { Logger } from '../logger.ts';
+import { runWorker } from '../process.ts';
 import { resolveTemporalBinary } from './binary.ts';
 import { devServerLockName } from './dev-lock.ts';
 import { choosePorts, defaultPorts, type RequestedPorts } from './ports.ts';

@@ -1,5 +1,5 @@
-import { mkdir, open, readFile } from 'node:fs/promises';
 import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdir, open, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
@@ -176,8 +176,8 @@ async function portWasTaken(logFile: string): Promise<boolean> {
 async function startFailure(logFile: string, how: string): Promise<string> {
   const lines = await linesOf(logFile);
   const firstError = lines.find((line) => /level=ERROR|^(Error|panic):/.test(line));
-  const end = lines.slice(-lastLines);
-  const shown = firstError === undefined || end.includes(firstError) ? end : [firstError, '…', ...end];
+  const tail = lines.slice(-lastLines);
+  const shown = firstError === undefined || tail.includes(firstError) ? tail : [firstError, '…', ...tail];
   return [`The Temporal server ${how} before it was ready; its log ${logFile} ends with:`, ...shown].join(
     '\n    ',
   );

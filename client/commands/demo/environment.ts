@@ -1,17 +1,17 @@
-import { loadLab } from '../lab/lab-work.ts';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ChooseSource } from '../../../lab/binaries/kubernetes.ts';
+import type { Lab } from '../../../lab/lab.ts';
 import { cacheDirectory } from '../../../lib/files.ts';
 import type { Progress } from '../../../lib/progress.ts';
-import type { Lab } from '../../../lab/lab.ts';
+import { createActivities } from '../../../worker/activities.ts';
+import { loadInventory } from '../../../worker/config/inventory.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 import { type DevServerInfo, runDev } from '../../../worker/local-server/dev.ts';
 import { freePorts } from '../../../worker/local-server/ports.ts';
-import { createActivities } from '../../../worker/activities.ts';
-import { loadInventory } from '../../../worker/config/inventory.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import { startLocalPage } from '../../page/local-page.ts';
+import { loadLab } from '../lab/lab-work.ts';
 import { entryOf, writeDemoInventory } from './inventory.ts';
 import type { Scenario } from './scenario.ts';
 

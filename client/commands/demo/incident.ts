@@ -1,9 +1,9 @@
-import { loadLab } from '../lab/lab-work.ts';
 import { messageOf } from '../../../domain/text.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { type PracticeFault, type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
 import type { Context } from '../../context.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
+import { loadLab } from '../lab/lab-work.ts';
 import type { DemoEnvironment } from './environment.ts';
 import type { Narrator } from './narrator.ts';
 import type { Scenario } from './scenario.ts';

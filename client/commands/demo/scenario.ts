@@ -1,7 +1,6 @@
-import { loadLab } from '../lab/lab-work.ts';
 import type { Lab } from '../../../lab/lab.ts';
-import type { Platform } from '../../../lib/lab-variants.ts';
 import type { UpOptions } from '../../../lab/up.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
 import {
   isPracticeFault,
   type PracticeFault,
@@ -11,6 +10,7 @@ import {
 import { defaultFaultNode } from '../../../simulator/practice.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
+import { loadLab } from '../lab/lab-work.ts';
 
 export interface ScenarioOptions {
   simulated?: boolean;

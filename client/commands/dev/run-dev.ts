@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { cacheDirectory } from '../../../lib/files.ts';
+import { createActivities } from '../../../worker/activities.ts';
 import { describeDev, type DevServerInfo, runDev } from '../../../worker/local-server/dev.ts';
 import { isFree, type RequestedPorts } from '../../../worker/local-server/ports.ts';
-import { createActivities } from '../../../worker/activities.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';

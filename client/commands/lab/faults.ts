@@ -1,4 +1,3 @@
-import { asLabFailure, loadLab } from './lab-work.ts';
 import type { Fault } from '../../../lab/faults/index.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import type { CprCommand, Declare } from '../../declare-command.ts';
@@ -6,6 +5,7 @@ import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { printResult } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
+import { asLabFailure, loadLab } from './lab-work.ts';
 import { renderFaults } from './render.ts';
 import { requireLab, requireNode } from './running-lab.ts';
 

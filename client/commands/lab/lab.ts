@@ -1,13 +1,25 @@
-import { asLabFailure, loadLab, requireLabSupport } from './lab-work.ts';
 import { Option } from 'commander';
-import { DEFAULT_KUBERNETES, ETCD_OPERATORS, type EtcdOperator, hasOperators, KUBERNETES_MINORS, type KubernetesMinor, type LabVariant, MASTER_COUNTS, type Platform, PLATFORMS, whyUnsupported } from '../../../lib/lab-variants.ts';
+import {
+  DEFAULT_KUBERNETES,
+  ETCD_OPERATORS,
+  type EtcdOperator,
+  hasOperators,
+  KUBERNETES_MINORS,
+  type KubernetesMinor,
+  type LabVariant,
+  MASTER_COUNTS,
+  type Platform,
+  PLATFORMS,
+  whyUnsupported,
+} from '../../../lib/lab-variants.ts';
 import type { Declare } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { printResult } from '../../terminal/output.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
 import { declareBreak, declareFaults, declareHeal } from './faults.ts';
 import { buildOption, chooseSource, downloadOption, type SourceOptions } from './kubernetes-source.ts';
-import { progressOf } from '../../terminal/show-progress.ts';
+import { asLabFailure, loadLab, requireLabSupport } from './lab-work.ts';
 import { renderLabStatus, renderLabUp } from './render.ts';
 import { declareSsh } from './ssh.ts';
 

@@ -1,7 +1,7 @@
-import { loadLab } from './lab-work.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
+import { loadLab } from './lab-work.ts';
 
 export async function requireLab(): Promise<Lab> {
   const { openLab } = await loadLab();

@@ -1,8 +1,8 @@
-import { loadLab } from './lab-work.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Declare } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import { loadLab } from './lab-work.ts';
 import { requireLab, requireNode } from './running-lab.ts';
 
 export const declareSsh: Declare = (lab) => {

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { fetchModules } from '../../../lib/install/go.ts';
 import { ensureGo } from '../../../lib/install/go-toolchain.ts';
+import { fetchModules } from '../../../lib/install/go.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { versionVariables } from '../../../lab/binaries/ensure.ts';
-import { buildFlags, compiledPackage, compileProgress, downloadedModule, networkErrorOf, requiredVersion, spaceFor } from '../../../lib/install/go.ts';
+import {
+  buildFlags,
+  compiledPackage,
+  compileProgress,
+  downloadedModule,
+  networkErrorOf,
+  requiredVersion,
+  spaceFor,
+} from '../../../lib/install/go.ts';
 
 describe('the output of go build -v', () => {
   it('yields the package name from a package line', () => {

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { buildOnce, keyOf } from '../../../lib/install/cache.ts';
 import { cacheDirectory } from '../../../lib/files.ts';
+import { buildOnce, keyOf } from '../../../lib/install/cache.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 
 const options = { what: 'a thing', progress: silentProgress() };

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { CONDA_TEMPORAL, resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 import { type Progress, silentProgress } from '../../../lib/progress.ts';
+import { CONDA_TEMPORAL, resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 
 describe('resolving the temporal command', () => {
   let directory: string;
