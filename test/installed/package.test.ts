@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import type * as NodeScripts from '../../activities/node-scripts/scripts.ts';
-import { mustRun, run } from '../../lab/host/run.ts';
+import { mustRun, run } from '../../lib/process.ts';
 import { installed, type Installed, packed, root } from './support/install.ts';
 
 describe('the package, installed outside any checkout', () => {
@@ -29,6 +29,8 @@ describe('the package, installed outside any checkout', () => {
       'dist/activities/node-scripts/lib/prelude.sh',
       'dist/deploy/rbac/00-identity.yaml',
       'dist/lab/binaries/kubernetes/go.mod',
+      'dist/worker/local-server/while-starter-lives.sh',
+      'dist/worker/local-server/go/go.mod',
       'docs/refusals.md',
     ]) {
       assert.ok(files.includes(`package/${wanted}`), `${wanted} is missing`);

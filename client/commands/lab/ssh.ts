@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Declare } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import { loadLab } from './lab-work.ts';
 import { requireLab, requireNode } from './running-lab.ts';
 
 export const declareSsh: Declare = (lab) => {
@@ -20,7 +21,7 @@ export const declareSsh: Declare = (lab) => {
     .handle(async (_context, node: string, command: string[]) => {
       const running = await requireLab();
       requireNode(running, node);
-      const { sshConfigPath } = await import('../../../lab/node/ssh.ts');
+      const { sshConfigPath } = await loadLab();
       return runSsh(sshConfigPath(running.settings), node, command);
     });
 };

@@ -9,7 +9,7 @@ import {
   networkErrorOf,
   requiredVersion,
   spaceFor,
-} from '../../../lab/binaries/go.ts';
+} from '../../../lib/install/go.ts';
 
 describe('the output of go build -v', () => {
   it('yields the package name from a package line', () => {
