@@ -1,4 +1,4 @@
-import { fieldsOf } from '../../domain/approvals/input.ts';
+import { jsonFields } from '../../domain/approvals/input.ts';
 import { excerpt } from '../../domain/text.ts';
 import { fidoDetailsOf } from '../../lib/ssh-signature.ts';
 
@@ -19,16 +19,8 @@ export function fidoFault(
   if (details.clientData === undefined) return undefined;
   if (!details.userVerified)
     return `The passkey ${key} did not verify its user: use one that asks for a PIN, fingerprint or face.`;
-  const { origin, crossOrigin } = parseClientData(details.clientData);
+  const { origin, crossOrigin } = jsonFields(details.clientData) ?? {};
   if (crossOrigin === true) return `The passkey ${key} was used in a frame of another site.`;
   if (pageOrigins.some((allowed) => allowed === origin)) return undefined;
   return `The passkey ${key} was used on ${excerpt(origin, 120)}, which is not the approvalPage.url of the worker's inventory.`;
-}
-
-function parseClientData(json: string): Record<string, unknown> {
-  try {
-    return fieldsOf(JSON.parse(json)) ?? {};
-  } catch {
-    return {};
-  }
 }

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { defaultReason } from '../../domain/approvals/approval.ts';
-import { fieldsOf, isBlank } from '../../domain/approvals/input.ts';
+import { isBlank, jsonFields } from '../../domain/approvals/input.ts';
 import type { Statement } from '../../domain/approvals/signed-fields.ts';
 import { signedFieldNames } from '../../domain/approvals/statement-checks.ts';
 import type { Intent } from '../../domain/approvals/statement.ts';
@@ -55,7 +55,8 @@ function copiedReason({ reason = '', plan = '' }: Statement, isApproval: boolean
 
 /** Requires exactly the fields of this kind of statement, each a string without invisible characters. */
 function parseCopied(text: string, kind: Intent['kind']): Statement {
-  const fields = fieldsOf(parseJson(text));
+  // Browsers may insert whitespace characters that are invalid in JSON.
+  const fields = jsonFields(text) ?? jsonFields(normalizeWhitespace(text));
   if (!fields && curlyQuote.test(text))
     throw refused(
       'contains curly quotes',
@@ -79,17 +80,6 @@ function parseCopied(text: string, kind: Intent['kind']): Statement {
 
 const copyAgain =
   'Copy the complete JSON from the run’s page again. If the worker is newer than this cpr, upgrade cpr.';
-
-function parseJson(text: string): unknown {
-  for (const each of [text, normalizeWhitespace(text)]) {
-    try {
-      return JSON.parse(each);
-    } catch {
-      // Browsers may insert whitespace characters that are invalid in JSON.
-    }
-  }
-  return undefined;
-}
 
 function requireRecoveryOf(cluster: string, copied: Statement): void {
   if (copied['cluster'] !== cluster) {

@@ -1,4 +1,4 @@
-import { cut } from '../../domain/text.ts';
+import { cut, wrapWords } from '../../domain/text.ts';
 import { type Style, styleFor } from '../../lib/style.ts';
 
 export { type Style, styleFor };
@@ -25,19 +25,8 @@ export function oneLine(text: string): string {
 
 /** Wraps text to `width`, starting each line with `indent`. Longer words are not split. */
 export function wrap(text: string, indent = '', width = PAGE_WIDTH, first = indent): string {
-  const lines: string[] = [];
-  let line = first;
-  let empty = true;
-  for (const word of oneLine(text).split(' ')) {
-    if (!empty && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = indent;
-      empty = true;
-    }
-    line += empty ? word : ` ${word}`;
-    empty = false;
-  }
-  return [...lines, line].join('\n');
+  const [word = '', ...words] = oneLine(text).split(' ');
+  return wrapWords([first + word, ...words], width, indent).join('\n');
 }
 
 /** Placeholder for a non-breaking space; never occurs in text. */

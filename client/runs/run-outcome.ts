@@ -11,25 +11,20 @@ export function waitsForPerson({ phase, paused }: RunState): boolean {
   return phase === 'waiting-for-approval' || phase === 'blocked' || (paused !== undefined && !paused.assumed);
 }
 
+const exitCodeOf: Record<Outcome['status'], ExitCode> = {
+  healed: exitCodes.done,
+  resolved: exitCodes.done,
+  'dry-run': exitCodes.done,
+  owed: exitCodes.findings,
+  refused: exitCodes.refused,
+  rejected: exitCodes.usage,
+  aborted: exitCodes.usage,
+  superseded: exitCodes.usage,
+  terminated: exitCodes.error,
+  expired: exitCodes.timedOut,
+};
+
 export function outcomeExitCode({ status, owed }: Outcome): ExitCode {
-  switch (status) {
-    case 'healed':
-      // For scripts, a recovery that requires follow-up is not a success.
-      return owed === undefined ? exitCodes.done : exitCodes.findings;
-    case 'resolved':
-    case 'dry-run':
-      return exitCodes.done;
-    case 'owed':
-      return exitCodes.findings;
-    case 'refused':
-      return exitCodes.refused;
-    case 'rejected':
-    case 'aborted':
-    case 'superseded':
-      return exitCodes.usage;
-    case 'terminated':
-      return exitCodes.error;
-    case 'expired':
-      return exitCodes.timedOut;
-  }
+  // For scripts, a recovery that requires follow-up is not a success.
+  return status === 'healed' && owed !== undefined ? exitCodes.findings : exitCodeOf[status];
 }

@@ -3,6 +3,7 @@ import type { WorkflowExecutionInfo } from '@temporalio/client';
 import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
 import type { ApprovalResponse } from '../../domain/approvals/approval.ts';
+import { describeRun } from '../../domain/approvals/pause-reading.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { readTerminated } from '../../lib/terminated-run.ts';
 import {
@@ -15,7 +16,7 @@ import {
 import { failure } from '../failure.ts';
 import type { RunRef, RunSummary } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { hasName, translate, translated } from './errors.ts';
+import { hasName, translated } from './errors.ts';
 import { sendMessage, sendQuery, withinDeadline } from './messaging.ts';
 import { waitingIn } from './waiting.ts';
 
@@ -45,15 +46,10 @@ export async function isOpen(session: Session, workflowId: string): Promise<bool
   return (await describe(session, '', workflowId))?.status.name === 'RUNNING';
 }
 
-async function describe(session: Session, cluster: string, workflowId: string, runId?: string) {
-  try {
-    return await withinDeadline(session, () =>
-      session.client.workflow.getHandle(workflowId, runId).describe(),
-    );
-  } catch (error) {
-    if (hasName(error, 'WorkflowNotFoundError')) return undefined;
-    throw translate(error, { place: session.place, cluster, doing: `look up ${workflowId}` });
-  }
+function describe(session: Session, cluster: string, workflowId: string, runId?: string) {
+  return translated({ place: session.place, cluster, doing: `look up ${workflowId}` }, () =>
+    withinDeadline(session, () => describeRun(session.client.workflow, workflowId, runId)),
+  );
 }
 
 export function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: string): RunSummary {

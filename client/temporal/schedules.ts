@@ -93,12 +93,6 @@ async function untilApplied(
   });
 }
 
-async function show(session: Session, cluster: string, handle: ScheduleHandle): Promise<ScheduleView> {
-  const described = await handle.describe();
-  const said = await lastResult(session, described);
-  return { ...viewOf(cluster, described), ...(said ? { said } : {}) };
-}
-
 /** The latest health check's result; undefined if the check is running, has failed, or is past retention. */
 async function lastResult(
   { client, place }: Session,
@@ -153,7 +147,9 @@ function offsetOf(cluster: string, everyMs: number): number {
   return (hash % Math.floor(everyMs / 1000)) * 1000;
 }
 
-function viewOf(cluster: string, described: ScheduleDescription): ScheduleView {
+async function show(session: Session, cluster: string, handle: ScheduleHandle): Promise<ScheduleView> {
+  const described = await handle.describe();
+  const said = await lastResult(session, described);
   return {
     cluster,
     scheduleId: described.scheduleId,
@@ -165,6 +161,7 @@ function viewOf(cluster: string, described: ScheduleDescription): ScheduleView {
       workflowId: action.workflow.workflowId,
     })),
     next: described.info.nextActionTimes.map((at) => at.toISOString()),
+    ...(said && { said }),
   };
 }
 

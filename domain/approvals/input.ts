@@ -27,6 +27,24 @@ export function fieldsOf(input: unknown): Record<string, unknown> | undefined {
   return input as Record<string, unknown>;
 }
 
+/** Undefined when the text is not JSON. */
+export function tryParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined when the text is not a JSON object. */
+export function jsonFields(text: string): Record<string, unknown> | undefined {
+  return fieldsOf(tryParseJson(text));
+}
+
+export function isText(value: unknown): value is string {
+  return typeof value === 'string' && value !== '';
+}
+
 /** A placeholder for a message that could not be decoded. */
 export const unreadable = Object.freeze({ unreadablePayload: true });
 

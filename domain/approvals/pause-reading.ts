@@ -53,11 +53,11 @@ function unknown(because: string): PauseReading {
 }
 
 /** Matches the error by name to avoid importing its class from the SDK. */
-export async function describeRun(
-  source: PauseSource,
+export async function describeRun<Description>(
+  source: { getHandle(workflowId: string, runId?: string): { describe(): Promise<Description> } },
   workflowId: string,
   runId?: string,
-): Promise<PauseDescription | undefined> {
+): Promise<Description | undefined> {
   try {
     return await source.getHandle(workflowId, runId).describe();
   } catch (error) {

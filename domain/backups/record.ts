@@ -1,4 +1,4 @@
-import { fieldsOf } from '../approvals/input.ts';
+import { fieldsOf, isText, jsonFields } from '../approvals/input.ts';
 
 /**
  * Metadata stored next to an encrypted copy, readable without the key. Contains no secrets. A copy is either a backup,
@@ -96,7 +96,7 @@ export function shownRecipient(recipient: string): string {
 
 /** Undefined unless the text is a valid record, so that files that cpr did not write are never deleted. */
 export function copyRecordIn(text: string): CopyRecord | undefined {
-  const fields = fieldsIn(text);
+  const fields = jsonFields(text);
   if (!fields) return undefined;
   const { cluster, run, time, node, recipient, sha256, bytes, revision, fileSha256, fileBytes } = fields;
   const isValid =
@@ -111,7 +111,7 @@ export function copyRecordIn(text: string): CopyRecord | undefined {
 
 /** Undefined unless the text is a valid key. */
 export function copyKeyIn(text: string): CopyKey | undefined {
-  const { cluster, run, time, kind } = fieldsIn(text) ?? {};
+  const { cluster, run, time, kind } = jsonFields(text) ?? {};
   const isValid =
     isText(cluster) && isText(run) && isText(time) && (kind === 'backup' || kind === 'snapshot');
   return isValid ? { cluster, run, time, kind } : undefined;
@@ -129,16 +129,4 @@ function isBackupDetails(value: unknown): boolean {
 
 function isTextList(value: unknown): boolean {
   return Array.isArray(value) && value.every(isText);
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === 'string' && value !== '';
-}
-
-function fieldsIn(text: string): Record<string, unknown> | undefined {
-  try {
-    return fieldsOf(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }

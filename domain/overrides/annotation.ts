@@ -1,4 +1,4 @@
-import { fieldsOf } from '../approvals/input.ts';
+import { fieldsOf, isText, jsonFields } from '../approvals/input.ts';
 import { excerpt } from '../text.ts';
 import { isOverrideTarget, type Override, overrideTargets } from './override.ts';
 
@@ -18,7 +18,7 @@ export function serializeRecord({ target, id, owner, deadline, before }: Overrid
 export function readOverrideRecord(object: unknown): OverrideRecord | 'none' | 'unreadable' {
   const text = rawAnnotation(object);
   if (text === undefined) return 'none';
-  const fields = fieldsOf(tryParseJson(text));
+  const fields = isText(text) ? jsonFields(text) : undefined;
   const before = parsePreviousState(fields?.['before']);
   const { target, id, deadline } = fields ?? {};
   const { workflow, run } = fieldsOf(fields?.['owner']) ?? {};
@@ -32,18 +32,6 @@ function parsePreviousState(written: unknown): PreviousState | undefined {
   if (written === 'absent') return 'absent';
   const value = fieldsOf(written)?.['value'];
   return value === null ? { value } : fieldsOf(value) && { value: fieldsOf(value)! };
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === 'string' && value !== '';
-}
-
-function tryParseJson(text: unknown): unknown {
-  try {
-    return JSON.parse(String(text));
-  } catch {
-    return undefined;
-  }
 }
 
 export const overrideAnnotation = 'control-plane-recovery/lease';

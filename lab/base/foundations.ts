@@ -11,11 +11,11 @@ import { ensureCommands, LAB_COMMANDS } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
 import { RELEASES } from '../kubeadm/releases.ts';
 import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform } from '../platforms.ts';
-import { ensureImages } from './images.ts';
+import { ensureImages, type Images } from './images.ts';
 import { ensureBase, ensureDebian } from './root.ts';
 
 /** Artifacts that are built or downloaded once. The lab only reads them. */
-export interface Foundations {
+export interface Foundations extends Images {
   /**
    * Debian root that all nodes share as their lower overlay layer: systemd, sshd (key authentication only, user `core`;
    * each lab writes `/home/core/.ssh/authorized_keys` to the node's upper layer), sudo, containerd, runc, haproxy, CNI
@@ -23,27 +23,10 @@ export interface Foundations {
    * (the lab installs its unit) and haproxy are not enabled. No SSH host keys, no hostname, and an empty machine-id.
    */
   baseRoot: string;
-  /** Contains an uncompressed OCI archive of each image, such as `pause.tar`, for `ctr image import`. */
-  imagesDir: string;
   /** kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubectl, kubeadm. */
   binDir: string;
   /** As in the images' tags and `kubectl version`: "v1.34.4". */
   kubernetesVersion: string;
-  /** "3.5.16". */
-  etcdVersion: string;
-  /** Image name in the archive. Also containerd's sandbox image. */
-  pauseImage: string;
-  /**
-   * Referenced by digest, as in an OpenShift release: `lab.local/etcd@sha256:…`. Has busybox, etcd, etcdctl, etcdutl
-   * and etcd-readyz in /usr/bin. No entry point: the pod supplies its own script. For kubeadm, it has only the
-   * commands of the official image.
-   */
-  etcdImage: string;
-  /**
-   * Referenced by digest. Has busybox, kube-apiserver, kube-controller-manager and kube-scheduler in /usr/bin. kubeadm
-   * has an image for each of them; this is the API server's.
-   */
-  hyperkubeImage: string;
 }
 
 export interface FoundationOptions extends TaskOptions {

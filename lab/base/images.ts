@@ -9,10 +9,22 @@ import { packImage } from './oci.ts';
 import { PAUSE_IMAGE } from './recipe.ts';
 
 export interface Images {
+  /** Contains an uncompressed OCI archive of each image, such as `pause.tar`, for `ctr image import`. */
   imagesDir: string;
+  /** "3.5.16". */
   etcdVersion: string;
+  /** Image name in the archive. Also containerd's sandbox image. */
   pauseImage: string;
+  /**
+   * Referenced by digest, as in an OpenShift release: `lab.local/etcd@sha256:…`. Has busybox, etcd, etcdctl, etcdutl
+   * and etcd-readyz in /usr/bin. No entry point: the pod supplies its own script. For kubeadm, it has only the
+   * commands of the official image.
+   */
   etcdImage: string;
+  /**
+   * Referenced by digest. Has busybox, kube-apiserver, kube-controller-manager and kube-scheduler in /usr/bin. kubeadm
+   * has an image for each of them; this is the API server's.
+   */
   hyperkubeImage: string;
 }
 

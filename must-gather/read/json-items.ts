@@ -1,3 +1,4 @@
+import { tryParseJson } from '../../domain/approvals/input.ts';
 import { type ItemSink, reasons } from './items.ts';
 import { maxObjectBytes } from './limits.ts';
 import type { Parser } from './text.ts';
@@ -24,7 +25,7 @@ export function createJsonParser(sink: ItemSink): Parser {
     const text = Buffer.concat(parts ?? []).toString('utf8');
     parts = undefined;
     if (bytes > maxObjectBytes) return sink.skipped(reasons.tooLarge);
-    const value = parseItem(text);
+    const value = tryParseJson(text);
     if (value === undefined) sink.skipped('an object is not valid JSON');
     else sink.item(value);
   };
@@ -70,12 +71,4 @@ export function createJsonParser(sink: ItemSink): Parser {
       if (depth !== 0) sink.skipped(reasons.truncated);
     },
   };
-}
-
-function parseItem(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,4 @@
-import { fieldsOf } from '../../../domain/approvals/input.ts';
+import { fieldsOf, jsonFields } from '../../../domain/approvals/input.ts';
 import { failure, messageOf } from '../../failure.ts';
 
 /** The object is missing or changed since it was read. Callers handle both, so neither escapes an activity. */
@@ -58,9 +58,5 @@ function namesObject(text: string): boolean {
 
 /** The fields of the Status object in an error response. A proxy's error page has none. */
 export function fieldsIn(text: string): Record<string, unknown> {
-  try {
-    return fieldsOf(JSON.parse(text)) ?? {};
-  } catch {
-    return {};
-  }
+  return jsonFields(text) ?? {};
 }

@@ -51,6 +51,7 @@ export interface PodObject {
 
 export interface ContainerStatus {
   name?: string;
+  ready?: boolean;
   restartCount?: number;
   state?: ContainerPhase;
   lastState?: ContainerPhase;

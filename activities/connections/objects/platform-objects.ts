@@ -1,4 +1,4 @@
-import type { Address, Condition, ObjectMeta } from './objects.ts';
+import type { Address, Condition, ContainerStatus, ObjectMeta } from './objects.ts';
 
 /** The fields of OpenShift objects and etcd pods that cpr reads. All are optional, as in objects.ts. */
 
@@ -16,20 +16,6 @@ export interface EtcdPodObject {
     initContainerStatuses?: ContainerStatus[];
     containerStatuses?: ContainerStatus[];
   };
-}
-
-export interface ContainerStatus {
-  name?: string;
-  ready?: boolean;
-  restartCount?: number;
-  state?: ContainerPhases;
-  lastState?: ContainerPhases;
-}
-
-export interface ContainerPhases {
-  waiting?: { reason?: string };
-  running?: object;
-  terminated?: { exitCode?: number; reason?: string; message?: string };
 }
 
 export interface StaticPodOperatorObject {

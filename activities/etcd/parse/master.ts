@@ -6,12 +6,8 @@ import type {
 } from '../../../domain/cluster/etcd/observation.ts';
 import { conditionOf } from '../../cluster/parse-objects.ts';
 import type { Values } from '../../connections/node/script-values.ts';
-import type { Address, LeaseObject, NodeObject } from '../../connections/objects/objects.ts';
-import type {
-  ContainerStatus,
-  EtcdPodObject,
-  MachineObject,
-} from '../../connections/objects/platform-objects.ts';
+import type { Address, ContainerStatus, LeaseObject, NodeObject } from '../../connections/objects/objects.ts';
+import type { EtcdPodObject, MachineObject } from '../../connections/objects/platform-objects.ts';
 import { redact, verbatim } from '../../redact.ts';
 
 export function parseNode({ metadata = {}, status = {} }: NodeObject): MasterNode {

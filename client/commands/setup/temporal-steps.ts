@@ -16,7 +16,7 @@ export async function temporalSteps(
   { every, backupEveryMs }: { every?: number | undefined; backupEveryMs?: number | undefined },
 ): Promise<Step[]> {
   const missing = await gateway.searchAttributes.missing();
-  const before = await intervalOf(gateway.schedule, cluster);
+  const interval = (current?: number) => every ?? current ?? DEFAULT_INTERVAL_MS;
   return [
     {
       where: 'temporal',
@@ -25,40 +25,31 @@ export async function temporalSteps(
       details: missing,
       apply: () => gateway.searchAttributes.register(),
     },
-    ...scheduleSteps(gateway.schedule, cluster, 'health check', [
-      before,
-      every ?? before ?? DEFAULT_INTERVAL_MS,
-    ]),
+    ...(await scheduleSteps(gateway.schedule, cluster, 'health check', interval)),
     ...(await backupScheduleSteps(gateway, cluster, backupEveryMs)),
   ];
 }
 
-export async function backupScheduleSteps(
-  { backupSchedule }: Gateway,
-  cluster: string,
-  everyMs?: number,
-): Promise<Step[]> {
-  return scheduleSteps(backupSchedule, cluster, 'etcd backup', [
-    await intervalOf(backupSchedule, cluster),
-    everyMs,
-  ]);
+export function backupScheduleSteps(gateway: Gateway, cluster: string, everyMs?: number): Promise<Step[]> {
+  return scheduleSteps(gateway.backupSchedule, cluster, 'etcd backup', () => everyMs);
 }
 
 export async function temporalRemoval(gateway: Gateway, cluster: string): Promise<Step[]> {
-  const before = await intervalOf(gateway.schedule, cluster);
   return [
-    ...scheduleSteps(gateway.schedule, cluster, 'health check', [before]),
+    ...(await scheduleSteps(gateway.schedule, cluster, 'health check', () => undefined)),
     ...(await backupScheduleSteps(gateway, cluster)),
   ];
 }
 
-/** An undefined interval means no schedule. */
-function scheduleSteps(
+/** `interval` returns undefined if there should be no schedule. */
+async function scheduleSteps(
   schedule: ScheduleGateway,
   cluster: string,
   what: string,
-  [before, wanted]: (number | undefined)[],
-): Step[] {
+  interval: (current?: number) => number | undefined,
+): Promise<Step[]> {
+  const before = await intervalOf(schedule, cluster);
+  const wanted = interval(before);
   const step = { where: 'temporal', details: [] as string[] } as const;
   if (wanted === undefined)
     return before === undefined
