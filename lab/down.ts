@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withLock } from './host/lock.ts';
-import { during, type TaskOptions } from './host/progress.ts';
+import { withLock } from '../lib/locks.ts';
+import { during, type TaskOptions } from '../lib/progress.ts';
 import { hierarchies, removeCgroups } from './node/cgroups.ts';
 import { restore } from './node/host-state.ts';
 import { networkDown } from './node/network.ts';

@@ -1,20 +1,20 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '../lib/atomic-file.ts';
+import { type EtcdOperator, hasOperators, type MasterCount, type Platform } from '../lib/lab-variants.ts';
+import { run, type RunOptions, type RunResult } from '../lib/process.ts';
 import type { Foundations } from './base/foundations.ts';
 import { type AuditEvent, parseAuditLog } from './cluster/api/audit-log.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
 import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
 import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
 import { AUDIT_DIR } from './cluster/node-files/paths.ts';
-import { run, type RunOptions, type RunResult } from './host/run.ts';
 import { etcdCredentialOf } from './kubeadm/paths.ts';
 import { currentAddress } from './node/address.ts';
 import { isConnected } from './node/network.ts';
 import { initPid, inNode } from './node/node.ts';
 import { ssh } from './node/ssh.ts';
 import { isPlatformRunning } from './platform/process.ts';
-import { type EtcdOperator, hasOperators, type MasterCount, type Platform } from './platforms.ts';
 import {
   endpointNode,
   inventoryPath,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { cacheDir } from './host/cache.ts';
+import { cacheDirectory } from '../lib/files.ts';
 
 /** The lab's location on this machine, and the names used to find its resources after a crash. */
 export interface LabSettings {
@@ -37,7 +37,7 @@ export function labSettings(env: NodeJS.ProcessEnv = process.env): LabSettings {
   const name = checkedName(env['CPR_LAB_NAME'] || 'lab');
   return {
     name,
-    dir: join(cacheDir(env), 'lab', name),
+    dir: join(cacheDirectory(env), 'lab', name),
     prefix: `cpr-${name}`,
     bridge: `cpr-${name}0`,
     subnet: checkedSubnet(env['CPR_LAB_SUBNET'] || DEFAULT_SUBNET),

@@ -1,6 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { sleep } from '../lib/wait.ts';
+import { requireSpace } from '../lib/install/disk.ts';
+import { type EtcdOperator, type LabVariant, whyUnsupported } from '../lib/lab-variants.ts';
+import { withLock } from '../lib/locks.ts';
+import { during, type Progress, type TaskOptions } from '../lib/progress.ts';
+import { sleep, succeeds } from '../lib/wait.ts';
 import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
 import { notReady } from './cluster/api/health.ts';
@@ -19,11 +23,7 @@ import {
   writeAdminKubeconfig,
   writeState,
 } from './handle.ts';
-import { requireSpace } from './host/disk.ts';
-import { withLock } from './host/lock.ts';
-import { during, type Progress, type TaskOptions } from './host/progress.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
-import { succeeds } from './host/wait.ts';
 import { customizedFiles } from './kubeadm/customized.ts';
 import { kubeadmFiles } from './kubeadm/files.ts';
 import { installWithKubeadm } from './kubeadm/install.ts';
@@ -36,9 +36,7 @@ import { untilOperatorSettled } from './operator/settled.ts';
 import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
-import type { EtcdOperator } from './platforms.ts';
 import { labSettings, type LabSettings } from './settings.ts';
-import { type LabVariant, whyUnsupported } from './variant.ts';
 import { withWorker } from './worker.ts';
 
 export interface UpOptions extends LabVariant {

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
+import { requireSpace } from '../lib/install/disk.ts';
+import { hasOperators } from '../lib/lab-variants.ts';
+import { during, type TaskOptions } from '../lib/progress.ts';
 import { create } from './cluster/api/client.ts';
 import { notReady } from './cluster/api/health.ts';
 import { approvePending } from './cluster/api/signing-requests.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { type Lab, labOf, type LabState, readState, writeState } from './handle.ts';
-import { requireSpace } from './host/disk.ts';
-import { during, type TaskOptions } from './host/progress.ts';
 import { showWaiting } from './host/wait.ts';
 import { kubeadmFiles } from './kubeadm/files.ts';
 import { joinWorker } from './kubeadm/install.ts';
@@ -13,7 +14,6 @@ import { createNode, destroyNode, startNode } from './node/node.ts';
 import { makeSshFiles, waitForSsh } from './node/ssh.ts';
 import { annotateNode } from './platform/install.ts';
 import { workerMachine } from './platform/objects/machines.ts';
-import { hasOperators } from './platforms.ts';
 import { nodeDir, WORKER } from './settings.ts';
 
 /** Space for the worker node's container images. */

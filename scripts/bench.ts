@@ -1,10 +1,10 @@
 import { parseArgs } from 'node:util';
 import { abortOnInterrupt } from '../lab/host/interrupt.ts';
-import { terminalProgress } from '../lab/host/progress.ts';
 import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../lab/lab.ts';
-import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
+import { terminalProgress } from '../lib/progress.ts';
 import { parseDuration } from '../worker/config/duration.ts';
+import { resolveTemporalBinary } from '../worker/local-server/binary.ts';
 import { measureArchives } from './bench/archive.ts';
 import { backupTable, measureBackups } from './bench/backup.ts';
 import { measureChecks } from './bench/checks.ts';

@@ -1,6 +1,6 @@
 import { cp, mkdir, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { run } from '../lab/host/run.ts';
+import { run } from '../lib/process.ts';
 import { workflowBundle } from '../worker/bundle.ts';
 
 /**
@@ -10,7 +10,14 @@ import { workflowBundle } from '../worker/bundle.ts';
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
 /** The folders with files that the code reads or runs. */
-const assetFolders = ['activities', 'client/page/assets', 'deploy', 'domain/runbooks', 'lab'];
+const assetFolders = [
+  'activities',
+  'client/page/assets',
+  'deploy',
+  'domain/runbooks',
+  'lab',
+  'worker/local-server',
+];
 
 await rm(dist, { recursive: true, force: true });
 // The second pass writes the types of the public API, which keep their comments.

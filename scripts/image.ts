@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { sizeOf } from '../domain/text.ts';
 import { abortOnInterrupt } from '../lab/host/interrupt.ts';
-import { terminalProgress } from '../lab/host/progress.ts';
+import { terminalProgress } from '../lib/progress.ts';
 import { buildWorkerImage } from './image/build.ts';
 
 const usage = `Usage: npm run image [-- DIRECTORY]

@@ -7,7 +7,7 @@ import { SHORT_DIGEST } from '../client/render/view.ts';
 import { openGateway } from '../client/temporal/gateway.ts';
 import { processIo } from '../client/terminal/process-io.ts';
 import { approvalLink } from '../domain/pages/run-link.ts';
-import { terminalProgress } from '../lab/host/progress.ts';
+import { terminalProgress } from '../lib/progress.ts';
 import { launchBrowser } from '../test/lab/support/browser.ts';
 import { photographPhone } from './phone-picture.ts';
 

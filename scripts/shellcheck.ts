@@ -3,12 +3,12 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { sources } from '../activities/node-scripts/released.ts';
 import { codeOf, filesOf, type NodeScriptName, nodeScripts } from '../activities/node-scripts/scripts.ts';
-import { cacheDir, keyOf } from '../lab/host/cache.ts';
-import { terminalProgress } from '../lab/host/progress.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
-import { mustRun, run } from '../lab/host/run.ts';
-import { exists } from '../lib/files.ts';
+import { cacheDirectory, exists } from '../lib/files.ts';
 import { forEachConcurrently } from '../lib/for-each-concurrently.ts';
+import { keyOf } from '../lib/install/cache.ts';
+import { mustRun, run } from '../lib/process.ts';
+import { terminalProgress } from '../lib/progress.ts';
 
 /** Runs shfmt on each shell file, and ShellCheck on each script as it is sent. That is slow, so clean results are cached. */
 
@@ -21,11 +21,14 @@ const EXCLUDED = [
 const SHELLCHECK = ['shellcheck', '--norc', '--shell=bash', '--format=gcc', `--exclude=${EXCLUDED}`, '-'];
 
 await ensureCommands(
-  [{ command: 'shellcheck', package: 'shellcheck', why: 'to lint the node scripts' }, { command: 'shfmt', package: 'shfmt', why: 'to check their format' }],
+  [
+    { command: 'shellcheck', package: 'shellcheck', why: 'to lint the node scripts' },
+    { command: 'shfmt', package: 'shfmt', why: 'to check their format' },
+  ],
   terminalProgress(),
 );
 const { stdout: version } = await mustRun(['shellcheck', '--version']);
-const cache = join(cacheDir(), 'shellcheck');
+const cache = join(cacheDirectory(), 'shellcheck');
 await mkdir(cache, { recursive: true });
 
 const problems = new Set<string>();

@@ -1,4 +1,5 @@
 import type { EtcdMember } from '../../domain/cluster/etcd/member.ts';
+import { stuckMessages } from '../../domain/runbooks/etcd-quorum-restore/facts.ts';
 import { peerUrlOf } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { restoreOn } from '../../domain/runbooks/etcd-quorum-restore/platforms.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
@@ -10,7 +11,6 @@ import { parseEtcdOperator } from '../platform/parse-platform.ts';
 import { addMembers } from './add-members.ts';
 import { type Admission, inspectMember, type RestoreContext, runOn } from './context.ts';
 import { wakeControlPlane } from './restore.ts';
-import { stuckMessages } from '../../domain/runbooks/etcd-quorum-restore/facts.ts';
 
 /** One round takes a minute. The kubelet's back-off is cleared before each poll. */
 const POLLS = 6;

@@ -1,3 +1,4 @@
+import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { outlookOf } from '../../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
@@ -10,7 +11,6 @@ import { waitUntilStable } from '../wait-until-stable.ts';
 import { maxInUseBytes, measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
 import { measureIdleMembers } from './members.ts';
 import { isOverQuota } from './space.ts';
-import type { ActivityResult } from '../../domain/run/activities.ts';
 
 const POLL_MS = 3000;
 /** The API server compacts every five minutes, which can happen between two hashes. */

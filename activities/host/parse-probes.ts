@@ -6,7 +6,7 @@ import { redact, verbatim } from '../redact.ts';
 
 type Probes = Pick<HostState, 'health' | 'failingReadyChecks' | 'localRead' | 'connections' | 'admission'>;
 
-/** Parses the results of `lib/host-probes.sh`. */
+/** Parses the results of `lib/control-plane/host-probes.sh`. */
 export function parseProbes(values: Values): Probes {
   return {
     health: {

@@ -17,7 +17,7 @@ import { parseJournal } from './parse-units.ts';
 
 const WINDOW_MS = 2 * 60_000;
 
-/** Parses the results of `lib/host-logs.sh`. */
+/** Parses the results of `lib/control-plane/host-logs.sh`. */
 export function parsePrograms(values: Values, units: HostState['units']): Programs {
   const untilMs = epochMs(values, 'endedAt');
   const listed = values['containers'];

@@ -2,7 +2,7 @@ import type { Health } from './health.ts';
 import type { KubeletUnit } from './kubelet-evidence.ts';
 import type { Component } from './programs.ts';
 
-/** A master's resources, units and probe results. Source: `activities/node-scripts/observe-host.sh`. */
+/** A master's resources, units and probe results. Source: `activities/node-scripts/observe/observe-host.sh`. */
 export interface HostState {
   /** The node's clock minus the cpr worker's. A range, because the time spent in transit is unknown. */
   clockAheadMs: { min: number; max: number };

@@ -3,7 +3,7 @@ import { type Detection, twoNodesWithFencing } from './detect.ts';
 import { platformOf } from './index.ts';
 import { type OnPlatform, platformNames } from './platform.ts';
 
-/** What a master's files show. Source: `say_installation` in `node-scripts/lib/installation.sh`. */
+/** What a master's files show. Source: `platform::report_installation` in the node scripts. */
 export interface NodeInstallation {
   /** The node has the files of the inventory's platform. */
   isRecognized: boolean;

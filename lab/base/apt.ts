@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { mustRun } from '../../lib/process.ts';
 import { aptProxies } from '../host/proxies.ts';
-import { mustRun } from '../host/run.ts';
 
 /** Debian package mirror. */
 export interface Mirror {

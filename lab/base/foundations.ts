@@ -1,4 +1,7 @@
-import { crictlBuild, ensureBuilt, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
+import { ensureBuilt } from '../../lib/install/go.ts';
+import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform } from '../../lib/lab-variants.ts';
+import type { TaskOptions } from '../../lib/progress.ts';
+import { crictlBuild, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
 import {
   type ChooseSource,
   ensureKubernetes,
@@ -6,11 +9,9 @@ import {
   type Kubernetes,
   sourceOfKubernetes,
 } from '../binaries/kubernetes.ts';
-import type { TaskOptions } from '../host/progress.ts';
 import { ensureCommands, LAB_COMMANDS } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
 import { RELEASES } from '../kubeadm/releases.ts';
-import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform } from '../platforms.ts';
 import { ensureImages, type Images } from './images.ts';
 import { ensureBase, ensureDebian } from './root.ts';
 

@@ -1,10 +1,11 @@
 import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
-import { mustRun } from '../host/run.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { buildOnce, keyOf } from '../../lib/install/cache.ts';
+import type { Platform } from '../../lib/lab-variants.ts';
+import { mustRun } from '../../lib/process.ts';
+import { during, type TaskOptions } from '../../lib/progress.ts';
 import { releaseOf } from '../kubeadm/releases.ts';
-import type { Platform } from '../platforms.ts';
 import { packImage } from './oci.ts';
 import { PAUSE_IMAGE } from './recipe.ts';
 
@@ -53,7 +54,7 @@ export async function ensureImages(options: ImagesOptions): Promise<Images> {
   const { debian, binDir, toolsDir, etcdDir = '', kubernetesVersion, progress, signal } = options;
   const isKubeadm = options.platform === 'kubeadm';
   const target = join(
-    cacheDir(),
+    cacheDirectory(),
     'images',
     `${kubernetesVersion}-${isKubeadm ? 'kubeadm-' : ''}${keyOf(LAYOUT, ...[debian, binDir, toolsDir, etcdDir].map((dir) => basename(dir)))}`,
   );

@@ -4,8 +4,8 @@ import { mkdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { digestOf } from '../host/cache.ts';
-import { mustRun } from '../host/run.ts';
+import { digestOf } from '../../lib/install/cache.ts';
+import { mustRun } from '../../lib/process.ts';
 
 export interface ImageOptions {
   /** For example "lab.local/pause:1". The image is never pulled. */

@@ -1,10 +1,11 @@
 import { chmod, cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, matchesGlob } from 'node:path';
-import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { during, type Step, type TaskOptions } from '../host/progress.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { buildOnce, keyOf } from '../../lib/install/cache.ts';
+import type { Platform } from '../../lib/lab-variants.ts';
+import { mustRun } from '../../lib/process.ts';
+import { during, type Step, type TaskOptions } from '../../lib/progress.ts';
 import { aptProxies } from '../host/proxies.ts';
-import { mustRun } from '../host/run.ts';
-import type { Platform } from '../platforms.ts';
 import { privateApt } from './apt.ts';
 import * as recipe from './recipe.ts';
 
@@ -12,7 +13,7 @@ const DEBIAN_BYTES = 1_200_000_000;
 
 /** The base root without lab binaries, so that a new Kubernetes version does not download Debian again. */
 export async function ensureDebian({ progress, signal }: TaskOptions): Promise<string> {
-  const target = join(cacheDir(), 'debian', `${recipe.SUITE}-${keyOf(JSON.stringify(recipe))}`);
+  const target = join(cacheDirectory(), 'debian', `${recipe.SUITE}-${keyOf(JSON.stringify(recipe))}`);
   const what = `the nodes' Debian ${recipe.SUITE} root`;
   return buildOnce(
     target,
@@ -36,7 +37,7 @@ export async function ensureBase(
   // Upstream's packages install into /usr/bin.
   const bin = options.platform === 'kubeadm' ? 'usr/bin' : 'usr/local/bin';
   const key = keyOf(debian, basename(binDir), basename(crictlDir), ...kubeadm);
-  const target = join(cacheDir(), 'base', `${recipe.SUITE}-${key}`);
+  const target = join(cacheDirectory(), 'base', `${recipe.SUITE}-${key}`);
   const commands = [
     ...['kubelet', 'kubectl', ...kubeadm].map((name) => join(binDir, name)),
     join(crictlDir, 'crictl'),

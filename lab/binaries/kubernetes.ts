@@ -1,12 +1,12 @@
 import { exists } from '../../lib/files.ts';
-import { messageOf } from '../host/message.ts';
-import { during, type Step, type TaskOptions } from '../host/progress.ts';
-import type { KubernetesMinor } from '../platforms.ts';
+import { messageOf } from '../../domain/text.ts';
+import { during, type Step, type TaskOptions } from '../../lib/progress.ts';
+import type { KubernetesMinor } from '../../lib/lab-variants.ts';
 import { canUseConda, CONDA_KUBERNETES, condaDir, ensureFromConda, ensureOldestKubernetes } from './conda.ts';
-import { fetchModules } from './go.ts';
-import { ensureBuilt, kubernetesBuild, kubernetesVersion } from './ensure.ts';
+import { ensureBuilt, fetchModules } from '../../lib/install/go.ts';
+import { kubernetesBuild, kubernetesVersion } from './ensure.ts';
 import { ensureRelease, releaseDir } from './release.ts';
-import { ensureGo } from './toolchain.ts';
+import { ensureGo } from '../../lib/install/go-toolchain.ts';
 
 /** Source of the Kubernetes binaries: a build from Go modules, the official release, or conda-forge. */
 export type Source = 'build' | 'download' | 'conda';

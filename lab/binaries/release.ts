@@ -1,9 +1,10 @@
 import { join } from 'node:path';
-import { unpackDownload } from '../host/downloads/archive.ts';
-import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
-import { isDiskFull } from '../host/disk.ts';
-import type { PinnedFile } from '../host/downloads/download.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
+import { unpackDownload } from '../../lib/install/archive.ts';
+import { buildOnce, keyOf } from '../../lib/install/cache.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { isDiskFull } from '../../lib/install/disk.ts';
+import type { PinnedFile } from '../../lib/install/download.ts';
+import { during, type TaskOptions } from '../../lib/progress.ts';
 import { KUBERNETES_COMMANDS } from './ensure.ts';
 
 /** The official server archives by `process.arch`, with the SHA-512 from the release changelog. */
@@ -27,7 +28,7 @@ const BYTES = 900_000_000;
 
 /** Cache directory for the downloaded binaries of `version`. */
 export function releaseDir(version: string): string {
-  return join(cacheDir(), 'bin', `kubernetes-${version}-release-${keyOf(...KUBERNETES_COMMANDS)}`);
+  return join(cacheDirectory(), 'bin', `kubernetes-${version}-release-${keyOf(...KUBERNETES_COMMANDS)}`);
 }
 
 /** The archive for this machine, from the official server or `CPR_KUBERNETES_MIRROR`. */

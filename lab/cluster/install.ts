@@ -1,6 +1,7 @@
+import type { Progress } from '../../lib/progress.ts';
+import { PermanentFailure } from '../../lib/wait.ts';
 import type { Lab } from '../handle.ts';
-import type { Progress } from '../host/progress.ts';
-import { PermanentFailure, showWaiting } from '../host/wait.ts';
+import { showWaiting } from '../host/wait.ts';
 import { inNode } from '../node/node.ts';
 import { addressOf, apiIntName, type LabSettings } from '../settings.ts';
 import { missingMirrorPods, notReady, unreachableKubelets } from './api/health.ts';

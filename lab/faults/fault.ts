@@ -1,5 +1,5 @@
+import type { TaskOptions } from '../../lib/progress.ts';
 import type { Lab } from '../handle.ts';
-import type { TaskOptions } from '../host/progress.ts';
 
 /** A real-world failure that the lab can reproduce. */
 export interface Fault {

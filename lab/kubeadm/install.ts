@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
+import { during, type TaskOptions } from '../../lib/progress.ts';
 import { missingMirrorPods, notReady, unreachableKubelets } from '../cluster/api/health.ts';
 import { SERVER_CA, storePki } from '../cluster/certificates/cluster-pki.ts';
 import { makeIdentity } from '../cluster/cpr-identity.ts';
 import { imagesImported } from '../cluster/install.ts';
 import { credentialIn } from '../cluster/node-files/kubeconfig.ts';
 import { type Lab, labOf, type LabState, mastersOf, writeAdminKubeconfig } from '../handle.ts';
-import { during, type TaskOptions } from '../host/progress.ts';
 import { together } from '../host/together.ts';
 import { showWaiting, waitUntil } from '../host/wait.ts';
 import { cgroupDriver, hierarchies } from '../node/cgroups.ts';

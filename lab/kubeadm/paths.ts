@@ -1,5 +1,5 @@
+import type { Platform } from '../../lib/lab-variants.ts';
 import { etcdCredential, MANIFESTS } from '../cluster/node-files/paths.ts';
-import type { Platform } from '../platforms.ts';
 import { MASTERS } from '../settings.ts';
 
 /** The master that runs `kubeadm init`. */

@@ -1,4 +1,4 @@
-import { KUBERNETES_MINORS, type KubernetesMinor } from '../platforms.ts';
+import { KUBERNETES_MINORS, type KubernetesMinor } from '../../lib/lab-variants.ts';
 
 /** What differs between the kubeadm versions that the lab runs. */
 interface KubeadmRelease {

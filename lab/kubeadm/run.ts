@@ -1,4 +1,4 @@
-import type { RunOptions } from '../host/run.ts';
+import type { RunOptions } from '../../lib/process.ts';
 import { inNode } from '../node/node.ts';
 import type { LabSettings } from '../settings.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { replaceFileSync } from '../../lib/atomic-file.ts';
-import { run } from '../host/run.ts';
+import { run } from '../../lib/process.ts';
 import type { LabSettings } from '../settings.ts';
 import { hierarchies } from './cgroups.ts';
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mustRun, run } from '../host/run.ts';
+import { mustRun, run } from '../../lib/process.ts';
 import { addressOf, type LabSettings } from '../settings.ts';
 
 /** Set in the node's network namespace only: the host does not change. */

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { mustRun, run, type RunOptions, type RunResult } from '../../lib/process.ts';
 import { poll } from '../../lib/wait.ts';
-import { mustRun, run, type RunOptions, type RunResult } from '../host/run.ts';
 import { addressOf, KNOWN_NODES, type LabSettings, LOGIN_USER, nodeDir } from '../settings.ts';
 import { currentAddress } from './address.ts';
 import type { NodeFile } from './files.ts';

@@ -1,7 +1,7 @@
 import { request } from 'node:https';
+import { messageOf } from '../../domain/text.ts';
 import { retry, sleep } from '../../lib/wait.ts';
 import { responseMessage } from '../cluster/api/client.ts';
-import { messageOf } from '../host/message.ts';
 import { hasStarted, type Member, type MemberHealth } from './rules/types.ts';
 
 /** etcd's CA and a client certificate, in PEM. */

@@ -1,5 +1,5 @@
+import { messageOf } from '../../domain/text.ts';
 import type { Api } from '../cluster/api/client.ts';
-import { messageOf } from '../host/message.ts';
 import { type Bucket, takeToken } from './rules/burst.ts';
 
 /** Records an event for one of the operator's controllers, subject to rate limiting. */

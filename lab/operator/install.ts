@@ -1,7 +1,7 @@
+import { messageOf } from '../../domain/text.ts';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { type Api, create, mintToken } from '../cluster/api/client.ts';
 import { binding } from '../cluster/initial-objects.ts';
-import { messageOf } from '../host/message.ts';
 import { MASTERS } from '../settings.ts';
 import { NAMESPACE } from './objects.ts';
 import { guardBudget } from './pods/guard-pod.ts';

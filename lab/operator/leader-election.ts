@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { sleepUnlessAborted } from '../../lib/wait.ts';
+import { sleepUnlessAborted, succeeds } from '../../lib/wait.ts';
 import { type Api, ApiError, create } from '../cluster/api/client.ts';
 import type { Lab } from '../handle.ts';
-import { succeeds } from '../host/wait.ts';
 import { readDelays } from '../platform/delays.ts';
 import { OPERATOR_NAMESPACE } from './install.ts';
 

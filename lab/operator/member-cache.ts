@@ -1,5 +1,5 @@
+import { messageOf } from '../../domain/text.ts';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
-import { messageOf } from '../host/message.ts';
 import type { EtcdClient } from './etcd-client.ts';
 import type { MemberHealth } from './rules/types.ts';
 

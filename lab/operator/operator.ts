@@ -1,7 +1,7 @@
+import { messageOf } from '../../domain/text.ts';
 import type { Api } from '../cluster/api/client.ts';
 import { type ClusterPki, pairOf } from '../cluster/certificates/cluster-pki.ts';
 import type { ControlPlaneImages } from '../cluster/static-pods/pod.ts';
-import { messageOf } from '../host/message.ts';
 import type { Delays } from '../platform/delays.ts';
 import { repeat } from '../platform/loops.ts';
 import { createDebouncer, type Operator, type Sync } from './context.ts';

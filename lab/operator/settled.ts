@@ -1,7 +1,8 @@
+import { hasOperators } from '../../lib/lab-variants.ts';
+import type { Progress } from '../../lib/progress.ts';
+import { succeeds } from '../../lib/wait.ts';
 import type { Lab } from '../handle.ts';
-import type { Progress } from '../host/progress.ts';
-import { showWaiting, succeeds } from '../host/wait.ts';
-import { hasOperators } from '../platforms.ts';
+import { showWaiting } from '../host/wait.ts';
 import { ETCD, type EtcdResource, readNode } from './own-status.ts';
 import { isStable } from './rules/revisions.ts';
 

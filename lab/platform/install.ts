@@ -1,10 +1,10 @@
 import { stringify } from 'yaml';
+import { hasOperators } from '../../lib/lab-variants.ts';
+import { during, type Progress } from '../../lib/progress.ts';
 import { type Api, create, listOf, unlessStatus } from '../cluster/api/client.ts';
 import type { Lab } from '../handle.ts';
-import { during, type Progress } from '../host/progress.ts';
 import { waitUntil } from '../host/wait.ts';
 import { PROFILES } from '../operator/rules/profiles.ts';
-import { hasOperators } from '../platforms.ts';
 import { definitions, kinds } from './crds/index.ts';
 import { bareMetalHosts } from './objects/bare-metal-hosts.ts';
 import { clusterConfig, clusterOperators, staticPodOperators } from './objects/cluster.ts';

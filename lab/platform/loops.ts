@@ -1,6 +1,6 @@
+import { messageOf } from '../../domain/text.ts';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import type { Lab } from '../handle.ts';
-import { messageOf } from '../host/message.ts';
 
 export interface LoopContext {
   lab: Lab;

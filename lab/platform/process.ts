@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
+import { hasOperators, type Platform } from '../../lib/lab-variants.ts';
 import { hierarchies, killCgroups, makeCgroups, removeCgroups } from '../node/cgroups.ts';
-import { hasOperators, type Platform } from '../platforms.ts';
 import type { LabSettings } from '../settings.ts';
 
 const MAIN = join(import.meta.dirname, `main${extname(import.meta.filename)}`);

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run } from '../../lab/host/run.ts';
+import { run } from '../../lib/process.ts';
 import { writeLargeMustGather } from './large-must-gather.ts';
 
 const sizes = [375, 750, 1500];

@@ -5,10 +5,10 @@ import { SERVER_CA } from '../../lab/cluster/certificates/cluster-pki.ts';
 import { MANIFESTS } from '../../lab/cluster/node-files/paths.ts';
 import { isEtcdHealthy } from '../../lab/faults/shared/etcd-members.ts';
 import { leaseOf, showNodeNotReady } from '../../lab/faults/shared/node-health.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
-import { succeeds } from '../../lab/host/wait.ts';
 import { etcdCredentialOf } from '../../lab/kubeadm/paths.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { silentProgress } from '../../lib/progress.ts';
+import { succeeds } from '../../lib/wait.ts';
 import { areServing, asRoot, CONFIG_MAPS, type Incident, until } from './incidents.ts';
 
 const NODE = 'master-1';

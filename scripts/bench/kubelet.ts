@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { mirrorPods, readyNodes } from '../../lab/cluster/api/health.ts';
 import { KUBELET_KUBECONFIG, NODE_KUBECONFIGS } from '../../lab/cluster/node-files/paths.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { requireHealthy } from '../../test/lab/support/broken.ts';
 import { cpr } from '../../test/lab/support/cpr.ts';
 import {

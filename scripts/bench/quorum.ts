@@ -1,9 +1,9 @@
 import { faultNamed } from '../../lab/faults/index.ts';
 import { peerUrlOf } from '../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { untilSettled } from '../../test/lab-long/support/etcd-operator.ts';
 import {
   assertRecovered,

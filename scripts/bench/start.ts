@@ -1,7 +1,7 @@
 import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { mustRun } from '../../lab/host/run.ts';
+import { mustRun } from '../../lib/process.ts';
 
 const root = join(import.meta.dirname, '../..');
 const rounds = 5;

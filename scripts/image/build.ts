@@ -1,12 +1,12 @@
 import { cp, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packImage } from '../../lab/base/oci.ts';
-import { cacheDir } from '../../lab/host/cache.ts';
-import { isDiskFull, requireSpace } from '../../lab/host/disk.ts';
-import { withLock } from '../../lab/host/lock.ts';
-import { during, type Progress } from '../../lab/host/progress.ts';
 import { ensureCommands } from '../../lab/host/requirements.ts';
-import { mustRun } from '../../lab/host/run.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { isDiskFull, requireSpace } from '../../lib/install/disk.ts';
+import { withLock } from '../../lib/locks.ts';
+import { mustRun } from '../../lib/process.ts';
+import { during, type Progress } from '../../lib/progress.ts';
 import { imageDebian } from './debian.ts';
 import { installProgram } from './program.ts';
 
@@ -50,7 +50,7 @@ export async function buildWorkerImage({ into, progress, signal }: BuildOptions)
   const file = join(into, `${project}-${version}.tar`);
   const unfinished = `${file}.part`;
   const debian = await imageDebian({ progress, signal });
-  const work = join(cacheDir(), 'worker-image.work');
+  const work = join(cacheDirectory(), 'worker-image.work');
   const rootfs = join(work, 'rootfs');
   const assemble = async () => {
     await rm(work, { recursive: true, force: true });
@@ -98,7 +98,7 @@ export async function buildWorkerImage({ into, progress, signal }: BuildOptions)
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       throw new Error(
-        `The disk filled up while building ${what}. Free some space at ${into} and ${cacheDir()}, and run the same command again.`,
+        `The disk filled up while building ${what}. Free some space at ${into} and ${cacheDirectory()}, and run the same command again.`,
         { cause: error },
       );
     } finally {

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { privateApt } from '../../lab/base/apt.ts';
 import { EXCLUDED, SUITE } from '../../lab/base/recipe.ts';
 import { mmdebstrap, withAdvice } from '../../lab/base/root.ts';
-import { buildOnce, cacheDir, keyOf } from '../../lab/host/cache.ts';
-import { during, type Progress, type Step } from '../../lab/host/progress.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { buildOnce, keyOf } from '../../lib/install/cache.ts';
+import { during, type Progress, type Step } from '../../lib/progress.ts';
 
 /**
  * ssh and ssh-keygen for the worker, CA certificates, Node's libraries, an init process that reaps exited SSH
@@ -28,7 +29,7 @@ interface DebianOptions {
 
 /** Rebuilt daily to pick up security fixes. */
 export async function imageDebian({ progress, signal }: DebianOptions): Promise<string> {
-  const directory = join(cacheDir(), 'worker-image');
+  const directory = join(cacheDirectory(), 'worker-image');
   const today = new Date().toISOString().slice(0, 10);
   const name = `${SUITE}-${today}-${keyOf(LAYOUT, JSON.stringify([SELECTION, EXCLUDED, EMPTIED, REMOVED, USERS]))}`;
   const what = `the Debian ${SUITE} base system`;

@@ -1,6 +1,6 @@
 import { cp, glob, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mustRun } from '../../lab/host/run.ts';
+import { mustRun } from '../../lib/process.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** Not needed at run time. */

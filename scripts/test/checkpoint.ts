@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keyOf } from '../../lab/host/cache.ts';
-import type { Progress } from '../../lab/host/progress.ts';
-import { run } from '../../lab/host/run.ts';
 import { replaceFile } from '../../lib/atomic-file.ts';
+import { keyOf } from '../../lib/install/cache.ts';
+import { run } from '../../lib/process.ts';
+import type { Progress } from '../../lib/progress.ts';
 import type { Result } from './result.ts';
 
 /** The results of the files that have passed, so that an interrupted or failed run does not repeat them. */

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { type Machine, thisMachine } from '../../lab/host/requirements.ts';
-import { run } from '../../lab/host/run.ts';
+import { run } from '../../lib/process.ts';
 import { root } from './suite.ts';
 
 interface Check {

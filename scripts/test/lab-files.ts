@@ -1,5 +1,5 @@
-import { messageOf } from '../../lab/host/message.ts';
-import { elapsed } from '../../lab/host/progress.ts';
+import { messageOf } from '../../domain/text.ts';
+import { elapsed } from '../../lib/progress.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { retryOnce, type TierContext } from './node-test.ts';
 import { failure, merge, type Result, summarize } from './result.ts';

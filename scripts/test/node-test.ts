@@ -1,8 +1,8 @@
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Progress } from '../../lab/host/progress.ts';
-import { run } from '../../lab/host/run.ts';
+import { run } from '../../lib/process.ts';
+import type { Progress } from '../../lib/progress.ts';
 import type { Result } from './result.ts';
 import { root } from './suite.ts';
 

@@ -3,8 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureTemporalServer } from '../../lab/binaries/ensure.ts';
 import { isAnythingLeft } from '../../lab/down.ts';
-import { cacheDir } from '../../lab/host/cache.ts';
-import { withLock } from '../../lab/host/lock.ts';
 import {
   ensureCommands,
   type HostCommand,
@@ -13,7 +11,9 @@ import {
 } from '../../lab/host/requirements.ts';
 import { labDown, labUp } from '../../lab/lab.ts';
 import { labSettings } from '../../lab/settings.ts';
-import { resolveTemporalBinary } from '../../lab/temporal/binary.ts';
+import { cacheDirectory } from '../../lib/files.ts';
+import { withLock } from '../../lib/locks.ts';
+import { resolveTemporalBinary } from '../../worker/local-server/binary.ts';
 import { checkAll, CHECKS } from './checks.ts';
 import { type ResumableContext, runLabFiles, type TestLab } from './lab-files.ts';
 import { nodeTest, type TierContext } from './node-test.ts';
@@ -107,7 +107,7 @@ async function temporal({ progress, signal }: TierContext): Promise<NodeJS.Proce
   return {
     TEMPORAL_CLI_PATH: await resolveTemporalBinary({ progress, signal }),
     // These tests start hundreds of processes, which would each strip the same types.
-    NODE_COMPILE_CACHE: join(cacheDir(), 'compiled-tests'),
+    NODE_COMPILE_CACHE: join(cacheDirectory(), 'compiled-tests'),
   };
 }
 

@@ -26,7 +26,7 @@ const OUTCOMES = 'outcomes|renewal|etcd-space|kubelet-restart';
 export const TIERS: readonly Tier[] = [
   {
     name: 'check',
-    description: 'format, lint, ShellCheck, types and unused code',
+    description: 'format, lint, ShellCheck, shfmt, types and unused code',
     suites: [],
     run: runChecks,
   },

@@ -1,16 +1,41 @@
-import type { CertificateFacts, EtcdMaster, EtcdMember, EtcdObservation, MemberView } from '../../domain/cluster/etcd/observation.ts';
+import type { QuorumGuardStatus } from '../../activities/etcd/observe/quorum-guard.ts';
+import type {
+  CertificateFacts,
+  EtcdMaster,
+  EtcdMember,
+  EtcdObservation,
+  MemberView,
+} from '../../domain/cluster/etcd/observation.ts';
 import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
-import { certificatesFor, condition, crashLooping, etcdMaster, healthyCluster, healthyView, knownValue, memberOf, podEnvironment, podOf, replaceCondition } from '../observations/etcd.ts';
+import {
+  certificatesFor,
+  condition,
+  crashLooping,
+  etcdMaster,
+  healthyCluster,
+  healthyView,
+  knownValue,
+  memberOf,
+  podEnvironment,
+  podOf,
+  replaceCondition,
+} from '../observations/etcd.ts';
 import { simulationOf } from '../platforms.ts';
 import { kubeletReports } from '../state.ts';
 import { spaceOn } from './database.ts';
-import { hasQuorum, isEtcdRunning, isRollingOut, overridesOf, quorumGuardAllows, serving } from './operator.ts';
+import {
+  hasQuorum,
+  isEtcdRunning,
+  isRollingOut,
+  overridesOf,
+  quorumGuardAllows,
+  serving,
+} from './operator.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
-import type { QuorumGuardStatus } from '../../activities/etcd/observe/quorum-guard.ts';
 
 /** The observation at `at`: a healthy cluster, modified by the model's state. */
 export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sighting): EtcdObservation {

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { terminalProgress } from '../../lab/host/progress.ts';
 import { ensureCommands, type HostCommand } from '../../lab/host/requirements.ts';
-import { freePorts } from '../../lab/temporal/ports.ts';
+import { terminalProgress } from '../../lib/progress.ts';
+import { freePorts } from '../../worker/local-server/ports.ts';
 import { until } from '../temporal/support/processes.ts';
 
 const PROMETHEUS: readonly HostCommand[] = [

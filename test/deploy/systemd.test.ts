@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { thisMachine } from '../../lab/host/requirements.ts';
-import { run } from '../../lab/host/run.ts';
+import { run } from '../../lib/process.ts';
 import { workerExitCodes } from '../../worker/errors.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
-import { mustRun } from '../../lab/host/run.ts';
 import { changeDelays } from '../../lab/platform/delays.ts';
+import { mustRun } from '../../lib/process.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import { serverCertificate } from '../activities/support/certificates.ts';
 import {

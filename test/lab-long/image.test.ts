@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { exitCodes } from '../../client/exit-codes.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { buildWorkerImage } from '../../scripts/image/build.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { mustRun } from '../../lab/host/run.ts';
+import { mustRun } from '../../lib/process.ts';
 import { installed, type Installed, packed, root } from '../installed/support/install.ts';
 
 /** Installs from a git clone, so only committed files are tested. */

@@ -7,8 +7,8 @@ import { createNodeCertificateActivities } from '../../activities/node-certifica
 import { scriptHashes } from '../../activities/node-scripts/scripts.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { requireHealthy, withFault } from '../lab/support/broken.ts';

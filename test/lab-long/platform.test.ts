@@ -7,7 +7,6 @@ import { listCsrs, SERVING_SIGNER } from '../../lab/cluster/api/signing-requests
 import { changeAddress } from '../../lab/faults/etcd/address-change.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { isEtcdHealthy } from '../../lab/faults/shared/etcd-members.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { labDown, labUp } from '../../lab/lab.ts';
 import { ETCD, type EtcdResource } from '../../lab/operator/own-status.ts';
@@ -15,6 +14,7 @@ import { type MachineObject, MACHINES } from '../../lab/platform/machines.ts';
 import { CLUSTER_VERSIONS } from '../../lab/platform/objects/cluster.ts';
 import { isPlatformRunning, stopPlatform } from '../../lab/platform/process.ts';
 import { setRelease } from '../../lab/platform/release.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { hostState } from '../lab/support/checks/host-state.ts';
 import { ownLab } from './support/own-lab.ts';
 

@@ -9,7 +9,7 @@ import { after, before, it } from 'node:test';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { parse, stringify } from 'yaml';
 import type { RunState } from '../../domain/run/run.ts';
-import { mustRun } from '../../lab/host/run.ts';
+import { mustRun } from '../../lib/process.ts';
 import { serverCertificate } from '../activities/support/certificates.ts';
 import { sendRequest } from '../client/triggers/support/serve.ts';
 import { installed, type Installed, packed, root } from '../installed/support/install.ts';

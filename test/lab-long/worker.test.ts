@@ -10,10 +10,10 @@ import { CLIENT_SIGNER, listCsrs } from '../../lab/cluster/api/signing-requests.
 import { BOOTSTRAPPER_USER } from '../../lab/cluster/certificates/cluster-pki.ts';
 import { faultNamed, faults } from '../../lab/faults/index.ts';
 import { readState, writeState } from '../../lab/handle.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
 import { labStatus, openLab } from '../../lab/lab.ts';
 import { destroyNode } from '../../lab/node/node.ts';
 import { WORKER } from '../../lab/settings.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { ownLab } from './support/own-lab.ts';
 
 const CPR = join(import.meta.dirname, '../../client/main.ts');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { abortUpdate } from '../../workflows/messages.ts';
 import { type Recovery, untilApprovalRequest } from '../temporal/support/recoveries.ts';
 import { whileBroken, withFault } from './support/broken.ts';

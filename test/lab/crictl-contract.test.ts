@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { run } from '../../lab/host/run.ts';
 import { openLab } from '../../lab/lab.ts';
+import { run } from '../../lib/process.ts';
 import { fakeMasters } from '../activities/support/fakes/masters.ts';
 import { containerCases, inContainer } from '../activities/support/in-container.ts';
 

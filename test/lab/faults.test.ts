@@ -4,10 +4,10 @@ import { mirrorPods } from '../../lab/cluster/api/health.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
-import { run } from '../../lab/host/run.ts';
 import { openLab } from '../../lab/lab.ts';
 import { sshConfigPath } from '../../lab/node/ssh.ts';
+import { run } from '../../lib/process.ts';
+import { silentProgress } from '../../lib/progress.ts';
 
 const lab = await openLab();
 assert.ok(lab, 'no lab is running; npm run test:lab starts one');

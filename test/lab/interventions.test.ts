@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { abortUpdate, resolveStepUpdate } from '../../workflows/messages.ts';
 import { refusalOf, untilState } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';

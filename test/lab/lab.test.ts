@@ -10,8 +10,8 @@ import { approvePending, listCsrs } from '../../lab/cluster/api/signing-requests
 import { CPR_USER } from '../../lab/cluster/cpr-identity.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
-import { silentProgress } from '../../lab/host/progress.ts';
 import { type Lab, labUp, openLab } from '../../lab/lab.ts';
+import { silentProgress } from '../../lib/progress.ts';
 
 const lab = await running();
 const progress = silentProgress();

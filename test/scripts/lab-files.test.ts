@@ -4,7 +4,7 @@ import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { silentProgress } from '../../lab/host/progress.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { openCheckpoint } from '../../scripts/test/checkpoint.ts';
 import { runLabFiles } from '../../scripts/test/lab-files.ts';
 import { emptyResult, failure, summarize } from '../../scripts/test/result.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { silentProgress } from '../../lab/host/progress.ts';
+import { silentProgress } from '../../lib/progress.ts';
 import { nodeTest, retryOnce } from '../../scripts/test/node-test.ts';
 import { emptyResult, summarize } from '../../scripts/test/result.ts';
 

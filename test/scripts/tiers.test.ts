@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { run } from '../../lab/host/run.ts';
+import { run } from '../../lib/process.ts';
 import { filesOf, root, suite } from '../../scripts/test/suite.ts';
 import { type Tier, TIERS, tiersInShard } from '../../scripts/test/tiers.ts';
 

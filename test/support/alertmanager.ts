@@ -4,11 +4,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { terminalProgress } from '../../lab/host/progress.ts';
 import { ensureCommands, type HostCommand, thisMachine } from '../../lab/host/requirements.ts';
-import { mustRun } from '../../lab/host/run.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { freePorts, loopback } from '../../lab/temporal/ports.ts';
+import { mustRun } from '../../lib/process.ts';
+import { terminalProgress } from '../../lib/progress.ts';
+import { freePorts, loopback } from '../../worker/local-server/ports.ts';
 
 const ALERTMANAGER: HostCommand = {
   command: 'prometheus-alertmanager',

@@ -1,7 +1,7 @@
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { releasedScripts } from '../../activities/node-scripts/released.ts';
-import { mustRun, run } from '../../lab/host/run.ts';
+import { mustRun, run } from '../../lib/process.ts';
 
 /** The commits that the upgrade tests start from, oldest first, by the name of their node scripts and histories. */
 const commits = { a11d06fd: 'a11d06fd', '0.3.0': '73ac30e7' };

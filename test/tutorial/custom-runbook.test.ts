@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { exitCodes } from '../../client/exit-codes.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';
-import { mustRun, run } from '../../lab/host/run.ts';
+import { mustRun, run } from '../../lib/process.ts';
 import { machinePath, packed, root } from '../installed/support/install.ts';
 import { ownFixture } from '../lab-long/support/kubelet-lab.ts';
 import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { freePorts } from '../../lab/temporal/ports.ts';
 import { isWorkerError } from '../../worker/errors.ts';
+import { freePorts } from '../../worker/local-server/ports.ts';
 import { connectToTemporal } from '../../worker/temporal/connect.ts';
 
 describe('a worker that cannot reach Temporal reports the address, the profile and a next step', () => {

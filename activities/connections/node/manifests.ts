@@ -3,7 +3,7 @@ import { messageOf } from '../../failure.ts';
 import { parseStaticPod } from '../../platform/static-pod.ts';
 import { numbered, requireValue, type Values } from './script-values.ts';
 
-/** Shell arrays by name, as `read_manifest` in `node-scripts/lib/platform.sh` reads them. */
+/** Shell arrays by name, as `manifest::read` in `node-scripts/lib/platform/manifests.sh` reads them. */
 export type ParsedManifests = Record<string, string[]>;
 
 /** Parses the files that a script returned because it had no settings for their hashes. */

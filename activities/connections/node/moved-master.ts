@@ -91,7 +91,7 @@ function hasNoResponse({ code, cut }: CommandResult): boolean {
   return code === 255 || cut !== undefined;
 }
 
-/** `expect_node` found a different node name and did nothing: the address now belongs to another machine. */
+/** `cpr::expect_node` found a different node name and did nothing: the address now belongs to another machine. */
 function isOtherMachine({ stdout }: CommandResult): boolean {
   const [, encoded = ''] = /^@@cpr-result \S+ \S+ \S+ precondition (\S*)\r?$/m.exec(stdout) ?? [];
   // An open run may still use the script of an earlier release, with the second wording.

@@ -1,10 +1,20 @@
 import { hostOf } from '../../../domain/cluster/etcd/addresses.ts';
-import type { EtcdMaster, EtcdObservation, UnreachableEndpoints } from '../../../domain/cluster/etcd/observation.ts';
+import type {
+  EtcdMaster,
+  EtcdObservation,
+  UnreachableEndpoints,
+} from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { known, notOnPlatform, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
 import { onPlatform } from '../../../domain/platform/index.ts';
-import { type ApiSession, finalEndpoint, openApiSession, read, withResponseLimit } from '../../cluster/api-session.ts';
+import {
+  type ApiSession,
+  finalEndpoint,
+  openApiSession,
+  read,
+  withResponseLimit,
+} from '../../cluster/api-session.ts';
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';

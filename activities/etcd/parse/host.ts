@@ -19,7 +19,7 @@ export function parseHost(values: Values): EtcdHost {
   };
 }
 
-/** From `say_etcd_image`, which only kubeadm needs: OpenShift's image always has every tool. */
+/** From `etcd_tools::report_image`, which only kubeadm needs: OpenShift's image always has every tool. */
 export function parseImage({ image, programs }: Values): Pick<EtcdHost, 'image'> {
   if (!image) return {};
   const names = programs && { programs: linesOf(programs).map((path) => verbatim(posix.basename(path))) };

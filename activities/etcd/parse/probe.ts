@@ -31,7 +31,7 @@ const curlFailures: Record<string, Response> = {
   77: noCertificate,
 };
 
-/** Parses the output of `say_member_responses` in `node-scripts/lib/etcd-probe.sh`. */
+/** Parses the output of `member::report_responses` in `node-scripts/lib/etcd/etcd-probe.sh`. */
 export function parseProbe(values: Values): Responses {
   const queries = (['status', 'members', 'alarms', 'read'] as const).filter(
     (query) => `member.${query}.code` in values,

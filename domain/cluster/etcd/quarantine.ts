@@ -4,7 +4,7 @@ import { listOf } from '../../text.ts';
 import { defaultDataDirectory } from './names.ts';
 import type { EtcdHost } from './observation.ts';
 
-/** Where a run moves old etcd data. `lib/etcd-stop.sh` applies the same rule on the node. */
+/** Where a run moves old etcd data. `lib/etcd/etcd-stop.sh` applies the same rule on the node. */
 export interface QuarantineParameters extends OnPlatform {
   runId: string;
   /** Nodes whose quarantine is next to /var/lib/etcd. Absent in plans up to a11d06fd, whose scripts put it inside. */

@@ -64,7 +64,8 @@ function selectMasters(
   // Otherwise `select` would take a master that it knows nothing about for one that needs nothing.
   for (const { name: master, kubelet } of candidates) {
     if (kubelet.known) continue;
-    const reason = (kubelet.cause ?? 'NodeUnreachable') === 'NodeUnreachable' ? 'NodeUnreachable' : 'EvidenceIncomplete';
+    const reason =
+      (kubelet.cause ?? 'NodeUnreachable') === 'NodeUnreachable' ? 'NodeUnreachable' : 'EvidenceIncomplete';
     return refuse(reason, `${master} could not be inspected: ${kubelet.why}`, []);
   }
   const selected = candidates.filter((master) => {

@@ -1,5 +1,5 @@
 import { parse, stringify } from 'yaml';
-import type { Platform } from '../../platforms.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
 import { apiIntName, type LabSettings } from '../../settings.ts';
 import type { ApiCredential } from '../api/client.ts';
 import { type ClusterPki, SERVER_CA } from '../certificates/cluster-pki.ts';

@@ -1,4 +1,4 @@
-import type { Platform } from '../../platforms.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
 import { addressOf, type LabSettings, MASTERS } from '../../settings.ts';
 import { RESOURCES } from '../node-files/paths.ts';
 

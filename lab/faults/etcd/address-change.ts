@@ -1,8 +1,8 @@
+import { during } from '../../../lib/progress.ts';
 import { sleep } from '../../../lib/wait.ts';
 import { internalAddresses, type NodeObject, type PodObject } from '../../cluster/api/objects.ts';
 import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import { waitForSsh } from '../../node/ssh.ts';
 import { addressOf } from '../../settings.ts';

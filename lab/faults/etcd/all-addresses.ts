@@ -1,6 +1,6 @@
+import { during } from '../../../lib/progress.ts';
 import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault } from '../fault.ts';

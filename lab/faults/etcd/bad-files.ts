@@ -1,8 +1,8 @@
+import { during } from '../../../lib/progress.ts';
 import { etcdRequest } from '../../cluster/certificates/cluster-pki.ts';
 import { issue, makeSigner } from '../../cluster/certificates/issue.ts';
 import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { etcdContainer, isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { writeSecret } from '../shared/node-files.ts';

@@ -1,7 +1,7 @@
+import { during } from '../../../lib/progress.ts';
 import { listOf } from '../../cluster/api/client.ts';
 import type { PodObject } from '../../cluster/api/objects.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions, FaultTexts } from '../fault.ts';
 import { hasExited, isEtcdHealthy, makeFollower } from '../shared/etcd-members.ts';

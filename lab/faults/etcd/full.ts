@@ -1,7 +1,7 @@
+import { during } from '../../../lib/progress.ts';
 import { ApiError, create, listOf, remove } from '../../cluster/api/client.ts';
 import { ETCD_SCRIPTS } from '../../cluster/static-pods/etcd.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { setQuota } from '../kubeadm/etcd.ts';

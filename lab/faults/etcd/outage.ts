@@ -1,6 +1,7 @@
+import { during } from '../../../lib/progress.ts';
+import { succeeds } from '../../../lib/wait.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
-import { showWaiting, succeeds } from '../../host/wait.ts';
+import { showWaiting } from '../../host/wait.ts';
 import { layoutOf } from '../../kubeadm/paths.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { endBackOff } from '../kubeadm/control-plane.ts';

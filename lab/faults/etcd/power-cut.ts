@@ -1,5 +1,5 @@
+import { during } from '../../../lib/progress.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { backUpData, deleteDataBackup, eraseData, restoreData, stillDamaged } from '../shared/data-backup.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';

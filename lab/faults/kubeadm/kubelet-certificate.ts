@@ -1,6 +1,6 @@
+import { during } from '../../../lib/progress.ts';
 import { credentialIn } from '../../cluster/node-files/kubeconfig.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import { signingConfig } from '../../kubeadm/config.ts';
 import { BOOTSTRAP_KUBELET_CONF, INIT_NODE } from '../../kubeadm/paths.ts';

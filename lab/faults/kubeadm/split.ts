@@ -1,4 +1,4 @@
-import { during } from '../../host/progress.ts';
+import { during } from '../../../lib/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import { INIT_NODE } from '../../kubeadm/paths.ts';
 import type { Fault } from '../fault.ts';

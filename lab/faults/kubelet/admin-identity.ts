@@ -1,7 +1,7 @@
+import { during } from '../../../lib/progress.ts';
 import { pairOf } from '../../cluster/certificates/cluster-pki.ts';
 import { KUBELET_KUBECONFIG, KUBELET_PKI, NODE_KUBECONFIGS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import {

@@ -1,8 +1,8 @@
+import { during } from '../../../lib/progress.ts';
 import { remove } from '../../cluster/api/client.ts';
 import { mirrorPods } from '../../cluster/api/health.ts';
 import { BOOTSTRAP_KUBECONFIG, KUBELET_KUBECONFIG, KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { CURRENT_PEM, removeCertificates } from '../shared/kubelet-credential.ts';

@@ -1,6 +1,6 @@
+import { during } from '../../../lib/progress.ts';
 import { hosts } from '../../cluster/node-files/node-files.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import { apiIntName, INFRA } from '../../settings.ts';
 import type { Fault, FaultTexts } from '../fault.ts';

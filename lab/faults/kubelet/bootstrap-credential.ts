@@ -1,4 +1,5 @@
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
+import { during } from '../../../lib/progress.ts';
 import {
   BOOTSTRAPPER,
   BOOTSTRAPPER_NAMESPACE,
@@ -8,7 +9,6 @@ import {
 import { kubeconfig } from '../../cluster/node-files/kubeconfig.ts';
 import { BOOTSTRAP_KUBECONFIG } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { apiIntName } from '../../settings.ts';
 import type { Fault } from '../fault.ts';

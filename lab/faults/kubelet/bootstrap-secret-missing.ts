@@ -1,8 +1,8 @@
+import { during } from '../../../lib/progress.ts';
 import { remove } from '../../cluster/api/client.ts';
 import { BOOTSTRAPPER, BOOTSTRAPPER_NAMESPACE } from '../../cluster/certificates/cluster-pki.ts';
 import { clusterObjects } from '../../cluster/initial-objects.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 

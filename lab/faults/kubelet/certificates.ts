@@ -1,3 +1,4 @@
+import { during } from '../../../lib/progress.ts';
 import { pairOf } from '../../cluster/certificates/cluster-pki.ts';
 import {
   issue,
@@ -7,7 +8,6 @@ import {
   type Request,
 } from '../../cluster/certificates/issue.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { survivorOf } from '../shared/etcd-members.ts';

@@ -1,8 +1,8 @@
+import { during } from '../../../lib/progress.ts';
 import { sleep } from '../../../lib/wait.ts';
 import { CLIENT_SIGNER, listCsrs } from '../../cluster/api/signing-requests.ts';
 import { BOOTSTRAPPER_USER } from '../../cluster/certificates/cluster-pki.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { removeCertificates, restoreCredential, saveCredential } from '../shared/kubelet-credential.ts';

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { during } from '../../../lib/progress.ts';
 import { type ApiCredential, openApi } from '../../cluster/api/client.ts';
 import { CSRS, listCsrs } from '../../cluster/api/signing-requests.ts';
 import { pairOf, SERVER_CA } from '../../cluster/certificates/cluster-pki.ts';
 import { binding } from '../../cluster/initial-objects.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { clientRequest } from '../shared/client-request.ts';

@@ -1,8 +1,9 @@
+import { during } from '../../../lib/progress.ts';
+import { succeeds } from '../../../lib/wait.ts';
 import { listCsrs, SERVING_SIGNER } from '../../cluster/api/signing-requests.ts';
 import { KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
-import { showWaiting, succeeds } from '../../host/wait.ts';
+import { showWaiting } from '../../host/wait.ts';
 import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import type { Fault } from '../fault.ts';
 import { deletePending } from '../shared/kubelet-credential.ts';

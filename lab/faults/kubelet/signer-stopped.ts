@@ -1,6 +1,6 @@
+import { during } from '../../../lib/progress.ts';
 import { mirrorPods, readyNodes } from '../../cluster/api/health.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting, waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';

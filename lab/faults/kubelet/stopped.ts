@@ -1,4 +1,4 @@
-import { during } from '../../host/progress.ts';
+import { during } from '../../../lib/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';

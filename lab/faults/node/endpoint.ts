@@ -1,7 +1,8 @@
+import { during } from '../../../lib/progress.ts';
+import { succeeds } from '../../../lib/wait.ts';
 import { notReady } from '../../cluster/api/health.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
-import { succeeds, waitUntil } from '../../host/wait.ts';
+import { waitUntil } from '../../host/wait.ts';
 import { INFRA } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { configureEndpoint } from '../shared/move-node.ts';

@@ -1,5 +1,5 @@
+import { during } from '../../../lib/progress.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { restartKubelet } from '../shared/kubelet-unit.ts';

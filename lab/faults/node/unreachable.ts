@@ -1,4 +1,4 @@
-import { during } from '../../host/progress.ts';
+import { during } from '../../../lib/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { hierarchies, setFrozen } from '../../node/cgroups.ts';
 import type { Fault } from '../fault.ts';

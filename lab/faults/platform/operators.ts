@@ -1,5 +1,5 @@
+import { during } from '../../../lib/progress.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { ClusterOperator } from '../../operator/controllers/status.ts';
 import { seconds, withCondition } from '../../operator/rules/conditions.ts';

@@ -1,3 +1,4 @@
+import { hasOperators } from '../../../lib/lab-variants.ts';
 import type { Lab } from '../../handle.ts';
 import { ETCD, type EtcdResource } from '../../operator/own-status.ts';
 import { seconds, withCondition, withConditions } from '../../operator/rules/conditions.ts';
@@ -8,7 +9,6 @@ import { CLUSTER_VERSIONS, clusterVersionStatus } from '../../platform/objects/c
 import { machineConfigPools } from '../../platform/objects/machines.ts';
 import { collection } from '../../platform/objects/object.ts';
 import { setRelease } from '../../platform/release.ts';
-import { hasOperators } from '../../platforms.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 

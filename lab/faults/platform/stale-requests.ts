@@ -1,10 +1,10 @@
 import { Agent } from 'node:https';
 import { forEachConcurrently } from '../../../lib/for-each-concurrently.ts';
+import { during } from '../../../lib/progress.ts';
 import { type Api, create, listOf, openApi, remove } from '../../cluster/api/client.ts';
 import { CSRS } from '../../cluster/api/signing-requests.ts';
 import { pairOf, SERVER_CA } from '../../cluster/certificates/cluster-pki.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { clientRequest } from '../shared/client-request.ts';
 

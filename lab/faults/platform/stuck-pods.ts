@@ -1,8 +1,8 @@
+import { during } from '../../../lib/progress.ts';
 import { create, listOf, remove } from '../../cluster/api/client.ts';
 import type { PodObject } from '../../cluster/api/objects.ts';
 import { IDLE } from '../../cluster/static-pods/pod.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { masterDeployment, TOLERATIONS } from '../../operator/pods/operator-pod.ts';
 import { MACHINE_NAMESPACE } from '../../platform/machines.ts';

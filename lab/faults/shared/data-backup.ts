@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { mustRun } from '../../../lib/process.ts';
 import type { Lab } from '../../handle.ts';
-import { mustRun } from '../../host/run.ts';
 import { ETCD_DISK } from '../../kubeadm/customized.ts';
 import { nodeDir } from '../../settings.ts';
 import { isEtcdHealthy } from './etcd-members.ts';

@@ -1,5 +1,6 @@
+import { succeeds } from '../../../lib/wait.ts';
 import type { Container, Lab } from '../../handle.ts';
-import { succeeds, waitUntil } from '../../host/wait.ts';
+import { waitUntil } from '../../host/wait.ts';
 import { crictl } from './node-health.ts';
 
 export interface EtcdMember {

@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { during } from '../../../lib/progress.ts';
 import { CSRS, listCsrs } from '../../cluster/api/signing-requests.ts';
 import { KUBELET_KUBECONFIG, KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { during } from '../../host/progress.ts';
 import { KUBELET_CONF } from '../../kubeadm/paths.ts';
 import type { FaultOptions } from '../fault.ts';
 import { startKubelet, stopKubelet } from './kubelet-unit.ts';

@@ -1,9 +1,9 @@
+import { silentProgress } from '../../../lib/progress.ts';
 import { type MirrorPod, missingMirrorPods, notReady } from '../../cluster/api/health.ts';
 import { isReady, type NodeObject } from '../../cluster/api/objects.ts';
 import { approvePending } from '../../cluster/api/signing-requests.ts';
 import { MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { silentProgress } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 

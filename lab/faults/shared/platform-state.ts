@@ -1,5 +1,5 @@
+import { hasOperators } from '../../../lib/lab-variants.ts';
 import type { Lab } from '../../handle.ts';
-import { hasOperators } from '../../platforms.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 
 export interface PlatformState extends Pick<Fault, 'name' | 'sentence' | 'symptom' | 'heal'> {

@@ -1,4 +1,4 @@
-import { messageOf } from '../../host/message.ts';
+import { messageOf } from '../../../domain/text.ts';
 import type { Operator } from '../context.ts';
 import { EtcdError } from '../etcd-client.ts';
 import { syncCondition } from '../rules/conditions.ts';

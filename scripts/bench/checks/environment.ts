@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { stringify } from 'yaml';
-import { startTemporalServer } from '../../../lab/temporal/server.ts';
+import { startTemporalServer } from '../../../worker/local-server/server.ts';
 import { type HealthCheckResult, healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { workerFlags } from '../worker-flags.ts';
 import type { Call } from './api.ts';

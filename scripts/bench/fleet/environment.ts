@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { stringify } from 'yaml';
-import { startTemporalServer } from '../../../lab/temporal/server.ts';
 import { runProcess } from '../../../lib/process.ts';
 import { healCluster, injectFault } from '../../../simulator/practice.ts';
 import { startReceiver } from '../../../test/support/receiver.ts';
 import { spawnWorker, type WorkerProcess } from '../../../test/temporal/support/worker-process.ts';
 import { workflowBundle } from '../../../worker/bundle.ts';
+import { startTemporalServer } from '../../../worker/local-server/server.ts';
 import { workerFlags } from '../worker-flags.ts';
 
 const main = join(import.meta.dirname, '../../../client/main.ts');

@@ -5,7 +5,7 @@ import { readHash } from '../../../activities/etcd/observe/read-hashes.ts';
 import { programsIn, requiredPrograms } from '../../../activities/node-scripts/programs.ts';
 import { assembleScript, scriptText } from '../../../activities/node-scripts/scripts.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
-import { run } from '../../../lab/host/run.ts';
+import { run } from '../../../lib/process.ts';
 import { hashOutput } from '../support/fakes/etcd.ts';
 import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
 import { containerCases, inContainer } from '../support/in-container.ts';
@@ -72,8 +72,14 @@ test('an outside script can use the prelude, a library and its dependencies', as
     cpr::finish ok`);
   const marker = { runId: 'run', step: 'step', nonce: '1' };
   const input = scriptText(code, { ...marker, platform: 'openshift', args: ['master-1'], input: '' });
-  const { stdout } = await run(['bash', '-s'], { input, env: { CPR_ROOT: node.root, CPR_BIN: `${node.root}/bin` } });
-  assert.partialDeepStrictEqual(readResult(stdout, marker), { verdict: 'ok', values: { state: 'master-1 loaded' } });
+  const { stdout } = await run(['bash', '-s'], {
+    input,
+    env: { CPR_ROOT: node.root, CPR_BIN: `${node.root}/bin` },
+  });
+  assert.partialDeepStrictEqual(readResult(stdout, marker), {
+    verdict: 'ok',
+    values: { state: 'master-1 loaded' },
+  });
   assert.equal(node.read('greeting'), 'hello');
 });
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, it } from 'node:test';
 import { requestedPorts } from '../../../client/commands/dev/run-dev.ts';
-import { choosePorts } from '../../../lab/temporal/ports.ts';
+import { choosePorts } from '../../../worker/local-server/ports.ts';
 import { cpr } from '../support/console.ts';
 
 describe('the ports of cpr dev', () => {

@@ -20,7 +20,7 @@ export interface ChildOptions {
 /** Starts a process that exits with this one, even if this one is killed. */
 export function startChild(argv: readonly string[], { log, env = {}, user }: ChildOptions): Child {
   const out = openSync(log, 'a');
-  const watched = join(import.meta.dirname, '../../../lab/temporal/while-starter-lives.sh');
+  const watched = join(import.meta.dirname, '../../../worker/local-server/while-starter-lives.sh');
   const child: ChildProcess = spawn('sh', [watched, ...argv], {
     stdio: ['pipe', out, out],
     env: { ...process.env, ...env },

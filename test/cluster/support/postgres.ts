@@ -1,8 +1,8 @@
 import { globSync } from 'node:fs';
 import { chmod, chown, copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mustRun, run } from '../../../lab/host/run.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { mustRun, run } from '../../../lib/process.ts';
 import { type Child, startChild } from './children.ts';
 
 export interface Postgres {

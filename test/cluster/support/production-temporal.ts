@@ -2,9 +2,9 @@ import { randomInt } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { mustRun, run } from '../../../lab/host/run.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
-import { isFree } from '../../../lab/temporal/ports.ts';
+import { mustRun, run } from '../../../lib/process.ts';
+import { isFree } from '../../../worker/local-server/ports.ts';
 import { type Child, startChild } from './children.ts';
 import { type Postgres, startPostgres } from './postgres.ts';
 

@@ -1,6 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { mustRun, run, type RunResult } from '../../../lab/host/run.ts';
+import { mustRun, run, type RunResult } from '../../../lib/process.ts';
 
 export const root = join(import.meta.dirname, '../../..');
 

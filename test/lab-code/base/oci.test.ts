@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { type ImageOptions, packImage } from '../../../lab/base/oci.ts';
-import { mustRun } from '../../../lab/host/run.ts';
+import { mustRun } from '../../../lib/process.ts';
 
 const dirs: string[] = [];
 after(() => Promise.all(dirs.map((dir) => rm(dir, { recursive: true, force: true }))));

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { faultNamed, faultsOf, type LabShape, whyNotApplicable } from '../../../lab/faults/index.ts';
 import { withInitFlags, withQuota } from '../../../lab/faults/kubeadm/etcd.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { MASTERS } from '../../../lab/settings.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 
 const three: LabShape = { platform: 'kubeadm', masters: MASTERS };
 const one: LabShape = { platform: 'kubeadm', masters: ['master-0'] };

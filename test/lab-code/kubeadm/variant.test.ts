@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LabVariant, whyUnsupported } from '../../../lab/variant.ts';
+import { type LabVariant, whyUnsupported } from '../../../lib/lab-variants.ts';
 
 const platform = 'kubeadm';
 const cases: [LabVariant, RegExp][] = [

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { variableOf } from '../../../lab/cluster/static-pods/pod.ts';
-import { run } from '../../../lab/host/run.ts';
 import { etcdPodTemplate } from '../../../lab/operator/pods/etcd-pod.ts';
 import { type ProfileName, PROFILES } from '../../../lab/operator/rules/profiles.ts';
+import { run } from '../../../lib/process.ts';
 import { master, three } from './support.ts';
 
 interface Container {

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { run } from '../../../lab/host/run.ts';
+import { run } from '../../../lib/process.ts';
 
 /** Tests the stand-in script against each row of the decision table of discover-etcd-initial-cluster. */
 const SCRIPT = join(import.meta.dirname, '../../../lab/operator/pods/etcd-start.sh');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { recoverFrom, requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { memberLines } from '../support/etcd-operator.ts';

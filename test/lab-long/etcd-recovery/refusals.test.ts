@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { withFault } from '../../lab/support/broken.ts';
 import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
 import { fingerprint } from '../../lab/support/checks/fingerprint.ts';

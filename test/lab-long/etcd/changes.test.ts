@@ -19,7 +19,7 @@ import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { memberLines, revisionOf, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';

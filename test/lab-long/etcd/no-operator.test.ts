@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createPrivateKey } from 'node:crypto';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { silentProgress } from '../../../lab/host/progress.ts';
 import { labDown, labUp, openLab } from '../../../lab/lab.ts';
 import { ETCD } from '../../../lab/operator/own-status.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { memberLines, secretOf } from '../support/etcd-operator.ts';
 

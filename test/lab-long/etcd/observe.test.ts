@@ -17,7 +17,7 @@ import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { EtcdParameters, EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import {
   conditionOf,
   hostnamesOfSecret,

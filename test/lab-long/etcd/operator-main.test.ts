@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MANIFESTS } from '../../../lab/cluster/node-files/paths.ts';
 import { changeAddress } from '../../../lab/faults/etcd/address-change.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import {
   etcdResource,
   hostnamesOfSecret,

@@ -12,7 +12,7 @@ import {
 } from '../../../activities/control-plane-certificates/renew.ts';
 import { dayMs, endsBefore, signerOf } from '../../../domain/cluster/kubeadm-certificates.ts';
 import { CONDA_KUBERNETES, ensureFromConda } from '../../../lab/binaries/conda.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import {
   type KubeadmMaster,
   kubeadmMaster,

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { faultsOf } from '../../../lab/faults/index.ts';
 import { etcdContainer, parseMembers } from '../../../lab/faults/shared/etcd-members.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
 import { openLab } from '../../../lab/lab.ts';
-import { MASTER_COUNTS } from '../../../lab/platforms.ts';
 import { MASTERS } from '../../../lab/settings.ts';
+import { MASTER_COUNTS } from '../../../lib/lab-variants.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { requireHealthy } from '../../lab/support/broken.ts';
 import { type OwnLab, ownLab } from '../support/own-lab.ts';
 

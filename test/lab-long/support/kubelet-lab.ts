@@ -3,7 +3,7 @@ import { after } from 'node:test';
 import { planOf } from '../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import type { Lab } from '../../../lab/lab.ts';
-import type { Platform } from '../../../lab/platforms.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
 import { voteUpdate } from '../../../workflows/messages.ts';
 import { whileBroken, withFault } from '../../lab/support/broken.ts';
 import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';

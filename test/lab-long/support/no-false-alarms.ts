@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import type { HealthCheck } from '../../../workflows/health-check.ts';
 import { recoveryWorkflowId, runbookQueue } from '../../../workflows/messages.ts';
 import type { LabFixture } from '../../lab/support/lab-fixture.ts';

@@ -1,7 +1,7 @@
-import { silentProgress } from '../../../lab/host/progress.ts';
 import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
-import type { Platform } from '../../../lab/platforms.ts';
 import type { UpOptions } from '../../../lab/up.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 
 export interface OwnLab {
   lab: Lab;

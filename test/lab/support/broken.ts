@@ -1,9 +1,9 @@
 import { missingMirrorPods, notReady } from '../../../lab/cluster/api/health.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { isOwnIdentity } from '../../../lab/faults/shared/kubelet-credential.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import type { Lab } from '../../../lab/lab.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 
 const options = { progress: silentProgress() };
 const PODS_PER_MASTER = 4;

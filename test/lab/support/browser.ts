@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { type Browser as Chromium, chromium, type Locator, type Page } from 'playwright-core';
 import { indented } from '../../../domain/approvals/input.ts';
-import { terminalProgress } from '../../../lab/host/progress.ts';
 import { ensureCommands, thisMachine } from '../../../lab/host/requirements.ts';
-import { mustRun } from '../../../lab/host/run.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { mustRun } from '../../../lib/process.ts';
+import { terminalProgress } from '../../../lib/progress.ts';
 
 const BROWSER = {
   command: 'chromium',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
-import { run, type RunResult } from '../../../lab/host/run.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
+import { run, type RunResult } from '../../../lib/process.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import type { LabFixture } from './lab-fixture.ts';

@@ -12,7 +12,7 @@ import { type Bucket, writeText } from '../../../activities/connections/storage/
 import { s3Store } from '../../../activities/connections/storage/s3.ts';
 import { defaultBackupPolicy } from '../../../domain/backups/backup.ts';
 import { copyName } from '../../../domain/backups/record.ts';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { checkCopy } from '../../../worker/storage/copies.ts';
 import { clusterWith } from '../../activities/support/fakes/node.ts';
 import { backupDetails, snapshotOf, storeSample } from '../../support/backups.ts';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { promisify } from 'node:util';
-import { terminalProgress } from '../../../lab/host/progress.ts';
-import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
+import { terminalProgress } from '../../../lib/progress.ts';
+import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 
 const cpr = new URL('../../../client/main.ts', import.meta.url).pathname;
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import type { Check } from '../../../domain/check.ts';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { type CommandResult, fakeConsole } from '../../client/support/console.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';

@@ -1,7 +1,7 @@
 import { abortOnInterrupt } from '../../../lab/host/interrupt.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
-import { describeDev, runDev } from '../../../lab/temporal/dev.ts';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { silentProgress } from '../../../lib/progress.ts';
+import { describeDev, runDev } from '../../../worker/local-server/dev.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import { testInventory } from '../support/workers.ts';
 import { probeActivities } from '../worker/probe-activities.ts';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Connection } from '@temporalio/client';
-import { isHeld } from '../../../lab/host/lock.ts';
-import { devServerLockName } from '../../../lab/temporal/dev-lock.ts';
+import { isHeld } from '../../../lib/locks.ts';
+import { devServerLockName } from '../../../worker/local-server/dev-lock.ts';
 import { isAlive, serverPidsMatching, until } from '../support/processes.ts';
 import { launch, spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 

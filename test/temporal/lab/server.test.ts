@@ -10,9 +10,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { after, before, describe, it } from 'node:test';
 import { Client, Connection } from '@temporalio/client';
 import { searchAttributeNames } from '../../../domain/search-attributes.ts';
-import { silentProgress } from '../../../lab/host/progress.ts';
-import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
-import { startTemporalServer } from '../../../lab/temporal/server.ts';
+import { silentProgress } from '../../../lib/progress.ts';
+import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
+import { startTemporalServer } from '../../../worker/local-server/server.ts';
 import { isAlive, serverPidsMatching, until } from '../support/processes.ts';
 
 describe('The Temporal dev server', () => {
@@ -65,7 +65,7 @@ describe('The Temporal dev server', () => {
   });
 
   it('leaves no process behind when its parent process is killed with SIGKILL', async () => {
-    const module = new URL('../../../lab/temporal/server.ts', import.meta.url).href;
+    const module = new URL('../../../worker/local-server/server.ts', import.meta.url).href;
     const script = `const { startTemporalServer } = await import(${JSON.stringify(module)});
       const server = await startTemporalServer(${JSON.stringify({ binary, dbFile: dbFile('orphan'), durable: true })});
       console.log(server.pid);

@@ -2,7 +2,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { appendFile, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { serverCertificate } from '../../activities/support/certificates.ts';
 import { sendRequest } from '../../client/triggers/support/serve.ts';
 import { launchChromium } from '../../lab/support/browser.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Client, WorkflowHandle } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
-import { cacheDir } from '../../../lab/host/cache.ts';
+import { cacheDirectory } from '../../../lib/files.ts';
 import { until } from './processes.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -38,7 +38,7 @@ export async function recordLast({ workflow }: Client, type: string, name: strin
 function anonymize(text: string): string {
   return text
     .replaceAll(`${root}/`, '/cpr/')
-    .replaceAll(cacheDir(), '/cpr/cache')
+    .replaceAll(cacheDirectory(), '/cpr/cache')
     .replaceAll(`@${hostname()}`, '@test')
     .replaceAll(`cpr-worker/${hostname()}/`, 'cpr-worker/test/');
 }

@@ -10,9 +10,9 @@ import {
 } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
 import { withResend } from '../../../client/temporal/messaging.ts';
-import { terminalProgress } from '../../../lab/host/progress.ts';
-import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
-import { startTemporalServer, type TemporalServer } from '../../../lab/temporal/server.ts';
+import { terminalProgress } from '../../../lib/progress.ts';
+import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
+import { startTemporalServer, type TemporalServer } from '../../../worker/local-server/server.ts';
 
 /** A dev server for one test file, on free ports, with a client and a worker connection. */
 export interface TestTemporal {

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { launch, spawnWorker } from '../support/worker-process.ts';
 

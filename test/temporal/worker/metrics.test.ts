@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { freePorts } from '../../../lab/temporal/ports.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { until } from '../support/processes.ts';
 import { startRecovery, untilApprovalRequest } from '../support/recoveries.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { freePorts } from '../../../lab/temporal/ports.ts';
 import { isWorkerError } from '../../../worker/errors.ts';
+import { freePorts } from '../../../worker/local-server/ports.ts';
 import { type Endpoint, openEndpoint } from '../../../worker/metrics/endpoint.ts';
 
 describe('/metrics and /healthz', () => {

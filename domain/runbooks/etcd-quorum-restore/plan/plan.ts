@@ -1,7 +1,14 @@
 import { planSteps } from '../../../run/step.ts';
 import { restoreOn } from '../platforms.ts';
 import { quorumSteps } from '../steps/index.ts';
-import { endsHealthy, masterCount, type QuorumActivityInput, type QuorumParameters, type QuorumPlan, remainingAlarms } from './parameters.ts';
+import {
+  endsHealthy,
+  masterCount,
+  type QuorumActivityInput,
+  type QuorumParameters,
+  type QuorumPlan,
+  remainingAlarms,
+} from './parameters.ts';
 import { confirmations, downtime, inWords, lossText, warnings } from './text.ts';
 
 export function planQuorumRestore(input: QuorumActivityInput, because: string): QuorumPlan {

@@ -1,10 +1,15 @@
-import { dataDirectory, quarantineDirectory, quarantinesOn, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
+import {
+  dataDirectory,
+  quarantineDirectory,
+  quarantinesOn,
+  vendorRestoreWarning,
+} from '../../../cluster/etcd/quarantine.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { upTo } from '../../../run/context.ts';
 import { listOf } from '../../../text.ts';
 import { deletionHint } from '../../etcd-recovery/context.ts';
 import { approvedInput, type QuorumStep } from '../context.ts';
 import { guardWorkflowId, joiningLater } from '../plan/parameters.ts';
-import { upTo } from '../../../run/context.ts';
 
 export const fence: QuorumStep = {
   id: 'fence',

@@ -1,9 +1,9 @@
-import { stuckMessages } from '../facts.ts';
 import type { Admission } from '../../../../activities/etcd-quorum/context.ts';
 import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import { listOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep, withRetries } from '../context.ts';
+import { stuckMessages } from '../facts.ts';
 import { joining, peerUrlOf } from '../plan/parameters.ts';
 import { restoreOn } from '../platforms.ts';
 import { abortMeans } from './start.ts';
@@ -75,7 +75,6 @@ export const addMembers: QuorumStep = {
   advice: ({ pins }) =>
     `etcd is serving on ${pins.first}. Check etcd on the joining master with \`crictl logs\`, and its connection to ${peerUrlOf(pins, pins.first)}. Its etcd must not be of an older minor version. Then retry. Do not put a quarantined manifest back: without data, it can start a second cluster.`,
 };
-
 
 async function joinAll(context: QuorumContext): Promise<ActivityResult> {
   const nodes = joining(context.plan.pins);

@@ -1,9 +1,9 @@
+import { upTo } from '../../../run/context.ts';
 import { listOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep } from '../context.ts';
 import { membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
 import { restoreOn } from '../platforms.ts';
-import { upTo } from '../../../run/context.ts';
 
 export const abortMeans =
   'the run stops without a rollback: masters that have not joined are left without etcd';

@@ -6,12 +6,12 @@ import { after, test, type TestContext } from 'node:test';
 import { exitCodes } from '../../../../client/exit-codes.ts';
 import type { StoredBackup } from '../../../../domain/backups/backup.ts';
 import { on } from '../../../../lab/faults/shared/node-health.ts';
-import { silentProgress } from '../../../../lab/host/progress.ts';
 import { ensureCommands } from '../../../../lab/host/requirements.ts';
-import { mustRun } from '../../../../lab/host/run.ts';
 import { waitUntil } from '../../../../lab/host/wait.ts';
 import { layoutOf } from '../../../../lab/kubeadm/paths.ts';
 import type { Lab } from '../../../../lab/lab.ts';
+import { mustRun } from '../../../../lib/process.ts';
+import { silentProgress } from '../../../../lib/progress.ts';
 import { cpr, runCpr } from '../../../lab/support/cpr.ts';
 import type { LabFixture } from '../../../lab/support/lab-fixture.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RELEASES } from '../../../../lab/kubeadm/releases.ts';
-import type { KubernetesMinor } from '../../../../lab/platforms.ts';
+import type { KubernetesMinor } from '../../../../lib/lab-variants.ts';
 import { testOneBackup } from '../../backups/support/backup-lab.ts';
 import { assertRenewed, proposeRenewal } from './certificates.ts';
 import { openKubeadmLab } from './kubeadm-lab.ts';

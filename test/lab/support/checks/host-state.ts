@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mustRun } from '../../../../lab/host/run.ts';
 import { hierarchies } from '../../../../lab/node/cgroups.ts';
+import { mustRun } from '../../../../lib/process.ts';
 
 const SYSCTLS = [
   'fs/file-max',
