@@ -6,6 +6,8 @@ import { buildProgram } from '../../client/program.ts';
 import { findings } from '../../domain/diagnosis/finding.ts';
 import { platformRefusals } from '../../domain/run/decide.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
+import { commonRefusals } from '../../domain/run/refusals.ts';
+import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 import { messageOf } from '../../domain/text.ts';
 import { type Fault, faultsOf } from '../../lab/faults/index.ts';
@@ -96,13 +98,13 @@ function findingsPage(): Page {
 
 function refusalsPage(): Page {
   const reasons = new Set(
-    [platformRefusals, ...runbooks.map(({ refusals }) => refusals)].flatMap(Object.keys),
+    [platformRefusals, scriptedRefusals, ...runbooks.map(({ refusals }) => refusals)].flatMap(Object.keys),
   );
   const rows = [...reasons].map((reason) => {
     const names = runbooks.filter(({ refusals }) => reason in refusals).map(({ name }) => name);
     // Runbooks include the common refusals as a whole, so a list would name some that never give this one.
-    const isShared = reason in platformRefusals || names.length > 1;
-    return [reason, isShared ? 'Shared' : names.join()] as const;
+    const isShared = reason in platformRefusals || reason in commonRefusals || names.length > 1;
+    return [reason, isShared ? 'Shared' : (names[0] ?? 'Custom runbooks')] as const;
   });
   return indexedPage('refusals.md', ['Refusal', 'Runbook'], rows);
 }
