@@ -8,7 +8,7 @@ export { KubeletAuthRecovery } from './runbooks/kubelet-auth-recovery.ts';
 export { KubeletRestart } from './runbooks/kubelet-restart.ts';
 export { NodeCertificates } from './runbooks/node-certificates.ts';
 // oxlint-disable-next-line import/no-default-export -- Temporal runs it for every other type: the custom runbooks.
-export { ScriptedRunbook as default, ListRunbooks } from './runbooks/scripted.ts';
+export { ListRunbooks, ScriptedRunbook as default } from './runbooks/scripted.ts';
 
 export { AccessCheck } from './access-check.ts';
 export { Brake } from './brake.ts';

@@ -239,6 +239,6 @@ describe('cpr runs', () => {
 
   it('refuses an unknown cluster, runbook or limit', async () => {
     for (const line of ['runs nowhere', 'runs --runbook EtcdSpaces', 'runs --limit 0', 'runs --limit all'])
-      assert.equal((await cpr(line, gateway)).code, 2, line);
+      assert.equal((await cpr(line, { runs: async () => [] })).code, 2, line);
   });
 });

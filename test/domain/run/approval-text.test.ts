@@ -12,7 +12,7 @@ import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recov
 import { healthyObservation } from '../../../simulator/observations/control-plane.ts';
 import { decisionOn } from '../../support/decisions.ts';
 
-const pins = { runId: 'r1', scripts: { 'restore-etcd.sh': 'abc' } };
+const pins = { runId: 'r1', scripts: { 'restore-etcd.sh': 'abc'.padEnd(64, '0') } };
 const plan: Plan = {
   runbook: 'Any',
   cluster: 'prod',
@@ -28,11 +28,10 @@ const proposal: Proceed = { kind: 'proceed', plan, digest: digestOf(plan), becau
 function decideWith(...keys: string[]) {
   const policy = managerOf([{ metadata: { annotations: Object.fromEntries(keys.map((key) => [key, ''])) } }]);
   const input = decisionOn(healthyObservation());
-  const { scripts } = input;
   return decideRunbook(
     {
       ...kubeletAuthRecovery,
-      decide: () => ({ ...proposal, plan: { ...plan, pins: { ...pins, scripts } } }),
+      decide: () => proposal,
     } as Runbook,
     { ...input, policy } as never,
     digestOf,

@@ -17,7 +17,6 @@ const verify: CleanupStep = {
           sentence: `Verify that no leftovers remain on ${onNode.node} and that the node is healthy`,
           proof: 'a recheck finds only the leftovers that were skipped',
         },
-  script: 'observe-kubelet.sh',
   verifies: true,
   run: (context) => context.verifyClean(),
 };

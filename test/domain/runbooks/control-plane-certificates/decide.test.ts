@@ -221,7 +221,7 @@ const refusals: [reason: string, when: string, days: number, change?: (fixture: 
     },
   ],
   ['EvidenceIncomplete', 'for an old observation', 20, ({ observation }) => (observation.at = '2000-01-01')],
-  ['EvidenceIncomplete', 'without a script hash', 20, ({ scripts }) => delete scripts['renew-kubelet.sh']],
+  ['EvidenceIncomplete', 'without a script hash', 20, ({ scripts }) => delete scripts['read-leases.sh']],
   ['ClockWrong', 'with six minutes of skew', -1, ({ on }) => (on(1).clockErrorMs = 360_000)],
   [
     'CertificateUnreadable',
