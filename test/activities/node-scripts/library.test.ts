@@ -57,8 +57,8 @@ test('the required programs include those for a restore, but no etcd tools or un
 });
 
 test('a program that only one platform library calls is required only on that platform', () => {
-  assert.ok(requiredPrograms(platformOf({ platform: 'kubeadm' })).includes('kubeadm'));
-  assert.ok(!requiredPrograms(platformOf({ platform: 'openshift' })).includes('kubeadm'));
+  assert.ok(requiredPrograms(platformOf({ platformName: 'kubeadm' })).includes('kubeadm'));
+  assert.ok(!requiredPrograms(platformOf({ platformName: 'openshift' })).includes('kubeadm'));
 });
 
 test('an outside script can use the prelude, a library and its dependencies', async (t) => {
@@ -72,8 +72,14 @@ test('an outside script can use the prelude, a library and its dependencies', as
     cpr::finish ok`);
   const marker = { runId: 'run', step: 'step', nonce: '1' };
   const input = scriptText(code, { ...marker, platform: 'openshift', args: ['master-1'], input: '' });
-  const { stdout } = await run(['bash', '-s'], { input, env: { CPR_ROOT: node.root, CPR_BIN: `${node.root}/bin` } });
-  assert.partialDeepStrictEqual(readResult(stdout, marker), { verdict: 'ok', values: { state: 'master-1 loaded' } });
+  const { stdout } = await run(['bash', '-s'], {
+    input,
+    env: { CPR_ROOT: node.root, CPR_BIN: `${node.root}/bin` },
+  });
+  assert.partialDeepStrictEqual(readResult(stdout, marker), {
+    verdict: 'ok',
+    values: { state: 'master-1 loaded' },
+  });
   assert.equal(node.read('greeting'), 'hello');
 });
 

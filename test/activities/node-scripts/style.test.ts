@@ -21,7 +21,10 @@ function reachable(all: Scope[]): Scope[] {
   const reached = new Set(all.filter(({ name }) => name === ''));
   for (const { words } of reached) {
     for (const scope of all)
-      if (words.has(scope.name) || words.has(scope.name.replace(/^\w+/, '$PLATFORM')) && isOfPlatform(scope))
+      if (
+        words.has(scope.name) ||
+        (words.has(scope.name.replace(/^\w+/, '$PLATFORM')) && isOfPlatform(scope))
+      )
         reached.add(scope);
   }
   return [...reached];
@@ -69,15 +72,18 @@ test('functions use only their own locals and declared upper-case globals', () =
 });
 
 test('libraries have upper-case globals, and functions with a namespace and one definition', () => {
-  assertNone(libraries.flatMap((file) => [...scopes.get(file)![0]!.assigned]).filter((name) => !isUpperCase(name)));
+  assertNone(
+    libraries.flatMap((file) => [...scopes.get(file)![0]!.assigned]).filter((name) => !isUpperCase(name)),
+  );
   const names = libraries.flatMap(functionsIn).map(({ name }) => name);
   assertNone(names.filter((name) => !name.includes('::')));
   assertNone(names.filter((name, index) => names.indexOf(name) !== index && name !== 'cpr::before_failure'));
 });
 
+const publicIn = (file: string, namespace: string) =>
+  functionsIn(file).flatMap(({ name }) => new RegExp(`^${namespace}::([a-z].*)`).exec(name)?.[1] ?? []);
+
 test('each platform library defines exactly the platform functions', () => {
-  const publicIn = (file: string, namespace: string) =>
-    functionsIn(file).flatMap(({ name }) => new RegExp(`^${namespace}::([a-z].*)`).exec(name)?.[1] ?? []);
   for (const name of platformNames)
     assert.deepEqual(publicIn(`lib/platform/${name}.sh`, name), publicIn(dispatcher, 'platform'));
 });

@@ -30,13 +30,21 @@ const setters = new Set(['manifest::host_path', 'manifest::local_url', 'manifest
 export function scopesOf(code: string): Scope[] {
   const scopes: Scope[] = [];
   function open(name: string): Scope {
-    scopes.push({ name, words: new Set(), commands: new Set(), locals: new Set(), assigned: new Set(), read: new Set() });
+    scopes.push({
+      name,
+      words: new Set(),
+      commands: new Set(),
+      locals: new Set(),
+      assigned: new Set(),
+      read: new Set(),
+    });
     return scopes.at(-1)!;
   }
   function visit(node: Syntax, outer: Scope): void {
     const scope = node.type === 'Function' ? open(nameOf(node)) : outer;
     record(node, scope);
-    for (const child of Object.values(node)) if (child && typeof child === 'object') visit(child as Syntax, scope);
+    for (const child of Object.values(node))
+      if (child && typeof child === 'object') visit(child as Syntax, scope);
   }
   // Serializing expands the substitutions, which the parser reads lazily.
   visit(JSON.parse(JSON.stringify(parse(code))) as Syntax, open(''));

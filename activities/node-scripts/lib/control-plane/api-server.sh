@@ -28,9 +28,9 @@ api_server::with_rotated_logs() {
 
 # Prints the API server's keys as "provider:name".
 api_server::encryption_keys() {
-    local file
-    platform::encryption_configs | while read -r file; do
+    local config
+    platform::encryption_configs | while read -r config; do
         # Matches JSON and YAML alike.
-        grep -ohE "\\b(aescbc|aesgcm|secretbox|kms)\"?:|\\bname\"?: *[\"']?[^\"',} ]+" "$file" 2>/dev/null || :
+        grep -ohE "\\b(aescbc|aesgcm|secretbox|kms)\"?:|\\bname\"?: *[\"']?[^\"',} ]+" "$config" 2>/dev/null || :
     done | tr -d "\"' " | awk -F: '$1 == "name" { print provider ":" $2; next } { provider = $1 }' | sort -u
 }

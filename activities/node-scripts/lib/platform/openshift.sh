@@ -301,7 +301,7 @@ openshift::compare_release() {
 
 openshift::find_etcd_quota() {
     ETCD_QUOTA_SETTING=ETCD_QUOTA_BACKEND_BYTES
-    ETCD_QUOTA=$(jq -r --arg name $ETCD_QUOTA_SETTING \
+    ETCD_QUOTA=$(jq -r --arg name "$ETCD_QUOTA_SETTING" \
         '.spec.containers[] | select(.name == "etcd") | .env[] | select(.name == $name) | .value' \
         "$(restore::find_manifest)" || :)
 }
