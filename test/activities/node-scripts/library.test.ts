@@ -57,8 +57,8 @@ test('the required programs include those for a restore, but no etcd tools or un
 });
 
 test('a program that only one platform library calls is required only on that platform', () => {
-  assert.ok(requiredPrograms(platformOf({ platform: 'kubeadm' })).includes('kubeadm'));
-  assert.ok(!requiredPrograms(platformOf({ platform: 'openshift' })).includes('kubeadm'));
+  assert.ok(requiredPrograms(platformOf({ platformName: 'kubeadm' })).includes('kubeadm'));
+  assert.ok(!requiredPrograms(platformOf({ platformName: 'openshift' })).includes('kubeadm'));
 });
 
 test('an outside script can use the prelude, a library and its dependencies', async (t) => {

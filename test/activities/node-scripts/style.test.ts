@@ -80,9 +80,10 @@ test('libraries have upper-case globals, and functions with a namespace and one 
   assertNone(names.filter((name, index) => names.indexOf(name) !== index && name !== 'cpr::before_failure'));
 });
 
+const publicIn = (file: string, namespace: string) =>
+  functionsIn(file).flatMap(({ name }) => new RegExp(`^${namespace}::([a-z].*)`).exec(name)?.[1] ?? []);
+
 test('each platform library defines exactly the platform functions', () => {
-  const publicIn = (file: string, namespace: string) =>
-    functionsIn(file).flatMap(({ name }) => new RegExp(`^${namespace}::([a-z].*)`).exec(name)?.[1] ?? []);
   for (const name of platformNames)
     assert.deepEqual(publicIn(`lib/platform/${name}.sh`, name), publicIn(dispatcher, 'platform'));
 });
