@@ -1,4 +1,4 @@
-import { fieldsOf, isText, jsonFields } from '../approvals/input.ts';
+import { fieldsOf, isText, jsonFields, textOf } from '../approvals/input.ts';
 import { excerpt } from '../text.ts';
 import { isOverrideTarget, type Override, overrideTargets } from './override.ts';
 
@@ -18,7 +18,7 @@ export function serializeRecord({ target, id, owner, deadline, before }: Overrid
 export function readOverrideRecord(object: unknown): OverrideRecord | 'none' | 'unreadable' {
   const text = rawAnnotation(object);
   if (text === undefined) return 'none';
-  const fields = isText(text) ? jsonFields(text) : undefined;
+  const fields = jsonFields(textOf(text));
   const before = parsePreviousState(fields?.['before']);
   const { target, id, deadline } = fields ?? {};
   const { workflow, run } = fieldsOf(fields?.['owner']) ?? {};
