@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { readFileSync, realpathSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { dirname, extname, join } from 'node:path';
+import { inspect } from 'node:util';
 import { z } from 'zod';
 import { messageOf } from '../activities/failure.ts';
 import type { Catalog, LoadedRunbook } from '../activities/scripted/catalog.ts';
@@ -21,7 +22,8 @@ export function loadRunbooks(files: readonly string[] = []): Catalog {
     try {
       return loadModule(file).map(requireUnreservedName);
     } catch (error) {
-      errors.push(`${file} was not loaded: ${messageOf(error)}`);
+      const line = /^:(\d+)/.exec(inspect(error).split(file)[1] ?? '')?.[1];
+      errors.push(`${file} was not loaded: ${line ? `line ${line}: ` : ''}${messageOf(error)}`);
       return [];
     }
   });

@@ -14,7 +14,7 @@ describe('loading custom runbooks', () => {
   const other = writeRunbook("name: 'Other'");
   for (const [what, file, expected] of [
     ['a missing file', '/nowhere/runbook.ts', /no such file/],
-    ['a syntax error', withModule('export const = ;'), /token|expected/i],
+    ['a syntax error', withModule('\nexport const = ;'), /line 2: /],
     ['a module that throws', withModule('throw new Error("no license")'), /no license/],
     [
       'a module that never finishes loading',

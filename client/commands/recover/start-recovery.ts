@@ -79,7 +79,7 @@ async function requireRunbook(context: Context, cluster: string, written: string
   });
   if (names.includes(written)) return;
   throw failure('BadUsage', {
-    what: [`Unknown runbook: ${written}.`, ...errors.map((error) => `On the worker, ${error}`)].join('\n'),
+    what: [`Unknown runbook: ${written}.`, ...errors.map((error) => `On the worker, ${error}.`)].join(' '),
     next: knownNames('runbooks', written, [...new Set([...names, ...builtIn])]),
   });
 }
