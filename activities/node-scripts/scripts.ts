@@ -77,7 +77,7 @@ export interface ScriptCall {
   hasUpload?: boolean;
 }
 
-const paths = new Map(sources.keys().map((path) => [basename(path), path]));
+const paths = new Map([...sources.keys()].map((path) => [basename(path), path]));
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 
 /** The paths of a script's files, in order: its libraries, and the script itself. */

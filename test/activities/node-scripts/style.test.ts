@@ -40,7 +40,7 @@ const scripts = nodeScripts.map((script) => {
 });
 
 test('every file has a unique base name and is part of a script', () => {
-  assert.equal(new Set(sources.keys().map((file) => basename(file))).size, sources.size);
+  assert.equal(new Set([...sources.keys()].map((file) => basename(file))).size, sources.size);
   assert.deepEqual(new Set(nodeScripts.flatMap(filesOf)), new Set(sources.keys()));
 });
 
@@ -49,8 +49,8 @@ test('no script can call an undefined function', () => {
     scripts.flatMap(({ script, all, reached }) => {
       const defined = new Set(all.map(({ name }) => name));
       const called = reached.flatMap(({ words, commands }) => [
-        ...words.values().filter((word) => /^\w+::\w+$/.test(word)),
-        ...commands.values().filter((word) => /^(\w+_\w+|finish)$/.test(word)),
+        ...[...words].filter((word) => /^\w+::\w+$/.test(word)),
+        ...[...commands].filter((word) => /^(\w+_\w+|finish)$/.test(word)),
       ]);
       return called.filter((name) => !defined.has(name)).map((name) => `${script}: ${name}`);
     }),
