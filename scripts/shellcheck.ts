@@ -4,12 +4,12 @@ import { basename, join } from 'node:path';
 import { sources } from '../activities/node-scripts/released.ts';
 import { filesOf, nodeScripts, readScript } from '../activities/node-scripts/scripts.ts';
 import { platformNames } from '../domain/platform/platform.ts';
-import { cacheDirectory, cacheDirectory, exists } from '../lib/files.ts';
-import { keyOf } from '../lib/install/cache.ts';
-import { terminalProgress } from '../lib/progress.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
+import { cacheDirectory, cacheDirectory, exists } from '../lib/files.ts';
 import { forEachConcurrently } from '../lib/for-each-concurrently.ts';
+import { keyOf } from '../lib/install/cache.ts';
 import { mustRun, run } from '../lib/process.ts';
+import { terminalProgress } from '../lib/progress.ts';
 
 /** Runs shfmt on each file, and ShellCheck on each script with its libraries. That is slow, so clean results are cached. */
 

@@ -81,28 +81,14 @@ export interface ScriptCall {
 const paths = new Map([...sources.keys()].map((path) => [basename(path), path]));
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 
-/** The paths of a script's files, in order: its libraries, and the script itself. */
+/** The paths of a script's files, in order: each library once, after those that it uses, and then the script. */
 export function filesOf(name: NodeScriptName): string[] {
+  return [...new Set(['prelude.sh', 'platform.sh', name].flatMap(withLibraries))];
+}
+
+function withLibraries(name: string): string[] {
   const path = paths.get(name) ?? name;
-  return [...librariesOf(readScript(path)), path];
-}
-
-/** Prepends the prelude, the platform code and the libraries that the text names in `# uses:` lines. */
-export function assembleScript(text: string): string {
-  return librariesOf(text).map(readScript).join('') + text;
-}
-
-/** Each library appears once, after those that it uses itself. */
-function librariesOf(text: string): string[] {
-  return [...new Set(['prelude', 'platform', ...usedBy(text)].flatMap(withDependencies))];
-}
-
-function withDependencies(library: string): string[] {
-  const path = paths.get(`${library}.sh`);
-  if (path?.startsWith('lib/')) return [...usedBy(readScript(path)).flatMap(withDependencies), path];
-  const known = [...sources.keys()].filter((file) => file.startsWith('lib/'));
-  const names = known.map((file) => basename(file, '.sh')).toSorted();
-  throw new Error(`unknown library '${library}' in "# uses:". The libraries are: ${names.join(', ')}`);
+  return [...usedBy(readScript(path)).flatMap((library) => withLibraries(`${library}.sh`)), path];
 }
 
 function usedBy(text: string): string[] {

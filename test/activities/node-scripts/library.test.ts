@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readResult } from '../../../activities/connections/node/script-result.ts';
 import { readHash } from '../../../activities/etcd/observe/read-hashes.ts';
 import { programsIn, requiredPrograms } from '../../../activities/node-scripts/programs.ts';
-import { assembleScript, scriptText } from '../../../activities/node-scripts/scripts.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
 import { run } from '../../../lib/process.ts';
 import { hashOutput } from '../support/fakes/etcd.ts';
@@ -59,31 +57,4 @@ test('the required programs include those for a restore, but no etcd tools or un
 test('a program that only one platform library calls is required only on that platform', () => {
   assert.ok(requiredPrograms(platformOf({ platformName: 'kubeadm' })).includes('kubeadm'));
   assert.ok(!requiredPrograms(platformOf({ platformName: 'openshift' })).includes('kubeadm'));
-});
-
-test('an outside script can use the prelude, a library and its dependencies', async (t) => {
-  const node = fakeNode(t, 'master-1');
-  const code = assembleScript(`# uses:  etcd-stop
-    cpr::expect_node "$1"
-    cpr::lock
-    cpr::write_file "$ROOT/greeting" hello
-    systemd::probe kubelet
-    cpr::report state "$NODE \${UNIT_STATE[LoadState]}"
-    cpr::finish ok`);
-  const marker = { runId: 'run', step: 'step', nonce: '1' };
-  const input = scriptText(code, { ...marker, platform: 'openshift', args: ['master-1'], input: '' });
-  const { stdout } = await run(['bash', '-s'], {
-    input,
-    env: { CPR_ROOT: node.root, CPR_BIN: `${node.root}/bin` },
-  });
-  assert.partialDeepStrictEqual(readResult(stdout, marker), {
-    verdict: 'ok',
-    values: { state: 'master-1 loaded' },
-  });
-  assert.equal(node.read('greeting'), 'hello');
-});
-
-test('an unknown library, a script or a path in "# uses:" is rejected by name', () => {
-  for (const name of ['sytemd', 'fence-etcd', '../prelude'])
-    assert.throws(() => assembleScript(`# uses: ${name}`), new RegExp(`unknown library '${name}'.* systemd`));
 });
