@@ -3,7 +3,7 @@ import { createBackupActivities } from './backups/activities.ts';
 import type { ClusterRegistry } from './cluster-registry.ts';
 import { createObserveActivities } from './cluster/activities.ts';
 import type { ClusterConnection, InventoryLookup } from './connections/cluster.ts';
-import { findAddressesInCluster } from './connections/node/find-addresses.ts';
+import { findAddressesInCluster } from './connections/node/moved-master.ts';
 import { createSshTransport } from './connections/node/ssh-transport.ts';
 import type { NodeTransport } from './connections/node/transport.ts';
 import { createPodTransport } from './connections/pod/pod-transport.ts';

@@ -11,13 +11,16 @@ import { declareExplain } from './commands/explain/explain.ts';
 import { declareGather } from './commands/gather/gather.ts';
 import { declareLab } from './commands/lab/lab.ts';
 import { declareNotify } from './commands/notify/notify.ts';
-import { declarePause } from './commands/pause.ts';
+import { declarePause, declareResume } from './commands/pause.ts';
 import { declarePractice } from './commands/practice/practice.ts';
 import { declareRecover } from './commands/recover/recover.ts';
-import { declareAbort, declareReject, declareWithdraw } from './commands/reject-withdraw-abort.ts';
+import {
+  declareAbort,
+  declareReject,
+  declareResolve,
+  declareWithdraw,
+} from './commands/reject-withdraw-abort.ts';
 import { declareReport } from './commands/report.ts';
-import { declareResolve } from './commands/resolve.ts';
-import { declareResume } from './commands/resume.ts';
 import { declareRuns } from './commands/runs/runs.ts';
 import { declareSchedule } from './commands/schedule/schedule.ts';
 import { declareServe } from './commands/serve/serve.ts';

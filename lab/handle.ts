@@ -4,11 +4,9 @@ import { replaceFileSync } from '../lib/atomic-file.ts';
 import { type EtcdOperator, hasOperators, type MasterCount, type Platform } from '../lib/lab-variants.ts';
 import { run, type RunOptions, type RunResult } from '../lib/process.ts';
 import type { Foundations } from './base/foundations.ts';
-import { type AuditEvent, parseAuditLog } from './cluster/api/audit-log.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
 import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
 import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
-import { AUDIT_DIR } from './cluster/node-files/paths.ts';
 import { etcdCredentialOf } from './kubeadm/paths.ts';
 import { currentAddress } from './node/address.ts';
 import { isConnected } from './node/network.ts';
@@ -58,17 +56,8 @@ export interface Lab {
   kubectl(args: readonly string[], options?: RunOptions): Promise<string>;
   /** Uses the node's certificates, and queries the node's member unless `args` specifies other endpoints. */
   etcdctl(node: string, args: readonly string[], options?: RunOptions): Promise<string>;
-  /** Audit events from all masters' API servers, oldest first. */
-  auditEvents(filter?: AuditFilter): Promise<AuditEvent[]>;
   /** Running containers of a master, by pod and name. */
   containers(node: string): Promise<Container[]>;
-}
-
-export interface AuditFilter {
-  /** Exact user name: `system:serviceaccount:control-plane-recovery:cpr`. */
-  user?: string;
-  /** ISO 8601; compared as time. */
-  since?: string;
 }
 
 export interface Container {
@@ -190,7 +179,6 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     ssh: (node, argv, options) => ssh(settings, node, argv, options),
     kubectl: (args, options) => kubectl(settings, foundations, args, options),
     etcdctl: (node, args, options) => etcdctl(sh, node, etcdCredentialOf(state, node), args, options),
-    auditEvents: (filter) => auditEvents(sh, masters, filter),
     containers: (node) => containers(sh, node),
   };
 }
@@ -232,27 +220,6 @@ async function etcdctl(
   const endpoints = named ? [] : ['--endpoints=https://localhost:2379'];
   const argv = ['etcdctl', '--dial-timeout=2s', '--command-timeout=10s', ...endpoints, ...args];
   return outputOf(await sh(node, argv, { ...options, env }), `etcdctl ${args.join(' ')} on ${node}`);
-}
-
-async function auditEvents(
-  sh: Lab['sh'],
-  masters: readonly string[],
-  { user, since }: AuditFilter = {},
-): Promise<AuditEvent[]> {
-  // The shell glob includes rotated logs. A missing file counts as empty.
-  const script = user === undefined ? 'cat "$1"/*.log' : 'cat "$1"/*.log | grep -F -- "$2"';
-  const perMaster = await Promise.all(
-    masters.map(async (master) => {
-      const { stdout } = await sh(master, ['sh', '-c', script, 'sh', AUDIT_DIR, user ?? '']);
-      return parseAuditLog(stdout, master);
-    }),
-  );
-  const from = since === undefined ? 0 : Date.parse(since);
-  return perMaster
-    .flat()
-    .filter((event) => user === undefined || event.user === user)
-    .filter((event) => Date.parse(event.receivedAt) >= from)
-    .toSorted((a, b) => a.receivedAt.localeCompare(b.receivedAt));
 }
 
 interface CriContainer {

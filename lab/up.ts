@@ -9,7 +9,6 @@ import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
 import { notReady } from './cluster/api/health.ts';
 import { makePki } from './cluster/certificates/cluster-pki.ts';
-import { closeUndocumentedPorts } from './cluster/firewall.ts';
 import { install } from './cluster/install.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { clean, isAnythingLeft } from './down.ts';
@@ -24,15 +23,14 @@ import {
   writeState,
 } from './handle.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
-import { customizedFiles } from './kubeadm/customized.ts';
-import { kubeadmFiles } from './kubeadm/files.ts';
+import { customizedFiles, kubeadmFiles } from './kubeadm/files.ts';
 import { installWithKubeadm } from './kubeadm/install.ts';
 import { minorOf } from './kubeadm/releases.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';
 import { makeSshFiles, waitForSsh } from './node/ssh.ts';
-import { untilOperatorSettled } from './operator/settled.ts';
+import { untilOperatorSettled } from './operator/install.ts';
 import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
@@ -55,6 +53,9 @@ export interface UpOptions extends LabVariant {
 const DISK_BYTES = 3e9;
 
 const OVERLAYFS_MAGIC = 0x79_4c_76_30;
+
+/** The TCP ports in "Network connectivity requirements" of OpenShift's installation guide. */
+const OPEN_PORTS = ['1936', '2379:2380', '6443', '9000:9999', '10250:10259', '22623', '30000:32767'];
 
 /**
  * Starts Ready masters behind one endpoint, which takes about a minute once the artifacts are cached. Returns a
@@ -209,4 +210,25 @@ async function boot(
   // A supervisor needs a moment before its node can be queried.
   await sleep(500, signal);
   await Promise.all(nodes.map((node) => waitForSsh(settings, node, signal)));
+}
+
+/**
+ * Drops connections from other nodes to all other TCP ports of a master. The rules are in the master's network
+ * namespace, which survives its reboots. They accept nothing, so the rules that a fault appends still apply.
+ */
+async function closeUndocumentedPorts(lab: Lab): Promise<void> {
+  const rules = [
+    '*filter',
+    ':LAB-FIREWALL - [0:0]',
+    `-A INPUT -i eth0 ! -s ${lab.settings.subnet}.1 -p tcp --syn -j LAB-FIREWALL`,
+    ...OPEN_PORTS.map((ports) => `-A LAB-FIREWALL -p tcp --dport ${ports} -j RETURN`),
+    '-A LAB-FIREWALL -j DROP',
+    'COMMIT\n',
+  ];
+  for (const master of lab.masters) {
+    const { code, stderr } = await lab.sh(master, ['iptables-restore', '--noflush'], {
+      input: rules.join('\n'),
+    });
+    if (code !== 0) throw new Error(`Cannot set up the firewall of ${master}: ${stderr.trim()}`);
+  }
 }

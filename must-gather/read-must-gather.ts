@@ -1,4 +1,4 @@
-import { access, constants } from 'node:fs/promises';
+import { access, constants, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unknown } from '../domain/cluster/reading.ts';
 import { diagnose } from '../domain/diagnosis/diagnose.ts';
@@ -12,11 +12,12 @@ import { dropBroken } from './observe/broken.ts';
 import { etcdObservationOf } from './observe/etcd.ts';
 import { resolveObfuscation } from './observe/obfuscated.ts';
 import { observationOf } from './observe/observation.ts';
-import { type Collected, isEmpty } from './read/collect.ts';
+import { collect, type Collected, isEmpty } from './read/collect.ts';
+import { entriesOf } from './read/entries.ts';
 import type { ReadHooks } from './read/entry.ts';
-import { mustGatherError } from './read/error.ts';
-import { findMustGather, type Found } from './read/find.ts';
-import { defaultLimits } from './read/limits.ts';
+import type { UnsupportedFormat } from './read/formats/format.ts';
+import { defaultLimits, type Limits, mustGatherError } from './read/limits.ts';
+import { trackUsage } from './read/usage.ts';
 
 export interface MustGatherResult extends GatheredObservation {
   /** What could not be read, and why. */
@@ -101,4 +102,38 @@ function unsupportedError(path: string, { path: inner, error }: NonNullable<Foun
     `${join(path, inner)} cannot be read: ${error.message}.`,
     `${how}, then specify the directory.`,
   );
+}
+
+interface Found {
+  collected: Collected;
+  /** What could not be read, and why. */
+  damage: string[];
+  /** Bytes read from disk. */
+  bytes: number;
+  /** The first file that another program has to extract. `path` is empty for the outermost archive. */
+  unsupported?: { path: string; error: UnsupportedFormat };
+}
+
+/**
+ * Collects the outermost must-gather. Inner archives are opened only if there is none around or beside them, because
+ * they are then usually a copy of it or an earlier state of the cluster. That takes one pass per level of nesting.
+ */
+async function findMustGather(
+  path: string,
+  { signal, progress }: Pick<ReadHooks, 'signal' | 'progress'>,
+  limits: Limits,
+): Promise<Found> {
+  const outermost = (await stat(path)).isDirectory() ? 0 : 1;
+  for (let maxDepth = outermost; ; maxDepth += 1) {
+    const usage = trackUsage(path, limits);
+    const found: Omit<Found, 'collected'> = { damage: [], bytes: 0 };
+    const hooks: ReadHooks = {
+      signal: AbortSignal.any([signal, usage.signal]),
+      progress: (bytes, of) => progress((found.bytes = bytes), of),
+      damaged: (what) => void found.damage.push(what),
+      unsupported: (inner, error) => void (found.unsupported ??= { path: inner, error }),
+    };
+    const collected = await collect(entriesOf(path, { hooks, usage, maxDepth }), hooks.damaged);
+    if (!isEmpty(collected) || usage.deepest() < maxDepth) return { ...found, collected };
+  }
 }

@@ -1,8 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommandLine } from '../client/command-line.ts';
-import type { DemoEnvironment } from '../client/commands/demo/environment.ts';
-import { withSimulatedEnvironment } from '../client/commands/demo/simulated-environment.ts';
+import { type DemoEnvironment, withSimulatedEnvironment } from '../client/commands/demo/environment.ts';
 import { SHORT_DIGEST } from '../client/render/view.ts';
 import { openGateway } from '../client/temporal/gateway.ts';
 import { processIo } from '../client/terminal/process-io.ts';

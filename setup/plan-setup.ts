@@ -10,14 +10,15 @@ import { chooseAddresses, type ClusterInfo, inspectCluster, readChangedApiPorts 
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { identifyPlatform } from './cluster/platform.ts';
-import { credentialStep } from './files/credential-step.ts';
+import { credentialStep } from './files/kubeconfig.ts';
 import { type ClusterPaths, clusterPaths } from './files/paths.ts';
+import { changeFile, readIfExists } from './files/replace-file.ts';
 import type { SshSettings } from './files/ssh-config.ts';
 import { type SshPlan, sshSteps } from './files/ssh-steps.ts';
-import type { Entry } from './inventory/entry.ts';
-import { inventoryStep } from './inventory/inventory-step.ts';
+import { describeEntry, type Entry, withEntry } from './inventory/entry.ts';
 import { findEntry, readInherited } from './inventory/read-entry.ts';
 import { type BackupRequest, planBackups } from './plan-backups.ts';
+import { type Step, upToDate, writeStep } from './step.ts';
 
 export interface SetupRequest extends SshSettings, BackupRequest {
   inventory: string;
@@ -141,4 +142,13 @@ function apiIn(
 /** The path relative to the inventory's directory. */
 function relativeToInventory(file: string): string {
   return `./${basename(file)}`;
+}
+
+/** Plans the cluster's inventory entry. Other entries and keys that setup does not manage are preserved. */
+async function inventoryStep(file: string, cluster: string, entry: Entry): Promise<Step> {
+  const bytes = await readIfExists(file);
+  if (withEntry(file, bytes, cluster, entry) === undefined) return upToDate(file);
+  // Reread the file, which may have changed since planning.
+  const apply = () => changeFile(file, (now) => withEntry(file, now, cluster, entry));
+  return writeStep(file, bytes !== undefined, describeEntry(bytes, cluster, entry), apply);
 }

@@ -1,10 +1,16 @@
+import { constants } from 'node:fs';
+import { access } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { activityInfo, getClient } from '@temporalio/activity';
+import { failure } from '../activities/failure.ts';
 import { heartbeating } from '../activities/heartbeat.ts';
 import { scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { type Check, good, wrong } from '../domain/check.ts';
+import { recoveryWorkflowId, type RunState, type StepState } from '../domain/run/run.ts';
 import { sleep } from '../lib/wait.ts';
 import { activitiesOn, type SimulatedActivities } from './activities.ts';
-import { failIfRequested } from './failing-step.ts';
 import { onCluster } from './file.ts';
-import { healthyCluster, type SimulatedCluster } from './state.ts';
+import { type FailingStep, healthyCluster, type SimulatedCluster } from './state.ts';
 
 type Name = keyof SimulatedActivities;
 
@@ -59,4 +65,43 @@ function markSimulated(result: unknown, milliseconds: number): unknown {
     if (key === 'serial') return `${value}-${new Date().toISOString().slice(0, 10)}`;
     return key === 'sentence' ? value.replace(/\.?$/, ' (simulated)$&') : value;
   });
+}
+
+/** Throws if the current activity belongs to the step that was set to fail. An activity is not told its step. */
+async function failIfRequested(cluster: SimulatedCluster): Promise<void> {
+  const { failingStep } = cluster;
+  if (!failingStep) return;
+  const run = activityInfo().workflowExecution;
+  if (run?.workflowId !== recoveryWorkflowId(cluster.name)) return;
+  const { steps } = await getClient().workflow.getHandle(run.workflowId, run.runId).query<RunState>('state');
+  if (!isDue(failingStep, steps)) return;
+  if (--failingStep.times === 0) delete cluster.failingStep;
+  throw failure('NodeScriptFailed', 'simulated failure, as requested with "cpr practice fail"');
+}
+
+/** Later steps count too: the named one may be over, or may only start a workflow and never reach the cluster. */
+export function isDue({ step }: FailingStep, steps: readonly Pick<StepState, 'id' | 'state'>[]): boolean {
+  const first = typeof step === 'number' ? step - 1 : steps.findIndex(({ id }) => id === step);
+  return first >= 0 && steps.slice(first).some(({ state }) => state === 'running');
+}
+
+/** A practice cluster only needs access to its state file, which may not exist yet. */
+export async function checkSimulated(file: string): Promise<Check[]> {
+  if ((await canWrite(file)) ?? (await canWrite(dirname(file))))
+    return [good('simulated', `Practice cluster: the masters and the API are simulated in ${file}`)];
+  return [
+    wrong(
+      'simulated',
+      `The worker cannot write ${file}, the state file of the practice cluster`,
+      'Make it writable, or set a different file under `simulated`.',
+    ),
+  ];
+}
+
+/** Undefined if the path does not exist. */
+function canWrite(path: string): Promise<boolean | undefined> {
+  return access(path, constants.W_OK).then(
+    () => true,
+    (error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? undefined : false),
+  );
 }

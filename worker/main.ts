@@ -1,7 +1,6 @@
 import { parseArgs } from 'node:util';
 import { createActivities } from './activities.ts';
-import { findInventory } from './config/find.ts';
-import { labInventories } from './config/labs.ts';
+import { findInventory, labInventories } from './config/find.ts';
 import { isInventoryError } from './config/problems.ts';
 import { isWorkerError, workerExitCodes } from './errors.ts';
 import { createLogger, logLevels } from './logger.ts';

@@ -1,24 +1,29 @@
-import { isCancellation } from '@temporalio/workflow';
+import { isCancellation, patched, upsertMemo, workflowInfo } from '@temporalio/workflow';
 import type { RecoveryHistory } from '../activities/temporal/recovery-history.ts';
 import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
 import type { Observation, ObservationCost } from '../domain/cluster/observation.ts';
-import { known, type Reading, unknown } from '../domain/cluster/reading.ts';
-import { timedOut } from '../domain/cluster/timed-out.ts';
+import { known, type Reading, timedOut, unknown } from '../domain/cluster/reading.ts';
 import { verdictOf } from '../domain/diagnosis/checks.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
+import { type CheckedFindings, severityOf, unhealthySince } from '../domain/diagnosis/since.ts';
 import { watchdogId } from '../domain/overrides/override.ts';
 import { recoveryWorkflowId } from '../domain/run/run.ts';
 import { chooseRunbook } from '../domain/runbooks/choose-runbook.ts';
 import { readBrake } from './engine/execute/hold.ts';
-import { sinceIn } from './health-check/last-check.ts';
-import { markIfHealthy } from './health-check/mark-healthy.ts';
 import { observeMembers, sightingToStore } from './health-check/observe-members.ts';
 import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
 import { reportToIncident } from './health-check/report.ts';
 import { listenForTriggers, recheckAfterDebounce } from './health-check/triggers.ts';
-import { clusterQueue, type HealthCheckInput, type HealthCheckResult } from './messages.ts';
+import {
+  clusterQueue,
+  type HealthCheckInput,
+  type HealthCheckResult,
+  healthCheckScheduleId,
+  type HealthyCheck,
+  healthyMemo,
+} from './messages.ts';
 import { decisions, labelled, observeBriefly, runHistory } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';
 import { countHealthCheck } from './temporal/metrics.ts';
@@ -166,4 +171,28 @@ function readInput(input: unknown): HealthCheckInput {
       ...(forIncident === true && { forIncident }),
     };
   throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
+}
+
+/** When scheduled checks first found a problem this severe. Only scheduled checks have the previous result. */
+function sinceIn(result: HealthCheckResult): Pick<HealthCheckResult, 'since'> {
+  const before = previousCheck(result.cluster);
+  const since = before && unhealthySince(result, before);
+  return since === undefined ? {} : { since };
+}
+
+/** Validates the result, which may come from an older version. */
+function previousCheck(cluster: string): CheckedFindings | undefined {
+  const last = fieldsOf(workflowInfo().lastResult);
+  const { at, since, findings } = last ?? {};
+  if (last?.cluster !== cluster || typeof at !== 'string' || !Array.isArray(findings)) return undefined;
+  if (!findings.every((finding) => fieldsOf(finding))) return undefined;
+  return { at, findings, ...(typeof since === 'string' ? { since } : {}) };
+}
+
+/** Temporal lists memos but not results. With this one, `cpr status` reads a healthy fleet in one call. */
+function markIfHealthy(result: HealthCheckResult): void {
+  const { cluster, at, cost, backups } = result;
+  const isScheduled = workflowInfo().workflowId.startsWith(healthCheckScheduleId(cluster));
+  if (!isScheduled || !result.healthy || severityOf(result) !== 'healthy' || !patched('healthy-memo')) return;
+  upsertMemo({ [healthyMemo]: { cluster, at, cost, ...(backups && { backups }) } satisfies HealthyCheck });
 }

@@ -9,10 +9,8 @@ import { listNodes, readVersion } from '../connections/objects/reads.ts';
 import { askForInstallation } from '../platform/read-installation.ts';
 import { verbatim } from '../redact.ts';
 import { checkApi } from './api.ts';
-import { checkBucket } from './backup-storage.ts';
-import { checkEtcd } from './etcd.ts';
-import { type AccessCheckOptions, checkMaster } from './masters.ts';
-import { checkSnapshotStorage } from './snapshot-storage.ts';
+import { type AccessCheckOptions, checkEtcd, checkMaster } from './masters.ts';
+import { checkBucket, checkSnapshotStorage } from './snapshot-storage.ts';
 
 /** Checks that this host can reach the cluster and has the permissions that recoveries need. */
 export async function checkClusterAccess(

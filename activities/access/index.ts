@@ -1,11 +1,12 @@
 import { type Check, good, wrong } from '../../domain/check.ts';
+import type { Policy } from '../../domain/run/policy.ts';
 import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
 import { type ClusterConnection, clusterOf } from '../connections/cluster.ts';
+import { messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
-import type { Notifier } from '../notify/notifier.ts';
+import { destinationOf, type Notifier } from '../notify/notifier.ts';
 import type { Catalog } from '../scripted/catalog.ts';
 import { checkApprovers } from './approvers.ts';
-import { checkNotifiers } from './notifiers.ts';
 import { writeFault } from './write-fault.ts';
 
 export interface AccessOptions {
@@ -55,4 +56,26 @@ function checkRunbooks({ runbooks, errors }: Catalog): Check[] {
     ...(names === '' ? [] : [good('runbooks', `Custom runbooks: ${names}`)]),
     ...errors.map((error) => wrong('runbooks', error, scriptedRefusals.RunbookUnavailable.handOver)),
   ];
+}
+
+/** Checks that the cluster's notifiers are usable on this worker. Sends nothing. */
+export async function checkNotifiers(
+  { notify: names = [] }: Pick<Policy, 'notify'>,
+  notifiers: Record<string, Notifier>,
+): Promise<Check[]> {
+  if (names.length === 0) return [];
+  const faults = await Promise.all(names.map((name) => faultOf(name, notifiers[name])));
+  const found = faults.filter((fault) => fault !== undefined);
+  return found.length > 0 ? found : [good('notifiers', `Notifiers: ${names.join(', ')}`)];
+}
+
+async function faultOf(name: string, notifier: Notifier | undefined): Promise<Check | undefined> {
+  try {
+    if (!notifier) throw new Error('it is not defined in the inventory');
+    await destinationOf(notifier);
+    return undefined;
+  } catch (error) {
+    const remedy = 'Fix the file on the worker, then send a test message with `cpr notify <cluster> --test`.';
+    return wrong(`notifier/${name}`, `${name} cannot be notified: ${messageOf(error)}`, remedy);
+  }
 }

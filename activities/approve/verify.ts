@@ -1,4 +1,5 @@
 import canonicalize from 'canonicalize';
+import { jsonFields } from '../../domain/approvals/input.ts';
 import type { SignatureRefusal } from '../../domain/approvals/refusals.ts';
 import type { SignatureVerdict } from '../../domain/approvals/signed-fields.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
@@ -6,7 +7,6 @@ import { excerpt } from '../../domain/text.ts';
 import { fidoDetailsOf } from '../../lib/ssh-signature.ts';
 import type { Approvers } from '../connections/cluster.ts';
 import { hasEntries, linesForPrincipal, readProtectedFile } from './allowed-signers.ts';
-import { fidoFault } from './fido.ts';
 import {
   hostFault,
   principalsOf,
@@ -200,4 +200,23 @@ function unusable(message: string): Refused {
 
 function refused(reason: SignatureRefusal, message: string): Refused {
   return { valid: false, refused: reason, sentence: message };
+}
+
+/**
+ * Why a valid signature from a hardware key or a passkey does not count, or undefined. `ssh-keygen -Y verify` checks
+ * none of this. A key created with `-O no-touch-required` signs for anyone who has the laptop, and a browser offers a
+ * passkey to every port and subdomain of its host.
+ */
+function fidoFault(signature: string, key: string, pageOrigins: readonly string[]): string | undefined {
+  const details = fidoDetailsOf(signature);
+  if (!details) return undefined;
+  if (!details.userPresent)
+    return `The hardware key ${key} was not touched: use a key that requires a touch.`;
+  if (details.clientData === undefined) return undefined;
+  if (!details.userVerified)
+    return `The passkey ${key} did not verify its user: use one that asks for a PIN, fingerprint or face.`;
+  const { origin, crossOrigin } = jsonFields(details.clientData) ?? {};
+  if (crossOrigin === true) return `The passkey ${key} was used in a frame of another site.`;
+  if (pageOrigins.some((allowed) => allowed === origin)) return undefined;
+  return `The passkey ${key} was used on ${excerpt(origin, 120)}, which is not the approvalPage.url of the worker's inventory.`;
 }

@@ -1,9 +1,7 @@
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { discardUnfinished } from '../connections/storage/store-copy.ts';
-import { pruneBackups } from './prune.ts';
-import { inspectSources } from './sources.ts';
-import { withBackupStore } from './storage.ts';
-import { takeBackup } from './take-backup.ts';
+import { pruneBackups, withBackupStore } from './storage.ts';
+import { inspectSources, takeBackup } from './take-backup.ts';
 import { unlessInterrupted } from './yield.ts';
 
 export function createBackupActivities(registry: ClusterRegistry) {

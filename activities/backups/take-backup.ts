@@ -1,27 +1,31 @@
+import { hash, X509Certificate } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import type { StoredBackup } from '../../domain/backups/backup.ts';
 import { type BackupDetails, type RestoreTest, testTurnedOff } from '../../domain/backups/record.ts';
-import type { BackupSource } from '../../domain/backups/source.ts';
+import { type BackupSource, type Candidate, chooseSources } from '../../domain/backups/source.ts';
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { progressOf } from '../../domain/text.ts';
+import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { eachCopy, nameOf } from '../connections/storage/copies.ts';
 import type { ObjectStore } from '../connections/storage/object-store.ts';
 import { createSnapshotReader } from '../connections/storage/snapshot-reader.ts';
 import { type CopyContent, storeCopy } from '../connections/storage/store-copy.ts';
+import { parseView, requireKnown } from '../etcd/parse/member-view.ts';
+import { runScript } from '../etcd/run-script.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { accessOn } from '../platform/platforms.ts';
 import { redact } from '../redact.ts';
-import { authoritiesIn } from './authorities.ts';
-import { inspectSources } from './sources.ts';
 
 /** Enough for 8 GB on a slow disk and a slow link. A stalled connection times out much earlier. */
 const SCRIPT_MS = 3 * 3600_000;
 /** The control plane's files, and the growth of the database. */
 const ARCHIVE_MARGIN = 1024 ** 3;
+
+const INSPECT_MS = 45_000;
 
 /**
  * Takes, tests, encrypts and stores one backup per run. Throws `BackupYielded` as soon as a recovery is running, or
@@ -148,4 +152,36 @@ function testOf({ node, witness }: BackupSource, values: Values): RestoreTest {
     hash: String(count(requireValue(values, 'hash'), 'hash')),
     comparedWith: witness && values['compared'] === witness.clientUrl ? witness.node : node,
   };
+}
+
+/** Asks every master whether it can provide a backup. Each also removes the files of a backup that was killed. */
+export async function inspectSources(access: ClusterAccess, runId: string) {
+  const masters = Object.keys(access.cluster.masters).map(async (node) => ({
+    node,
+    seen: await readingOf(inspect(access, node, runId), `ssh: check-backup-source.sh on ${node}`),
+  }));
+  const chosen = chooseSources(await Promise.all(masters));
+  access.signal.throwIfAborted();
+  return chosen;
+}
+
+async function inspect(access: ClusterAccess, node: string, runId: string): Promise<Candidate> {
+  const values = await runScript(access, node, ['check-backup-source.sh'], INSPECT_MS, runId);
+  const { self, status, members } = parseView(values, 'the local member');
+  return {
+    ...requireKnown(self),
+    status: requireKnown(status),
+    members: requireKnown(members),
+    spareBytes: count(requireValue(values, 'spare'), 'spare'),
+    hasApiServer: values['apiServer'] === 'yes',
+  };
+}
+
+/** The SHA-256 of each certificate's public key, which stays the same when a CA certificate is renewed. */
+export function authoritiesIn(bundle: string): string[] {
+  const certificates = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const keys = certificates.map((pem) =>
+    new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'der' }),
+  );
+  return [...new Set(keys.map((key) => hash('sha256', key)))];
 }

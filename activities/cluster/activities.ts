@@ -1,5 +1,5 @@
 import type { NodeRef } from '../../domain/run/activities.ts';
-import { readBackupStatus } from '../backups/read-status.ts';
+import { readBackupStatus } from '../backups/storage.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { observeBeforeRestart } from '../kubelet/observe-before-restart.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';

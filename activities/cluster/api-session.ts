@@ -1,5 +1,5 @@
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
-import { type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { type Reading, timedOut, unknown } from '../../domain/cluster/reading.ts';
 import { untilAborted } from '../../lib/wait.ts';
 import type { Budget } from '../connections/api/budget.ts';
 import { connectTo } from '../connections/api/cluster-api.ts';
@@ -126,5 +126,19 @@ export function withResponseLimit(api: Kubernetes): Kubernetes {
     ...api,
     get: (path, ...rest) => limited(`GET ${path}`, api.get(path, ...rest)),
     review: (path, body) => limited(`POST ${path}`, api.review(path, body)),
+  };
+}
+
+/** A signal that also aborts after `withinMs`, and on disposal, which ends calls that nothing waits for anymore. */
+export function createDeadline(signal: AbortSignal, withinMs?: number): { signal: AbortSignal } & Disposable {
+  const controller = new AbortController();
+  const expire = () => controller.abort(new Error(timedOut));
+  const timer = withinMs === undefined ? undefined : setTimeout(expire, withinMs);
+  return {
+    signal: AbortSignal.any([signal, controller.signal]),
+    [Symbol.dispose]() {
+      clearTimeout(timer);
+      expire();
+    },
   };
 }

@@ -1,8 +1,8 @@
+import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
-import { known, notOnPlatform, valueOf } from '../../domain/cluster/reading.ts';
-import { timedOut } from '../../domain/cluster/timed-out.ts';
+import { known, notOnPlatform, timedOut, valueOf } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
@@ -12,12 +12,12 @@ import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import { readPlatform } from '../platform/observe-platform.ts';
+import { readPlatform, readUnreached } from '../platform/observe-platform.ts';
 import { accessOn } from '../platform/platforms.ts';
 import { readDetection, readInstallation } from '../platform/read-installation.ts';
-import { readUnreached } from '../platform/read-unreached.ts';
 import {
   type ApiSession,
+  createDeadline,
   finalEndpoint,
   openApiSession,
   read,
@@ -25,11 +25,9 @@ import {
   withReadCache,
   withResponseLimit,
 } from './api-session.ts';
-import { createDeadline } from './deadline.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
 import { type NodeScripts, observeMaster, startScripts, withOwnMember } from './observe-master.ts';
-import { parseBootstrapSecret, parseSigner } from './parse-objects.ts';
-import { readCsrs } from './read-csrs.ts';
+import { parseBootstrapSecret, parseCsrs, parsePendingCsrs, parseSigner } from './parse-objects.ts';
 import { readFunctions } from './read-functions.ts';
 import { readNodes } from './read-nodes.ts';
 import { readPermissions } from './read-permissions.ts';
@@ -56,6 +54,9 @@ interface ObservationContext {
   /** Whether to run the functional checks. */
   forDiagnosis: boolean;
 }
+
+/** A cluster that was powered off for weeks has thousands, and the entire observation is stored. */
+const MAX_PENDING = 200;
 
 /**
  * Anything unreadable is returned as unknown, with the reason. Throws only if `signal` aborts. `briefIfWell`: observe for
@@ -218,4 +219,25 @@ function isHealthy(observation: Observation): boolean {
   return diagnose(observation, nothingOpen).every(
     ({ severity, code }) => severity === 'info' || code === 'OwnTokenEnding',
   );
+}
+
+type CsrReadings = Pick<Observation, 'csrs' | 'otherCsrs' | 'waitingRequests' | 'otherWaiting'>;
+
+/** Reads the masters' CSRs in any state, because a plan needs them, and the pending CSRs of all nodes. */
+async function readCsrs(session: ApiSession, masters: string[]): Promise<CsrReadings> {
+  const source = 'GET certificatesigningrequests';
+  const [all, pending] = await Promise.all([
+    readUnlessBrief(session, source, async (api) => parseCsrs(await reads.listClientCsrs(api))),
+    read(session, source, async (api) => parsePendingCsrs(await reads.listCsrsAsTable(api))),
+  ]);
+  const more = (valueOf(pending)?.length ?? 0) - MAX_PENDING;
+  const readings: CsrReadings = {
+    csrs: all,
+    waitingRequests: mapReading(pending, (list) => list.slice(0, MAX_PENDING)),
+    ...(more > 0 ? { otherWaiting: more } : {}),
+  };
+  if (!all.known) return readings;
+  const names = masters.map(nodeCommonName);
+  const own = all.value.filter(({ commonName }) => names.includes(commonName));
+  return { ...readings, csrs: { ...all, value: own }, otherCsrs: all.value.length - own.length };
 }

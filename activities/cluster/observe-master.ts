@@ -1,16 +1,18 @@
-import type { MasterObservation } from '../../domain/cluster/observation.ts';
+import type { MasterObservation, StaticPodManifest } from '../../domain/cluster/observation.ts';
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
+import type { PodObject } from '../connections/objects/objects.ts';
 import * as reads from '../connections/objects/reads.ts';
+import { listWholeMirrorPods } from '../connections/objects/reads.ts';
 import { type HostObservation, observeHost } from '../host/observe-host.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';
 import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
+import { podDigest } from '../kubelet/parse/pod-digest.ts';
 import { type ApiSession, read, readUnlessBrief } from './api-session.ts';
 import { parseMirrorPods, parseOperatorPods, parsePressure } from './parse-objects.ts';
 import { readPodLogAccess } from './read-functions.ts';
 import type { NodeReadings } from './read-nodes.ts';
 import { mapReading, readingOf } from './readings.ts';
-import { withoutRewrites } from './rewritten-manifests.ts';
 
 /** Allows for a busy master. An unreachable one is detected sooner, because the script never starts. */
 const NODE_TIMEOUT_MS = 25_000;
@@ -99,4 +101,30 @@ async function withPressure(
   );
   const found = pressure.known ? { pressure: pressure.value } : { hasUnknownPressure: true as const };
   return mapReading(reading, (own) => ({ ...own, host: { ...own.host, ...found } }));
+}
+
+/**
+ * kubeadm and configuration management rewrite manifests without changing them, and the kubelet then keeps the pod.
+ * Such a manifest is not a pending change. If its mirror pod cannot be read, it still counts as one.
+ */
+export async function withoutRewrites(
+  reading: Reading<NodeObservation>,
+  session: ApiSession,
+): Promise<Reading<NodeObservation>> {
+  const { kubelet, podDigests } = valueOf(reading) ?? {};
+  if (!kubelet || !podDigests) return reading;
+  const { nodeName } = kubelet;
+  const pods = await readUnlessBrief(session, `GET pods on ${nodeName}`, (api) =>
+    listWholeMirrorPods(api, nodeName),
+  );
+  const manifests = kubelet.manifests.map((manifest) => {
+    const { writtenSince: _, ...unchanged } = manifest;
+    const running = valueOf(pods)?.find((pod) => mirrors(pod, manifest));
+    return running && podDigest(running) === podDigests[manifest.file] ? unchanged : manifest;
+  });
+  return mapReading(reading, (own) => ({ ...own, kubelet: { ...kubelet, manifests } }));
+}
+
+function mirrors({ metadata }: PodObject, { runningHash }: StaticPodManifest): boolean {
+  return runningHash !== undefined && metadata?.annotations?.['kubernetes.io/config.mirror'] === runningHash;
 }

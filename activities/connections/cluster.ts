@@ -1,8 +1,6 @@
-import type { BackupPolicy } from '../../domain/backups/backup.ts';
-import type { Retention } from '../../domain/backups/retention.ts';
+import type { BackupPolicy, Retention } from '../../domain/backups/backup.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
-import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
-import type { Policy } from '../../domain/run/policy.ts';
+import type { EtcdPolicy, Policy } from '../../domain/run/policy.ts';
 import { failure } from '../failure.ts';
 import type { Bucket } from './storage/object-store.ts';
 

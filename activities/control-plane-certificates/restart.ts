@@ -11,7 +11,7 @@ import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { runScript } from '../kubelet/run-script.ts';
 import { redact } from '../redact.ts';
-import { checkOtherMasters } from './other-masters.ts';
+import { checkOtherMasters } from './renew.ts';
 
 const POLL_MS = 1000;
 const SCRIPT_MS = 100_000;

@@ -12,8 +12,7 @@ import { newestStored } from '../connections/storage/stores.ts';
 import { observeMember } from '../etcd/observe/observe-member.ts';
 import { runScript } from '../etcd/run-script.ts';
 import { accessOn } from '../platform/platforms.ts';
-import { parseNodeState } from './parse-inspection.ts';
-import { peersInInventory } from './peers.ts';
+import { parseNodeState, peersInInventory } from './parse-inspection.ts';
 
 /** An observation must complete within one minute. */
 const INSPECT_TIMEOUT_MS = 50_000;

@@ -17,7 +17,7 @@ import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { awaitEtcd } from '../etcd/observe/await-etcd.ts';
-import { readHash } from '../etcd/observe/read-hashes.ts';
+import { readHash } from '../etcd/observe/read-members.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { redact } from '../redact.ts';

@@ -3,9 +3,8 @@ import type { EtcdSpaceParameters, SpaceActivityInput } from '../../domain/runbo
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { takeSnapshot } from '../etcd/change/snapshot.ts';
-import { compactEtcd, verifyObjectsFit } from './history.ts';
 import { measureEtcdSpace, type ObjectSizeCache } from './measure.ts';
-import { defragmentNext, disarmNoSpace } from './space.ts';
+import { compactEtcd, defragmentNext, disarmNoSpace, verifyObjectsFit } from './space.ts';
 import { verifySpace } from './verify.ts';
 
 export function createEtcdSpaceActivities(access: ClusterRegistry) {

@@ -4,7 +4,7 @@ import { outlookOf } from '../../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../../domain/text.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import { readHash } from '../etcd/observe/read-hashes.ts';
+import { readHash } from '../etcd/observe/read-members.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';

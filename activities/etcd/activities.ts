@@ -11,15 +11,13 @@ import { inspectInstallation } from '../platform/read-installation.ts';
 import { type PauseInput, pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
 import { isRecoveryOver } from '../temporal/run-over.ts';
 import { renewCertificates } from './change/certificates.ts';
-import { removeMember, updateMember } from './change/change-member.ts';
+import { quarantineEtcd, removeMember, restoreEtcd, updateMember } from './change/change-member.ts';
 import { copySnapshot } from './change/copy.ts';
 import { joinMember } from './change/join-member.ts';
-import { quarantineEtcd, restoreEtcd } from './change/quarantine.ts';
-import { forceRedeployment } from './change/redeploy.ts';
+import { forceRedeployment, readQuorumGuard } from './change/redeploy.ts';
 import { takeSnapshot } from './change/snapshot.ts';
 import { awaitEtcd, type AwaitEtcdInput } from './observe/await-etcd.ts';
 import { observeEtcd } from './observe/observe-etcd.ts';
-import { readQuorumGuard } from './observe/quorum-guard.ts';
 
 export function createEtcdActivities(access: ClusterRegistry) {
   /** For actions on masters. Runs only the approved scripts. */

@@ -1,8 +1,12 @@
-import type { HostState } from '../../domain/cluster/host.ts';
+import { controlPlanePorts, type FileSystem, type HostState } from '../../domain/cluster/host.ts';
 import type { Programs } from '../../domain/cluster/programs.ts';
+import { sizeOf } from '../../domain/text.ts';
+import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
-import { parseHost } from './parse-host.ts';
-import { parsePrograms } from './parse-programs.ts';
+import { redact } from '../redact.ts';
+import { parseCertificateFiles } from './parse-certificate-files.ts';
+import { parseProbes } from './parse-probes.ts';
+import { parseHostUnit, parsePrograms } from './parse-programs.ts';
 
 export interface HostObservation {
   host: HostState;
@@ -25,4 +29,78 @@ export async function observeHost(
   });
   const host = parseHost(values, { sentMs, receivedMs: Date.now() });
   return { host, programs: parsePrograms(values, host.units) };
+}
+
+/** `call`: when the worker sent the script and received its result, by the worker's clock. */
+function parseHost(values: Values, call: { sentMs: number; receivedMs: number }): HostState {
+  const endedMs = epochMs(values, 'endedAt');
+  const runtime = redact(requireValue(values, 'runtimeName'), 40);
+  const ports = parsePorts(values['ports']);
+  return {
+    clockAheadMs: { min: endedMs - call.receivedMs, max: epochMs(values, 'startedAt') - call.sentMs },
+    fileSystems: parseFileSystems(values),
+    ...(values['unmeasuredDisk'] !== undefined && { hasUnmeasuredDisk: true }),
+    ...parseMemory(values['memory'] ?? ''),
+    pressure: (values['conditions'] ?? '').split(' ').filter((type) => /^\w+Pressure$/.test(type)),
+    units: {
+      kubelet: parseHostUnit(values, 'kubelet', 'kubelet', endedMs),
+      runtime: parseHostUnit(values, 'runtime', runtime, endedMs),
+    },
+    ports,
+    listening: Object.keys(ports)
+      .map(Number)
+      .filter((port) => values['listening']?.includes(`:${port} `)),
+    ...parseProbes(values),
+    certificates: parseCertificateFiles(values['certificates'] ?? ''),
+  };
+}
+
+function parsePorts(written: string | undefined): typeof controlPlanePorts {
+  if (written === undefined) return controlPlanePorts;
+  const [, client, peer, api] = /^(\d+) (\d+) (\d+)$/.exec(written) ?? [];
+  if (!client || !peer || !api)
+    throw new Error(`ports: expected three numbers, got '${redact(written, 60)}'`);
+  return {
+    [Number(client)]: 'etcd client',
+    [Number(peer)]: 'etcd peer',
+    [Number(api)]: 'API server',
+    10250: 'kubelet',
+  };
+}
+
+/** Merges directories that are on the same file system. */
+function parseFileSystems(values: Values): FileSystem[] {
+  const byId = new Map<string, FileSystem>();
+  for (const key of numbered(values, 'disk')) {
+    const line = requireValue(values, key);
+    if (!/^\S+(?: \d+){4} \//.test(line))
+      throw new Error(`${key}: expected sizes and a path, got '${redact(line, 100)}'`);
+    const [id = '', ...fields] = line.split(' ');
+    const [totalBytes = 0, freeBytes = 0, totalInodes = 0, freeInodes = 0] = fields.map(Number);
+    const path = redact(fields.slice(4).join(' '), 100);
+    const sizes = { totalBytes, freeBytes, totalInodes, freeInodes, ...parseLargest(values, key) };
+    // Some file systems have no ID.
+    const identity = `${id} ${totalBytes}`;
+    const fileSystem = byId.get(identity) ?? { paths: [], readOnly: [], ...sizes };
+    fileSystem.paths.push(path);
+    if (values[`${key}.readOnly`] !== undefined) fileSystem.readOnly.push(path);
+    byId.set(identity, fileSystem);
+  }
+  return [...byId.values()];
+}
+
+function parseLargest(values: Values, key: string): Pick<FileSystem, 'largest'> {
+  const describe = (name: string, format: (amount: number) => string) =>
+    linesOf(values[`${key}.${name}`] ?? '').map((line) => {
+      const [, amount = '0', path = ''] = /^(\d+) (.*)/.exec(line) ?? [];
+      return `${redact(path, 120)} (${format(Number(amount))})`;
+    });
+  const found = [...describe('largest', sizeOf), ...describe('fullest', (count) => `${count} files`)];
+  return found.length === 0 ? {} : { largest: found.join(', ') };
+}
+
+function parseMemory(meminfo: string): Pick<HostState, 'memory'> {
+  const bytesOf = (name: string) => 1024 * Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(meminfo)?.[1]);
+  const [totalBytes, availableBytes] = [bytesOf('MemTotal'), bytesOf('MemAvailable')];
+  return Number.isNaN(totalBytes + availableBytes) ? {} : { memory: { totalBytes, availableBytes } };
 }

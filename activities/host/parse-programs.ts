@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { HostState } from '../../domain/cluster/host.ts';
+import type { HostState, HostUnit } from '../../domain/cluster/host.ts';
 import {
   type ContainerState,
   type Exit,
@@ -9,11 +9,11 @@ import {
 } from '../../domain/cluster/programs.ts';
 import { timeOf } from '../cluster/parse-objects.ts';
 import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
+import { parseUnit } from '../kubelet/parse/kubelet.ts';
 import { createErrorLog, type ErrorLog, recentErrors, recordError } from '../logs/error-log.ts';
 import { exitErrorIn } from '../logs/exit-error.ts';
 import { splitTimestamp } from '../logs/log-line.ts';
 import { redact, verbatim } from '../redact.ts';
-import { parseJournal } from './parse-units.ts';
 
 const WINDOW_MS = 2 * 60_000;
 
@@ -109,4 +109,48 @@ function unitLogsIn(journal: string): ErrorLog[] {
       text,
     );
   return [kubelet, runtime];
+}
+
+/** One line of `journalctl -o short-unix`. */
+interface JournalLine {
+  atMs: number;
+  /** The process name. */
+  from: string;
+  text: string;
+}
+
+function parseJournal(journal: string): JournalLine[] {
+  return linesOf(journal).flatMap((line) => {
+    const [, seconds, from = '', text = ''] = /^(\d+\.\d+) \S+ ([^\s[:]+)(?:\[\d+\])?: (.*)/.exec(line) ?? [];
+    return seconds === undefined ? [] : { atMs: Math.floor(Number(seconds) * 1000), from, text };
+  });
+}
+
+const RECENT_MS = 5 * 60_000;
+const failedExit = /(?:Main|Control) process exited, code=\w+,? (status=[1-9]\S*)/;
+
+export function parseHostUnit(values: Values, key: string, name: string, nowMs: number): HostUnit {
+  const journal = parseJournal(values[`${key}.journal`] ?? '');
+  const failures = journal.filter(({ from, text }) => from === 'systemd' && failedExit.test(text));
+  const unit = {
+    name,
+    ...parseUnit(requireValue(values, key)),
+    recentFailures: failures.filter(({ atMs }) => nowMs - atMs < RECENT_MS).length,
+  };
+  const last = failures.at(-1);
+  if (!last) return unit;
+  const error = exitErrorIn(linesOfRun(journal.slice(0, journal.indexOf(last))));
+  const lastExit = redact(failedExit.exec(last.text)?.[1] ?? '', 40);
+  return { ...unit, lastExit, ...(error === undefined ? {} : { error }) };
+}
+
+/** The lines since the previous exit. systemd's own lines matter only if it could not execute the program. */
+function linesOfRun(journal: JournalLine[]): string[] {
+  const previous = journal.findLastIndex(
+    ({ from, text }) => from === 'systemd' && /process exited|Stopped /.test(text),
+  );
+  return journal
+    .slice(previous + 1)
+    .filter(({ from, text }) => from !== 'systemd' || /Failed (?:at step|to )/.test(text))
+    .map(({ text }) => text);
 }

@@ -3,8 +3,7 @@ import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { withNode } from '../worker-access.ts';
 import { type DetailedObservationInput, examineKubelets } from './examine-kubelets.ts';
-import { keepKubeletTraces, restartRuntime, restartStalledKubelet } from './restart.ts';
-import { proveKubeletServes } from './verify-kubelet.ts';
+import { keepKubeletTraces, proveKubeletServes, restartRuntime, restartStalledKubelet } from './restart.ts';
 
 export function createKubeletRestartActivities(registry: ClusterRegistry) {
   const on =

@@ -1,3 +1,4 @@
+import { certificateFault } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import type {
   Hangs,
   InspectedKubelet,
@@ -8,12 +9,15 @@ import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { count, linesOf, requireValue, time, type Values } from '../connections/node/script-values.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
 import { listNodes, orUndefined, readNode } from '../connections/objects/reads.ts';
 import { failure, messageOf } from '../failure.ts';
+import { parseClientCertificate, parseUnit } from '../kubelet/parse/kubelet.ts';
+import { faultNames } from '../kubelet/parse/log.ts';
 import { runScript } from '../kubelet/run-script.ts';
+import { redact, verbatim } from '../redact.ts';
 import { withWorkers, workerAddress } from '../worker-access.ts';
-import { parseExamined } from './parse-examined.ts';
 
 export interface DetailedObservationInput {
   cluster: string;
@@ -26,6 +30,9 @@ export interface DetailedObservationInput {
 const SCRIPT_TIMEOUT_MS = 45_000;
 /** If more worker nodes than this are not Ready, the cause is not their kubelets. */
 const MAX_WORKERS = 8;
+
+const healthz = ['answers', 'refused', 'silent'] as const;
+const runtimeStates = ['answers', 'silent', 'stopped'] as const;
 
 /**
  * Inspects the given node, or else every master and the worker nodes that are not Ready. If the Nodes cannot be read,
@@ -102,4 +109,54 @@ async function examine(
   } catch (error) {
     throw failure('OutcomeUnknown', `${node}: ${messageOf(error)}`);
   }
+}
+
+/** Throws an Error that names the missing or inconclusive value; the entire observation is then discarded. */
+export function parseExamined(values: Values, node: string): InspectedKubelet {
+  const unit = requireValue(values, 'unit');
+  const nodeTime = time(requireValue(values, 'nodeTime'), 'nodeTime');
+  const fault = certificateFault(parseClientCertificate(values), node, nodeTime);
+  const { hang = '' } = values;
+  return {
+    nodeTime,
+    unit: { ...parseUnit(unit), loadState: verbatim(/^LoadState=(.*)$/m.exec(unit)?.[1] ?? '', 40) },
+    healthz: oneOf(healthz, requireValue(values, 'healthz'), 'port 10248'),
+    runtime: {
+      unit: verbatim(requireValue(values, 'runtime.unit'), 40),
+      state: oneOf(runtimeStates, requireValue(values, 'runtime.state'), 'the container runtime'),
+    },
+    ...(/^[\w:/,-]{1,200}$/.test(hang) && { hang }),
+    ...parseProcess(values),
+    api: parseApi(values),
+    ...(fault === undefined ? {} : { certificateFault: fault }),
+    disk: {
+      path: verbatim(requireValue(values, 'disk.path')),
+      freeBytes: count(requireValue(values, 'disk.free'), 'disk.free'),
+      writable: requireValue(values, 'disk.writable') === 'yes',
+    },
+    traces: linesOf(requireValue(values, 'traces'))
+      .slice(0, 20)
+      .map((line) => redact(line, 300)),
+  };
+}
+
+function oneOf<T extends string>(allowed: readonly T[], value: string, what: string): T {
+  const known = allowed.find((each) => each === value);
+  if (known === undefined) throw new Error(`${what}: ${redact(value, 100)}`);
+  return known;
+}
+
+function parseProcess(values: Values): Pick<InspectedKubelet, 'process'> {
+  const [, state, threads] = /^State:(\w)\nThreads:(\d{1,6})$/.exec(values['process'] ?? '') ?? [];
+  if (state === undefined) return {};
+  const stuckIn = linesOf(requireValue(values, 'stuckIn')).slice(0, 10);
+  return { process: { state, threads: Number(threads), stuckIn: stuckIn.map((line) => redact(line, 200)) } };
+}
+
+function parseApi(values: Values): InspectedKubelet['api'] {
+  const accepted = requireValue(values, 'api.accepted');
+  const detail = redact(values['api.detail'] ?? '', 200);
+  if (accepted === 'yes' || accepted === 'rejected') return { accepted, ...(detail !== '' && { detail }) };
+  const fault = faultNames.find((each) => each === values['api.fault']);
+  return { accepted: 'unknown', ...(fault && { fault }), detail };
 }

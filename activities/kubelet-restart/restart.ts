@@ -1,10 +1,14 @@
 import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
+import type { PriorFaults } from '../../domain/run/postconditions/kubelet.ts';
+import { verifyKubeletServing } from '../../domain/runbooks/kubelet-restart/postconditions.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
+import { concludeRun } from '../kubelet/back-up.ts';
 import { observeNodeHealth } from '../kubelet/observe-kubelet.ts';
 import { startTimeIn } from '../kubelet/restart.ts';
 import { runScript } from '../kubelet/run-script.ts';
+import { type Criteria, waitUntilVerified } from '../kubelet/verify-recovery.ts';
 
 interface RestartInput extends RunRef {
   /** The step's start time in milliseconds. A new value means that a user requested another restart. */
@@ -16,6 +20,8 @@ interface RestartInput extends RunRef {
 /** The scripts check twice, kill the hung process and wait for the new one to start. */
 const RESTART_MS = 85_000;
 const HEALTH_MS = 10_000;
+
+const POLL_MS = 1000;
 
 /** Copies the kubelet's journal and /proc state to the run directory on the node. Never overwrites. */
 export async function keepKubeletTraces(
@@ -91,4 +97,18 @@ async function checkOtherMasters(
     }),
   );
   return faults.flat()[0] ?? 'well';
+}
+
+/** Also marks the run as finished on the node, so that its directory is not mistaken for a killed run's leftovers. */
+export async function proveKubeletServes(
+  access: ClusterAccess,
+  input: RunRef & PriorFaults & { soakMs: number; timeoutMs: number },
+): Promise<ActivityResult & { proofs: string[] }> {
+  const { node, etcdWasUnhealthy } = input;
+  const isMaster = Object.hasOwn(access.cluster.masters, node);
+  const verify: Criteria['verify'] = (observed, apiAheadMs) =>
+    verifyKubeletServing(observed, { etcdWasUnhealthy, isMaster, apiAheadMs });
+  const { proofs } = await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, { verify });
+  const { changed } = await concludeRun(access, { ...input, how: 'healed' });
+  return { changed, sentence: `the kubelet on ${node} is healthy`, proofs };
 }

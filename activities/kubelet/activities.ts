@@ -4,19 +4,21 @@ import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { ourName } from '../our-name.ts';
 import { withNode } from '../worker-access.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from './back-up.ts';
-import { type ApproveCsrInput, approveKubeletCsr } from './certificate/approve-csr.ts';
 import {
-  installKubeletCertificate,
-  relinkCertificate,
-  signKubeletCertificate,
-} from './certificate/install-certificate.ts';
+  type ApproveCsrInput,
+  approveKubeletCsr,
+  noteWaitingRequest,
+  recordCsrs,
+} from './certificate/approve-csr.ts';
 import {
   approveOwnRequest,
   fileKubeletRequest,
+  installKubeletCertificate,
   makeKubeletKey,
   type ManualCsrInput,
+  relinkCertificate,
+  signKubeletCertificate,
 } from './certificate/manual-csr.ts';
-import { noteWaitingRequest, recordCsrs } from './certificate/read-csrs.ts';
 import { installBootstrapCredential, installDurableBootstrap } from './install-bootstrap.ts';
 import { restartKubelet } from './restart.ts';
 import { lendAdmin, withdrawAdmin } from './temporary-admin.ts';

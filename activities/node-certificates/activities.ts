@@ -2,8 +2,7 @@ import type { RunRef } from '../../domain/run/activities.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { ourName } from '../our-name.ts';
 import { approveNodes } from './approve-nodes.ts';
-import { readAwaitedCertificates } from './read-awaited.ts';
-import { proveNodesServe } from './verify-nodes.ts';
+import { proveNodesServe, readAwaitedCertificates } from './nodes.ts';
 
 export function createNodeCertificateActivities(registry: ClusterRegistry) {
   return {

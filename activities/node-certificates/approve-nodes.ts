@@ -1,17 +1,21 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
+import { chooseServingCsr } from '../../domain/runbooks/node-certificates/choice.ts';
 import type { UnrecoveredNode } from '../../domain/runbooks/node-certificates/observation.ts';
 import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { isNotFound } from '../connections/api/kubernetes-errors.ts';
-import { failureTypeOf, messageOf } from '../failure.ts';
+import { failure, failureTypeOf, messageOf } from '../failure.ts';
 import { ensureClientCertificate } from './client-certificate.ts';
 import { createCsrPoller } from './csrs.ts';
 import { accessNodes } from './nodes.ts';
-import { retryWithBackoff } from './retry-with-backoff.ts';
-import { checkQuorum, type Round } from './round.ts';
-import { ensureServingCertificate } from './serving-certificate.ts';
+import { type KubeletCertificateStatus, queryKubelet, retryWithBackoff } from './query-node.ts';
+import { approve, checkQuorum, isFromCurrentKubelet, matchingCsrs, type Round } from './round.ts';
+
+/** A kubelet that had to wait for its client certificate requests the serving certificate up to 36 s later. */
+const WAIT_MS = 90_000;
+const PICKUP_SECONDS = 15;
 
 /**
  * Handles masters one at a time, then other nodes `atOnce` at a time. A problem on one node does not block the others;
@@ -77,4 +81,31 @@ function summarize(nodes: string[], changed: ReadonlySet<string>, left: Unrecove
 function formatNodes(nodes: string[]): string {
   const shown = nodes.slice(0, 5).join(', ');
   return nodes.length > 5 ? `${shown} and ${nodes.length - 5} more` : shown;
+}
+
+/** Gets the node a serving certificate, unless it has one and requests no other. False if nothing was approved. */
+async function ensureServingCertificate(
+  round: Round,
+  node: string,
+  first: KubeletCertificateStatus,
+): Promise<boolean> {
+  const deadline = Date.now() + WAIT_MS;
+  let status = first;
+  let changed = false;
+  for (;;) {
+    const matching = await matchingCsrs(round, node, 'serving');
+    const found = chooseServingCsr(matching.filter((request) => isFromCurrentKubelet(request, status)));
+    if (found.choice === 'one' && !(status.serves && found.request.state === 'Approved')) {
+      changed = (await approve(round, node, found.request, 'serving')) || changed;
+      const known = status.servingSerial;
+      status = await queryKubelet(round, node, { kind: 'serving', known, seconds: PICKUP_SECONDS });
+    }
+    if (status.serves) return changed;
+    if (Date.now() < deadline) continue;
+    const why =
+      found.choice === 'one'
+        ? `CSR ${found.request.name} is approved, but its certificate is not in use`
+        : 'the kubelet has not created a matching CSR';
+    throw failure('PreconditionFailed', `${node}: no serving certificate after ${WAIT_MS / 1000} s: ${why}`);
+  }
 }

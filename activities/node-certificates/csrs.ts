@@ -8,8 +8,7 @@ import { parseCsr } from '../cluster/parse-objects.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
 import { pagesOfCsrs } from '../connections/objects/reads.ts';
-import { apiNow } from './query-node.ts';
-import { retryWithBackoff } from './retry-with-backoff.ts';
+import { apiNow, retryWithBackoff } from './query-node.ts';
 
 export function parseKubeletCsr(object: CsrObject): KubeletCsr {
   const csr = parseCsr(object);

@@ -1,10 +1,11 @@
-import { kubeletStartOnApiClock } from '../../domain/cluster/kubelet/clocks.ts';
 import { isOwnSubject } from '../../domain/cluster/kubelet/identity.ts';
+import { kubeletStartOnApiClock } from '../../domain/cluster/kubelet/kubelet-csrs.ts';
+import { sleep } from '../../lib/wait.ts';
 import { readCertificate } from '../cluster/parse-certificates.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { requireValue, time, type Values } from '../connections/node/script-values.ts';
-import { failure, messageOf } from '../failure.ts';
+import { failure, isFailure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 import { runScript } from '../kubelet/run-script.ts';
@@ -33,6 +34,9 @@ interface Until {
 
 /** Enough to connect and start the script. */
 const SCRIPT_MS = 20_000;
+
+const FIRST_PAUSE_MS = 1000;
+const MAX_TRIES = 6;
 
 export function apiNow(api: Kubernetes): number {
   return Date.now() + api.clockOffsetMs();
@@ -78,4 +82,25 @@ function parseStatus(values: Values, node: string, requestedAt: number): Kubelet
     serves: requireValue(values, 'serves') === 'yes',
     servingSerial: requireValue(values, 'servingSerial'),
   };
+}
+
+/**
+ * Retries a call to a busy API server with exponential backoff, starting at the delay it requests with a 429. Use only
+ * for idempotent calls. Throws `ApiUnreachable` after the last try. `until`: the deadline for waiting, in ms.
+ */
+export async function retryWithBackoff<T>(
+  signal: AbortSignal,
+  call: () => Promise<T>,
+  until = Infinity,
+): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await call();
+    } catch (error) {
+      const pauseMs = FIRST_PAUSE_MS * 2 ** (tries - 1);
+      const isLastTry = tries === MAX_TRIES || Date.now() + pauseMs > until;
+      if (isLastTry || !isFailure(error, 'ApiUnreachable')) throw error;
+      await sleep(pauseMs, signal);
+    }
+  }
 }

@@ -18,8 +18,7 @@ import { approveCsr } from '../kubelet/certificate/approve-csr.ts';
 import { observeNode, observeNodeHealth } from '../kubelet/observe-kubelet.ts';
 import { type CsrPoller, parseKubeletCsr } from './csrs.ts';
 import { parseKnownNode } from './nodes.ts';
-import type { KubeletCertificateStatus } from './query-node.ts';
-import { retryWithBackoff } from './retry-with-backoff.ts';
+import { type KubeletCertificateStatus, retryWithBackoff } from './query-node.ts';
 
 /** State shared by all nodes in one activity call. */
 export interface Round {

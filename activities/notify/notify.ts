@@ -1,14 +1,15 @@
+import http from 'node:http';
+import https from 'node:https';
 import { ApplicationFailure, Context } from '@temporalio/activity';
 import type { Message, NotifierKind, RunNotification } from '../../domain/notifications/notification.ts';
 import { payloadBuilders, receives } from '../../domain/notifications/payloads/payloads.ts';
 import { approvalLink, runLink } from '../../domain/pages/run-link.ts';
+import { nodeRunId, type Phase } from '../../domain/run/run.ts';
 import { failure } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
-import type { Notifier } from './notifier.ts';
-import { hasCleared, hasStoppedWaiting } from './outdated.ts';
-import { createPacer } from './pace.ts';
-import { post, type PostResponse } from './post.ts';
-import { destinationOf, withoutSecret } from './secret.ts';
+import { describeRun, hasEnded, nodeRunIdOf } from '../temporal/executions.ts';
+import { readIncident } from '../temporal/incident.ts';
+import { destinationOf, type Notifier, withoutSecret } from './notifier.ts';
 
 export interface NotifyOptions {
   notifiers: Record<string, Notifier>;
@@ -21,6 +22,19 @@ export interface NotifyOptions {
 }
 
 const defaultTimeoutMs = 10_000;
+
+/** The phase that a run stays in while the notification is still relevant. */
+const phases: Partial<Record<RunNotification['event'], Phase | 'any'>> = {
+  'approval-needed': 'waiting-for-approval',
+  'decision-needed': 'blocked',
+  paused: 'any',
+};
+
+/** Slack accepts one message per second, Teams four, and PagerDuty 120 events per minute for a key. */
+const gapsMs: Record<NotifierKind, number> = { slack: 1_000, teams: 250, pagerduty: 500, json: 0 };
+
+/** An error response gives its reason at the start. */
+const MAX_BODY_BYTES = 2_000;
 
 export function createNotifyActivities(options: NotifyOptions) {
   const { notifiers } = options;
@@ -133,4 +147,87 @@ function refusal({ status, responseBody, retryAfter }: PostResponse, { file }: N
 function delayOf(retryAfter = ''): number | undefined {
   const ms = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now();
   return ms > 0 ? Math.min(ms, 3_600_000) : undefined;
+}
+
+/** Whether the run has stopped waiting, in which case a late notification would page someone needlessly. */
+async function hasStoppedWaiting({ event, run }: RunNotification): Promise<boolean> {
+  const wanted = phases[event];
+  if (!wanted || !run) return false;
+  // If Temporal does not respond, an extra notification is better than none.
+  const newest = await describeRun(run.workflowId).catch(() => undefined);
+  if (!newest) return false;
+  // After a reset, the recovery continues and counts as the same run.
+  if (hasEnded(newest) || nodeRunIdOf(newest) !== nodeRunId(run.firstRun)) return true;
+  const [phase] = newest.searchAttributes['RunbookPhase'] ?? [];
+  return phase !== undefined && wanted !== 'any' && phase !== wanted;
+}
+
+/** Whether the fault has cleared since. The outcome of a run is still worth reading then, but must not page. */
+async function hasCleared(notice: RunNotification, kind: NotifierKind): Promise<boolean> {
+  const { event, cluster, alerts: { trigger } = {} } = notice;
+  if (trigger === undefined || !(event === 'finding' || (event === 'ended' && kind === 'pagerduty')))
+    return false;
+  const incident = await readIncident(cluster).catch(() => undefined);
+  return incident?.memo.resolved?.includes(trigger) ?? false;
+}
+
+/** Returns a function that reserves a target's next turn, and says how long it is until then. */
+export function createPacer(now = () => performance.now()): (name: string, kind: NotifierKind) => number {
+  const freeAt = new Map<string, number>();
+  return (name, kind) => {
+    const time = now();
+    const turn = Math.max(time, freeAt.get(name) ?? 0);
+    freeAt.set(name, turn + gapsMs[kind]);
+    return Math.round(turn - time);
+  };
+}
+
+interface PostResponse {
+  status: number;
+  /** The raw `Retry-After` header. */
+  retryAfter: string | undefined;
+  /** The start of the body. Empty on success. */
+  responseBody: string;
+}
+
+/**
+ * Posts JSON, honoring the standard proxy environment variables. Redirects are not followed, because they would send
+ * the message to a host that was never configured. Throws Node's errors, whose messages may contain the URL.
+ */
+async function post(url: URL, body: object, signal: AbortSignal, env = process.env): Promise<PostResponse> {
+  const { Agent, request } = url.protocol === 'http:' ? http : https;
+  const agent = new Agent({ proxyEnv: env });
+  const text = JSON.stringify(body);
+  const headers = {
+    'content-type': 'application/json',
+    'content-length': Buffer.byteLength(text),
+    'user-agent': 'cpr',
+  };
+  const { promise, resolve, reject } = Promise.withResolvers<http.IncomingMessage>();
+  const call = request(url, { method: 'POST', agent, headers, signal }, resolve);
+  call.on('error', reject).end(text);
+  try {
+    const response = await promise;
+    const status = response.statusCode ?? 0;
+    const isAccepted = status >= 200 && status < 300;
+    const responseBody = isAccepted ? '' : await readBodyStart(response);
+    return { status, responseBody, retryAfter: response.headers['retry-after'] };
+  } finally {
+    call.destroy();
+    agent.destroy();
+  }
+}
+
+/** A body truncated by the timeout is fine, because only the status determines the outcome. */
+async function readBodyStart(response: http.IncomingMessage): Promise<string> {
+  let read = Buffer.alloc(0);
+  try {
+    for await (const chunk of response) {
+      read = Buffer.concat([read, chunk as Buffer]);
+      if (read.length >= MAX_BODY_BYTES) break;
+    }
+  } catch {
+    // Truncated.
+  }
+  return read.subarray(0, MAX_BODY_BYTES).toString('utf8');
 }

@@ -1,11 +1,21 @@
-import { type Override, overrideTargets } from '../../domain/overrides/override.ts';
-import { decideRevert, decideSet } from '../../domain/overrides/rules.ts';
+import { type Override, type OverrideTargetName, overrideTargets } from '../../domain/overrides/override.ts';
+import {
+  decideRevert,
+  decideSet,
+  type OverrideReading,
+  readOverrideIn,
+} from '../../domain/overrides/rules.ts';
 import type { LeaseEnd } from '../../domain/overrides/state.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
-import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import { createBudget } from '../connections/api/budget.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { readOverrideTarget, readUnlessGone } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { patchOnce, retryOnConflict } from '../platform/update-object.ts';
+
+/** Enough for one object of about 20 kB, plus failover through a master if the endpoint is down. */
+const LIMITS = { apiCalls: 20, bytes: 2_000_000 };
 
 /**
  * Sets the override's key. `requireWatched` throws if no watchdog would revert it. It is called between each read and
@@ -53,4 +63,12 @@ export async function restoreLease(access: ClusterAccess, lease: Override): Prom
 
 function revertResult(outcome: LeaseEnd['outcome'], changed: boolean, sentence: string): LeaseEnd {
   return { outcome, changed, keyRemains: false, sentence, evidence: [] };
+}
+
+/** Used to find leftover overrides. */
+export async function readLease(access: ClusterAccess, target: OverrideTargetName): Promise<OverrideReading> {
+  const read = (api: Kubernetes) => readUnlessGone(api, overrideTargets[target].object);
+  const object = await withApi(access, read, { budget: createBudget(LIMITS) });
+  // The setting was deleted with its object.
+  return object === undefined ? { state: 'free' } : readOverrideIn(object, target);
 }

@@ -1,11 +1,15 @@
-import type { PlatformView, Remediator } from '../../domain/cluster/platform-view.ts';
+import type { PlatformView, Remediator, UnreachableAddress } from '../../domain/cluster/platform-view.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
 import { type ApiSession, read } from '../cluster/api-session.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as platform from '../connections/objects/platform-reads.ts';
+import { readEtcdOperatorLog } from '../connections/objects/platform-reads.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { parseRemediators } from './parse-platform.ts';
 import { accessOn } from './platforms.ts';
+
+/** More than any cluster has members, even counting old addresses. */
+const MAX_ADDRESSES = 20;
 
 /** Reads what the platform reports about the masters. */
 export async function readPlatform(
@@ -51,4 +55,24 @@ export async function readRemediators(
     machineLabels:
       ofMasters.length < masters.length ? undefined : ofMasters.map(({ metadata }) => metadata?.labels ?? {}),
   });
+}
+
+/** Lists member addresses that the etcd operator cannot reach, which reveals a master whose address changed. */
+export async function readUnreached(api: Kubernetes): Promise<UnreachableAddress[]> {
+  return parseUnreached(await readEtcdOperatorLog(api));
+}
+
+/** `dial tcp 10.32.105.71:2379: connect: no route to host` */
+const dialErrorPattern =
+  /dial tcp \[?([0-9a-fA-F.:]{3,45}?)\]?:(?:2379|2380): (?:connect: )?(no route to host|connection refused|i\/o timeout)/g;
+
+export function parseUnreached(log: string): UnreachableAddress[] {
+  const found = new Map<string, UnreachableAddress>();
+  for (const [, address = '', because = ''] of log.matchAll(dialErrorPattern)) {
+    const key = `${address} ${because}`;
+    const seen = found.get(key) ?? { address, because, times: 0 };
+    seen.times += 1;
+    if (found.size < MAX_ADDRESSES || found.has(key)) found.set(key, seen);
+  }
+  return [...found.values()];
 }

@@ -1,8 +1,7 @@
 import { advanceIncident, type IncidentQuestion } from '../../domain/incidents/advance.ts';
 import { reportCheck, reportNotice } from './incident.ts';
 import { awaitBrake, readBrake } from './pause.ts';
-import { recoveryHistory } from './recovery-history.ts';
-import { readRequestedCheck } from './requested-check.ts';
+import { readRequestedCheck, recoveryHistory } from './recovery-history.ts';
 import { readRunEnd } from './run-end.ts';
 import { awaitRunOver } from './run-over.ts';
 

@@ -1,5 +1,6 @@
 import { getClient } from '@temporalio/activity';
 import type { WorkflowClient, WorkflowExecutionInfo } from '@temporalio/client';
+import type { CheckedFindings } from '../../domain/diagnosis/since.ts';
 import { asProposal, type ClosedRecovery } from '../../domain/run/damping.ts';
 import type { Outcome, RunState } from '../../domain/run/run.ts';
 import { digestOf } from '../decide/digest.ts';
@@ -89,4 +90,20 @@ async function lastState(
 
 function digestIn(state: RunState | undefined): { digest?: string } {
   return state?.plan === undefined ? {} : { digest: digestOf(asProposal(state.plan)) };
+}
+
+/** The latest health check that a user or an alert requested. */
+export async function readRequestedCheck({
+  cluster,
+}: {
+  cluster: string;
+}): Promise<CheckedFindings | undefined> {
+  const { workflow } = getClient();
+  const name = cluster.replaceAll("'", "''");
+  const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (WorkflowId STARTS_WITH 'diagnose/${name}/' OR WorkflowId = 'alert/${name}')`;
+  const listed = await workflow.list({ query, pageSize: 1 })[Symbol.asyncIterator]().next();
+  if (listed.done) return undefined;
+  const { workflowId, runId } = listed.value;
+  const { at, since, findings } = (await workflow.getHandle(workflowId, runId).result()) as CheckedFindings;
+  return { at, ...(since && { since }), findings: findings.map(({ severity }) => ({ severity })) };
 }

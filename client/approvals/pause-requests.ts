@@ -6,7 +6,7 @@ import type { Context } from '../context.ts';
 import type { Gateway } from '../gateway.ts';
 import { claimedName } from '../user-name.ts';
 import type { PauseCommandOptions } from './options.ts';
-import { signerName } from './signer-name.ts';
+import { signerName } from './signing-key.ts';
 import { issuedNow, SHORT_EXPIRY_MS, showAndSign } from './statement.ts';
 
 /** Signs the request if a key was specified, or if the local inventory requires signatures for this cluster. */

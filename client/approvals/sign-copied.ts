@@ -12,7 +12,7 @@ import { failure } from '../failure.ts';
 import { confirmPlan } from './confirm-plan.ts';
 import type { StatementOptions } from './options.ts';
 import { sign } from './sign.ts';
-import { signerName } from './signer-name.ts';
+import { signerName } from './signing-key.ts';
 import { issuedNow, printForPasting, showStatement } from './statement.ts';
 
 /** The fields specific to each kind of statement. */

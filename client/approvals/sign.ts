@@ -2,8 +2,7 @@ import canonicalize from 'canonicalize';
 import { signatureNamespace, type Statement } from '../../domain/approvals/signed-fields.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
-import { runOpenSsh } from './run-openssh.ts';
-import { withSigningKey } from './signing-key.ts';
+import { runOpenSsh, withSigningKey } from './signing-key.ts';
 
 /** Signs with the user's own ssh-keygen, so that cpr never reads a private key or passphrase. */
 export function sign(context: Context, statement: Statement, key: string | undefined): Promise<string> {

@@ -9,7 +9,7 @@ import { failure } from '../failure.ts';
 import { printNote } from '../terminal/output.ts';
 import { claimedName } from '../user-name.ts';
 import type { StatementOptions } from './options.ts';
-import { signerName } from './signer-name.ts';
+import { signerName } from './signing-key.ts';
 
 /** For statements that are sent immediately; limits the time in which a copy could be replayed. */
 export const SHORT_EXPIRY_MS = 5 * 60_000;

@@ -1,8 +1,6 @@
-import { duplicates } from '../../worker/config/duplicates.ts';
-import { findInventory } from '../../worker/config/find.ts';
+import { findInventory, labInventories } from '../../worker/config/find.ts';
 import { type Inventory, realClusters } from '../../worker/config/inventory.ts';
-import { labInventories } from '../../worker/config/labs.ts';
-import { isInventoryError } from '../../worker/config/problems.ts';
+import { duplicates, isInventoryError } from '../../worker/config/problems.ts';
 import type { Context, KnownClusters, KnownNotifier } from '../context.ts';
 
 type Search = Pick<Context, 'io' | 'options'>;

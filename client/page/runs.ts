@@ -1,15 +1,42 @@
+import canonicalize from 'canonicalize';
+import { z } from 'zod';
+import { type ApprovalResponse, defaultReason } from '../../domain/approvals/approval.ts';
+import { isBlank } from '../../domain/approvals/input.ts';
+import type { Statement } from '../../domain/approvals/signed-fields.ts';
+import { type Intent, statementFor, subjectOf } from '../../domain/approvals/statement.ts';
+import { needsSignature, validateAbort, validateResolve } from '../../domain/approvals/validate-command.ts';
+import { validateResponse } from '../../domain/approvals/validate-response.ts';
 import { approvalLink } from '../../domain/pages/run-link.ts';
 import { shortRunId } from '../../domain/run/archived-report.ts';
-import type { Gateway, RunSummary } from '../gateway.ts';
+import type { AbortRequest, ResolveStep, RunState } from '../../domain/run/run.ts';
+import { SHORT_EXPIRY_MS } from '../approvals/statement.ts';
+import type { Gateway, RunRef, RunSummary } from '../gateway.ts';
 import { runPage } from '../runs/run-view.ts';
 import { followReset } from '../triggers/after-reset.ts';
 import type { ApiResponse } from '../triggers/api.ts';
-import { Refusal } from './refusal.ts';
+import { type Choice, intents } from './choices.ts';
+import { assertionSchema, requestOptions, sshSignature } from './passkeys/webauthn.ts';
+import { parseBody, Refusal } from './refusal.ts';
 import { runView } from './views/run.ts';
-import { admit, type Answer, type Visit } from './visit.ts';
+import { admit, type Answer, notSignedIn, type Visit } from './visit.ts';
+
+const text = z.string().trim().max(1_000).default('');
+
+const decisionBody = z.strictObject({
+  choice: z.enum(Object.keys(intents) as Choice[]),
+  /** Identifies the plan or the failure that the page showed. */
+  nonce: text,
+  reason: text,
+  /** As typed. */
+  cluster: text,
+  /** Ignored after a sign-in. */
+  by: text,
+  issued: z.iso.datetime().optional(),
+  assertion: assertionSchema.optional(),
+});
 
 /** The caller must have admitted the visitor. A link from before a reset leads to the run that continues it. */
-export async function findRun(
+async function findRun(
   { connect }: Visit,
   cluster: string,
   runId: string,
@@ -47,4 +74,74 @@ export async function downloadReport(visit: Visit, cluster: string, runId: strin
   const body = run.status === 'RUNNING' ? await gateway.report(run) : (await gateway.result(run)).report;
   const headers = { 'content-disposition': `attachment; filename="${cluster}-${shortRunId(run.runId)}.md"` };
   return { status: 200, headers, body };
+}
+
+type Decision = z.infer<typeof decisionBody>;
+
+/**
+ * Sends the same statement as `cpr approve`, `resolve` or `abort`. If it must be signed, the first request gets the
+ * challenge, and the second brings the assertion. The server only encodes it: the cluster's worker verifies it.
+ */
+export async function decide(visit: Visit, cluster: string, runId: string): Promise<ApiResponse> {
+  const { name, isSignedIn } = await admit(visit, cluster);
+  const decision = parseBody(decisionBody, visit.request.body);
+  const { gateway, run } = await findRun(visit, cluster, runId);
+  if (run.status !== 'RUNNING') throw new Refusal(409, 'This run has ended. Nothing was sent.');
+  const state = await gateway.state(run);
+  const intent = intents[decision.choice];
+  const { issued = new Date(visit.now()).toISOString(), assertion } = decision;
+  const statement = statementOf(state, { ...decision, issued, by: isSignedIn ? name : decision.by });
+  if (needsSignature(state, intent)) {
+    const { session, origin } = visit;
+    if (!session || !isSignedIn) throw notSignedIn();
+    if (!assertion) {
+      const sign = requestOptions(origin, canonicalize(statement) ?? '', session.credentialId);
+      return { status: 200, body: { sign, resend: { issued } } };
+    }
+    statement['signature'] = sshSignature(session.passkey, assertion, origin);
+  }
+  requireValid(state, intent, statement, visit.now());
+  return { status: 200, body: { sentence: await send(gateway, run, intent, statement) } };
+}
+
+function statementOf(state: RunState, decision: Decision & { issued: string }): Statement {
+  const { choice, nonce, by, issued } = decision;
+  const intent = intents[choice];
+  const reason =
+    choice === 'approve' ? decision.reason || defaultReason(state.digest ?? '') : decision.reason;
+  const expires = new Date(Date.parse(issued) + SHORT_EXPIRY_MS).toISOString();
+  const statement = statementFor(state, intent, { by, reason, issued, expires });
+  // The statement is built from the current state, which must be the one that the user saw.
+  if (!statement || subjectOf(state, intent.kind)?.nonce !== nonce) {
+    const what = intent.kind === 'vote' ? 'plan' : 'run';
+    throw new Refusal(
+      409,
+      `The ${what} has changed since this page showed it. Nothing was sent. Reload the page.`,
+    );
+  }
+  requireFields(state, { ...decision, reason });
+  return statement;
+}
+
+function requireFields(state: RunState, { choice, cluster, by, reason }: Decision): void {
+  if (choice === 'approve' && state.gate?.risk !== 'reversible' && cluster !== state.cluster)
+    throw new Refusal(400, `This plan cannot be fully rolled back. To approve it, type ${state.cluster}.`);
+  if (isBlank(by)) throw new Refusal(400, 'Enter your name.');
+  if (isBlank(reason)) throw new Refusal(400, 'Enter a reason. It is recorded in the report.');
+}
+
+/** The run checks this again. But Temporal answers a repeated update with its first result, which looks like success. */
+function requireValid(state: RunState, { kind }: Intent, statement: Statement, now: number): void {
+  const at = new Date(now).toISOString();
+  const validate = kind === 'resolveStep' ? validateResolve : validateAbort;
+  const result =
+    kind === 'vote' ? validateResponse(statement, state.gate, at) : validate(statement, state, at);
+  if ('refused' in result) throw new Refusal(409, result.sentence);
+}
+
+async function send(gateway: Gateway, run: RunRef, { kind }: Intent, statement: Statement): Promise<string> {
+  if (kind === 'resolveStep') return gateway.resolve(run, statement as Statement & ResolveStep);
+  if (kind !== 'vote') return gateway.abort(run, statement as Statement & AbortRequest);
+  const answer = await gateway.vote(run, statement as Statement & ApprovalResponse);
+  return typeof answer === 'string' ? answer : answer.sentence;
 }

@@ -1,15 +1,14 @@
 import { labelOf } from '../../domain/pages/labels.ts';
+import { commandOf } from '../../domain/pages/next-steps.ts';
 import { approvedBy, doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
-import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
-import { formatDuration, sentenceCase } from '../../domain/text.ts';
-import { renderApprovalRequest } from './approval-request.ts';
-import { labeled } from './labeled.ts';
+import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
+import type { Outcome, OutcomeStatus, RunState, StepState } from '../../domain/run/run.ts';
+import { cut, formatDuration, sentenceCase } from '../../domain/text.ts';
 import { renderPaused } from './pause.ts';
-import { renderPlanOf } from './plan.ts';
-import { renderRefusal } from './refusal.ts';
-import { renderBlocked, renderSteps, waitingLines, withRight } from './steps.ts';
-import { joinNonEmpty, oneLine, table, WIDE, wrap } from './text.ts';
+import { renderApprovalRequest, renderPlanOf, timeLeft } from './plan.ts';
+import { renderBlocked, renderSteps, titleOfStep, waitingLines, withRight } from './steps.ts';
+import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, printable, table, WIDE, wrap } from './text.ts';
 import { formatTime, timeOfDay, withLocalTimes } from './time.ts';
 import type { View } from './view.ts';
 
@@ -79,12 +78,12 @@ function renderTimeline({ timeline }: RunState, view: View): string {
   );
 }
 
-export function eventLine(at: string, text: string, view: View): string {
+function eventLine(at: string, text: string, view: View): string {
   return wrap(withLocalTimes(text, view.now), '            ', undefined, `  ${timeOfDay(at, view.now)}  `);
 }
 
 /** What the run is waiting for and how to respond, or its outcome. Empty while the run is making progress. */
-export function renderWait(state: RunState, view: View): string {
+function renderWait(state: RunState, view: View): string {
   if (state.outcome) return renderOutcome(state, state.outcome, view);
   return joined([
     state.paused ? renderPaused(state.cluster, state.paused, view) : '',
@@ -107,3 +106,91 @@ function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: 
     labeled('Report', '', style, [`cpr report ${state.cluster}`]),
   ].join('\n');
 }
+
+/** Why a recovery was refused or stopped, and what to do instead; with `wide`, also the evidence. */
+export function renderRefusal(state: RunState, { wide, style }: Pick<View, 'wide' | 'style'>): string {
+  const { cluster, outcome } = state;
+  if (!outcome) return '';
+  const { reason, sentence, handOver = '', evidence } = outcome;
+  const explained = reason === undefined ? [] : [`cpr explain ${reason}`];
+  const why = wrap(`${mayHaveMadeChanges(state) ? 'Stopped' : 'Refused'}: ${afterColon(sentence)}`);
+  const found = wide
+    ? ['', ...evidence.map(({ fact, source }) => wrap(`${fact} [${source}]`, '    ', PAGE_WIDTH, '  - '))]
+    : [labeled('Evidence', '', style, [`cpr status ${cluster} -o wide`])];
+  return [why, '', labeled('Next', withoutReference(handOver), style, explained), ...found].join('\n');
+}
+
+/** Lowercases the first letter, unless the first word is a name. */
+function afterColon(sentence: string): string {
+  return sentence.replace(/^[A-Z][a-z]*(?![\w-])/, (word) => word.toLowerCase());
+}
+
+/** Strips the documentation reference, which is shown separately. Runs from older versions reference a file. */
+function withoutReference(advice: string): string {
+  return advice.replace(/ See (`cpr explain \w+`|docs\/refusals\.md#\w+)\.$/, '');
+}
+
+/** The final state that a command shows: waiting for approval (with the plan), blocked, or finished. */
+export function renderEnd(state: RunState, view: View): string {
+  const { outcome, phase } = state;
+  // Without configured approvals, show the plan so that it can be carried out manually.
+  if (phase === 'waiting-for-approval' || outcome?.reason === 'ApprovalsNotConfigured')
+    return `${renderPlanOf(state, view)}\n\n${renderWait(state, view)}`;
+  if (!outcome) return renderRun(state, view);
+  const { status } = outcome;
+  if (status === 'dry-run') {
+    return `${renderPlanOf(state, view)}\n\nDry run: nothing was changed and no approval was requested. To start:\n  ${commandOf(state)}`;
+  }
+  if (status === 'refused') return renderWait(state, view);
+  return `${headOf(state, status, view)}\n${renderWait(state, view)}`;
+}
+
+function headOf({ cluster }: RunState, status: OutcomeStatus, { style }: View): string {
+  const paint = status === 'healed' || status === 'resolved' ? style.green : style.yellow;
+  return `${style.bold(cluster)}: ${paint(labelOf(status))}`;
+}
+
+/** The timeline events added since `before`, or all events if `before` is undefined. */
+export function newEvents(before: RunState | undefined, after: RunState, view: View): string[] {
+  // Compare from the end: a very long timeline is truncated in the middle.
+  const seen = before?.timeline.at(-1);
+  const { timeline } = after;
+  const last = seen ? timeline.findLastIndex(({ at, text }) => at === seen.at && text === seen.text) : -1;
+  const events = timeline.slice(last + 1).map(({ at, text }) => eventLine(at, text, view));
+  return [...events, ...newWaits(before, after, view), ...planChanges(before, after)];
+}
+
+/** Conditions that differ only in a counter or a time are printed once. */
+function newWaits(before: RunState | undefined, after: RunState, view: View): string[] {
+  const known = new Set(before?.steps.flatMap(waitingLines).map(withoutNumbers));
+  const fresh = after.steps.flatMap(waitingLines).filter((line) => !known.has(withoutNumbers(line)));
+  return fresh.map((line) => eventLine(new Date(view.now).toISOString(), line, view));
+}
+
+function withoutNumbers(line: string): string {
+  return line.replaceAll(/(?<![a-z]-)\d+/g, '');
+}
+
+/** The line-by-line diff against the previous plan. */
+function planChanges(before: RunState | undefined, after: RunState): string[] {
+  const fresh = (after.drifts ?? []).slice(before?.drifts?.length ?? 0);
+  return fresh.flatMap(({ lines }) => lines.map((line) => cut(`    ${printable(line)}`, PAGE_WIDTH)));
+}
+
+export function currentActivity(state: RunState, now: number): string {
+  if (state.paused) return `paused by ${oneLine(state.paused.by)}, waiting for cpr resume`;
+  if (state.blocked) return 'a step failed, waiting for cpr resolve';
+  if (state.phase === 'waiting-for-approval' && state.gate) {
+    return `waiting for approval, ${timeLeft(state.gate, now)} left`;
+  }
+  const running = state.steps.find((step) => step.state === 'running');
+  if (running?.startedAt)
+    return `${titleOfStep(state, running)}, ${formatDuration(now - Date.parse(running.startedAt))}`;
+  return activities[state.phase] ?? state.phase;
+}
+
+const activities: Partial<Record<RunState['phase'], string>> = {
+  observing: 'inspecting the cluster',
+  closed: 'checking for other faults',
+  deciding: 'planning',
+};

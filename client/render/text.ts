@@ -13,6 +13,8 @@ export const plain: Style = styleFor(false);
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
 
+const INDENT = ' '.repeat(11);
+
 /** Replaces control characters: a log line from a node could otherwise overwrite the plan that is being approved. */
 export function printable(text: string): string {
   return text.replace(/\r\n?/g, '\n').replace(unprintable, '\ufffd');
@@ -76,4 +78,19 @@ export function plural(count: number, noun: string): string {
 
 export function joinNonEmpty(parts: readonly string[], separator = '\n'): string {
   return parts.filter((part) => part !== '').join(separator);
+}
+
+/**
+ * Renders text beside a label, followed by commands, which are never wrapped. Labels longer than nine characters wrap,
+ * so keep them short. Empty if there is no text and no command.
+ */
+export function labeled(label: string, text: string, style: Style, commands: readonly string[] = []): string {
+  const textLines = text === '' ? [] : wrapKeepingCode(text, '', PAGE_WIDTH - INDENT.length).split('\n');
+  const lines = [...textLines, ...commands.map((command) => `  ${command}`)];
+  if (lines.length === 0) return '';
+  const labels = wrap(label, '', INDENT.length - 2).split('\n');
+  return Array.from({ length: Math.max(lines.length, labels.length) }, (_, index) => {
+    const labelPart = cut(labels[index] ?? '', INDENT.length - 2);
+    return `${style.dim(labelPart)}${' '.repeat(INDENT.length - labelPart.length)}${lines[index] ?? ''}`.trimEnd();
+  }).join('\n');
 }

@@ -1,4 +1,4 @@
-import { timedOut } from '../../domain/cluster/timed-out.ts';
+import { timedOut } from '../../domain/cluster/reading.ts';
 import { isFixedBy } from '../../domain/diagnosis/causes.ts';
 import { chooseRunbook, findingsOn } from '../../domain/runbooks/choose-runbook.ts';
 import { recoveries } from '../../domain/runbooks/index.ts';

@@ -1,20 +1,21 @@
+import { formatDuration, sentenceCase } from '../../domain/text.ts';
 import { abortUpdate, reportQuery, resolveStepUpdate, supersedeUpdate } from '../../workflows/messages.ts';
-import type { Gateway } from '../gateway.ts';
-import { notifyAlertsResolved, requestHealthCheck } from './alerts.ts';
+import type { DoctorGateway, Gateway, WaitOptions } from '../gateway.ts';
 import { backUp } from './backups.ts';
+import { checkTemporal } from './check-temporal.ts';
 import { connect, type ConnectOptions, type Session } from './connect.ts';
-import { askWorker, doctorGateway } from './doctor.ts';
-import { diagnose, gather } from './health-checks.ts';
+import { translated } from './errors.ts';
+import { diagnose, gather, notifyAlertsResolved, requestHealthCheck } from './health-checks.ts';
 import { healthyChecks, latestCheckResult, listChecks } from './latest-checks.ts';
 import { listRuns, retainedWorkflowIds } from './list-runs.ts';
-import { testNotifiers } from './notifications.ts';
+import { startAndWait } from './messaging.ts';
+import { testNotifiers, undelivered } from './notifications.ts';
 import { pauseGateway } from './pauses.ts';
 import { findRun, isOpen, queryRun, resultOf, runWithId, send, stateOf, vote } from './recoveries.ts';
 import { backups, healthChecks, scheduleGateway } from './schedules.ts';
 import { searchAttributeGateway } from './search-attributes.ts';
 import { startRecovery } from './start-recovery.ts';
-import { undelivered } from './undelivered.ts';
-import { requireWorkers, workerWait } from './workers.ts';
+import { listWorkers, queueOf, queuesOf, requireWorkers, workerWait } from './workers.ts';
 
 export async function openGateway(options: ConnectOptions): Promise<Gateway> {
   return gatewayOf(await connect(options));
@@ -74,4 +75,43 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     doctor: doctorGateway(session),
     close: () => session.client.connection.close(),
   };
+}
+
+function doctorGateway(session: Session): DoctorGateway {
+  return {
+    checkTemporal: () => checkTemporal(session),
+    workers: () => listWorkers(session),
+    workersOf: async (cluster) => (await queueOf(session, cluster)).workers,
+    queuesOf: (clusters) => queuesOf(session, clusters),
+    checkAccess: (cluster, options) => askWorker(session, 'AccessCheck', cluster, options),
+  };
+}
+
+const requests = {
+  AccessCheck: { id: 'doctor', doing: 'check access to' },
+  ListRunbooks: { id: 'runbooks', doing: 'list the custom runbooks of' },
+};
+
+/** Runs a read-only workflow that the cluster's worker answers. */
+function askWorker<Result>(
+  session: Session,
+  type: keyof typeof requests,
+  cluster: string,
+  options: WaitOptions,
+): Promise<Result> {
+  const { id, doing } = requests[type];
+  const attempt = { place: session.place, cluster, doing: `${doing} ${cluster}` };
+  const start = {
+    workflowId: `${id}/${cluster}/${crypto.randomUUID().slice(0, 8)}`,
+    args: [{ cluster }],
+    // The client stops waiting by then.
+    workflowExecutionTimeout: options.timeoutMs + 5000,
+    staticSummary: `${sentenceCase(attempt.doing)} (read-only)`,
+  };
+  return translated(attempt, () =>
+    startAndWait(session, type, start, options, {
+      what: `No worker responded within ${formatDuration(options.timeoutMs)}.`,
+      next: 'The worker may have just stopped, or may be an older version that does not support this request. Restart the worker.',
+    }),
+  );
 }

@@ -1,8 +1,12 @@
-import { isGrpcServiceError, type WorkflowHandle } from '@temporalio/client';
+import { isGrpcServiceError, type WorkflowHandle, type WorkflowStartOptions } from '@temporalio/client';
 import { ApplicationFailure, type UpdateDefinition } from '@temporalio/common';
 import { retry } from '../../lib/wait.ts';
+import { runbookQueue, urgent } from '../../workflows/messages.ts';
+import { failure, type FailureText } from '../failure.ts';
+import type { WaitOptions } from '../gateway.ts';
+import { within } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
-import { grpcCodes, isGrpcCode } from './errors.ts';
+import { grpcCodes, hasName, isGrpcCode } from './errors.ts';
 
 /** A worker responds to queries and updates in milliseconds, so no response by this time means none is running. */
 export const RESPONSE_TIMEOUT_MS = 8000;
@@ -91,4 +95,39 @@ function isDiscardedTask(cause: unknown): boolean {
 function mayBeEarly(cause: unknown): boolean {
   const refusals = ['NoGateOpen', 'GateClosed', 'WrongGate', 'NothingBlocked', 'WrongStep'];
   return cause instanceof ApplicationFailure && refusals.includes(cause.type ?? '');
+}
+
+type StartOptions = Omit<WorkflowStartOptions, 'taskQueue'>;
+
+/** Returns the new run's ID, or undefined if a workflow with this ID is already open. Needs no worker. */
+export async function startUnlessOpen(
+  { client }: Session,
+  type: string,
+  options: StartOptions,
+): Promise<string | undefined> {
+  try {
+    const handle = await client.workflow.start(type, {
+      ...options,
+      taskQueue: runbookQueue,
+      priority: urgent,
+      workflowIdConflictPolicy: 'FAIL',
+      workflowIdReusePolicy: 'ALLOW_DUPLICATE',
+    });
+    return handle.firstExecutionRunId;
+  } catch (error) {
+    if (hasName(error, 'WorkflowExecutionAlreadyStartedError')) return undefined;
+    throw error;
+  }
+}
+
+/** Starts a workflow and waits for its result. Throws `TimedOut` with the text `timedOut`. */
+export async function startAndWait<Result>(
+  { client }: Session,
+  type: string,
+  options: StartOptions,
+  wait: WaitOptions,
+  timedOut: FailureText,
+): Promise<Result> {
+  const handle = await client.workflow.start(type, { ...options, taskQueue: runbookQueue, priority: urgent });
+  return within<Result>(wait, handle.result(), () => failure('TimedOut', timedOut));
 }

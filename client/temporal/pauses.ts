@@ -6,8 +6,7 @@ import { failure } from '../failure.ts';
 import type { PauseGateway } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
-import { RESPONSE_TIMEOUT_MS, sendMessage, sendQuery, withinDeadline } from './messaging.ts';
-import { startUnlessOpen } from './start-workflow.ts';
+import { RESPONSE_TIMEOUT_MS, sendMessage, sendQuery, startUnlessOpen, withinDeadline } from './messaging.ts';
 
 const POLL_MS = 150;
 

@@ -1,7 +1,6 @@
 import type { Connection } from '@temporalio/client';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
-import { hasSearchAttributes } from '../../worker/temporal/check-namespace.ts';
-import { registerSearchAttributes } from '../../worker/temporal/search-attributes.ts';
+import { hasSearchAttributes, registerSearchAttributes } from '../../worker/temporal/check-namespace.ts';
 import { failure } from '../failure.ts';
 import type { SearchAttributeGateway, TemporalTarget } from '../gateway.ts';
 import type { Session } from './connect.ts';

@@ -6,8 +6,8 @@ import type { RunSummary, StartedRun } from '../gateway.ts';
 import { formatTime } from '../render/time.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';
+import { startUnlessOpen } from './messaging.ts';
 import { findRun, stateOf } from './recoveries.ts';
-import { startUnlessOpen } from './start-workflow.ts';
 
 export async function startRecovery(
   session: Session,

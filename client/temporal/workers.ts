@@ -1,15 +1,14 @@
 import pLimit from 'p-limit';
 import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
-import { clusterQueue, runbookQueue } from '../../workflows/messages.ts';
+import { clusterQueue, type ClustersByQueue, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunningWorker, TaskQueue } from '../gateway.ts';
 import { describeTarget } from '../render/temporal-target.ts';
 import { cancelled } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
-import { grpcCodes, isGrpcCode, translate } from './errors.ts';
-import { withinDeadline } from './messaging.ts';
-import { sharedQueues } from './shared-queues.ts';
+import { grpcCodes, isGrpcCode, translate, translated } from './errors.ts';
+import { RESPONSE_TIMEOUT_MS, startAndWait, withinDeadline } from './messaging.ts';
 
 type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
 
@@ -22,6 +21,11 @@ interface WorkerWait {
 const CONCURRENT_CALLS = 16;
 
 export const workerWait: WorkerWait = { forMs: 5000, everyMs: 250 };
+
+/** Spares a command from asking for each cluster, and lets `cpr serve` notice a changed inventory. */
+const VALID_MS = 30_000;
+
+const answers = new WeakMap<Session, { at: number; queues: Promise<ClustersByQueue> }>();
 
 /** Throws `NoWorker` unless workers poll both of the cluster's task queues. Otherwise a run would start and hang. */
 export async function requireWorkers(
@@ -113,4 +117,29 @@ async function pollersOf(
     if (isGrpcCode(error, grpcCodes.permissionDenied)) return undefined;
     throw translate(error, { place, cluster: '', doing: `describe task queue ${queue}` });
   }
+}
+
+/** Asks a worker which clusters share a task queue. Its inventory decides that, not this machine's. */
+function sharedQueues(session: Session): Promise<ClustersByQueue> {
+  const last = answers.get(session);
+  if (last && performance.now() - last.at < VALID_MS) return last.queues;
+  const queues = ask(session);
+  answers.set(session, { at: performance.now(), queues });
+  queues.catch(() => answers.delete(session));
+  return queues;
+}
+
+function ask(session: Session): Promise<ClustersByQueue> {
+  const start = {
+    workflowId: `shared-queues/${crypto.randomUUID().slice(0, 8)}`,
+    workflowExecutionTimeout: RESPONSE_TIMEOUT_MS + 2000,
+    staticSummary: 'List the shared task queues (read-only)',
+  };
+  const timedOut = {
+    what: "No worker reported the cluster's task queue in time.",
+    next: 'Run `cpr doctor`. The worker may have just stopped, or be an older version that does not serve this cluster.',
+  };
+  return translated({ place: session.place, cluster: '', doing: 'list the shared task queues' }, () =>
+    startAndWait(session, 'SharedQueues', start, { timeoutMs: RESPONSE_TIMEOUT_MS }, timedOut),
+  );
 }

@@ -1,7 +1,8 @@
+import { formatDuration } from '../../domain/text.ts';
+import { liveLine } from '../../lib/live-line.ts';
 import { type Progress, silentProgress, terminalProgress } from '../../lib/progress.ts';
 import type { Context } from '../context.ts';
 import { isText, printNote } from './output.ts';
-import { showWaiting } from './show-waiting.ts';
 
 const PRINT_EVERY_MS = 15_000;
 
@@ -37,4 +38,21 @@ function phaseOf(status: string): string {
 /** Reports progress on stderr, unless the output is JSON or YAML. */
 export function progressOf(context: Context): Progress {
   return isText(context) ? terminalProgress() : silentProgress();
+}
+
+/** In a terminal, shows a label and the elapsed time while `work` runs. */
+export async function showWaiting<T>(
+  context: Context,
+  what: string | (() => string),
+  work: () => Promise<T>,
+): Promise<T> {
+  const line = liveLine(context.io, isText(context));
+  const since = context.io.now();
+  const doing = () => (typeof what === 'string' ? what : what());
+  const stop = line.redraw(() => `… ${doing()}, ${formatDuration(context.io.now() - since)}`);
+  try {
+    return await work();
+  } finally {
+    stop();
+  }
 }

@@ -71,3 +71,6 @@ export function factOf<T>(reading: Reading<T>, what: string, describe: (value: T
 export function evidenceFrom(source: string, facts: readonly string[]): Evidence[] {
   return facts.map((fact) => ({ fact, source }));
 }
+
+/** Why a reading is unknown if the user's timeout ended the observation. This says nothing about the cluster. */
+export const timedOut = 'the diagnosis timed out';

@@ -1,7 +1,6 @@
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components } from '../cluster/programs.ts';
-import { unknown, valueOf } from '../cluster/reading.ts';
-import { timedOut } from '../cluster/timed-out.ts';
+import { timedOut, unknown, valueOf } from '../cluster/reading.ts';
 import { platformOf } from '../platform/index.ts';
 import * as evidence from './check-evidence.ts';
 import type { Finding, FindingCode } from './finding.ts';

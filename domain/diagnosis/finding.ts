@@ -1,30 +1,27 @@
 import type { FindingDefinition, Occurrence } from './definition.ts';
 import { admissionFindings } from './findings/admission.ts';
-import { apiFindings } from './findings/api.ts';
+import { apiFindings, permissionFindings } from './findings/api.ts';
 import { archiveFindings } from './findings/archive.ts';
 import { authenticationFindings } from './findings/authentication.ts';
 import { backupFindings } from './findings/backups.ts';
-import { certificateRenewalFindings } from './findings/certificate-renewal.ts';
+import {
+  certificateRenewalFindings,
+  controlPlaneCertificateFindings,
+} from './findings/certificate-renewal.ts';
 import { certificateFindings } from './findings/certificates.ts';
 import { changeFindings } from './findings/changes.ts';
-import { clockFindings } from './findings/clocks.ts';
-import { connectionFindings } from './findings/connections.ts';
-import { controlPlaneCertificateFindings } from './findings/control-plane-certificates.ts';
+import { connectionFindings, reachabilityFindings } from './findings/connections.ts';
 import { controllerFindings } from './findings/controllers.ts';
 import { etcdClusterFindings } from './findings/etcd-cluster.ts';
 import { etcdMemberFindings } from './findings/etcd-member.ts';
 import { etcdSpaceFindings } from './findings/etcd-space.ts';
-import { hostFindings } from './findings/host.ts';
+import { clockFindings, hostFindings, unitFindings } from './findings/host.ts';
 import { installationFindings, mismatchFindings } from './findings/installation.ts';
 import { leftoverFindings } from './findings/leftovers.ts';
 import { nodeFindings } from './findings/node.ts';
 import { operatorFindings } from './findings/operators.ts';
-import { permissionFindings } from './findings/permissions.ts';
 import { platformFindings } from './findings/platform.ts';
-import { podFindings } from './findings/pods.ts';
-import { reachabilityFindings } from './findings/reachability.ts';
-import { staticPodFindings } from './findings/static-pods.ts';
-import { unitFindings } from './findings/units.ts';
+import { podFindings, staticPodFindings } from './findings/static-pods.ts';
 
 /** In dependency order, deepest first. Findings of equal severity are listed in this order. */
 const entries = {

@@ -28,13 +28,6 @@ const KUBERNETES_1_29: CondaBuild = {
   commands: KUBERNETES_COMMANDS,
 };
 
-const SEAWEEDFS: CondaBuild = {
-  version: '4.18',
-  build: 'hfc2019e_0',
-  packages: { seaweedfs: '9267bfd6eaa3b3c0fd8278f28cca98b8f63c8593b1ab02b309aad26043445288' },
-  commands: ['weed'],
-};
-
 export const CONDA_KUBERNETES = `v${KUBERNETES.version}`;
 
 export function condaDir({ version, build }: CondaBuild = KUBERNETES): string {
@@ -48,7 +41,7 @@ export function canUseConda(): boolean {
 
 /** Installs Kubernetes from conda-forge if it is missing, and returns the directory of its commands. */
 export function ensureFromConda(options: TaskOptions): Promise<string> {
-  return ensure(`Kubernetes ${CONDA_KUBERNETES}`, KUBERNETES, condaDir(), options);
+  return ensureCondaBuild(`Kubernetes ${CONDA_KUBERNETES}`, KUBERNETES, condaDir(), options);
 }
 
 /** conda-forge is the lab's only source of this version. */
@@ -57,17 +50,11 @@ export async function ensureOldestKubernetes(options: TaskOptions): Promise<{ di
   const dir = condaDir(KUBERNETES_1_29);
   if (!canUseConda() && !(await exists(dir)))
     throw new Error(`Kubernetes ${version} comes from conda-forge, for x86-64 only. Put micromamba on the PATH, or choose another version.`);
-  await ensure(`Kubernetes ${version}`, KUBERNETES_1_29, dir, options);
+  await ensureCondaBuild(`Kubernetes ${version}`, KUBERNETES_1_29, dir, options);
   return { dir, version };
 }
 
-/** Installs SeaweedFS, the S3 server for tests, if it is missing. Returns its command. */
-export async function ensureSeaweedFs(options: TaskOptions): Promise<string> {
-  const directory = join(cacheDirectory(), 'bin', `seaweedfs-${SEAWEEDFS.version}-${SEAWEEDFS.build}`);
-  return join(await ensure(`SeaweedFS ${SEAWEEDFS.version}`, SEAWEEDFS, directory, options), 'weed');
-}
-
-function ensure(what: string, wanted: CondaBuild, directory: string, { progress, signal }: TaskOptions): Promise<string> {
+export function ensureCondaBuild(what: string, wanted: CondaBuild, directory: string, { progress, signal }: TaskOptions): Promise<string> {
   const build = (out: string) =>
     during(progress, `Installing ${what} from conda-forge`, () => installFromConda(wanted, out, { signal }), { usually: '20 s' });
   return buildOnce(directory, build, { what, progress, signal, needs: 1_500_000_000 });

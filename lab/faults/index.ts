@@ -1,41 +1,33 @@
 import type { Lab } from '../handle.ts';
 import {
+  allAddressesChanged,
   etcdAddressChange,
   etcdAddressChangeFast,
   etcdAddressChangeMidRollout,
 } from './etcd/address-change.ts';
-import { allAddressesChanged } from './etcd/all-addresses.ts';
 import { etcdBadCertificate, etcdBadManifest } from './etcd/bad-files.ts';
 import { etcdDataCorrupt, etcdDataLost } from './etcd/data.ts';
 import { etcdFull, etcdFullOfObjects } from './etcd/full.ts';
-import { etcdMemberStopped } from './etcd/member-stopped.ts';
-import { etcdLearnerLeft, etcdNoSpace } from './etcd/obstacles.ts';
-import { etcdAllCorrupt, etcdQuorumLost } from './etcd/outage.ts';
-import { powerCutOneDisk, powerCutTwoDisks } from './etcd/power-cut.ts';
+import { etcdLearnerLeft, etcdMemberStopped, etcdNoSpace } from './etcd/obstacles.ts';
+import { etcdAllCorrupt, etcdQuorumLost, powerCutOneDisk, powerCutTwoDisks } from './etcd/outage.ts';
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
 import { kubeadmFaults, kubeadmQuorumFaults } from './kubeadm/index.ts';
-import { kubeletAdminIdentity } from './kubelet/admin-identity.ts';
-import { allMastersExpired, allMastersOff, clusterOff } from './kubelet/all-expired.ts';
-import { kubeletAnonymous } from './kubelet/anonymous.ts';
-import { apiUnreachableFaults } from './kubelet/api-unreachable.ts';
-import { bootstrapAbsent, bootstrapRejected } from './kubelet/bootstrap-credential.ts';
-import { bootstrapSecretMissing } from './kubelet/bootstrap-secret-missing.ts';
-import { kubeletBusy } from './kubelet/busy.ts';
-import { kubeletCertificates } from './kubelet/certificates.ts';
-import { apiConnectionFrozen } from './kubelet/connection-frozen.ts';
-import { kubeletRequestsPending } from './kubelet/requests-pending.ts';
-import { foreignCsr, rivalCsr, workerRequestPending } from './kubelet/rival-csr.ts';
-import { kubeletServingPending } from './kubelet/serving-pending.ts';
-import { signerStopped } from './kubelet/signer-stopped.ts';
-import { kubeletMasked, kubeletStopped } from './kubelet/stopped.ts';
+import { kubeletAdminIdentity, kubeletAnonymous } from './kubelet/anonymous.ts';
+import { apiConnectionFrozen, apiUnreachableFaults } from './kubelet/api-unreachable.ts';
+import {
+  bootstrapAbsent,
+  bootstrapRejected,
+  bootstrapSecretMissing,
+} from './kubelet/bootstrap-credential.ts';
+import { allMastersExpired, allMastersOff, clusterOff, kubeletCertificates } from './kubelet/certificates.ts';
+import { kubeletRequestsPending, kubeletServingPending, signerStopped } from './kubelet/requests-pending.ts';
+import { foreignCsr, nodesWithStaleRequests, rivalCsr, workerRequestPending } from './kubelet/rival-csr.ts';
+import { kubeletBusy, kubeletMasked, kubeletStopped } from './kubelet/stopped.ts';
 import { apiEndpointDown, apiEndpointFlapping, endpointFlaky, endpointOnNode } from './node/endpoint.ts';
-import { kubeletHung, runtimeHung } from './node/hung.ts';
-import { nodeFrozen, nodeOff, sshClosed } from './node/unreachable.ts';
-import { hostStates, machineStatusStuck } from './platform/hosts.ts';
+import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from './node/unreachable.ts';
 import { operatorReports } from './platform/operators.ts';
-import { platformStates } from './platform/platform-objects.ts';
-import { nodesWithStaleRequests } from './platform/stale-requests.ts';
+import { hostStates, machineStatusStuck, platformStates } from './platform/platform-objects.ts';
 import { installerPodPending, metal3Stuck } from './platform/stuck-pods.ts';
 
 export type { Fault } from './fault.ts';

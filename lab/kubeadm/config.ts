@@ -4,7 +4,7 @@ import { REGISTRY } from '../base/images.ts';
 import { labKubeletSettings } from '../cluster/node-files/kubelet.ts';
 import { AUDIT_DIR, AUDIT_LOG } from '../cluster/node-files/paths.ts';
 import { addressOf, apiIntName, endpointNode, INFRA, type LabSettings } from '../settings.ts';
-import { CUSTOM_CONFIG } from './customized.ts';
+import { CUSTOM_CONFIG } from './files.ts';
 import { AUDIT_POLICY, INIT_NODE, type Installation, layoutOf } from './paths.ts';
 import { releaseOf } from './releases.ts';
 

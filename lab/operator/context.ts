@@ -1,9 +1,8 @@
 import type { Api } from '../cluster/api/client.ts';
 import type { ControlPlaneImages } from '../cluster/static-pods/pod.ts';
 import type { Delays } from '../platform/delays.ts';
-import type { EtcdClient } from './etcd-client.ts';
+import type { EtcdClient, MemberCache } from './etcd-client.ts';
 import type { Recorder } from './events.ts';
-import type { MemberCache } from './member-cache.ts';
 import type { OperatorStatus } from './own-status.ts';
 import type { Guarded, Profile } from './rules/profiles.ts';
 import { quorumGuardOf } from './rules/quorum-guard.ts';

@@ -1,6 +1,6 @@
 import { request } from 'node:https';
 import { messageOf } from '../../domain/text.ts';
-import { retry, sleep } from '../../lib/wait.ts';
+import { retry, sleep, sleepUnlessAborted } from '../../lib/wait.ts';
 import { responseMessage } from '../cluster/api/client.ts';
 import { hasStarted, type Member, type MemberHealth } from './rules/types.ts';
 
@@ -34,6 +34,9 @@ interface RawMember {
   clientURLs?: string[];
   isLearner?: boolean;
 }
+
+const REFRESH_MS = 60_000;
+const RETRY_MS = 3_000;
 
 /** Tries the client URLs in `endpoints` in order until one responds. Retries reads for up to `readTimeoutMs`. */
 export function openEtcd(
@@ -134,4 +137,34 @@ function call(
 function errorOf(status: number, text: string): Error {
   const message = responseMessage(text);
   return status === 503 || status === 504 ? new Error(message) : new EtcdError(message);
+}
+
+/** Member health for the quorum guard and the conditions. Up to 60 s stale, or 90 s with a dead member. */
+export interface MemberCache {
+  /** Undefined during a refresh, when the real operator would block on a lock. */
+  now(): readonly MemberHealth[] | string | undefined;
+  /** Refreshes the cache periodically, once `isKnown` reports that the members' addresses are known. */
+  run(signal: AbortSignal, isKnown: () => boolean): Promise<void>;
+}
+
+/** Retries sooner if listing the members fails. */
+export function memberCache(etcd: EtcdClient, lagFactor = () => 1): MemberCache {
+  let cached: readonly MemberHealth[] | string | undefined;
+  const fetchHealth = async (): Promise<readonly MemberHealth[] | string> => {
+    try {
+      return await etcd.health(await etcd.members());
+    } catch (error) {
+      return messageOf(error);
+    }
+  };
+  return {
+    now: () => cached,
+    async run(signal, isKnown) {
+      while (!signal.aborted) {
+        cached = undefined;
+        if (isKnown()) cached = await fetchHealth();
+        await sleepUnlessAborted(Array.isArray(cached) ? REFRESH_MS * lagFactor() : RETRY_MS, signal);
+      }
+    },
+  };
 }

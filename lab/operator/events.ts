@@ -1,11 +1,13 @@
 import { messageOf } from '../../domain/text.ts';
 import type { Api } from '../cluster/api/client.ts';
-import { type Bucket, takeToken } from './rules/burst.ts';
 
 /** Records an event for one of the operator's controllers, subject to rate limiting. */
 export type Recorder = (controller: string, reason: string, message: string) => void;
 
 const NAMESPACE = 'openshift-etcd-operator';
+
+const BURST = 5;
+const REFILL_MS = 300_000;
 
 /** As in a real cluster, an event that cannot be sent is dropped, so nothing may depend on events. */
 export function eventRecorder(api: Api, log: (line: string) => void): Recorder {
@@ -41,4 +43,22 @@ function event(controller: string, reason: string, message: string): object {
     lastTimestamp: now,
     count: 1,
   };
+}
+
+/** Token bucket for one event source. */
+interface Bucket {
+  tokens: number;
+  /** When `tokens` was computed, in milliseconds since the epoch. */
+  at: number;
+}
+
+/**
+ * Whether a source may send an event now, and its updated bucket. Allows a burst of five, then one every five minutes.
+ * Other events are dropped: in a measured run, 7 of 22 StartingNewRevision events arrived.
+ */
+export function takeToken(bucket: Bucket | undefined, now: number): { allowed: boolean; bucket: Bucket } {
+  const before = bucket ?? { tokens: BURST, at: now };
+  const tokens = Math.min(BURST, before.tokens + (now - before.at) / REFILL_MS);
+  if (tokens < 1) return { allowed: false, bucket: { tokens, at: now } };
+  return { allowed: true, bucket: { tokens: tokens - 1, at: now } };
 }

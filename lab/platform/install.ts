@@ -6,10 +6,10 @@ import type { Lab } from '../handle.ts';
 import { waitUntil } from '../host/wait.ts';
 import { PROFILES } from '../operator/rules/profiles.ts';
 import { definitions, kinds } from './crds/index.ts';
-import { bareMetalHosts } from './objects/bare-metal-hosts.ts';
 import { clusterConfig, clusterOperators, staticPodOperators } from './objects/cluster.ts';
 import { etcdInstallation } from './objects/etcd-installation.ts';
 import {
+  bareMetalHosts,
   machineConfigPools,
   machineName,
   machines,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { hasOperators } from '../../lib/lab-variants.ts';
 import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { openLab } from '../handle.ts';
-import { runEtcdOperator } from '../operator/run.ts';
+import { runEtcdOperator } from '../operator/operator.ts';
 import { labSettings } from '../settings.ts';
 import { servingApprover } from './approver.ts';
 import { runLoops } from './loops.ts';

@@ -1,3 +1,4 @@
+import { parseNode } from '../../activities/cluster/parse-objects.ts';
 import { parsedReading } from '../../activities/cluster/readings.ts';
 import type {
   ApiServiceObject,
@@ -8,6 +9,7 @@ import type {
 } from '../../activities/connections/objects/objects.ts';
 import type * as platform from '../../activities/connections/objects/platform-objects.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { isNodeName } from '../node-name.ts';
 import type { Collected } from '../read/collect.ts';
 import { pathsByKind } from '../read/file-roles.ts';
 
@@ -87,4 +89,31 @@ export function nodeNamed(collected: Collected, name: string): NodeObject | unde
 export function readingOfNode<T>(node: NodeObject | undefined, parse: (node: NodeObject) => T): Reading<T> {
   if (!node) return unknown('the must-gather does not include this Node', sources.Node);
   return parsedReading(() => parse(node), sources.Node);
+}
+
+/**
+ * Master names from Nodes, the etcd operator's status or static pods; a master's Node may be missing. Host names
+ * from logs are only a fallback, because they may omit the domain.
+ */
+export function mastersIn(collected: Collected): string[] {
+  const shown = [
+    ...objectsOf(collected, 'Node')
+      .filter((node) => parseNode(node).isMaster)
+      .map(({ metadata }) => metadata?.name),
+    ...objectsOf(collected, 'Etcd').flatMap(({ status }) =>
+      (status?.nodeStatuses ?? []).map(({ nodeName }) => nodeName),
+    ),
+    ...objectsOf(collected, 'Pod')
+      .filter(({ metadata, spec }) => metadata?.name === `etcd-${spec?.nodeName}`)
+      .map(({ spec }) => spec?.nodeName),
+    ...collected.masters,
+  ].filter(isNodeName);
+  return [...new Set(shown.length > 0 ? shown : hostsIn(collected).filter(isNodeName))].sort();
+}
+
+/** All masters share one log file, whereas per-node logs can belong to any node. */
+function hostsIn({ kubeletLogs }: Collected): string[] {
+  return [...kubeletLogs]
+    .filter(([file]) => file.includes('host_service_logs/masters/'))
+    .flatMap(([, logs]) => Array.from(logs.keys()));
 }

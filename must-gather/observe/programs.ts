@@ -14,8 +14,7 @@ import {
 import { known } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 import { type ContainerLog, exitErrorOf, lastLineMs } from '../read/container-logs.ts';
-import type { KubeletLog } from '../read/kubelet-log.ts';
-import { timeNear } from '../read/minutes.ts';
+import { type KubeletLog, timeNear } from '../read/kubelet-log.ts';
 import { objectsOf } from './objects.ts';
 
 const source = 'namespaces/*/pods';

@@ -1,12 +1,12 @@
 import type { EventObject } from '../../activities/connections/objects/objects.ts';
 import { messageOf } from '../../activities/failure.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { Alert } from '../../domain/cluster/functions.ts';
 import { type ContainerLog, createContainerLog, recordContainerLine } from './container-logs.ts';
 import type { Entry } from './entry.ts';
 import { type FileRole, fileRoleOf } from './file-roles.ts';
 import { countLine, type KubeletLog } from './kubelet-log.ts';
-import { dropUnusedFields } from './needed-fields.ts';
-import { keepNewest, type ObjectsByKind } from './newest.ts';
+import { maxObjectsPerKind } from './limits.ts';
 import { forEachObject, type KubernetesObject } from './objects.ts';
 import { type OperatorLog, recordOperatorLine } from './operator-log.ts';
 import { createGatherErrorReader, parseAlerts, recordEvent } from './reports.ts';
@@ -140,4 +140,50 @@ function collectObject(found: Collected, object: KubernetesObject, { path }: Ent
   if (!path.endsWith('config/version.json')) return;
   found.isInsights = true;
   found.gatherings.add(folder || '.');
+}
+
+/** Removes the large fields that no diagnosis reads, because objects stay in memory until the end. */
+export function dropUnusedFields(object: KubernetesObject): void {
+  const fields = object as Record<string, unknown>;
+  const metadata = fieldsOf(object.metadata);
+  delete fieldsOf(metadata?.annotations)?.['kubectl.kubernetes.io/last-applied-configuration'];
+  if (Array.isArray(metadata?.managedFields))
+    for (const managed of metadata.managedFields) delete fieldsOf(managed)?.fieldsV1;
+  if (object.kind === 'Node') delete fieldsOf(fields.status)?.images;
+  // Only the annotations of a Secret are read, which have a certificate's dates.
+  if (object.kind === 'Secret') delete fields.data;
+  const spec = fieldsOf(fields.spec);
+  if (object.kind === 'Pod' && spec) fields.spec = neededOfPod(spec);
+}
+
+/** Most of a pod is its containers' scripts and volumes. Only etcd's environment matters: it lists the members. */
+function neededOfPod({ nodeName, containers }: Record<string, unknown>): object {
+  const etcd = Array.isArray(containers) && containers.map(fieldsOf).find((one) => one?.name === 'etcd');
+  return { nodeName, ...(etcd ? { containers: [{ name: 'etcd', env: etcd.env }] } : {}) };
+}
+
+/** By kind, then by namespace and name. */
+export type ObjectsByKind = Map<string, Map<string, KubernetesObject>>;
+
+/** The same object can appear in a list, in its own file, and in another image's output. */
+export function keepNewest(objects: ObjectsByKind, object: KubernetesObject): void {
+  const { kind } = object;
+  const key = keyOf(object);
+  if (typeof kind !== 'string' || key === undefined) return;
+  const ofKind = objects.get(kind) ?? new Map<string, KubernetesObject>();
+  objects.set(kind, ofKind);
+  const other = ofKind.get(key);
+  if (!other && ofKind.size >= maxObjectsPerKind)
+    throw new Error(`only the first ${maxObjectsPerKind} objects of kind ${kind} were read`);
+  if (!other || versionOf(object) > versionOf(other)) ofKind.set(key, object);
+}
+
+function keyOf({ metadata }: KubernetesObject): string | undefined {
+  const { name, namespace = '' } = metadata ?? {};
+  return typeof name === 'string' && typeof namespace === 'string' ? `${namespace}/${name}` : undefined;
+}
+
+function versionOf({ metadata }: KubernetesObject): bigint {
+  const written = String(metadata?.resourceVersion);
+  return /^\d{1,30}$/.test(written) ? BigInt(written) : 0n;
 }

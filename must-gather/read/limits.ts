@@ -17,3 +17,8 @@ export const maxFileBytes = 16 * MiB;
 export const maxObjectBytes = 4 * MiB;
 /** Bounds memory use. Only a flood of pods or certificate signing requests comes near it. */
 export const maxObjectsPerKind = 25_000;
+
+/** The path cannot be read as exactly one must-gather. */
+export function mustGatherError(what: string, next: string): Error {
+  return Object.assign(new Error(what), { name: 'MustGatherError', next });
+}

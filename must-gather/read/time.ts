@@ -1,5 +1,4 @@
-import type { KubeletLog } from './kubelet-log.ts';
-import { LOG_LEAD_MS, timeNear } from './minutes.ts';
+import { type KubeletLog, LOG_LEAD_MS, timeNear } from './kubelet-log.ts';
 
 export interface Times {
   /** When collection finished, according to the must-gather, in ISO 8601. Empty if unknown, as is `newestAt`. */

@@ -1,6 +1,5 @@
 import { sizeOf } from '../../domain/text.ts';
-import { mustGatherError } from './error.ts';
-import type { Limits } from './limits.ts';
+import { type Limits, mustGatherError } from './limits.ts';
 
 /** Tracks one pass over a must-gather. Beyond a limit, each function aborts `signal` and throws. */
 export interface Usage {

@@ -1,4 +1,4 @@
-import type { QuorumGuardStatus } from '../../activities/etcd/observe/quorum-guard.ts';
+import type { QuorumGuardStatus } from '../../activities/etcd/change/redeploy.ts';
 import type {
   CertificateFacts,
   EtcdMaster,

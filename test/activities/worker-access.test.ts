@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
-import { sshArguments } from '../../activities/connections/node/ssh-arguments.ts';
+import { sshArguments } from '../../activities/connections/node/ssh-transport.ts';
 import { failure } from '../../activities/failure.ts';
 import { withNode } from '../../activities/worker-access.ts';
 import { fails } from './support/failures.ts';

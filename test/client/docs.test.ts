@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import type { Argument } from 'commander';
 import { renderHealth } from '../../client/commands/diagnose/render.ts';
 import { renderDangerousSteps } from '../../client/render/plan.ts';
-import { renderEnd } from '../../client/render/run-end.ts';
+import { renderEnd } from '../../client/render/run.ts';
 import { plain } from '../../client/render/text.ts';
 import { known } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';

@@ -7,11 +7,12 @@ import { parse } from 'yaml';
 import { openApi } from '../../lab/cluster/api/client.ts';
 import { mirrorPods } from '../../lab/cluster/api/health.ts';
 import { approvePending, listCsrs } from '../../lab/cluster/api/signing-requests.ts';
-import { CPR_USER } from '../../lab/cluster/cpr-identity.ts';
+import { CPR_USER } from '../../lab/cluster/install.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
 import { type Lab, labUp, openLab } from '../../lab/lab.ts';
 import { silentProgress } from '../../lib/progress.ts';
+import { auditEvents } from './support/checks/audit-log.ts';
 
 const lab = await running();
 const progress = silentProgress();
@@ -34,7 +35,7 @@ test('the audit log records writes with their user, and omits Lease renewals', a
   const path = '/api/v1/namespaces/default/configmaps';
   await lab.api.send('POST', path, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
   await lab.api.send('DELETE', `${path}/${name}`);
-  const events = await lab.auditEvents();
+  const events = await auditEvents(lab);
   const ours = events.filter((event) => event.name === name || event.requestURI.endsWith(name));
   assert.ok(ours.some(({ verb, user }) => verb === 'delete' && user === 'system:admin'));
   assert.ok(events.some(({ verb, resource }) => verb === 'create' && resource === 'configmaps'));
@@ -52,7 +53,7 @@ test("the audit log also records reads by cpr's identity, which uses a token and
     token: user['token'] ?? '',
   });
   await cpr.get('/api/v1/nodes/master-0');
-  const reads = await lab.auditEvents({ user: CPR_USER, since });
+  const reads = await auditEvents(lab, { user: CPR_USER, since });
   assert.ok(reads.some(({ verb, name }) => verb === 'get' && name === 'master-0'));
   await assert.rejects(cpr.get('/api/v1/secrets'), /403/);
 });

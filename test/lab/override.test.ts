@@ -4,7 +4,7 @@ import { overrideAnnotation } from '../../domain/overrides/annotation.ts';
 import { overrideTargets } from '../../domain/overrides/override.ts';
 import { remove } from '../../lab/cluster/api/client.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { operatorKinds } from '../../lab/platform/crds/operator.ts';
+import { operatorKinds } from '../../lab/platform/crds/config.ts';
 import { definition } from '../../lab/platform/crds/schema.ts';
 import { workDone } from '../temporal/overrides/support/lease-workflows.ts';
 import {

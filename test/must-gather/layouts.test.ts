@@ -4,9 +4,8 @@ import { parse, stringify } from 'yaml';
 import { valueOf } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import type { MustGatherResult } from '../../must-gather/read-must-gather.ts';
+import { dropUnusedFields, keepNewest, type ObjectsByKind } from '../../must-gather/read/collect.ts';
 import { maxFileBytes, maxObjectsPerKind } from '../../must-gather/read/limits.ts';
-import { dropUnusedFields } from '../../must-gather/read/needed-fields.ts';
-import { keepNewest, type ObjectsByKind } from '../../must-gather/read/newest.ts';
 import {
   type Files,
   inArchive,

@@ -1,5 +1,4 @@
-import { defaultEtcdPolicy, type EtcdPolicy } from '../../domain/run/etcd-policy.ts';
-import { defaultPolicy, type Policy } from '../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy, type EtcdPolicy, type Policy } from '../../domain/run/policy.ts';
 import * as simulator from '../../simulator/state.ts';
 import { scripts } from '../support/observations.ts';
 

@@ -6,9 +6,8 @@ import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { SpaceDecision } from '../../domain/runbooks/etcd-space/decide.ts';
 import type { MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
-import type { EtcdSpacePlan } from '../../domain/runbooks/etcd-space/parameters.ts';
+import { type EtcdSpacePlan, spaceScripts } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { etcdSpace } from '../../domain/runbooks/etcd-space/runbook.ts';
-import { spaceScripts } from '../../domain/runbooks/etcd-space/scripts.ts';
 import { knownValue } from './etcd/observations.ts';
 import { healthyObservation, masterOf, masters } from './observations.ts';
 

@@ -1,6 +1,6 @@
 import { createDecideActivities } from '../../activities/decide/index.ts';
 import { runHistoryActivities } from '../../activities/temporal/activities.ts';
-import { isBlockedByPause } from '../../worker/interceptors/pausable-activities.ts';
+import { isBlockedByPause } from '../../worker/interceptors/pause-guard.ts';
 
 const offCluster = { ...createDecideActivities(), ...runHistoryActivities };
 

@@ -5,10 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CreateBucketCommand, DeleteObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import type { Bucket } from '../../activities/connections/storage/object-store.ts';
-import { canUseConda, ensureSeaweedFs } from '../../lab/binaries/conda.ts';
+import { canUseConda } from '../../lab/binaries/conda.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { terminalProgress } from '../../lib/progress.ts';
 import { freePorts, loopback } from '../../worker/local-server/ports.ts';
+import { ensureSeaweedFs } from './seaweedfs.ts';
 
 /** The `skip` option for tests that need the server. */
 export const withoutS3 = !canUseConda() && 'the S3 server, SeaweedFS, is installed with micromamba on x86-64';

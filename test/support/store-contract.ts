@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import { pruneBackups } from '../../activities/backups/prune.ts';
+import { pruneBackups } from '../../activities/backups/storage.ts';
 import { eachCopy, nameOf, newestCopy } from '../../activities/connections/storage/copies.ts';
 import { type ObjectStore, writeText } from '../../activities/connections/storage/object-store.ts';
 import { discardUnfinished, storeCopy } from '../../activities/connections/storage/store-copy.ts';

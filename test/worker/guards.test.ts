@@ -6,7 +6,7 @@ import { ApplicationFailure, CancelledFailure, WorkflowNotFoundError } from '@te
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { guardCluster, guardPayloads, guards } from '../../worker/interceptors/guards.ts';
-import { isBlockedByPause } from '../../worker/interceptors/pausable-activities.ts';
+import { isBlockedByPause } from '../../worker/interceptors/pause-guard.ts';
 
 const mutatingActivity = { activityType: 'restartKubelet', attempt: 1 };
 const secret = '-----BEGIN PRIVATE KEY-----\nabc\n-----END PRIVATE KEY-----';

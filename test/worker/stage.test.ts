@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { authoritiesIn } from '../../activities/backups/authorities.ts';
+import { authoritiesIn } from '../../activities/backups/take-backup.ts';
 import { destinationIn } from '../../worker/storage/stage.ts';
 import { certificate } from '../activities/support/certificates.ts';
 import { copy } from '../domain/backups/copies.ts';

@@ -1,6 +1,7 @@
+import { glob } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { exists } from '../../lib/files.ts';
+import { cacheDirectory, exists } from '../../lib/files.ts';
 import { type Inventory, loadInventory } from './inventory.ts';
 import { InventoryError } from './problems.ts';
 
@@ -64,4 +65,12 @@ function userInventory(env: NodeJS.ProcessEnv): string {
 async function requireFile(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
   throw new InventoryError(`${file}: there is no such file (set by ${by})`);
+}
+
+/** Lists the inventories of local labs. `lab down` removes them. */
+export async function labInventories(): Promise<string[]> {
+  const cache = cacheDirectory();
+  const files: string[] = [];
+  for await (const file of glob('lab/*/clusters.yaml', { cwd: cache })) files.push(join(cache, file));
+  return files.sort();
 }

@@ -3,15 +3,14 @@ import { dirname, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { LineCounter } from 'yaml';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
-import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
-import type { Policy } from '../../domain/run/policy.ts';
+import type { EtcdPolicy, Policy } from '../../domain/run/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { masters } from '../../simulator/observations/control-plane.ts';
 import { applyDefaults } from './defaults.ts';
-import { duplicates } from './duplicates.ts';
 import {
   aliasProblem,
   describeIssues,
+  duplicates,
   findMangledValues,
   InventoryError,
   inventoryError,

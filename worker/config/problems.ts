@@ -1,9 +1,8 @@
 import { type Alias, type Document, isMap, isScalar, type LineCounter, visit } from 'yaml';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { curlyQuote } from '../../domain/text-file.ts';
 import { valueAt, writtenAt } from './defaults.ts';
 import { adviceOnKey } from './did-you-mean.ts';
-import { keysAt } from './schema-keys.ts';
 import { inventorySchema } from './schema.ts';
 
 /** One inventory error, with enough detail to fix it without the docs. */
@@ -140,4 +139,50 @@ function describeMangling(value: string): string | undefined {
   if (value.includes('\uFFFD')) return `expected UTF-8, ${got}: save the file as UTF-8`;
   if (curlyQuote.test(value.charAt(0))) return `expected straight quotes or none, ${got}`;
   return undefined;
+}
+
+/**
+ * Lists schema keys for "did you mean" hints and for the test that every key is documented. User-defined keys appear
+ * as `<name>`: `clusters.<name>.ssh.user`.
+ */
+
+/** Returns every key as a dotted path, including groups (`clusters.<name>.policy`). */
+export function schemaKeys(schema: z.core.$ZodType, prefix = ''): string[] {
+  const inner = unwrap(schema);
+  if (inner instanceof z.ZodRecord) return schemaKeys(inner.valueType, `${prefix}.<name>`);
+  if (!(inner instanceof z.ZodObject)) return [];
+  return Object.entries<z.core.$ZodType>(inner.shape).flatMap(([key, value]) => {
+    const path = prefix === '' ? key : `${prefix}.${key}`;
+    return [path].concat(schemaKeys(value, path));
+  });
+}
+
+/** Returns the keys allowed at a path. Empty for a record (any key is allowed) and for a scalar. */
+function keysAt(schema: z.core.$ZodType, path: readonly PropertyKey[]): string[] {
+  const inner = unwrap(schema);
+  const [head, ...rest] = path;
+  if (inner instanceof z.ZodRecord) return head === undefined ? [] : keysAt(inner.valueType, rest);
+  if (!(inner instanceof z.ZodObject)) return [];
+  if (head === undefined) return Object.keys(inner.shape);
+  const next = (inner.shape as Record<string, z.core.$ZodType>)[String(head)];
+  return next === undefined ? [] : keysAt(next, rest);
+}
+
+function unwrap(schema: z.core.$ZodType): z.core.$ZodType {
+  const isWrapper =
+    schema instanceof z.ZodOptional ||
+    schema instanceof z.ZodExactOptional ||
+    schema instanceof z.ZodDefault ||
+    schema instanceof z.ZodPrefault;
+  return isWrapper ? unwrap(schema.def.innerType) : schema;
+}
+
+/** Pairs the name of each cluster with that of the first one that has the same key. Clusters without a key are left out. */
+export function duplicates<Cluster extends { name: string }>(
+  clusters: readonly Cluster[],
+  keyOf: (cluster: Cluster) => string | undefined,
+): [name: string, first: string][] {
+  return [...Map.groupBy(clusters, keyOf)].flatMap(([key, [first, ...others]]) =>
+    key === undefined ? [] : others.map(({ name }): [string, string] => [name, first!.name]),
+  );
 }

@@ -1,8 +1,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { platformNames } from '../../domain/platform/platform.ts';
-import { defaultEtcdPolicy } from '../../domain/run/etcd-policy.ts';
-import { defaultPolicy } from '../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy } from '../../domain/run/policy.ts';
 import { accessKeys, defaultKeys } from './defaults.ts';
 import {
   duration,

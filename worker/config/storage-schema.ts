@@ -1,7 +1,6 @@
 import { bech32 } from '@scure/base';
 import { z } from 'zod';
-import { defaultBackupPolicy } from '../../domain/backups/backup.ts';
-import type { Retention } from '../../domain/backups/retention.ts';
+import { defaultBackupPolicy, type Retention } from '../../domain/backups/backup.ts';
 import { parseDuration } from './duration.ts';
 import { directory, duration, file, flag, httpUrl, text } from './site-schema.ts';
 

@@ -1,12 +1,57 @@
 import { Context } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import type { Activities } from '../../activities/contract.ts';
 import { failure } from '../../activities/failure.ts';
 import { heartbeating } from '../../activities/heartbeat.ts';
 import { readBrake } from '../../activities/temporal/pause.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
 import { brakeWorkflowId } from '../../workflows/messages.ts';
 import { intercept, requestedCluster } from './intercept.ts';
-import { isBlockedByPause } from './pausable-activities.ts';
+
+/**
+ * Activities that still run while recoveries are paused: reads, and those that only undo cpr's own changes.
+ * Any activity not listed here is blocked, so an omission fails safe.
+ */
+const allowedWhilePaused: readonly (keyof Activities)[] = [
+  'readPolicy',
+  'observeControlPlane',
+  'observeKubelet',
+  'observeEtcd',
+  'examineKubelets',
+  'readAwaitedCertificates',
+  'measureEtcdSpace',
+  'surveyEtcd',
+  'inspectCertificates',
+  'readEtcdGate',
+  'readLease',
+  'recordCsrs',
+  'noteWaitingRequest',
+  'verifyKubeletRecovery',
+  'verifyPlatform',
+  'awaitEtcd',
+  'proveKubeletServes',
+  'proveNodesServe',
+  'proveObjectsFit',
+  'proveSpace',
+  'proveEtcdWhole',
+  'provePlatformRestored',
+  'awaitOldMembers',
+  'listRunbooks',
+  'decideScripted',
+  'awaitOtherMasters',
+  'verifyConditions',
+  'verifyStatement',
+  'notify',
+  'keepReport',
+  'checkAccess',
+  'resumeRemediators',
+  'restoreLease',
+  'discardBackup',
+];
+
+export function isBlockedByPause(activityType: string): boolean {
+  return !allowedWhilePaused.some((name) => name === activityType);
+}
 
 /**
  * A run checks for a pause before each step, but the activity may then wait in its queue or for a retry. This

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Connection } from '@temporalio/client';
 import { retry } from '../../lib/wait.ts';
-import { registerSearchAttributes } from '../temporal/search-attributes.ts';
+import { registerSearchAttributes } from '../temporal/check-namespace.ts';
 
 const pollMs = 50;
 

@@ -1,13 +1,28 @@
-import { Client } from '@temporalio/client';
+import { Client, type WorkflowExecutionInfo } from '@temporalio/client';
+import pLimit from 'p-limit';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
-import { createCheckResultReader } from './check-results.ts';
+import type { RunState } from '../../domain/run/run.ts';
+import {
+  brakeWorkflowId,
+  type HealthCheckResult,
+  recoveryWorkflowId,
+  stateQuery,
+} from '../../workflows/messages.ts';
+import { type CheckRef, listScheduledChecks, readCheckResult } from '../temporal/scheduled-checks.ts';
 import type { ServingWorker } from './readiness.ts';
-import { listWaiting } from './waiting.ts';
 
 const secondsOf = (time: string | undefined) => (time === undefined ? 0 : Date.parse(time) / 1000);
 
 /** Half of Prometheus's default scrape timeout. */
 const READ_MS = 5000;
+
+/** After a restart, the results of a whole fleet are unread. */
+const CONCURRENT_READS = 16;
+
+const query = `ExecutionStatus = 'Running' AND (RunbookPhase IN ('waiting-for-approval', 'blocked') OR (WorkflowType = 'Brake' AND IncidentState = 'paused'))`;
+
+/** A live worker responds to a query within milliseconds. */
+const STATE_MS = 2000;
 
 /**
  * All state is read from Temporal, so every worker reports the same values, even right after a restart. Values that
@@ -104,4 +119,69 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
     }
     return await registry.metrics();
   };
+}
+
+/** The scheduled health checks of one cluster. */
+interface Checks {
+  /** 0 if paused. */
+  everyMs: number;
+  /** The result of the latest completed check. */
+  newest: HealthCheckResult | undefined;
+}
+
+/** Caches each result, so a scrape between two checks needs only one call for all clusters. */
+function createCheckResultReader(): (
+  client: Client,
+  clusters: ReadonlySet<string>,
+) => Promise<Map<string, Checks>> {
+  const read = new Map<string, { runId: string; result: HealthCheckResult }>();
+  const newestOf = async (client: Client, cluster: string, runs: CheckRef[]) => {
+    for (const run of runs) {
+      const known = read.get(cluster);
+      if (known?.runId === run.runId) break;
+      const result = await readCheckResult(client, client.options.namespace, run).catch(() => undefined);
+      if (!result) continue;
+      read.set(cluster, { runId: run.runId, result });
+      break;
+    }
+    return read.get(cluster)?.result;
+  };
+  return async (client, clusters) => {
+    const ours = [...(await listScheduledChecks(client))].filter(([cluster]) => clusters.has(cluster));
+    const found = pLimit(CONCURRENT_READS).map(ours, async ([cluster, { schedule, scheduled }]) => {
+      const everyMs = schedule.paused ? 0 : schedule.everyMs;
+      return [cluster, { everyMs, newest: await newestOf(client, cluster, scheduled) }] as const;
+    });
+    return new Map(await found);
+  };
+}
+
+/** A run or pause that is waiting for human action. */
+interface Waiting {
+  what: 'gate' | 'blocked' | 'brake';
+  cluster: string;
+  since: Date;
+}
+
+/** Makes one list call, plus one query per waiting run. */
+async function listWaiting(client: Client): Promise<Waiting[]> {
+  const found: Promise<Waiting>[] = [];
+  for await (const run of client.workflow.list({ query })) found.push(waitingSince(client, run));
+  return await Promise.all(found);
+}
+
+async function waitingSince(client: Client, run: WorkflowExecutionInfo): Promise<Waiting> {
+  const { workflowId, runId, startTime } = run;
+  if (run.type === 'Brake')
+    return { what: 'brake', cluster: workflowId.slice(brakeWorkflowId('').length), since: startTime };
+  const what = run.searchAttributes['RunbookPhase']?.[0] === 'blocked' ? 'blocked' : 'gate';
+  // If the query fails, fall back to the run's start time: an early alert is better than a late one.
+  const state = await client
+    .withDeadline(Date.now() + STATE_MS, () =>
+      client.workflow.getHandle(workflowId, runId).query<RunState>(stateQuery),
+    )
+    .catch(() => undefined);
+  const since = what === 'blocked' ? state?.blocked?.since : state?.gate?.opened;
+  const cluster = workflowId.slice(recoveryWorkflowId('').length);
+  return { what, cluster, since: since === undefined ? startTime : new Date(since) };
 }

@@ -1,4 +1,4 @@
-import { authoritiesIn } from '../../activities/backups/authorities.ts';
+import { authoritiesIn } from '../../activities/backups/take-backup.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { count, requireValue, type Values } from '../../activities/connections/node/script-values.ts';
 import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';

@@ -1,7 +1,6 @@
 import type { Connection } from '@temporalio/client';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
 import type { Inventory } from '../config/inventory.ts';
-import { registerSearchAttributes } from './search-attributes.ts';
 
 type Service = Connection['workflowService'];
 
@@ -17,6 +16,9 @@ interface NamespaceInfo extends NamespaceConnection {
 }
 
 const grpcInvalidArgument = 3;
+
+/** `INDEXED_VALUE_TYPE_KEYWORD` of temporal.api.enums.v1. */
+const keyword = 2;
 
 /** Returns one warning, with a fix, per namespace problem. Registers missing search attributes if permitted. */
 export async function checkNamespace(target: NamespaceInfo, { clusters }: Inventory): Promise<string[]> {
@@ -90,4 +92,25 @@ function shortRetentionWarning(
   if (!longest || retentionMs === 0 || retentionMs >= longest.policy.dampingMs) return undefined;
   const [kept, wanted] = [retentionMs, longest.policy.dampingMs].map((ms) => Math.ceil(ms / 3_600_000));
   return `${namespace} deletes closed runs, including the record of declined plans, after ${kept} hours, but \`damping\` for ${longest.name} needs ${wanted} hours. Extend the retention with \`temporal operator namespace update -n ${namespace} --retention ${wanted}h\`.`;
+}
+
+/** The part of a client's or worker's connection that is used here. */
+interface OperatorConnection {
+  operatorService: Pick<Connection['operatorService'], 'listSearchAttributes' | 'addSearchAttributes'>;
+}
+
+/**
+ * Registers missing search attributes and returns their names. Safe to run concurrently. Without the attributes, a
+ * run's first workflow task fails repeatedly and the run appears to hang.
+ */
+export async function registerSearchAttributes(
+  connection: OperatorConnection,
+  namespace: string,
+): Promise<string[]> {
+  const { customAttributes } = await connection.operatorService.listSearchAttributes({ namespace });
+  const missing = searchAttributeNames.filter((name) => customAttributes[name] === undefined);
+  if (missing.length === 0) return [];
+  const searchAttributes = Object.fromEntries(missing.map((name) => [name, keyword]));
+  await connection.operatorService.addSearchAttributes({ namespace, searchAttributes });
+  return missing;
 }

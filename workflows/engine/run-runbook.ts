@@ -9,7 +9,7 @@ import { receiveCancel, registerHandlers } from '../handlers/handlers.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { truncateToFit } from '../temporal/payload-limits.ts';
 import { awaitApproval, openApprovalRequest } from './approval/await-approval.ts';
-import { listenForResolvedAlerts } from './approval/resolved-alerts.ts';
+import { listenForResolvedAlerts } from './approval/monitor.ts';
 import { copyReport } from './copy-report.ts';
 import type { Planner, WorkflowDefinition } from './definition.ts';
 import { approvalsNotConfigured, type AskOrEnd, dryRun, unsettled, unsupportedPlan } from './endings.ts';

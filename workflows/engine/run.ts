@@ -1,6 +1,11 @@
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
 import { log, setCurrentDetails, upsertSearchAttributes, uuid4, workflowInfo } from '@temporalio/workflow';
-import { missingApprovals, type RecordedResponse } from '../../domain/approvals/approval.ts';
+import {
+  type ApprovalRequest,
+  effectiveResponses,
+  missingApprovals,
+  type RecordedResponse,
+} from '../../domain/approvals/approval.ts';
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
 import type { RunAlerts } from '../../domain/notifications/alerts.ts';
@@ -8,6 +13,7 @@ import { renderDetails } from '../../domain/pages/run-page.ts';
 import { defaultPolicy, type Policy } from '../../domain/run/policy.ts';
 import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
 import {
+  isAbortable,
   nodeRunId,
   type Outcome,
   type Phase,
@@ -223,4 +229,24 @@ function approvalState(state: RunState): string {
   if (state.outcome?.status === 'rejected' || state.outcome?.status === 'expired')
     return state.outcome.status;
   return state.gate && missingApprovals(state.gate) === 0 ? 'approved' : 'none';
+}
+
+/** The latest abort overrides any earlier stop request. */
+export function requestStop(run: Run, stop: Stop): void {
+  if (run.stop === undefined || stop.how === 'abort') run.stop = stop;
+}
+
+export function isAborted({ stop }: Pick<Run, 'stop'>): boolean {
+  return stop?.how === 'abort';
+}
+
+/** Past the point of no return, an abort takes effect only if the runbook defines what it does. */
+export function mustStop(run: Run): boolean {
+  return isAborted(run) && isAbortable(run.state);
+}
+
+/** Returns who stopped the run while it was waiting for approval. Rejections are stored in the approval request. */
+export function stopAt(run: Run, gate: ApprovalRequest): Stop | undefined {
+  const no = effectiveResponses(gate).find((vote) => vote.decision === 'reject');
+  return run.stop ?? (no && { how: 'reject', by: no.by, reason: no.reason });
 }

@@ -17,8 +17,7 @@ import {
   watchdogId,
 } from '../../domain/overrides/override.ts';
 import type { LeaseEnd } from '../../domain/overrides/state.ts';
-import type { Run } from '../engine/run.ts';
-import { isAborted } from '../engine/stop.ts';
+import { isAborted, type Run } from '../engine/run.ts';
 import { releasedSignal } from '../messages.ts';
 import type { OverrideLease } from '../override-lease.ts';
 import { labelled } from '../temporal/activities.ts';

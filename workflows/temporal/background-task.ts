@@ -1,6 +1,5 @@
 import { CancellationScope, condition } from '@temporalio/workflow';
-import type { Run } from '../engine/run.ts';
-import { isAborted } from '../engine/stop.ts';
+import { isAborted, type Run } from '../engine/run.ts';
 
 /** Cancelable work, usually an observation, that runs in the background. */
 export interface BackgroundTask<T> {

@@ -1,7 +1,12 @@
+import { isIP } from 'node:net';
 import type { CommandResult } from '../../../lib/command-limits.ts';
+import { createBudget } from '../api/budget.ts';
+import { withApi } from '../api/cluster-api.ts';
 import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
-import type { FindAddresses } from './find-addresses.ts';
+import { listMachines } from '../objects/platform-reads.ts';
+import { readNode } from '../objects/reads.ts';
+import type { NodeTransport } from './transport.ts';
 
 /** Tracks a master's candidate addresses, and where it was found after an address change. */
 export interface MasterAddresses {
@@ -15,6 +20,11 @@ export interface MasterAddresses {
 
 /** Cached per process, so that the next script does not wait for the old address to time out. */
 const lastFound = new Map<string, string>();
+
+/** Each address costs a connection attempt. */
+const MAX_ADDRESSES = 3;
+/** Four calls are needed. The rest allow failover through one of three masters if the endpoint is also down. */
+const budgetLimits = { apiCalls: 30, bytes: 8 * 1024 * 1024 };
 
 export function createMasterAddresses(
   cluster: ClusterConnection,
@@ -97,4 +107,37 @@ function isOtherMachine({ stdout }: CommandResult): boolean {
   // An open run may still use the script of an earlier release, with the second wording.
   const wrongName = /^error=the machine at this address (is named|calls itself) '/;
   return wrongName.test(Buffer.from(encoded, 'base64').toString('utf8'));
+}
+
+/** Finds other addresses for a master that does not respond at its inventory address. Throws only on abort. */
+export type FindAddresses = (node: string, signal?: AbortSignal) => Promise<string[]>;
+
+/** Reads the addresses from the API: first the Node's, then its Machine's. */
+export function findAddressesInCluster(
+  cluster: ClusterConnection,
+  transport: Pick<NodeTransport, 'dial'>,
+): FindAddresses {
+  return async (node, signal) => {
+    try {
+      const addresses = await withApi(
+        { cluster, transport, signal },
+        async (api) => {
+          const { status } = await readNode(api, node);
+          // Without a Machine, or permission to read it, only the Node's addresses are available.
+          const machines = (await listMachines(api).catch(() => undefined)) ?? [];
+          const own = machines.filter((machine) => machine.status?.nodeRef?.name === node);
+          return [status, ...own.map((machine) => machine.status)].flatMap((one) => one?.addresses ?? []);
+        },
+        { budget: createBudget(budgetLimits) },
+      );
+      // The API accepts any text as an address, and ssh passes it to a shell if a ProxyCommand is configured.
+      const internal = addresses.flatMap(({ type, address = '' }) =>
+        type === 'InternalIP' && isIP(address) !== 0 ? [address] : [],
+      );
+      return [...new Set(internal)].slice(0, MAX_ADDRESSES);
+    } catch {
+      signal?.throwIfAborted();
+      return [];
+    }
+  };
 }

@@ -2,10 +2,8 @@ import { failure } from '../../failure.ts';
 import { type CommandLimits, runBounded } from '../bounded-command.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { type ControlSockets, createControlSockets } from './control-sockets.ts';
-import type { FindAddresses } from './find-addresses.ts';
-import { createMasterAddresses, sendToMaster } from './moved-master.ts';
+import { createMasterAddresses, type FindAddresses, sendToMaster } from './moved-master.ts';
 import { createScriptTransport } from './script-transport.ts';
-import { sshArguments } from './ssh-arguments.ts';
 import { dialBySsh } from './ssh-dial.ts';
 import type { NodeTransport } from './transport.ts';
 
@@ -20,6 +18,8 @@ export interface SshTransportOptions {
 }
 
 let ownSockets: ControlSockets | undefined;
+
+const CONNECT_TIMEOUT_S = 5;
 
 /**
  * A transport that uses the system's OpenSSH. If a master's address has changed since the inventory was written, the
@@ -53,4 +53,53 @@ export function createSshTransport(
     ),
     dial: (node, port) => dialBySsh(commandFor(node, addresses.first(node), { port }).argv, node),
   };
+}
+
+/** The master that ssh connects to. */
+interface SshNode {
+  name: string;
+  address: string;
+}
+
+/**
+ * ssh looks up the name in its configuration file but connects to the given address, so that a file that disagrees with
+ * the inventory cannot redirect to another machine. An unknown host key is never accepted.
+ */
+export function sshArguments(
+  cluster: ClusterConnection,
+  { name, address }: SshNode,
+  controlPath: string,
+  what: { command: string } | { port: number },
+): string[] {
+  const options = {
+    BatchMode: 'yes',
+    StrictHostKeyChecking: 'yes',
+    HostName: address,
+    // A worker node has no entry in the SSH configuration. Like a master's, its host key is stored under its name.
+    ...(cluster.ssh.settingsOf === undefined ? {} : { HostKeyAlias: name }),
+    ConnectTimeout: String(CONNECT_TIMEOUT_S),
+    // A node that dies during a connection is detected after about six seconds.
+    ServerAliveInterval: '2',
+    ServerAliveCountMax: '3',
+    // A forwarded port may use a shared connection, but does not open one.
+    ControlMaster: 'command' in what ? 'auto' : 'no',
+    ControlPath: controlPath,
+    // A rollout can leave minutes between two scripts of one run.
+    ControlPersist: '300',
+    ForwardAgent: 'no',
+    ClearAllForwardings: 'yes',
+    PermitLocalCommand: 'no',
+    RequestTTY: 'no',
+    LogLevel: 'ERROR',
+  };
+  return [
+    ...(cluster.ssh.config === undefined ? [] : ['-F', cluster.ssh.config]),
+    ...Object.entries(options).flatMap(([key, value]) => ['-o', `${key}=${value}`]),
+    ...('port' in what ? ['-W', `127.0.0.1:${what.port}`] : []),
+    '-l',
+    cluster.ssh.user,
+    '--',
+    cluster.ssh.settingsOf ?? name,
+    ...('command' in what ? [what.command] : []),
+  ];
 }

@@ -1,5 +1,7 @@
 import { getFips, hash } from 'node:crypto';
-import { devNull } from 'node:os';
+import { readFileSync } from 'node:fs';
+import { devNull, homedir } from 'node:os';
+import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import {
   AbortMultipartUploadCommand,
@@ -12,7 +14,6 @@ import {
 import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { Upload } from '@aws-sdk/lib-storage';
 import { type Bucket, type ObjectStore, type ObjectWriter, StorageError } from './object-store.ts';
-import { regionOf } from './s3-region.ts';
 import { writeTo } from './write-to.ts';
 
 /** S3 allows 10,000 parts, so an object can have 48 GiB. Each part in flight is held in memory. */
@@ -185,4 +186,25 @@ function explain(
     };
   if (status !== undefined) return { reason: `HTTP ${status}, ${name}: ${message}` };
   return { reason: `the connection to ${endpoint ?? 'Amazon S3'} failed: ${message || code}` };
+}
+
+/** In the order of the AWS CLI. The user's profile does not apply to a bucket with its own credentials file. */
+export function regionOf(
+  { region, credentials }: Pick<Bucket, 'region' | 'credentials'>,
+  env: NodeJS.ProcessEnv,
+): string {
+  const named = region || env['AWS_REGION'] || env['AWS_DEFAULT_REGION'];
+  return named || (credentials === undefined && profileRegion(env)) || 'us-east-1';
+}
+
+function profileRegion(env: NodeJS.ProcessEnv): string | undefined {
+  const profile = env['AWS_PROFILE'] || 'default';
+  try {
+    const text = readFileSync(env['AWS_CONFIG_FILE'] || join(homedir(), '.aws', 'config'), 'utf8');
+    const section = text.split(/^\[(?:profile +)?/m).find((one) => one.startsWith(`${profile}]`));
+    return /^region *= *([\w-]+)/m.exec(section ?? '')?.[1];
+  } catch {
+    // The server redirects or rejects a request for the wrong region.
+    return undefined;
+  }
 }

@@ -1,5 +1,5 @@
+import { copiesToRemove } from '../../../domain/backups/backup.ts';
 import { type CopyRecord, shownRecipient } from '../../../domain/backups/record.ts';
-import { copiesToRemove } from '../../../domain/backups/retention.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type {
   EtcdParameters,

@@ -1,9 +1,12 @@
+import { quorumGuardOf } from '../../../domain/cluster/etcd/operator-kind.ts';
 import { overrideTargets } from '../../../domain/overrides/override.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
+import { readStaticPodOperator } from '../../connections/objects/platform-reads.ts';
 import { readOverrideTarget } from '../../connections/objects/reads.ts';
-import { failure } from '../../failure.ts';
+import { failure, messageOf } from '../../failure.ts';
+import { parseEtcdOperator } from '../../platform/parse-platform.ts';
 import { patchOnce, retryOnConflict } from '../../platform/update-object.ts';
 
 const path = overrideTargets['etcd-unsafe-override'].object;
@@ -37,4 +40,25 @@ export async function forceRedeployment(
       sentence: `forceRedeploymentReason is "${reason}": the operator will create a new revision`,
     };
   });
+}
+
+export interface QuorumGuardStatus {
+  latestAvailableRevision: number;
+  /** `unknown`: the operator's status is unreadable or inconclusive. No override is set in that case. */
+  gate: 'open' | 'shut' | 'unknown';
+  /** The operator's own message. */
+  because: string;
+}
+
+/** A read error makes the quorum guard's state unknown. Throws only if `signal` aborts. */
+export async function readQuorumGuard(access: ClusterAccess): Promise<QuorumGuardStatus> {
+  try {
+    const operator = await withApi(access, async (api) =>
+      parseEtcdOperator(await readStaticPodOperator(api, 'etcds')),
+    );
+    return { latestAvailableRevision: operator.latestAvailableRevision, ...quorumGuardOf(operator) };
+  } catch (error) {
+    access.signal.throwIfAborted();
+    return { latestAvailableRevision: 0, gate: 'unknown', because: messageOf(error) };
+  }
 }

@@ -27,7 +27,7 @@ import { parseEtcdPod } from '../parse/master.ts';
 import type { NodeAccess } from '../run-script.ts';
 import { observeEtcd, readNodeAndCertificates } from './observe-etcd.ts';
 import { queryMember } from './observe-member.ts';
-import { readHashes } from './read-hashes.ts';
+import { readHashes } from './read-members.ts';
 
 export interface AwaitEtcdInput {
   cluster: string;

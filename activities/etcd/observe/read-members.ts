@@ -1,6 +1,10 @@
+import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
+import { valueOf } from '../../../domain/cluster/reading.ts';
 import type { MembersSeen } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
+import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { unreadable } from '../../cluster/readings.ts';
-import { failure } from '../../failure.ts';
+import { failure, messageOf } from '../../failure.ts';
+import { parseHash } from '../parse/etcdctl.ts';
 import { parseView, revisionIn } from '../parse/member-view.ts';
 import { type NodeAccess, runScript } from '../run-script.ts';
 
@@ -10,6 +14,9 @@ interface MembersRead extends MembersSeen {
   /** The member's current revision, which released scripts report only on request. */
   revision?: number | undefined;
 }
+
+/** To compute a hash, etcd reads every revision of every key. */
+const TIMEOUT_MS = 60_000;
 
 /** Queries every surviving member on its own master. An unresponsive member's view is unknown. */
 export async function readAllMembers(
@@ -46,4 +53,20 @@ export function highestRevision(read: MembersRead[]): number {
     throw failure('MembershipUnclear', `the revision of ${name} is unknown: ${why}`);
   });
   return Math.max(...revisions);
+}
+
+/** The hash of each member's data at the latest revision common to all members. Transport errors propagate. */
+export async function readHashes(access: NodeAccess, { masters }: EtcdObservation): Promise<DataHash[]> {
+  const revision = Math.min(...masters.map(({ view }) => valueOf(view.status)?.revision ?? 0));
+  if (!(revision > 0)) throw failure('OutcomeUnknown', 'a member did not report its revision');
+  return Promise.all(masters.map(({ name }) => readHash(access, name, revision)));
+}
+
+export async function readHash(access: NodeAccess, node: string, revision: number): Promise<DataHash> {
+  const { hash = '' } = await runScript(access, node, ['hash-etcd.sh', revision], TIMEOUT_MS);
+  try {
+    return parseHash(hash, revision);
+  } catch (error) {
+    throw failure('OutcomeUnknown', `${node}: hash-etcd: ${messageOf(error)}`);
+  }
 }

@@ -6,6 +6,7 @@ import type {
   Kubeconfig,
   KubeletEvidence,
   KubeletUnit,
+  LocalIssuer,
   Snapshot,
 } from '../../../domain/cluster/observation.ts';
 import type { NodeInstallation } from '../../../domain/platform/installation.ts';
@@ -22,7 +23,6 @@ import { parseView } from '../../etcd/parse/member-view.ts';
 import { redact, verbatim } from '../../redact.ts';
 import { parseCredentials } from './credentials.ts';
 import { parseInstallation } from './installation.ts';
-import { parseLayout } from './layout.ts';
 import { parseLeftovers } from './leftovers.ts';
 import { parseLog } from './log.ts';
 import { parseManifests, parsePodDigests } from './manifests.ts';
@@ -242,4 +242,39 @@ function shownLines(text: string): string[] {
   return linesOf(text)
     .slice(0, 400)
     .map((line) => redact(line, 300));
+}
+
+/** Parses what only a kubeadm node reports: its configurable paths, and the CA that it holds. */
+function parseLayout(
+  values: Values,
+): Pick<KubeletEvidence, 'paths' | 'runtimeUnit' | 'etcdWouldStartEmpty' | 'signsCsrs' | 'issuer'> {
+  if (values['paths.kubeconfig'] === undefined) return {};
+  const text = (key: string) => verbatim(requireValue(values, key));
+  return {
+    paths: {
+      kubeconfig: text('paths.kubeconfig'),
+      bootstrap: text('paths.bootstrap'),
+      clientCertificate: text('paths.clientCertificate'),
+    },
+    runtimeUnit: text('runtimeUnit'),
+    ...(values['etcdWouldStartEmpty'] === 'yes' && { etcdWouldStartEmpty: true }),
+    ...(values['signsCsrs'] !== undefined && { signsCsrs: values['signsCsrs'] === 'yes' }),
+    ...(values['issuer.state'] !== undefined && { issuer: parseIssuer(values) }),
+  };
+}
+
+function parseIssuer(values: Values): LocalIssuer {
+  const field = (name: string) => requireValue(values, `issuer.${name}`);
+  const hashOf = (name: string) => hash(field(name), `issuer.${name}`);
+  const state = field('state');
+  if (state === 'external' || state === 'expired' || state === 'damaged')
+    return { state, fault: redact(field('fault'), 300) };
+  if (state !== 'usable') throw new Error(`issuer.state: '${redact(state, 40)}' is not a valid state`);
+  return {
+    state,
+    path: verbatim(field('path')),
+    sha256: hashOf('sha256'),
+    endpoint: { server: verbatim(field('server')), caSha256: hashOf('caSha256') },
+    kubeconfigSha256: field('kubeconfigSha256') === 'missing' ? 'missing' : hashOf('kubeconfigSha256'),
+  };
 }

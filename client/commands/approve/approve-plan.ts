@@ -7,7 +7,7 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { renderDangerousSteps, renderPlanOf } from '../../render/plan.ts';
-import { renderEnd } from '../../render/run-end.ts';
+import { renderEnd } from '../../render/run.ts';
 import { requireOpenRun } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';

@@ -1,9 +1,11 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
 import type { ChooseSource } from '../../../lab/binaries/kubernetes.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { cacheDirectory } from '../../../lib/files.ts';
 import type { Progress } from '../../../lib/progress.ts';
+import { injectFault } from '../../../simulator/practice.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
@@ -12,7 +14,6 @@ import { freePorts } from '../../../worker/local-server/ports.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import { startLocalPage } from '../../page/local-page.ts';
 import { loadLab } from '../lab/lab-work.ts';
-import { entryOf, writeDemoInventory } from './inventory.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The demo's control plane, Temporal server and worker. */
@@ -40,6 +41,11 @@ export interface DemoEnvironmentOptions {
   scenario?: Scenario;
 }
 
+const CLUSTER = 'simulated-prod';
+
+/** By default, the etcd runbooks wait up to ten minutes in case the fault clears by itself. */
+const withoutWaits = { seenFor: '0s', operatorGrace: '0s', quorumAwayFor: '0s' };
+
 /** Sets up the environment, runs the demo, and always tears down. A lab that was already running is left running. */
 export async function withLabEnvironment<T>(
   options: DemoEnvironmentOptions,
@@ -64,7 +70,7 @@ export async function withLabEnvironment<T>(
 }
 
 /** `prepareCluster` receives a temporary directory that is removed afterward. */
-export async function withTemporal<T>(
+async function withTemporal<T>(
   { progress, signal }: DemoEnvironmentOptions,
   prepareCluster: (directory: string) => Promise<DemoCluster>,
   runScenario: (stage: DemoEnvironment) => Promise<T>,
@@ -109,4 +115,38 @@ export async function withTemporal<T>(
     await running.catch(() => {});
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/** Runs the demo without a lab: the control plane is simulated in a file, and everything else is real. */
+export function withSimulatedEnvironment<T>(
+  options: DemoEnvironmentOptions,
+  runScenario: (stage: DemoEnvironment) => Promise<T>,
+): Promise<T> {
+  const { scenario, signal } = options;
+  return withTemporal(
+    options,
+    async (directory) => {
+      const path = join(directory, 'practice.db');
+      if (scenario) await injectFault({ path, signal }, scenario.fault, scenario);
+      const inventory = await writeDemoInventory(directory, CLUSTER, { simulated: path, approvals: 'open' });
+      return { cluster: CLUSTER, inventory };
+    },
+    runScenario,
+  );
+}
+
+type Entry = Record<string, unknown> & { policy?: object };
+
+/** Writes an inventory with one cluster, and returns its path. */
+async function writeDemoInventory(directory: string, name: string, entry: Entry): Promise<string> {
+  const path = join(directory, 'clusters.yaml');
+  const cluster = { ...entry, policy: { ...entry.policy, etcd: withoutWaits } };
+  await writeFile(path, stringify({ clusters: { [name]: cluster } }));
+  return path;
+}
+
+/** Its paths are absolute, so it works in any directory. */
+async function entryOf({ inventory, name }: Lab): Promise<Entry> {
+  const { clusters } = parse(await readFile(inventory, 'utf8')) as { clusters: Record<string, Entry> };
+  return clusters[name] ?? {};
 }

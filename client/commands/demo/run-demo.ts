@@ -1,6 +1,13 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { messageOf } from '../../../domain/text.ts';
+import type { Lab } from '../../../lab/lab.ts';
+import { cacheDirectory } from '../../../lib/files.ts';
+import { sleepUnlessAborted } from '../../../lib/wait.ts';
+import { type PracticeFault, type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
+import { root } from '../../../worker/version.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
@@ -14,22 +21,22 @@ import { cancelled } from '../../terminal/interruptible.ts';
 import { isText, printResult } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
 import { chooseSource, type SourceOptions } from '../lab/kubernetes-source.ts';
-import { requireLabSupport } from '../lab/lab-work.ts';
-import { type DemoEnvironment, withLabEnvironment } from './environment.ts';
-import { injectFault, showEvidence } from './incident.ts';
-import { keepRunning } from './keep-running.ts';
-import { createNarrator, type Narrator } from './narrator.ts';
-import { demoContext, runDemoCommand } from './run-command.ts';
-import { saveReport } from './save-report.ts';
+import { loadLab, requireLabSupport } from '../lab/lab-work.ts';
+import { type DemoEnvironment, withLabEnvironment, withSimulatedEnvironment } from './environment.ts';
+import { createNarrator, type Narrator, textsOf } from './narrator.ts';
+import { demoContext, runDemoCommand, waitForDecision } from './run-command.ts';
 import { chooseScenario, type Scenario, type ScenarioOptions } from './scenario.ts';
-import { withSimulatedEnvironment } from './simulated-environment.ts';
-import { textsOf } from './texts.ts';
-import { waitForDecision } from './wait-for-decision.ts';
 
 export interface DemoOptions extends SourceOptions, ScenarioOptions {
   yes?: boolean;
   keep?: boolean;
 }
+
+/** A kubectl command that shows a fault's effect on the lab, before and after the recovery. */
+const evidence: Partial<Record<PracticeFaultName, (node: string) => string>> = {
+  'kubelet-anonymous': (node) => `get pods -A --field-selector spec.nodeName=${node}`,
+  'certificates-expired': () => 'get nodes',
+};
 
 /** Runs a complete recovery on this machine, from the incident to the report. */
 export async function demo(context: Context, options: DemoOptions): Promise<ExitCode> {
@@ -204,4 +211,66 @@ async function showOutcome(
   narrator.say(`Full report with plan, approvals and timeline: ${path}`);
   if (!isText(context)) await printResult(context, { data: { outcome, report: path }, text: () => '' });
   return outcomeExitCode(outcome);
+}
+
+async function injectFault(
+  context: Context,
+  narrator: Narrator,
+  { lab }: DemoEnvironment,
+  scenario: Scenario,
+): Promise<void> {
+  const { fault, node } = scenario;
+  const { sentence, onAllMasters }: PracticeFault = practiceFaults[fault];
+  narrator.chapter(`The incident: ${fault}${onAllMasters ? '' : ` on ${node}`}`);
+  narrator.say(`${sentence} cpr has to diagnose this on its own.`);
+  // A simulated control plane has its fault from the start.
+  if (!lab) return;
+  const { faultNamed } = await loadLab();
+  await faultNamed(fault).break(lab, node, { progress: progressOf(context), signal: context.io.signal });
+  await showEvidence(narrator, lab, scenario);
+}
+
+/** Returns false if only a diagnosis shows this fault. */
+async function showEvidence(narrator: Narrator, lab: Lab, { fault, node }: Scenario): Promise<boolean> {
+  const command = evidence[fault]?.(node);
+  if (command === undefined) return false;
+  narrator.showCommand(`kubectl ${command}`);
+  const output = await lab
+    .kubectl(command.split(' '), { timeoutMs: 30_000 })
+    .catch((error: unknown) => messageOf(error).split('\n').at(-1) ?? '');
+  narrator.show((output.trim() || 'No resources found').replaceAll(/^/gm, '     '));
+  return true;
+}
+
+async function keepRunning(
+  context: Context,
+  narrator: Narrator,
+  stage: DemoEnvironment,
+  { fault }: Scenario,
+): Promise<void> {
+  const { cluster, inventory, temporal, approvalPage, lab } = stage;
+  narrator.chapter('Running until you press Ctrl-C');
+  narrator.say('To continue in another terminal:');
+  const breakAgain = lab ? `cpr lab break ${fault}` : `cpr practice break ${cluster} ${fault}`;
+  narrator.show(
+    [
+      `   export PATH=${join(root, 'bin')}:$PATH`,
+      `   export TEMPORAL_ADDRESS=${temporal.address} CPR_WEB_UI=${temporal.uiUrl} CPR_CONFIG=${inventory}`,
+      `   ${breakAgain}`,
+      `   cpr diagnose ${cluster}`,
+      '',
+      `   Approval page    ${approvalPage}`,
+      `   Temporal Web UI  ${temporal.uiUrl}`,
+      ...(lab ? ['   If this process is killed, run `cpr lab down` to remove the lab.'] : []),
+    ].join('\n'),
+  );
+  while (!context.io.signal.aborted) await sleepUnlessAborted(3_600_000, context.io.signal);
+}
+
+export async function saveReport(report: string, at: Date): Promise<string> {
+  const directory = join(cacheDirectory(), 'demo');
+  const path = join(directory, `incident-${at.toISOString().slice(0, 19).replaceAll(':', '')}Z.md`);
+  await mkdir(directory, { recursive: true });
+  await writeFile(path, report);
+  return path;
 }

@@ -5,7 +5,7 @@ import { connectFor } from '../../inventory/require-known.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
 import type { MustGatherResult } from './must-gather.ts';
 
 export const declareDiagnose: Declare = (parent) => {

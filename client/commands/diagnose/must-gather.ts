@@ -5,11 +5,10 @@ import { type Gap, gapsIn } from '../../../must-gather/gaps.ts';
 import { readMustGather } from '../../../must-gather/read-must-gather.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
-import { labeled } from '../../render/labeled.ts';
-import { joinNonEmpty } from '../../render/text.ts';
+import { joinNonEmpty, labeled } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
 import { renderHealth } from './render.ts';
 
 /** A health check result, plus must-gather details. */

@@ -1,22 +1,23 @@
 import { basename } from 'node:path';
-import { timedOut } from '../../../domain/cluster/timed-out.ts';
+import { timedOut } from '../../../domain/cluster/reading.ts';
 import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes.ts';
+import type { Check } from '../../../domain/diagnosis/checks.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { runbookNamed, runbooks } from '../../../domain/runbooks/index.ts';
+import { cutMiddle, sizeOf } from '../../../domain/text.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { labeled } from '../../render/labeled.ts';
 import { pausedLine } from '../../render/pause.ts';
-import { joinNonEmpty, oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
-import { withLocalTimes } from '../../render/time.ts';
+import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, plural, type Style, wrap } from '../../render/text.ts';
+import { formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { renderChecks } from './render-checks.ts';
-import { renderErrors } from './render-errors.ts';
-import { renderEvidence } from './render-evidence.ts';
 
 /** For a must-gather, `cluster` is the path. */
 type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } };
+
+/** Five lines of the page. */
+const ERROR_LENGTH = 330;
 
 /** Shows the primary cause, its effects and the fix; with `wide`, also the evidence. */
 export function renderHealth(diagnosis: DisplayedResult, view: View): string {
@@ -197,4 +198,78 @@ function renderPaused(
   return labeled('Paused', `${paused}. No changes are made until recoveries are resumed.`, view.style, [
     `cpr resume ${cluster} --reason '…'`,
   ]);
+}
+
+/** Counts the checks that passed, and names the others. With `wide`, names all of them. */
+function renderChecks({ checks = [], verdict }: HealthCheckResult, { style, wide }: View): string {
+  if (checks.length === 0) return '';
+  const withStatus = (wanted: Check['status']) => checks.filter(({ status }) => status === wanted);
+  const [passed, failed, unknown] = [withStatus('pass'), withStatus('fail'), withStatus('unknown')];
+  // If there is a fault, it is usually why checks are unknown.
+  const byReason = Map.groupBy(unknown, ({ reason = '' }) =>
+    verdict === 'unhealthy' && !wide ? '' : ` (${cutMiddle(reason, 120)})`,
+  );
+  const sentences = [
+    `${passed.length} of ${checks.length} passed${wide && passed.length > 0 ? `: ${namesOf(passed)}` : ''}.`,
+    ...(failed.length > 0 ? [`Failed: ${namesOf(failed)}.`] : []),
+    ...[...byReason].map(([reason, same]) => `Unknown${reason}: ${namesOf(same)}.`),
+  ];
+  return labeled('Checks', sentences.join(' '), style);
+}
+
+function namesOf(checks: Check[]): string {
+  return checks.map(({ name }) => name).join(', ');
+}
+
+/** Masters often log the same error, so errors that end alike are shown once. */
+function renderErrors(finding: Finding | undefined, count: number, style: Style): string {
+  const distinct = Map.groupBy(finding?.errors ?? [], ({ fact }) => fact.replaceAll(/\d+/g, '').slice(-40));
+  return [...distinct.values()]
+    .slice(0, count)
+    .map(([error]) => labeled('Error', shortened(error!.fact), style))
+    .join('\n');
+}
+
+/**
+ * Paths and IDs are shortened first, because a word that is longer than a line cannot be wrapped. A long error loses
+ * the fields after it, then its middle.
+ */
+function shortened(error: string): string {
+  const whole = error.replaceAll(/\S{70,}/g, (word) => cutMiddle(word, 68));
+  const text = whole.length <= ERROR_LENGTH ? whole : whole.replace(/( \w+="[^"]*")+$/, '');
+  if (text.length <= ERROR_LENGTH) return text;
+  const [head, tail] = [text.slice(0, ERROR_LENGTH / 2), text.slice(-ERROR_LENGTH / 2)];
+  return `${head.replace(/ \S*$/, '')} … ${tail.replace(/^\S* /, '')}`;
+}
+
+function renderEvidence({ at, cost, findings }: HealthCheckResult, { now, style }: View): string {
+  const cut = cost.cutShort === undefined ? '' : ` The observation is incomplete: ${cost.cutShort}.`;
+  // A must-gather or a simulated cluster involves no API calls.
+  const apiUsage = cost.apiCalls === 0 ? '' : `: ${plural(cost.apiCalls, 'API call')}, ${sizeOf(cost.bytes)}`;
+  return [
+    style.dim(`Observed at ${formatTime(at, now)}${apiUsage}.${cut}`),
+    ...findings.map((finding) => renderFinding(finding, style)),
+  ].join('\n\n');
+}
+
+function renderFinding(
+  { code, node, severity, sentence, evidence, ruledOut = [] }: Finding,
+  style: Style,
+): string {
+  const where = node === undefined ? '' : ` on ${node}`;
+  return [
+    `${style.bold(`${code}${where}`)} (${severity})`,
+    wrap(sentence, '  '),
+    ...section(
+      'Evidence',
+      evidence.map(({ fact, source }) => `${fact} [${oneLine(source)}]`),
+      style,
+    ),
+    ...section('Ruled out', ruledOut, style),
+  ].join('\n');
+}
+
+function section(title: string, facts: readonly string[], style: Style): string[] {
+  if (facts.length === 0) return [];
+  return [style.dim(`  ${title}`), ...facts.map((fact) => wrap(fact, '    ', PAGE_WIDTH, '  - '))];
 }

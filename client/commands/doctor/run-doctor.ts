@@ -5,14 +5,10 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway, RunningWorker } from '../../gateway.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
-import { checkCapacity } from './check-capacity.ts';
 import { checkCluster } from './check-cluster.ts';
-import { checkDeliveries } from './check-deliveries.ts';
-import { checkFromError, checkInventory, checkServer } from './check-site.ts';
+import { checkCapacity, checkDeliveries, checkFromError, checkInventory, checkServer } from './check-site.ts';
 import { type FleetListing, listFleet } from './fleet-listing.ts';
-import { type Group, renderSummary } from './render.ts';
-import { createScreen } from './screen.ts';
-import { summarizeFleet } from './summarize-fleet.ts';
+import { createScreen, type Group, renderSummary, summarizeFleet } from './render.ts';
 
 const CLUSTER_CONCURRENCY = 16;
 /** Each cluster takes about ten lines. */

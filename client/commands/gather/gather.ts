@@ -2,9 +2,9 @@ import type { GatheredObservation } from '../../../must-gather/gathered-observat
 import { type Declare, durationOption } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { labeled } from '../../render/labeled.ts';
+import { labeled } from '../../render/text.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
 
 interface Options {
   check?: string;

@@ -5,9 +5,8 @@ import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { printResult } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
-import { asLabFailure, loadLab } from './lab-work.ts';
+import { asLabFailure, loadLab, requireLab, requireNode } from './lab-work.ts';
 import { renderFaults } from './render.ts';
-import { requireLab, requireNode } from './running-lab.ts';
 
 const DEFAULT_NODE = 'master-1';
 

@@ -1,6 +1,8 @@
 import { messageOf } from '../../../domain/text.ts';
+import type { Lab } from '../../../lab/lab.ts';
 import type { Io } from '../../context.ts';
 import { CommandFailure, failure } from '../../failure.ts';
+import { knownNames } from '../../render/known-names.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
 
 /** The only way into lab/, so that commands that use no lab do not load it. */
@@ -34,4 +36,23 @@ export async function asLabFailure<T>({ signal }: Io, work: () => Promise<T>): P
       cause: error,
     });
   }
+}
+
+export async function requireLab(): Promise<Lab> {
+  const { openLab } = await loadLab();
+  const lab = await openLab();
+  if (lab) return lab;
+  throw failure('NoLab', {
+    what: 'No lab is running on this machine.',
+    next: 'Run `cpr lab up` to start one.',
+  });
+}
+
+export function requireNode({ masters, workers }: Pick<Lab, 'masters' | 'workers'>, node: string): void {
+  const nodes = [...masters, ...workers];
+  if (nodes.includes(node)) return;
+  throw failure('UnknownNode', {
+    what: `The lab has no node ${node}.`,
+    next: knownNames('nodes', node, nodes),
+  });
 }

@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { Option } from 'commander';
 import {
   DEFAULT_KUBERNETES,
@@ -13,15 +15,14 @@ import {
   whyUnsupported,
 } from '../../../lib/lab-variants.ts';
 import type { Declare } from '../../declare-command.ts';
-import { exitCodes } from '../../exit-codes.ts';
+import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { printResult } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
 import { declareBreak, declareFaults, declareHeal } from './faults.ts';
 import { buildOption, chooseSource, downloadOption, type SourceOptions } from './kubernetes-source.ts';
-import { asLabFailure, loadLab, requireLabSupport } from './lab-work.ts';
+import { asLabFailure, loadLab, requireLab, requireLabSupport, requireNode } from './lab-work.ts';
 import { renderLabStatus, renderLabUp } from './render.ts';
-import { declareSsh } from './ssh.ts';
 
 export const declareLab: Declare = (parent) => {
   const lab = parent
@@ -116,6 +117,27 @@ interface UpCommandOptions extends SourceOptions {
   worker?: boolean;
 }
 
+const declareSsh: Declare = (lab) => {
+  lab
+    .command('ssh')
+    .summary('Log in to a lab node')
+    .description(
+      'Log in to a lab node as the core user (with passwordless sudo), or run a single command on the node. Exits with code 0 or 1.',
+    )
+    .argument('<node>', 'Lab node name')
+    .argument('[command...]', 'Command to run on the node, after --')
+    .examples(
+      ['cpr lab ssh master-1', 'Open a shell on master-1'],
+      ['cpr lab ssh master-1 -- sudo journalctl -u kubelet -n 50', 'Run a single command'],
+    )
+    .handle(async (_context, node: string, command: string[]) => {
+      const running = await requireLab();
+      requireNode(running, node);
+      const { sshConfigPath } = await loadLab();
+      return runSsh(sshConfigPath(running.settings), node, command);
+    });
+};
+
 function variantOf({ platform, masters, kubernetes, customized, worker }: UpCommandOptions): LabVariant {
   return {
     platform,
@@ -179,3 +201,9 @@ const declareStatus: Declare = (lab) => {
       return status.state === 'up' ? exitCodes.done : exitCodes.findings;
     });
 };
+
+async function runSsh(config: string, node: string, command: readonly string[]): Promise<ExitCode> {
+  const rest = command.length > 0 ? ['--', ...command] : [];
+  const [code] = await once(spawn('ssh', ['-F', config, node, ...rest], { stdio: 'inherit' }), 'close');
+  return code === 0 ? exitCodes.done : exitCodes.error;
+}

@@ -3,7 +3,7 @@ import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
 
 /** Prompts once for all changes. Without a terminal, `--yes` is required. */
 export async function confirm(context: Context, question: string, yes: boolean | undefined): Promise<void> {

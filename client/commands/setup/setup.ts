@@ -1,5 +1,6 @@
+import type { SetupError } from '../../../setup/error.ts';
 import { type Declare, durationOption, parseDurationArgument } from '../../declare-command.ts';
-import { asFailure } from './as-failure.ts';
+import { failure } from '../../failure.ts';
 import type { SetupOptions } from './options.ts';
 
 const everyOption = () =>
@@ -60,3 +61,32 @@ export const declareSetup: Declare = (parent) => {
       });
     });
 };
+
+/** Converts errors from `setup/` and from the cluster API into command failures. */
+function asFailure(error: unknown): unknown {
+  const { name, message, type } = error as { name?: string; message: string; type?: string };
+  if (name === 'SetupError') {
+    const { kind, where, next } = error as SetupError;
+    return failure(kind === 'refused' ? 'SetupRefused' : 'SetupFailed', {
+      what: message,
+      where,
+      next,
+      cause: error,
+    });
+  }
+  if (type === 'ApiForbidden') {
+    return failure('NotAuthorized', {
+      what: `The cluster denied the request: ${message}`,
+      next: 'Setup requires cluster-admin permissions. Pass an admin kubeconfig with --kubeconfig.',
+      cause: error,
+    });
+  }
+  if (name === 'ApplicationFailure' || (error as { status?: number }).status !== undefined) {
+    return failure('SetupFailed', {
+      what: `Cluster API request failed: ${message}`,
+      next: 'No step was left partially applied. Run the command again when the API responds.',
+      cause: error,
+    });
+  }
+  return error;
+}

@@ -20,8 +20,7 @@ import { failure } from '../../failure.ts';
 import { requireInventory } from '../../inventory/known-clusters.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { oneLine } from '../../render/text.ts';
-import { showProgress } from '../../terminal/show-progress.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showProgress, showWaiting } from '../../terminal/show-progress.ts';
 
 export interface CopyOptions {
   from?: string;

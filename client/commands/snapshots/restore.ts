@@ -8,7 +8,7 @@ import { CommandFailure, failure } from '../../failure.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { wrap, wrapKeepingCode } from '../../render/text.ts';
 import { printNote } from '../../terminal/output.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
 import {
   type RecoverOptions,
   requireNoneOpen,

@@ -1,4 +1,5 @@
 import type { LatestBackups } from '../../../domain/backups/backup.ts';
+import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway } from '../../gateway.ts';
@@ -7,16 +8,17 @@ import { describeBackups } from '../../render/backups.ts';
 import { renderPauseStatus } from '../../render/pause.ts';
 import { renderRun } from '../../render/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
-import { joinNonEmpty } from '../../render/text.ts';
+import { joinNonEmpty, labeled, wrap } from '../../render/text.ts';
+import { formatAge, withLocalTimes } from '../../render/time.ts';
 import { recentFailures, renderUndelivered } from '../../render/undelivered.ts';
+import type { View } from '../../render/view.ts';
 import { noRecovery, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { isText, printNote, printResult } from '../../terminal/output.ts';
-import { showWaiting } from '../../terminal/show-waiting.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
 import { type ClusterStatus, readFleet } from './fleet.ts';
-import { byUrgency, healthOf } from './health.ts';
-import { renderCluster } from './render-cluster.ts';
+import { byUrgency, healthOf, type StatusRow } from './health.ts';
 import { renderFleet } from './render.ts';
 
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
@@ -126,4 +128,26 @@ function noteNothingFound(context: Context, { place }: Gateway): void {
     context,
     `Nothing found in ${describeTarget(place)}.\nUse --profile to select a different server.`,
   );
+}
+
+/** A cluster that has had no recovery: its latest health check. */
+function renderCluster(row: StatusRow, { now, style }: View): string {
+  const { cluster, health, headline, since, look } = row;
+  const line = (label: string, text = '') => labeled(label, withLocalTimes(text, now), style);
+  const faults = (look?.findings ?? []).filter(({ severity }) => severity !== 'info');
+  const lasting = since === undefined ? '' : ` for ${formatAge(since, now)}`;
+  return joinNonEmpty([
+    `${style.bold(wrap(`${cluster}: ${health}${lasting}${headline && ` (${withLocalTimes(headline, now)})`}`))}\n`,
+    line('Checked', look && `${formatAge(look.at, now)} ago.`),
+    ...faults.map(({ sentence }) => line('Found', sentence)),
+    line('Schedule', describeSchedule(row)),
+    line('Backups', look?.backups?.newest && `${describeBackups(look.backups, now)}.`),
+    line('Recovery', look?.notProposed ? `None proposed: ${look.notProposed}` : 'None found in Temporal.'),
+    line('Next', health === 'healthy' ? '' : `Run \`cpr diagnose ${cluster}\` to check the cluster now.`),
+  ]);
+}
+
+function describeSchedule({ cluster, schedule }: StatusRow): string {
+  if (!schedule) return `None. Run \`cpr schedule set ${cluster}\` to create one.`;
+  return schedule.paused ? `Paused: ${schedule.note}` : `Every ${formatDuration(schedule.everyMs)}.`;
 }

@@ -5,8 +5,7 @@ import { needsPerson, type StatusRow, worstFirst } from '../../commands/status/h
 import { plural } from '../../render/text.ts';
 import { formatRelative, withLocalTimes } from '../../render/time.ts';
 import { type Content, type Html, html } from './html.ts';
-import { badge, notice, type View } from './layout.ts';
-import { statusBadge } from './status.ts';
+import { badge, notice, statusBadge, type View } from './layout.ts';
 
 const PAGE_SIZE = 50;
 const REFRESH_MS = 10_000;

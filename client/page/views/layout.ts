@@ -1,3 +1,7 @@
+import { labelOf } from '../../../domain/pages/labels.ts';
+import { phases } from '../../../domain/pages/run-summary.ts';
+import type { OutcomeStatus, RunState } from '../../../domain/run/run.ts';
+import { sentenceCase } from '../../../domain/text.ts';
 import { type Content, type Html, html } from './html.ts';
 
 export interface View {
@@ -9,6 +13,13 @@ export interface View {
 }
 
 export type Tone = 'critical' | 'warning' | 'unknown' | 'healthy' | 'active';
+
+const tones: Partial<Record<OutcomeStatus, Tone>> = {
+  healed: 'healthy',
+  resolved: 'healthy',
+  superseded: 'unknown',
+  'dry-run': 'unknown',
+};
 
 export function badge(tone: Tone, text: string): Html {
   return html`<span class="badge ${tone}">${text}</span>`;
@@ -58,4 +69,18 @@ export function layout({ title, sections, refreshMs }: View, isSignedIn: boolean
         <main data-refresh="${refreshMs}">${sections}</main>
       </body>
     </html>`;
+}
+
+export function statusOf({ outcome, paused, phase }: RunState): { tone: Tone; text: string } {
+  if (outcome)
+    return { tone: tones[outcome.status] ?? 'warning', text: sentenceCase(labelOf(outcome.status)) };
+  if (phase === 'blocked') return { tone: 'critical', text: 'A step failed' };
+  if (paused) return { tone: 'warning', text: 'Paused' };
+  if (phase === 'closed') return { tone: 'active', text: 'Finishing' };
+  return { tone: phase === 'waiting-for-approval' ? 'warning' : 'active', text: sentenceCase(phases[phase]) };
+}
+
+export function statusBadge(state: RunState): Html {
+  const { tone, text } = statusOf(state);
+  return badge(tone, text);
 }

@@ -1,12 +1,88 @@
+import { fieldsOf } from '../../../domain/approvals/input.ts';
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import type { Gateway, StartedRun } from '../../gateway.ts';
 import { wrap } from '../../render/text.ts';
-import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
-import { errorResponse, refuse } from './errors.ts';
-import { refuseTask } from './maintenance-task.ts';
-import { openRecovery, operationOf } from './operation.ts';
+import type { Api, ApiDependencies, ApiRequest, ApiResponse, Problem } from '../api.ts';
+import { openRecovery, operationOf, operationUrl, resourceResponse } from './operation.ts';
 import { type AdminRoute, type Azure, isAdminPath, parseRoute, regionOf, subscriptionOf } from './paths.ts';
-import { operationUrl, resourceResponse } from './resource.ts';
+
+/** The admin API error codes used here. Clients branch on them. */
+type Code =
+  | 'Forbidden'
+  | 'InternalServerError'
+  | 'InvalidParameter'
+  | 'InvalidRequestContent'
+  | 'InvalidResource'
+  | 'InvalidResourceType'
+  | 'PropertyChangeNotAllowed'
+  | 'RequestNotAllowed'
+  | 'ResourceNotFound'
+  | 'ThrottlingLimitExceeded';
+
+function errorResponse(status: number, code: Code, message: string, target = ''): ApiResponse {
+  return { status, body: { error: { code, message, target } } };
+}
+
+/** `NotProved` maps to 403 instead of 401, as the original API does for unknown callers. */
+const problems: Record<Problem, [status: number, code: Code]> = {
+  BadRequest: [400, 'InvalidRequestContent'],
+  NotProved: [403, 'Forbidden'],
+  NotFound: [404, 'ResourceNotFound'],
+  WrongMethod: [405, 'RequestNotAllowed'],
+  TooSlow: [408, 'InvalidRequestContent'],
+  Conflict: [409, 'RequestNotAllowed'],
+  TooLarge: [413, 'InvalidResource'],
+  TooMany: [429, 'ThrottlingLimitExceeded'],
+  Unavailable: [503, 'InternalServerError'],
+};
+
+function refuse(problem: Problem, sentence: string): ApiResponse {
+  return errorResponse(...problems[problem], sentence);
+}
+
+/** Tasks that the resource provider handles itself. They must not be mistaken for `EtcdRecovery`. */
+const providerTasks = [
+  'Everything',
+  'OperatorUpdate',
+  'CertificatesRenewal',
+  'SyncClusterObject',
+  'MigrateLoadBalancer',
+  'Pending',
+  'None',
+  'CustomerActionNeeded',
+];
+
+const target = 'properties.maintenanceTask';
+const expected = 'Send {"properties":{"maintenanceTask":"EtcdRecovery"}}.';
+
+/** Returns undefined if the body requests `EtcdRecovery` and nothing else. */
+function refuseTask(body: unknown): ApiResponse | undefined {
+  const fields = fieldsOf(body);
+  if (!fields)
+    return errorResponse(400, 'InvalidRequestContent', `The request body must be a JSON object. ${expected}`);
+  const { properties = {}, ...others } = fields;
+  const requested = fieldsOf(properties);
+  if (!requested)
+    return errorResponse(
+      400,
+      'InvalidRequestContent',
+      `The properties field must be an object. ${expected}`,
+      'properties',
+    );
+  const { maintenanceTask: task, ...more } = requested;
+  const [other] = [...Object.keys(others), ...Object.keys(more).map((key) => `properties.${key}`)];
+  if (other !== undefined) {
+    const message = `Only the maintenance task can be set on this server. No action was taken. ${expected}`;
+    return errorResponse(400, 'PropertyChangeNotAllowed', message, other.slice(0, 200));
+  }
+  if (task === 'EtcdRecovery') return undefined;
+  if (typeof task === 'string' && providerTasks.includes(task)) {
+    const message = `${task} must be sent to the resource provider. This server supports only EtcdRecovery.`;
+    return errorResponse(400, 'RequestNotAllowed', message, target);
+  }
+  const problem = task === undefined ? 'No maintenance task specified' : 'Unknown maintenance task';
+  return errorResponse(400, 'InvalidParameter', `${problem}. ${expected}`, target);
+}
 
 /** The admin API that Azure Red Hat OpenShift operators use to request an etcd recovery (docs/admin-api.md). */
 export const azureApi: Api = { owns: isAdminPath, handle: answer, refuse };

@@ -1,14 +1,16 @@
-import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { phases } from '../../../domain/pages/run-summary.ts';
+import { headingOf } from '../../../domain/pages/summaries.ts';
+import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
 import { recoveries } from '../../../domain/runbooks/index.ts';
-import { failure } from '../../failure.ts';
+import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { chooseRecovery } from '../../runs/choose-recovery.ts';
+import { runPage } from '../../runs/run-view.ts';
 import { followReset } from '../after-reset.ts';
 import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
 import { defaultErrorResponse, firstValidationError } from '../refuse.ts';
-import { describeRecovery, summarizeRecovery } from './describe-recovery.ts';
-import { describeApi } from './openapi.ts';
-import { recoveryRequestSchema } from './schemas.ts';
+import { waitOf } from '../wait.ts';
+import { describeApi, recoveryRequestSchema, type RecoveryResponse } from './openapi.ts';
 
 /** The client waits for the diagnosis, and most clients time out after 30 seconds. */
 const DIAGNOSIS_TIMEOUT_MS = 20_000;
@@ -117,4 +119,48 @@ function requireMaster({ clusters }: ApiDependencies, cluster: string, node: str
   throw failure('UnknownNode', {
     what: `${cluster} has no master ${node}. Known masters: ${masters.join(', ')}.`,
   });
+}
+
+/** The full description of a recovery. If no worker responds, an open recovery is described without its phase. */
+async function describeRecovery(gateway: Gateway, run: RunSummary, base: string): Promise<RecoveryResponse> {
+  const summary = summarizeRecovery(gateway, run, base);
+  try {
+    if (run.status !== 'RUNNING') {
+      const { outcome } = await gateway.result(run);
+      const status = outcome.status === 'terminated' ? summary.status : outcome.status;
+      return { ...summary, status, sentence: outcome.sentence };
+    }
+    const state = await gateway.state(run);
+    return { ...summary, sentence: sentenceOf(state), ...waitOf(run.cluster, state) };
+  } catch (error) {
+    if (error instanceof CommandFailure) return summary;
+    throw error;
+  }
+}
+
+/** Uses only the data in Temporal's workflow list. */
+function summarizeRecovery({ place }: Gateway, run: RunSummary, base: string): RecoveryResponse {
+  const { cluster, runbook, runId, startedAt, closedAt, incident } = run;
+  const isOpen = run.status === 'RUNNING';
+  const page = runPage(place, run);
+  const status = isOpen ? 'open' : run.status === 'COMPLETED' ? (incident ?? 'ended') : 'failed';
+  return {
+    id: runId,
+    cluster,
+    runbook,
+    status,
+    sentence: `${headingOf({ runbook, cluster })} ${isOpen ? 'is open' : `has finished: ${status}`}.`,
+    startedAt: startedAt.toISOString(),
+    ...(closedAt && { endedAt: closedAt.toISOString() }),
+    address: `${base}/v1/clusters/${cluster}/recoveries/${runId}`,
+    ...(page !== undefined && { page }),
+  };
+}
+
+function sentenceOf(state: RunState): string {
+  const what = headingOf(state);
+  if (state.paused) return `${what} is waiting: recoveries of ${state.cluster} are paused.`;
+  return state.phase === 'waiting-for-approval'
+    ? `${what} is waiting for approval. Nothing is changed until the plan is approved.`
+    : `${what} is ${phases[state.phase]}.`;
 }

@@ -1,9 +1,13 @@
-import type { ClientCsr, Observation } from '../observation.ts';
+import type { ClientCsr, KubeletEvidence, Observation } from '../observation.ts';
 import { valueOf } from '../reading.ts';
 import type { ObservedKubelet } from './classification/classes.ts';
-import { kubeletStartOnApiClock } from './clocks.ts';
 import { mismatchesOf } from './csr.ts';
 import { csrPredicate } from './names.ts';
+
+/** Object timestamps use the API server's clock, kubelet timestamps the node's. Both are compared on the former. */
+
+/** Both timestamps are truncated to seconds, so each may be off by almost one. */
+const toleranceMs = 1000;
 
 /** CSRs that the running kubelet may have submitted: those created after it started. */
 export function kubeletCsrs({ master, kubelet, observation }: ObservedKubelet): ClientCsr[] {
@@ -26,4 +30,17 @@ export function matchingCsrs(observation: Observation, node: string): ClientCsr[
   return (valueOf(observation.csrs) ?? []).filter(
     (csr) => mismatchesOf(csr, csrPredicate(node)).length === 0,
   );
+}
+
+/**
+ * The earliest time the running kubelet could have submitted a CSR, in ms on the API server's clock; NaN if it is not
+ * running. `apiNowMs` is that clock when the node inspection started. The node reported its time slightly later, so the
+ * result may be a few seconds early, but never late. A CSR from the previous process may then match too; if two match,
+ * neither is approved.
+ */
+export function kubeletStartOnApiClock(
+  { unit, nodeTime }: Pick<KubeletEvidence, 'unit' | 'nodeTime'>,
+  apiNowMs: number,
+): number {
+  return Date.parse(unit.startedAt ?? '') + apiNowMs - Date.parse(nodeTime) - toleranceMs;
 }

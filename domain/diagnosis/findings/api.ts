@@ -1,6 +1,6 @@
 import type { MasterObservation } from '../../cluster/observation.ts';
-import { isTokenExpired } from '../../cluster/own-token.ts';
-import { type Evidence, factOf, isUnauthorized, valueOf } from '../../cluster/reading.ts';
+import { isExpiringSoon, isTokenExpired } from '../../cluster/own-token.ts';
+import { type Evidence, factOf, isUnauthorized, type Reading, valueOf } from '../../cluster/reading.ts';
 import { isApiServerStarting } from '../../cluster/starting.ts';
 import {
   type DiagnosisContext,
@@ -20,7 +20,7 @@ import {
   runtimeOutages,
 } from '../possible-causes.ts';
 import { failedContainerOf, isCrashLooping, mainContainerOf, secondsSince } from '../programs.ts';
-import { isKubeletCrashLooping } from './units.ts';
+import { isKubeletCrashLooping } from './host.ts';
 
 /** Findings about the API and the API servers. */
 export const apiFindings = {
@@ -104,6 +104,55 @@ export const apiFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
+/** Current or upcoming problems with cpr's own access. These are not cluster faults. */
+export const permissionFindings = {
+  OwnTokenEnding: {
+    headline: "cpr's token is not being renewed",
+    find: ({ observation: { ownToken, at, cluster } }) => {
+      if (!ownToken || !isExpiringSoon(ownToken, at)) return undefined;
+      const { account, from, until } = ownToken;
+      const hours = Math.floor((Date.parse(until) - Date.parse(at)) / 3_600_000);
+      const left = hours >= 48 ? `${Math.floor(hours / 24)} days` : `${hours} hours`;
+      const what = isTokenExpired(ownToken, at)
+        ? 'has expired, so cpr can inspect the masters only over SSH'
+        : `expires in ${left}, and the worker is not renewing it`;
+      return {
+        severity: 'warning',
+        sentence: `the API token that cpr uses for ${cluster} ${what}: run \`cpr setup ${cluster}\` again`,
+        evidence: [{ fact: `token of ${account}: valid from ${from} to ${until}`, source: 'kubeconfig' }],
+      };
+    },
+  },
+
+  RightsMissing: {
+    headline: 'cpr is missing read permissions',
+    find: ({ observation }) => {
+      const { version, pools, hosts, clusterOperators } = observation.platform;
+      const platformReadings = [version, pools, hosts, clusterOperators];
+      const { scheduler, unavailableApis, events } = observation.functions ?? {};
+      const healthReadings = [
+        scheduler,
+        unavailableApis,
+        events,
+        ...observation.masters.map(({ podLogs }) => podLogs),
+      ];
+      const files = [
+        ...(isForbidden(observation.workers) ? ['10-observe.yaml'] : []),
+        ...(healthReadings.some(isForbidden) ? ['11-observe-health.yaml'] : []),
+        ...(platformReadings.some(isForbidden) ? ['15-observe-platform.yaml'] : []),
+      ];
+      // If the API is unreachable, reads fail regardless of RBAC.
+      if (files.length === 0 || !observation.api.known) return undefined;
+      const evidence = [observation.workers, ...healthReadings, ...platformReadings].flatMap((reading) =>
+        isForbidden(reading) ? [{ fact: reading.why, source: reading.source }] : [],
+      );
+      const { cluster } = observation;
+      const sentence = `the RBAC roles for cpr in ${cluster} lack some read permissions (${files.join(', ')}): run \`cpr setup ${cluster}\` again`;
+      return { severity: 'info', sentence, evidence };
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
 /** The pod's status also changes when an API server that has run for days loses etcd. */
 function isRestarting(master: MasterObservation, { observation }: DiagnosisContext): boolean {
   const hasLostEtcd =
@@ -160,4 +209,10 @@ function rejectedReads({ observation }: DiagnosisContext): Occurrence[] {
 
 function authenticationErrors(masters: MasterObservation[]): Evidence[] {
   return masters.flatMap((master) => loggedRecently(master, /Unable to authenticate the request/));
+}
+
+function isForbidden(reading: Reading<unknown> | undefined): reading is Reading<unknown> & { known: false } {
+  return (
+    reading !== undefined && !reading.known && reading.cause === 'ApiForbidden' && !isUnauthorized(reading)
+  );
 }

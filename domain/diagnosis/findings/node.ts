@@ -18,7 +18,7 @@ import {
 import { healthyComponents, impactSummary } from '../impact.ts';
 import { loggedBy, loggedRecently } from '../own-errors.ts';
 import { apiOutages, deeperFaults, hostFaults, runtimeOutages } from '../possible-causes.ts';
-import { isKubeletCrashLooping } from './units.ts';
+import { isKubeletCrashLooping } from './host.ts';
 
 /** Findings about each master's kubelet and Node status. One kubelet fault yields one finding. */
 export const nodeFindings = {

@@ -1,7 +1,86 @@
-import type { Message, NotifierKind, RunNotification } from '../notification.ts';
-import { forPagerDuty } from './pagerduty.ts';
-import { forSlack } from './slack.ts';
-import { forTeams } from './teams.ts';
+import { firstAlertOf } from '../alerts.ts';
+import { linksOf, type Message, type NotifierKind, type RunNotification } from '../notification.ts';
+import { formatUtc } from '../text.ts';
+
+/**
+ * A Slack incoming webhook payload. Text from a cluster or a user is sent as plain text, because formatting could turn
+ * a name into a link or a channel-wide mention.
+ */
+function forSlack(message: Message): object {
+  const { sentence, details, until, command } = message;
+  const rest = [
+    ...(until === undefined ? [] : [`Until ${localTime(until)}`]),
+    ...(command === undefined ? [] : [`\`\`\`${escaped(command)}\`\`\``]),
+    ...linksOf(message).map(({ url, title }) => `<${escaped(url)}|${title}>`),
+  ];
+  return {
+    // Used for mobile notifications and screen readers.
+    text: escaped(command === undefined ? sentence : `${sentence} ${command}`),
+    blocks: [
+      plainText(sentence),
+      ...(details.length > 0 ? [plainText(details.join('\n'))] : []),
+      ...(rest.length > 0 ? [{ type: 'section', text: { type: 'mrkdwn', text: rest.join('\n') } }] : []),
+    ],
+  };
+}
+
+/** Slack rejects messages with longer text. */
+const maxTextLength = 3_000;
+
+function plainText(text: string): object {
+  return { type: 'section', text: { type: 'plain_text', text: text.slice(0, maxTextLength), emoji: false } };
+}
+
+/** Slack renders this in the reader's time zone. */
+function localTime(time: string): string {
+  return `<!date^${Math.floor(Date.parse(time) / 1000)}^{time}, {date_long}|${formatUtc(time)}>`;
+}
+
+/** Escapes Slack's three control characters. */
+function escaped(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}
+
+const maxSummaryLength = 1_024;
+const maxKeyLength = 255;
+
+/** PagerDuty Events API v2 events; `key` is the integration key. The trigger is first, because it is more urgent. */
+function forPagerDuty(message: Message, key: string): object[] {
+  const { trigger, resolve = [] } = alertsOf(message);
+  const event = (action: string, alert: string) => ({
+    routing_key: key,
+    dedup_key: alert.slice(-maxKeyLength),
+    event_action: action,
+  });
+  return [
+    ...(trigger === undefined ? [] : [{ ...event('trigger', trigger), ...contentOf(message) }]),
+    ...resolve.map((alert) => event('resolve', alert)),
+  ];
+}
+
+/** A test has no `alerts`, and neither has a notification from an older version, which used one alert per run. */
+function alertsOf(message: Message): NonNullable<RunNotification['alerts']> {
+  const { alerts, event, needsSomebody } = message;
+  const alert = firstAlertOf(message);
+  return alerts ?? (event === 'ended' && !needsSomebody ? { resolve: [alert] } : { trigger: alert });
+}
+
+function contentOf(message: Message): object {
+  const { event, at, cluster, sentence, details, until, command } = message;
+  const links = linksOf(message).map(({ url, title }) => ({ href: url, text: title }));
+  return {
+    payload: {
+      summary: sentence.slice(0, maxSummaryLength),
+      source: cluster,
+      severity: event === 'test' ? 'info' : 'critical',
+      timestamp: at,
+      class: event,
+      custom_details: { details: details.join('\n'), until, command },
+    },
+    client: 'cpr',
+    ...(links[0] && { client_url: links[0].href, links }),
+  };
+}
 
 /** The request bodies for each notifier kind. Only PagerDuty puts `secret` in the body. */
 export const payloadBuilders: Record<NotifierKind, (message: Message, secret: string) => object[]> = {
@@ -21,4 +100,34 @@ function forJsonWebhook(whole: Message): object {
   const { runbook, workflowId, runId, status } = run ?? {};
   const { code, node, since } = finding ?? {};
   return { ...message, runbook, workflow: workflowId, run: runId, status, finding: code, node, since };
+}
+
+/**
+ * An Adaptive Card for the Teams workflow "When a Teams webhook request is received". It uses TextRun elements, which
+ * are shown verbatim, because a TextBlock would interpret Markdown.
+ */
+function forTeams(message: Message): object {
+  const { sentence, details, until, command } = message;
+  const actions = linksOf(message).map(({ url, title }) => ({ type: 'Action.OpenUrl', title, url }));
+  const content = {
+    $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
+    type: 'AdaptiveCard',
+    version: '1.4',
+    // Used where the card is not rendered: in the chat list and by screen readers.
+    speak: sentence,
+    body: [
+      line(sentence, { weight: 'Bolder' }),
+      ...details.map((detail) => line(detail)),
+      ...(until === undefined ? [] : [line(`Until ${formatUtc(until)}`)]),
+      ...(command === undefined ? [] : [line(command, { fontType: 'Monospace' })]),
+    ],
+    ...(actions.length > 0 && { actions }),
+    msteams: { width: 'Full' },
+  };
+  const contentType = 'application/vnd.microsoft.card.adaptive';
+  return { type: 'message', attachments: [{ contentType, contentUrl: null, content }] };
+}
+
+function line(text: string, style: Record<string, string> = {}): object {
+  return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, ...style }] };
 }

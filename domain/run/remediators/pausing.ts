@@ -1,3 +1,4 @@
+import { fieldsOf } from '../../approvals/input.ts';
 import type { PlannedRemediator, Remediator } from '../../cluster/platform-view.ts';
 import {
   addAnnotation,
@@ -7,7 +8,6 @@ import {
   testResourceVersion,
   valueAt,
 } from '../../overrides/annotation.ts';
-import { remediatedBy } from './in-progress.ts';
 
 /** How each kind of remediator is paused. All decisions are based on the object as it was read. */
 
@@ -143,4 +143,48 @@ function annotationIn(object: unknown): string | undefined {
 function requestsIn(object: unknown): unknown[] {
   const list = valueAt(object, requests);
   return Array.isArray(list) ? list : [];
+}
+
+/**
+ * The nodes that a NodeHealthCheck has started to remediate: a list or, in older operators, a map keyed by name. A
+ * MachineHealthCheck does not report this; it deletes the Machine.
+ */
+function remediatedBy(kind: Remediator['kind'], object: unknown): string[] {
+  if (kind !== 'NodeHealthCheck') return [];
+  const listed = valueAt(object, ['status', 'unhealthyNodes']);
+  const started = Array.isArray(listed) ? listed.filter(hasStarted) : [];
+  const older = valueAt(object, ['status', 'inFlightRemediations']);
+  return [...started.map((node) => valueAt(node, ['name'])), ...Object.keys(older ?? {})].filter(isName);
+}
+
+/** Once `conditionsHealthyTimestamp` is set, the remediation is being withdrawn. */
+function hasStarted(node: unknown): boolean {
+  const { remediations, conditionsHealthyTimestamp } = fieldsOf(node) ?? {};
+  return Array.isArray(remediations) && remediations.length > 0 && conditionsHealthyTimestamp === undefined;
+}
+
+function isName(name: unknown): name is string {
+  return typeof name === 'string' && /^[a-z0-9][a-z0-9.-]{0,252}$/.test(name);
+}
+
+/** A remediator that finished cpr runs left paused. */
+export interface LeftoverPause extends Omit<PlannedRemediator, 'pausedBy'> {
+  /** The run IDs, in the form used on nodes. */
+  runs: string[];
+}
+
+/** `open`: IDs of the open runs, which will lift their own pauses. */
+export function findLeftoverPauses(
+  remediators: readonly Remediator[],
+  open: readonly string[],
+): LeftoverPause[] {
+  return remediators
+    .map(({ kind, namespace, name, pausedBy = [] }) => {
+      return { kind, namespace, name, runs: pausedBy.filter((run) => !open.includes(run)) };
+    })
+    .filter(({ runs }) => runs.length > 0);
+}
+
+export function describePause({ runs, ...remediator }: LeftoverPause): string {
+  return `${remediatorName(remediator)}: paused by run ${runs.join(' and ')}`;
 }

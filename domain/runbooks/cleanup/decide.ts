@@ -1,3 +1,6 @@
+import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import { backupDirectory } from '../../cluster/kubelet/names.ts';
+import type { Observation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
 import {
   describeOverride,
@@ -5,12 +8,14 @@ import {
   type LeftoverOverrides,
 } from '../../overrides/leftovers.ts';
 import { onPlatform } from '../../platform/index.ts';
+import { describePause, findLeftoverPauses, type LeftoverPause } from '../../run/remediators/pausing.ts';
+import { planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
+import type { CleanupPlanInput } from './context.ts';
 import { evidenceOf, judgeNode, type NodeCleanup, type NodeQuestion } from './node.ts';
 import type { CleanupPlan } from './parameters.ts';
-import { judgePauses, type PausesFound } from './pauses.ts';
-import { planCleanup } from './plan.ts';
 import { refuse } from './refusals.ts';
+import { cleanupSteps } from './steps/index.ts';
 
 export interface CleanupDecision extends NodeQuestion {
   /** The cluster's override watchdog is running. */
@@ -131,4 +136,82 @@ function describeRemaining({
     settings.push('Health checks paused by earlier runs stay paused for now: see the evidence.');
   if (onNode.kind === 'tidying' || onNode.reason === 'NothingLeft') return settings;
   return [...settings, 'Any leftovers on nodes stay for now: see the evidence.'];
+}
+
+interface PausesFound {
+  /** Pauses that can be lifted now. */
+  resumable: LeftoverPause[];
+  evidence: Evidence[];
+  /** Why nothing is resumed now, although health checks are or may be paused. */
+  refusal?: Refuse;
+  /** Health checks are known to be paused but cannot be resumed yet. */
+  staysPaused?: true;
+}
+
+/**
+ * Finds health checks that finished runs left paused. They are resumed only while every master is healthy, because they
+ * could immediately replace or reboot the master that needs recovery.
+ */
+function judgePauses(observation: Observation, open: readonly string[]): PausesFound {
+  const { remediators } = observation.platform;
+  const { source } = remediators;
+  if (!remediators.known) {
+    // Without permission to read them, cpr cannot have paused any.
+    if (remediators.cause === 'ApiForbidden') return { resumable: [], evidence: [] };
+    const evidence = [{ fact: `could not read the health checks: ${remediators.why}`, source }];
+    const because = 'could not determine whether a run left health checks paused';
+    return { resumable: [], evidence, refusal: refuse('EvidenceIncomplete', because, evidence) };
+  }
+  const due = findLeftoverPauses(remediators.value, open);
+  const evidence = due.map((pause) => ({ fact: describePause(pause), source }));
+  const barred = due.length === 0 ? undefined : healthRefusal(observation, evidence);
+  return barred
+    ? { resumable: [], evidence, refusal: barred, staysPaused: true }
+    : { resumable: due, evidence };
+}
+
+function healthRefusal(observation: Observation, evidence: Evidence[]): Refuse | undefined {
+  const classes = observation.masters.map((master) => classify(master, observation));
+  const unhealthy = classes.find(({ standing }) => standing !== 'healthy');
+  if (!unhealthy) return undefined;
+  const because = `${unhealthy.sentence}: the paused health checks would remediate this node, so they are resumed only when every master is healthy`;
+  const reason = unhealthy.standing === 'unknown' ? 'EvidenceIncomplete' : 'RecoveryNeededFirst';
+  return refuse(reason, because, [...evidence, ...unhealthy.evidence]);
+}
+
+function planCleanup(found: CleanupPlanInput): CleanupPlan {
+  const { cluster, because, onNode, stays, pins } = found;
+  const target = onNode?.node ?? cluster;
+  return {
+    runbook: 'Cleanup',
+    cluster,
+    target,
+    because,
+    steps: planSteps(cleanupSteps, found, target),
+    proof: successCriteria(found),
+    residualRisk: [...(onNode ? describeKeptFiles(onNode) : []), ...stays],
+    pins,
+  };
+}
+
+function successCriteria({ pins: { leases, pauses = [] }, onNode }: CleanupPlanInput): string[] {
+  const criteria: string[] = [];
+  if (leases.length > 0)
+    criteria.push('no setting in this plan is still overridden or has an override annotation');
+  if (pauses.length > 0) criteria.push('no health check in this plan is still paused by a finished run');
+  if (onNode)
+    criteria.push(
+      `the kubelet on ${onNode.node} is as healthy as before`,
+      'every finished run has its outcome recorded in its directory',
+      'no temporary credential or partially written cpr file remains',
+    );
+  return criteria;
+}
+
+function describeKeptFiles({ node, runs, etcd }: NonNullable<CleanupPlanInput['onNode']>): string[] {
+  const backups = runs.filter(({ hasDirectory }) => hasDirectory);
+  return [
+    ...backups.map(({ runId }) => `The backup ${backupDirectory(runId)}`),
+    ...etcd.map(({ path }) => path),
+  ].map((what) => `${what} stays on ${node} until you delete it.`);
 }

@@ -1,15 +1,23 @@
 import { isMemberId } from '../../cluster/etcd/member-id.ts';
+import { snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { snapshotToolProblem } from '../../cluster/etcd/support.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { onPlatform } from '../../platform/index.ts';
+import { onPlatform, platformOf } from '../../platform/index.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
+import { planSteps } from '../../run/step.ts';
 import { type Decision, propose, wait } from '../../run/verdict.ts';
 import { checkSnapshotTools } from '../etcd-recovery/preflight/target.ts';
 import type { SpaceMeasured } from './observation.ts';
-import type { EtcdSpaceParameters, EtcdSpacePlan } from './parameters.ts';
-import { planEtcdSpace } from './plan.ts';
+import {
+  type EtcdSpaceParameters,
+  type EtcdSpacePlan,
+  hasOneMember,
+  singleNodeDowntime,
+  type SpaceActivityInput,
+  spaceScripts,
+} from './parameters.ts';
 import {
   afterCompaction,
   checkDiskSpace,
@@ -20,7 +28,7 @@ import {
 } from './preflight/disk-space.ts';
 import { checkAlarms, checkMembers } from './preflight/members.ts';
 import { refuseFor, type SpacePreflightFailure } from './refusals.ts';
-import { spaceScripts } from './scripts.ts';
+import { spaceSteps } from './steps/index.ts';
 
 export interface SpaceDecision extends DecisionInput {
   closer?: SpaceMeasured;
@@ -112,4 +120,34 @@ function missingMemberIds({ cluster }: Observation): SpacePreflightFailure {
     `the plan cannot be bound to the members of ${cluster}`,
     evidence,
   );
+}
+
+function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
+  const { cluster, pins } = input;
+  const { executor, runId, members } = pins;
+  return {
+    runbook: 'EtcdSpace',
+    cluster,
+    target: cluster,
+    because:
+      'The etcd database has reached its quota, so etcd rejects every write. This never resolves on its own, because shrinking the database requires a write first.',
+    steps: planSteps(spaceSteps, input, cluster),
+    proof: [
+      'no member reports an alarm',
+      'every member’s database is below its quota',
+      'etcd commits writes',
+      hasOneMember(pins)
+        ? 'the member can read all of its data'
+        : `all ${members.length} members have the same data hash`,
+    ],
+    residualRisk: [
+      'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
+      ...(hasOneMember(pins) ? [singleNodeDowntime] : []),
+      `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
+      `${platformOf(pins).advice.defragmentationRisk}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
+      'Clients that watch from an old revision must relist, as after any compaction.',
+      'This run does not stop whatever filled etcd. Find the cause, or etcd will fill up again.',
+    ],
+    pins,
+  };
 }

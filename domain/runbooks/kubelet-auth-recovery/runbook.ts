@@ -4,7 +4,7 @@ import type { PlanResult } from '../../run/runbook.ts';
 import { decideKubeletAuthRecovery } from './decide.ts';
 import { followUpWorkflowId } from './follow-up.ts';
 import type { KubeletPlan } from './plan/parameters.ts';
-import { summaryOfKubeletPlan } from './plan/summary.ts';
+import { summaryOfKubeletPlan } from './plan/plan.ts';
 import { kubeletRefusals } from './refusals.ts';
 import { kubeletSteps } from './steps/index.ts';
 

@@ -1,8 +1,9 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { evidenceFrom, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
-import { onPlatform } from '../../platform/index.ts';
+import { onPlatform, platformOf } from '../../platform/index.ts';
 import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
 import {
   checkEtcdData,
@@ -12,19 +13,18 @@ import {
 } from '../../run/preflight/masters.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
+import type { RecoveryRequest } from '../../run/run.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { onSingleNode } from '../../run/single-node.ts';
+import { kubeletDowntime, onSingleNode } from '../../run/single-node.ts';
+import { planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { listOf, sentenceCase } from '../../text.ts';
-import { chooseNodes } from './choose-node.ts';
-import type { KubeletRestartPlan } from './context.ts';
-import { evidenceOf } from './facts.ts';
-import type { InspectedNode, KubeletsInspection } from './observation.ts';
-import { planRestart } from './plan.ts';
-import { checkStaticPods } from './pods.ts';
-import { checkNode, type StalledNode } from './preflight.ts';
+import type { KubeletRestartPlan, KubeletRestartPlanInput } from './context.ts';
+import { evidenceOf, type InspectedNode, type KubeletsInspection } from './observation.ts';
+import { checkNode, checkStaticPods, type StalledNode } from './preflight.ts';
 import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
 import { describeStall, stallOf } from './stall.ts';
+import { kubeletRestartSteps } from './steps/index.ts';
 
 export interface KubeletRestartDecision extends DecisionInput {
   closer?: KubeletsInspection;
@@ -124,4 +124,88 @@ function checkMaster(
     firstPreflightFailure(situation, [checkOtherMasters, checkRemediators, checkEtcdData]) ??
     checkStaticPods(found, target)
   );
+}
+
+/**
+ * Returns the named node, or all nodes with a stalled kubelet or runtime, masters first; the caller takes the first
+ * recoverable one. A cordoned node must be named, since a user or an ongoing update took it out of service.
+ */
+function chooseNodes(
+  { nodes, notExamined }: KubeletsInspection,
+  { cluster, node }: RecoveryRequest,
+): InspectedNode[] | Refuse {
+  if (node !== undefined) {
+    const named = nodes.filter(({ name }) => name === node);
+    return named.length === 1 ? named : refuse('UnknownNode', `${node} is not a node of ${cluster}`, []);
+  }
+  const stalled = nodes.filter((one) => isStalled(one)).toSorted(mastersFirst);
+  const inService = stalled.filter(({ cordoned }) => !cordoned);
+  if (inService.length > 0) return inService;
+  if (stalled.length > 0) return cordonedRefusal(stalled);
+  // The cluster must not be reported healthy while a node is not Ready and was not inspected.
+  const notInspected = nodes.filter(
+    ({ kubelet, ready, cordoned }) => !kubelet.known && ready !== 'True' && !cordoned,
+  );
+  if (notInspected.length > 0) return notInspected;
+  if (notExamined === 0)
+    return refuse('NodeHealthy', `no kubelet in ${cluster} is stopped or hung`, nodes.flatMap(evidenceOf));
+  const because = `${notExamined} worker nodes that are not Ready were not inspected, because there are too many to check at once; select one with --node`;
+  return refuse('EvidenceIncomplete', because, []);
+}
+
+function isStalled(node: InspectedNode): boolean {
+  const seen = valueOf(node.kubelet);
+  return seen !== undefined && stallOf(node, seen) !== undefined;
+}
+
+function mastersFirst(left: InspectedNode, right: InspectedNode): number {
+  return Number(right.isMaster) - Number(left.isMaster);
+}
+
+function cordonedRefusal(stalled: InspectedNode[]): Refuse {
+  const names = stalled.map(({ name }) => name);
+  const because = `${listOf(names)} ${names.length === 1 ? 'is' : 'are'} cordoned, so the stalled kubelet may be intentional`;
+  return refuse('NodeCordoned', because, stalled.flatMap(evidenceOf));
+}
+
+function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan {
+  const { cluster, node, because, pins } = input;
+  return {
+    runbook: 'KubeletRestart',
+    cluster,
+    target: node,
+    because,
+    steps: planSteps(kubeletRestartSteps, input, node),
+    proof: [
+      'the kubelet responds on its health port, and the container runtime responds',
+      'the Lease was renewed after the restart, and the Node is Ready',
+      ...(pins.isMaster
+        ? ['every manifest has a mirror pod, and etcd and the API server are healthy on this master']
+        : []),
+    ],
+    residualRisk: [
+      ...kubeletDowntime(pins),
+      `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
+      'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
+      ...platformOf(pins).advice.sshRisks(node),
+    ],
+    pins,
+  };
+}
+
+export function summaryOfRestart({ target, because, pins }: KubeletRestartPlan) {
+  const { kubelet, runtime } = pins.stall;
+  const isStopped = kubelet === 'stopped' && runtime === undefined;
+  const what = [...(runtime ? [runtime.unit] : []), ...(kubelet ? ['the kubelet'] : [])].join(', then ');
+  return {
+    title: runtime
+      ? `${target}'s container runtime was unresponsive`
+      : `${target}'s kubelet ${isStopped ? 'was stopped' : 'was hung'}`,
+    problem: because,
+    plan: isStopped ? 'Start the kubelet.' : `Save diagnostics, then restart ${what}.`,
+    done: isStopped ? 'Started the kubelet.' : `Restarted ${what}.`,
+    impact: ['Running containers are not affected.', ...kubeletDowntime(pins)].join(' '),
+    success: `Recovered when ${target} is Ready and stays Ready.`,
+    afterwards: `Find the root cause, or the fault will recur. The kubelet journal is saved in ${backupDirectory(pins.runId)}/traces on ${target}.`,
+  };
 }

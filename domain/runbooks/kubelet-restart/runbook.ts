@@ -1,6 +1,5 @@
 import { defineRunbook } from '../../run/define-runbook.ts';
-import { checkApi, decideKubeletRestart } from './decide.ts';
-import { summaryOfRestart } from './plan.ts';
+import { checkApi, decideKubeletRestart, summaryOfRestart } from './decide.ts';
 import { kubeletRestartRefusals } from './refusals.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 

@@ -4,8 +4,7 @@ import { checkApiReachable } from '../../run/preflight/observation.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { kubeletDowntime } from '../../run/single-node.ts';
 import type { NodeCertificatePlan } from './context.ts';
-import { decideNodeCertificates } from './decide.ts';
-import { hostKeyWarning } from './plan.ts';
+import { decideNodeCertificates, hostKeyWarning } from './decide.ts';
 import { certificateRefusals } from './refusals.ts';
 import { certificateSteps } from './steps/index.ts';
 

@@ -13,12 +13,12 @@ import {
   membersWithout,
   peerUrlOf,
   survivorOf,
+  untilAllEtcdHealthy,
   untilEtcdHealthy,
 } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { moveNode } from '../shared/move-node.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
-import { powerOff, switchOn } from '../shared/power.ts';
+import { moveNode, powerOff, switchOn } from '../shared/power.ts';
 import { startRollout } from '../shared/rollout.ts';
 import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
@@ -90,6 +90,51 @@ export const etcdAddressChangeMidRollout: Fault = {
   healByForce,
 };
 
+const ALL_CHANGED = 'all-addresses-changed';
+
+/** Simulates a move to another subnet, or a DHCP server that lost its leases. */
+export const allAddressesChanged: Fault = {
+  name: ALL_CHANGED,
+  sentence: 'All three masters were powered off and returned with new addresses, so no etcd member starts.',
+  symptom:
+    'etcd-ensure-env-vars fails on every master because the pod is configured for the old address; the API is down; SSH and name ' +
+    'resolution use the new addresses.',
+  heal: "Restore each master's original address and its member's files.",
+
+  async break(lab, _node, { progress, signal }) {
+    for (const master of lab.masters) {
+      const old = addressOf(lab.settings, master);
+      if (lab.address(master) !== old) continue;
+      await saveFiles(lab, ALL_CHANGED, master, [`${MANIFESTS}/etcd-pod.yaml`, ETCD_SECRETS]);
+      await rebootAs(lab, master, { progress, signal, downMs: 0, to: otherAddress(old) });
+    }
+    const text = 'etcd is down on every master';
+    await showWaiting(progress, text, () => noneRuns(lab), { withinMs: 5 * 60_000, signal, usually: '30 s' });
+  },
+
+  async healByForce(lab, _node, { progress, signal }) {
+    const since = new Date();
+    for (const master of lab.masters) {
+      // An interrupted `lab break` may have left the master powered off.
+      await switchOn(lab, master);
+      const old = addressOf(lab.settings, master);
+      if (lab.address(master) !== old) await rebootAs(lab, master, { progress, signal, downMs: 0, to: old });
+    }
+    const restore = async () => {
+      for (const master of lab.masters) {
+        const isBroken = isSaved(lab, ALL_CHANGED, master) && !(await isEtcdHealthy(lab, master));
+        if (isBroken) await restoreFiles(lab, ALL_CHANGED, master);
+      }
+      await untilAllEtcdHealthy(lab, signal);
+    };
+    await during(progress, 'etcd healthy on every master', restore, { usually: '30 s' });
+    for (const master of lab.masters) {
+      await untilHealthy(lab, master, since, { progress, signal });
+      deleteSavedFiles(lab, ALL_CHANGED, master);
+    }
+  },
+};
+
 /** `downMs`: how long the node is off. */
 export async function changeAddress(
   lab: Lab,
@@ -112,7 +157,7 @@ export function otherAddress(address: string): string {
   return [...rest.reverse(), String(Number(last) + 10)].join('.');
 }
 
-export async function rebootAs(
+async function rebootAs(
   lab: Lab,
   node: string,
   { progress, signal, downMs, to }: FaultOptions & { downMs: number; to: string },
@@ -153,7 +198,7 @@ function hasInitFailed({ status }: PodObject): boolean {
  * A newly started kubelet may give its first pods the old address, which the API still has for the node. etcd then
  * runs without peers until its pod restarts. That restart triggers the incident, so force it immediately.
  */
-export async function restartPod(lab: Lab, node: string): Promise<void> {
+async function restartPod(lab: Lab, node: string): Promise<void> {
   const sandboxes = (await crictl(lab, node, 'pods', '-q', '--name', `^etcd-${node}$`)).split('\n');
   for (const id of sandboxes.filter(Boolean)) await crictl(lab, node, 'stopp', id);
 }
@@ -186,4 +231,15 @@ async function restoreMember(lab: Lab, node: string, signal?: AbortSignal): Prom
     return rejoin(lab, node, NAME, signal);
   }
   await untilEtcdHealthy(lab, node, signal);
+}
+
+/** A kubelet that starts while the API is up may give its pod the old address again: see `restartPod`. */
+async function noneRuns(lab: Lab): Promise<true | string> {
+  const running: string[] = [];
+  for (const master of lab.masters) {
+    if (!(await etcdContainer(lab, master))) continue;
+    running.push(master);
+    await restartPod(lab, master);
+  }
+  return running.length === 0 || `etcd is running on ${running.join(', ')}`;
 }

@@ -1,10 +1,12 @@
 import { during } from '../../../lib/progress.ts';
 import type { Lab } from '../../handle.ts';
-import { showWaiting } from '../../host/wait.ts';
+import { showWaiting, waitUntil } from '../../host/wait.ts';
 import { etcdCredentialOf } from '../../kubeadm/paths.ts';
 import type { Fault } from '../fault.ts';
-import { membersWithout, peerUrlOf, survivorOf } from '../shared/etcd-members.ts';
-import { on } from '../shared/node-health.ts';
+import { endBackOff } from '../kubeadm/control-plane.ts';
+import { membersWithout, peerUrlOf, survivorOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
+import { etcdManifest, removeManifest, restoreManifest } from '../shared/manifest.ts';
+import { isApiServerReady, on, untilHealthy } from '../shared/node-health.ts';
 
 /** The lab's last address, which no node has. */
 const UNUSED_HOST = 254;
@@ -77,3 +79,33 @@ async function raise(lab: Lab, node: string): Promise<void> {
   // With OpenShift's flags, the gateway listens on a separate port.
   await post(2379).catch(() => post(2381));
 }
+
+const MEMBER_STOPPED = 'etcd-member-stopped';
+
+export const etcdMemberStopped: Fault = {
+  name: MEMBER_STOPPED,
+  sentence:
+    "The node's etcd member is stopped; the other two maintain quorum, and one more failure causes an outage.",
+  symptom: 'etcdctl endpoint health fails for the node; its etcd mirror pod is gone; the API is available.',
+  heal: 'Restore the etcd manifest on the node.',
+
+  async break(lab, node, { progress, signal }) {
+    await during(progress, `${node}: etcd stopped`, () =>
+      removeManifest(lab, node, etcdManifest(lab, MEMBER_STOPPED, signal)),
+    );
+  },
+
+  async healByForce(lab, node, { progress, signal }) {
+    const since = new Date();
+    await restoreManifest(lab, node, etcdManifest(lab, MEMBER_STOPPED));
+    await endBackOff(lab);
+    const healthy = () => untilEtcdHealthy(lab, node, signal);
+    await during(progress, `${node}: etcd healthy`, healthy, { usually: '15 s' });
+    await untilHealthy(lab, node, since, { progress, signal });
+    // The node's API server stays unready until it has reconnected to etcd.
+    await waitUntil(`${node}: API server ready`, () => isApiServerReady(lab, node), {
+      withinMs: 120_000,
+      signal,
+    });
+  },
+};

@@ -1,20 +1,21 @@
+import { existsSync, mkdirSync, renameSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { mustRun } from '../../../lib/process.ts';
 import { during } from '../../../lib/progress.ts';
 import { succeeds } from '../../../lib/wait.ts';
 import type { Lab } from '../../handle.ts';
 import { showWaiting } from '../../host/wait.ts';
+import { ETCD_DISK } from '../../kubeadm/files.ts';
 import { layoutOf } from '../../kubeadm/paths.ts';
+import { nodeDir } from '../../settings.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { endBackOff } from '../kubeadm/control-plane.ts';
-import {
-  backUpData,
-  deleteDataBackup,
-  hasDataBackup,
-  restoreData,
-  stillDamaged,
-} from '../shared/data-backup.ts';
-import { hasExited, isEtcdHealthy, untilAllEtcdHealthy } from '../shared/etcd-members.ts';
+import { hasExited, isEtcdHealthy, untilAllEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
+import { powerOff, powerOn } from '../shared/power.ts';
+import { deleteSavedFiles, savedDir } from '../shared/saved-files.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 
 /** Both faults take the API down, so they query the masters directly and must not restart the kubelets. */
@@ -52,6 +53,20 @@ interface Outage extends FaultTexts, Pick<Fault, 'onAllMasters'> {
   /** Checks for symptoms other than the victims failing to start. */
   shows: (lab: Lab, node: string) => Promise<true | string>;
 }
+
+export const powerCutOneDisk = powerCut((_, node) => [node], {
+  name: 'power-cut-one-disk',
+  sentence:
+    'All masters lost power, and the node lost its etcd disk; if `etcd-member-stopped` was first applied to another master, quorum is lost.',
+  symptom: 'etcd on the node exits on startup; the other two regain quorum if both start.',
+});
+
+export const powerCutTwoDisks = powerCut(({ masters }, node) => masters.filter((master) => master !== node), {
+  name: 'power-cut-two-disks',
+  sentence: 'All masters lost power, and only the node still has its etcd disk.',
+  symptom:
+    'etcd on the node is running but unresponsive; etcd on the other two and all API servers exit on startup.',
+});
 
 export function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
   const { name } = texts;
@@ -103,4 +118,87 @@ async function requireValidData(lab: Lab, fault: string, master: string): Promis
   throw new Error(
     `${master}: the etcd member is already unhealthy. Remove that fault first with cpr lab heal.`,
   );
+}
+
+function powerCut(victims: (lab: Lab, node: string) => string[], description: FaultTexts): Fault {
+  const { name } = description;
+  return {
+    ...description,
+    heal: 'Power off the masters that lost a disk, restore their data from the off-node backups, and power them on.',
+
+    async break(lab, node, { progress, signal }) {
+      await stillDamaged(lab, name, victims(lab, node));
+      await during(progress, 'all masters powered off', () => powerOff(lab, lab.masters));
+      for (const master of victims(lab, node)) {
+        await backUpData(lab, name, master);
+        await eraseData(lab, master);
+      }
+      await during(progress, 'all masters powered on', () => powerOn(lab, lab.masters, signal), {
+        usually: '20 s',
+      });
+    },
+
+    async healByForce(lab, node, { progress, signal }) {
+      const damaged = await stillDamaged(lab, name, victims(lab, node));
+      await powerOff(lab, damaged);
+      for (const master of damaged) await restoreData(lab, name, master);
+      await during(progress, 'all masters powered on', () => powerOn(lab, lab.masters, signal));
+      for (const master of damaged) {
+        await during(progress, `${master}: etcd healthy`, () => untilEtcdHealthy(lab, master, signal));
+        deleteDataBackup(lab, name, master);
+      }
+    },
+  };
+}
+
+/** Backs up a stopped member's data off the node. Never overwrites a backup: the data may be damaged by now. */
+export async function backUpData(lab: Lab, fault: string, node: string): Promise<void> {
+  const to = dataBackupDir(lab, fault, node);
+  if (existsSync(to)) return;
+  const unfinished = `${to}.unfinished`;
+  await rm(unfinished, { recursive: true, force: true });
+  mkdirSync(dirname(to), { recursive: true, mode: 0o700 });
+  await mustRun(['cp', '-a', '--reflink=auto', etcdData(lab, node), unfinished]);
+  renameSync(unfinished, to);
+}
+
+export function hasDataBackup(lab: Lab, fault: string, node: string): boolean {
+  return existsSync(dataBackupDir(lab, fault, node));
+}
+
+/** Restores a stopped member's data. The backup stays until `deleteDataBackup`, so `lab heal` can be retried. */
+export async function restoreData(lab: Lab, fault: string, node: string): Promise<void> {
+  await eraseData(lab, node);
+  await mustRun(['cp', '-a', '--reflink=auto', `${dataBackupDir(lab, fault, node)}/.`, etcdData(lab, node)]);
+}
+
+/** Deletes only the contents, because the directory is a mount point on the node. */
+export async function eraseData(lab: Lab, node: string): Promise<void> {
+  await mustRun(['find', etcdData(lab, node), '-mindepth', '1', '-delete']);
+}
+
+export function deleteDataBackup(lab: Lab, fault: string, node: string): void {
+  deleteSavedFiles(lab, dataOf(fault), node);
+}
+
+/** Nodes that still need their data. A healthy node's backup is deleted: after a restore, it is another cluster's. */
+async function stillDamaged(lab: Lab, fault: string, nodes: readonly string[]): Promise<string[]> {
+  for (const node of nodes)
+    if (hasDataBackup(lab, fault, node) && (await isEtcdHealthy(lab, node)))
+      deleteDataBackup(lab, fault, node);
+  return nodes.filter((node) => hasDataBackup(lab, fault, node));
+}
+
+/** Separate from the same fault's manifest backup. */
+function dataOf(fault: string): string {
+  return `${fault}-data`;
+}
+
+function dataBackupDir(lab: Lab, fault: string, node: string): string {
+  return join(savedDir(lab, dataOf(fault), node), 'etcd');
+}
+
+/** Host path of the node's etcd data directory. */
+function etcdData({ settings, customized }: Lab, node: string): string {
+  return join(nodeDir(settings, node), 'data', customized ? ETCD_DISK : 'etcd');
 }

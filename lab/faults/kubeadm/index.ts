@@ -1,20 +1,19 @@
 import { etcdDataCorrupt, etcdDataLost, OVERWRITE_DATABASE } from '../etcd/data.ts';
 import { etcdFull, etcdFullOfObjects } from '../etcd/full.ts';
-import { etcdMemberStopped } from '../etcd/member-stopped.ts';
-import { etcdLearnerLeft, etcdNoSpace } from '../etcd/obstacles.ts';
+import { etcdLearnerLeft, etcdMemberStopped, etcdNoSpace } from '../etcd/obstacles.ts';
 import { etcdAllCorrupt, outage, QUORUM_LOST } from '../etcd/outage.ts';
 import type { Fault } from '../fault.ts';
 import { kubeletStopped } from '../kubelet/stopped.ts';
-import { kubeletHung, runtimeHung } from '../node/hung.ts';
-import { nodeFrozen, nodeOff, sshClosed } from '../node/unreachable.ts';
+import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from '../node/unreachable.ts';
 import {
   certificatesExpired,
   certificatesExpiredAfterShutdown,
   certificatesExpiring,
+  kubeletCertificateExpired,
+  kubeletCertificateMissing,
 } from './certificates.ts';
 import { endBackOff, untilAllHealthy } from './control-plane.ts';
-import { kubeletCertificateExpired, kubeletCertificateMissing } from './kubelet-certificate.ts';
-import { etcdSplit } from './split.ts';
+import { etcdSplit } from './etcd.ts';
 
 /** With kubeadm, an API server uses only its own member, and a master's kubelet only its own API server. */
 const MEMBER_DOWN =

@@ -1,11 +1,13 @@
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 import { during } from '../../../lib/progress.ts';
+import { remove } from '../../cluster/api/client.ts';
 import {
   BOOTSTRAPPER,
   BOOTSTRAPPER_NAMESPACE,
   BOOTSTRAPPER_USER,
   SERVER_CA,
 } from '../../cluster/certificates/cluster-pki.ts';
+import { clusterObjects } from '../../cluster/initial-objects.ts';
 import { kubeconfig } from '../../cluster/node-files/kubeconfig.ts';
 import { BOOTSTRAP_KUBECONFIG } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
@@ -55,6 +57,25 @@ export const bootstrapAbsent: Fault = {
       await on(lab, node, 'rm', '-f', BOOTSTRAP_KUBECONFIG);
     }),
   healByForce: restoreBootstrapKubeconfig,
+};
+
+const SECRET = `/api/v1/namespaces/${BOOTSTRAPPER_NAMESPACE}/secrets/${BOOTSTRAPPER}-token`;
+
+export const bootstrapSecretMissing: Fault = {
+  name: 'bootstrap-secret-missing',
+  sentence:
+    'The token secret needed to create a durable bootstrap kubeconfig is missing; the files on the masters are unchanged.',
+  symptom: `kubectl get secret ${BOOTSTRAPPER}-token -n ${BOOTSTRAPPER_NAMESPACE} returns NotFound.`,
+  heal: 'Reapply the secret; kube-controller-manager adds a token.',
+
+  break: (lab, _node, { progress }) =>
+    during(progress, `secret ${BOOTSTRAPPER}-token deleted`, () => remove(lab.api, SECRET)),
+
+  healByForce: (lab, _node, { progress, signal }) =>
+    during(progress, `secret ${BOOTSTRAPPER}-token contains a token`, async () => {
+      await lab.kubectl(['apply', '-f', '-'], { input: clusterObjects() });
+      await waitUntil('a token in the secret', () => holdsToken(lab), { withinMs: 60_000, signal });
+    }),
 };
 
 /** A file that one of these faults already broke must not overwrite the backup. */
@@ -126,4 +147,9 @@ function keyIdOf(text: string): string {
   } catch {
     return '';
   }
+}
+
+async function holdsToken(lab: Lab): Promise<true | string> {
+  const { data } = await lab.api.get<{ data?: Record<string, string> }>(SECRET);
+  return data?.['token'] !== undefined || 'the secret is empty';
 }

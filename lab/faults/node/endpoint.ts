@@ -5,8 +5,8 @@ import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { INFRA } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
-import { configureEndpoint } from '../shared/move-node.ts';
 import { on } from '../shared/node-health.ts';
+import { configureEndpoint } from '../shared/power.ts';
 
 const HEAL = 'Restore the load balancer configuration.';
 const DROPS_ONE_IN = 3;

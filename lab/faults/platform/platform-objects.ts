@@ -5,10 +5,17 @@ import { seconds, withCondition, withConditions } from '../../operator/rules/con
 import { PROFILES } from '../../operator/rules/profiles.ts';
 import { OVERRIDE } from '../../operator/rules/quorum-guard.ts';
 import { type Condition, type ReportedCondition, verdict } from '../../operator/rules/types.ts';
-import { CLUSTER_VERSIONS, clusterVersionStatus } from '../../platform/objects/cluster.ts';
-import { machineConfigPools } from '../../platform/objects/machines.ts';
+import { changeDelays, resetDelays } from '../../platform/delays.ts';
+import {
+  CLUSTER_OPERATOR_NAMES,
+  CLUSTER_OPERATORS,
+  CLUSTER_VERSIONS,
+  clusterVersionStatus,
+  versionsOf,
+} from '../../platform/objects/cluster.ts';
+import { HOSTS, hostStatus, machineConfigPools } from '../../platform/objects/machines.ts';
 import { collection } from '../../platform/objects/object.ts';
-import { setRelease } from '../../platform/release.ts';
+import { makeCordonedWorker, removeWorker } from '../../platform/workers.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 
@@ -122,3 +129,59 @@ function poolStatus(updating: 'True' | 'False'): object {
 function topology(controlPlaneTopology: string): object {
   return { status: { controlPlaneTopology } };
 }
+
+/** ClusterVersion and the ClusterOperators then report `release` as installed; nothing else changes. */
+export async function setRelease({ api }: Lab, release: string): Promise<void> {
+  await api.send('PATCH', `${CLUSTER_VERSIONS}/version/status`, {
+    status: clusterVersionStatus(release, new Date()),
+  });
+  for (const name of CLUSTER_OPERATOR_NAMES) {
+    const status = { versions: versionsOf(name, release) };
+    await api.send('PATCH', `${CLUSTER_OPERATORS}/${name}/status`, { status });
+  }
+}
+
+/** Distinct from the real worker node of `lab up --worker`. */
+const WORKER = 'worker-9';
+const TWO_HOURS_MS = 2 * 3600_000;
+
+export const hostStates: readonly Fault[] = [
+  platformState({
+    name: 'host-inspecting',
+    sentence:
+      "The node's BareMetalHost has been inspecting for two hours; inspection normally takes minutes.",
+    symptom: 'The host is in state inspecting, with no error; the provisioning service is waiting for it.',
+    heal: 'Report the host as provisioned again.',
+    to: ({ api }, node) => {
+      const now = new Date();
+      const inspect = { start: seconds(new Date(now.getTime() - TWO_HOURS_MS)), end: null };
+      const status = { ...hostStatus(now, 'inspecting'), operationHistory: { inspect } };
+      return api.send('PATCH', `${HOSTS}/${node}/status`, { status });
+    },
+    back: ({ api }, node) => {
+      const operationHistory = { inspect: { start: null, end: null } };
+      return api.send('PATCH', `${HOSTS}/${node}/status`, {
+        status: { ...hostStatus(new Date()), operationHistory },
+      });
+    },
+  }),
+  platformState({
+    name: 'worker-cordoned',
+    sentence: 'A worker node is cordoned, as for maintenance; this is not a failure.',
+    symptom: `The Node ${WORKER} is Ready but unschedulable.`,
+    heal: 'Remove the worker node.',
+    to: ({ api }) => makeCordonedWorker(api, WORKER),
+    back: ({ api }) => removeWorker(api, WORKER),
+  }),
+];
+
+export const machineStatusStuck = platformState({
+  name: 'machine-status-stuck',
+  sentence: "Machines no longer sync their nodes' addresses, as when the provider does not detect a change.",
+  symptom:
+    "After an address change the Machine keeps the old address: the etcd operator adds no member for the node, and the kubelet's " +
+    'new serving certificate stays unsigned.',
+  heal: 'Resume syncing addresses to the Machines.',
+  to: async ({ settings }) => changeDelays(settings, { machineFollowsAfterSeconds: 'never' }),
+  back: async ({ settings }) => resetDelays(settings, 'machineFollowsAfterSeconds'),
+});

@@ -1,7 +1,9 @@
+import { create, remove } from '../../cluster/api/client.ts';
 import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
-import { apply, type DataObject, pathOf } from '../objects.ts';
+import { apply, type DataObject, pathOf, PODS } from '../objects.ts';
+import { prunerName, prunerPod } from '../pods/revision-pods.ts';
 import { syncCondition } from '../rules/conditions.ts';
-import { nextRevision, REVISIONED } from '../rules/revisions.ts';
+import { isStable, keptRevisions, nextRevision, REVISIONED } from '../rules/revisions.ts';
 import type { View } from '../view.ts';
 
 const SOURCE = 'revisioncontroller';
@@ -32,6 +34,14 @@ export const syncRevision: Sync = async (view, operator) => {
   ownStatus.setLatest(revision);
 };
 
+/** PruneController: deletes old revisions from the API, and from the nodes once all are at the latest revision. */
+export const syncPruner: Sync = async (view, operator) => {
+  const { ownStatus } = operator;
+  const kept = keptRevisions(ownStatus.nodes(), ownStatus.latest());
+  await pruneObjects(view, operator, kept);
+  if (isStable(ownStatus.nodes(), ownStatus.latest())) await pruneNodes(view, operator, kept);
+};
+
 /** Sets `revision-ready` last, so that an interrupted revision is recreated. */
 async function createRevision(
   view: View,
@@ -50,4 +60,29 @@ async function createRevision(
   }
   const created = await api.get<DataObject>(pathOf('configmap', name));
   await apply(api, created, { ...status, annotations: { [READY]: 'true' } });
+}
+
+async function pruneObjects(view: View, { api }: Operator, kept: readonly number[]): Promise<void> {
+  for (const kind of ['configmap', 'secret'] as const) {
+    for (const name of view.names(kind)) {
+      const [, base, revision] = /^(.*)-(\d+)$/.exec(name) ?? [];
+      const isCopy =
+        base === 'revision-status' || REVISIONED.some((each) => each.kind === kind && each.name === base);
+      if (isCopy && !kept.includes(Number(revision))) await remove(api, pathOf(kind, name));
+    }
+  }
+}
+
+async function pruneNodes(
+  view: View,
+  { api, ownStatus, images }: Operator,
+  kept: readonly number[],
+): Promise<void> {
+  const revision = ownStatus.latest();
+  const owner = view.object('configmap', `revision-status-${revision}`)?.metadata.uid;
+  if (owner === undefined) return;
+  for (const { name: node } of view.masters) {
+    if (view.pods.some(({ metadata }) => metadata.name === prunerName(revision, node))) continue;
+    await create(api, PODS, prunerPod({ node, revision, kept, image: images.etcdImage, owner }));
+  }
 }

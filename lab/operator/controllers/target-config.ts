@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply } from '../objects.ts';
 import { etcdPodTemplate } from '../pods/etcd-pod.ts';
+import { endpointsOf } from '../rules/members.ts';
+import type { Profile } from '../rules/profiles.ts';
 import type { Content } from '../rules/revisions.ts';
 import type { View } from '../view.ts';
 import { isFromInstallation } from './installer.ts';
@@ -50,6 +52,31 @@ export const syncTargetConfig: Sync = async (view, operator) => {
   operator.log('etcd-pod written');
 };
 
+const ENDPOINTS_TYPE = 'EtcdEndpointsDegraded';
+
+/** EtcdEndpointsController: maintains the ConfigMap that lists the members for the removal controller and new pods. */
+export const syncEndpoints: Sync = async (view, operator) => {
+  const { ownStatus, profile, due, api } = operator;
+  const members = operator.liveMembers();
+  const guard = checkQuorumGuard('endpoints', view, operator);
+  if (members === undefined || guard === undefined) return;
+  const degraded = (message: string) =>
+    ownStatus.report({ type: ENDPOINTS_TYPE, status: 'True', reason: 'ErrorUpdatingEtcdEndpoints', message });
+  if (guard !== 'open') {
+    return degraded(`EtcdEndpointsController can't evaluate whether quorum is safe: ${guard.why}`);
+  }
+  const data = endpointsOf(members, view.masters, profile.endpointsFallBack);
+  if (!data) return degraded(`failed to get member list: ${typeof members === 'string' ? members : ''}`);
+  ownStatus.report({ type: ENDPOINTS_TYPE, status: 'False', reason: 'EtcdEndpointsUpdated' });
+  const before = view.object('configmap', 'etcd-endpoints');
+  const need = JSON.stringify(data);
+  const isCurrent = isDeepStrictEqual(before?.data ?? {}, data);
+  const lag = before ? lagOf(before.data, data, profile) : 0;
+  if (!due('etcd-endpoints', isCurrent ? undefined : need, lag)) return;
+  await apply(api, before, { kind: 'configmap', name: 'etcd-endpoints', data });
+  operator.log(`etcd-endpoints: ${need}`);
+};
+
 /** Skipped for the first revision, when the cluster is not in use yet, because it would add two minutes. */
 function waitsForClosedConnections(view: View, { delays, ownStatus }: Operator): boolean {
   const isFirst = ownStatus.nodes().some((node) => isFromInstallation(view, node));
@@ -62,4 +89,11 @@ function scripts(closedConnections: boolean, needsClusterId: boolean): Content {
     ...Object.fromEntries(files.map((file) => [file, readFileSync(join(PODS, file), 'utf8')])),
     'etcd.env': `SOCKETS=${closedConnections ? '-tan' : '-ltn'}\nNEEDS_CLUSTER_ID=${needsClusterId}\n`,
   };
+}
+
+/** Removals propagate more slowly than additions: 15 to 50 s on `main`, derived here from the member ID. */
+function lagOf(before: Content = {}, after: Content, { lag, waitsForStableRevision }: Profile): number {
+  const removed = Object.keys(before).find((id) => after[id] === undefined && /^[\da-f]+$/.test(id));
+  if (removed === undefined || !waitsForStableRevision) return lag.endpoints;
+  return 15_000 + 1000 * Number(BigInt(`0x${removed}`) % 36n);
 }

@@ -1,7 +1,6 @@
 import { stringify } from 'yaml';
-import { configKinds } from './config.ts';
+import { configKinds, operatorKinds } from './config.ts';
 import { machineKinds } from './machine.ts';
-import { operatorKinds } from './operator.ts';
 import { definition, type Kind } from './schema.ts';
 
 /** The platform's kinds that a recovery reads or writes. */

@@ -1,13 +1,15 @@
-import { withConditions } from '../../operator/rules/conditions.ts';
+import { seconds, withConditions } from '../../operator/rules/conditions.ts';
 import { type ReportedCondition, verdict } from '../../operator/rules/types.ts';
 import { addressOf, type LabSettings, MASTERS, WORKER } from '../../settings.ts';
 import { MACHINE_NAMESPACE, machineAddresses } from '../machines.ts';
 import { infrastructureName } from './cluster.ts';
-import { customObject, type PlatformObject } from './object.ts';
+import { collection, customObject, type PlatformObject } from './object.ts';
 
 const POOL = 'machineconfiguration.openshift.io';
 const ROLE = 'machine.openshift.io/cluster-api-machine-role';
 const MASTER_ROLE = { [ROLE]: 'master' };
+
+export const HOSTS = collection('BareMetalHost', MACHINE_NAMESPACE);
 
 /**
  * One Machine per master, with the etcd operator's preDrain hook. If the hook is missing or the status has a different
@@ -128,4 +130,38 @@ function poolConditions(name: string): ReportedCondition[] {
     verdict('Updated', 'True', '', `All nodes are updated with ${renderedConfig(name)}`),
     verdict('Updating', 'False', '', ''),
   ];
+}
+
+/** One host per master. They are externally provisioned, so the controller only monitors them. */
+export function bareMetalHosts(settings: LabSettings, now: Date): PlatformObject[] {
+  return MASTERS.map((node, index) =>
+    customObject('BareMetalHost', {
+      metadata: { name: node, namespace: MACHINE_NAMESPACE },
+      spec: {
+        online: true,
+        externallyProvisioned: true,
+        bootMACAddress: `52:54:00:00:00:0${index + 1}`,
+        bmc: { address: '', credentialsName: '' },
+        consumerRef: {
+          apiVersion: 'machine.openshift.io/v1beta1',
+          kind: 'Machine',
+          name: machineName(settings, node),
+          namespace: MACHINE_NAMESPACE,
+        },
+      },
+      status: hostStatus(now),
+    }),
+  );
+}
+
+export function hostStatus(now: Date, state = 'externally provisioned'): Record<string, unknown> {
+  return {
+    operationalStatus: 'OK',
+    errorMessage: '',
+    errorCount: 0,
+    poweredOn: true,
+    lastUpdated: seconds(now),
+    provisioning: { ID: '', state },
+    operationHistory: { register: { start: seconds(now), end: seconds(now) } },
+  };
 }

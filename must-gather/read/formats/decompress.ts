@@ -1,10 +1,31 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { pipeline, Readable, type Transform } from 'node:stream';
-import { constants, createGunzip } from 'node:zlib';
+import { constants, createGunzip, createZstdDecompress } from 'node:zlib';
 import { ByteReader, type Bytes, chunkSize } from './bytes.ts';
-import { type Format, formatOf, magicLength } from './format.ts';
-import { throughProgram } from './program.ts';
-import { fromXz } from './xz.ts';
-import { fromZstd } from './zstd.ts';
+import { type Format, formatOf, magicLength, UnsupportedFormat } from './format.ts';
+import { oneFrame } from './frame.ts';
+
+/** The library decodes one stream at a time, so xz inside xz would wait for itself forever. */
+let isLibraryBusy = false;
+/** The one integrity check that the library lacks. */
+const SHA256 = 0x0a;
+
+async function* fromXz(bytes: Bytes): AsyncGenerator<Uint8Array> {
+  const reader = new ByteReader(bytes);
+  const check = (await reader.peek(8))[7];
+  if (isLibraryBusy || check === SHA256) return yield* throughProgram('xz', reader.rest());
+  isLibraryBusy = true;
+  try {
+    const { XzReadableStream } = (await import('xz-decompress')).default;
+    yield* new XzReadableStream(ReadableStream.from(reader.rest()));
+  } catch (cause) {
+    // The library reports only a number.
+    throw new Error('the xz data is truncated or corrupt', { cause });
+  } finally {
+    isLibraryBusy = false;
+  }
+}
 
 /** Some web servers compress a compressed download again. */
 const maxLayers = 2;
@@ -46,4 +67,34 @@ export async function* counted(bytes: Bytes, count: (bytes: number) => void): As
 export function through(transform: Transform, bytes: Bytes): Bytes {
   // Errors surface through `transform`.
   return pipeline(Readable.from(bytes, { objectMode: false }), transform, () => {});
+}
+
+/** Node's decoder stops after one frame, and parallel compressors write many. */
+async function* fromZstd(bytes: Bytes): AsyncGenerator<Uint8Array> {
+  const reader = new ByteReader(bytes);
+  try {
+    while ((await reader.peek(1)).length > 0) yield* oneFrame(reader, createZstdDecompress({ chunkSize }));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ZSTD_error_frameParameter_windowTooLarge') throw error;
+    throw new UnsupportedFormat('zstd windows over 128 MiB are not supported', "tar -I 'zstd --long=31' -xf");
+  }
+}
+
+/** Decompresses with a program of the system, through pipes. */
+async function* throughProgram(program: 'bzip2' | 'xz', bytes: Bytes): AsyncGenerator<Uint8Array> {
+  const child = spawn(program, ['-dc'], { stdio: ['pipe', 'pipe', 'ignore'] });
+  try {
+    await once(child, 'spawn');
+  } catch {
+    throw new UnsupportedFormat(`it needs the program ${program}, which must be installed first`, 'tar -xf');
+  }
+  const exitCode = new Promise((resolve) => child.once('close', resolve));
+  // If the input fails, the program sees a truncated file.
+  pipeline(Readable.from(bytes, { objectMode: false }), child.stdin, () => {});
+  try {
+    yield* child.stdout as Bytes;
+    if ((await exitCode) !== 0) throw new Error(`the ${program} data is truncated or corrupt`);
+  } finally {
+    child.kill();
+  }
 }

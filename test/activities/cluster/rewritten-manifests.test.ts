@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { ApiSession } from '../../../activities/cluster/api-session.ts';
-import { withoutRewrites } from '../../../activities/cluster/rewritten-manifests.ts';
+import { withoutRewrites } from '../../../activities/cluster/observe-master.ts';
 import type { NodeObservation } from '../../../activities/kubelet/parse/kubelet.ts';
 import { parsePodDigests } from '../../../activities/kubelet/parse/manifests.ts';
 import { known, valueOf } from '../../../domain/cluster/reading.ts';

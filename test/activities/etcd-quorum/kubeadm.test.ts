@@ -3,7 +3,7 @@ import { chownSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
-import { matchPeers } from '../../../activities/etcd-quorum/peers.ts';
+import { matchPeers } from '../../../activities/etcd-quorum/parse-inspection.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { databaseWithKey, entry, logOf } from '../support/etcd-files.ts';

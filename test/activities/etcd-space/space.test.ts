@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { compactEtcd, verifyObjectsFit } from '../../../activities/etcd-space/history.ts';
-import { defragmentNext, disarmNoSpace } from '../../../activities/etcd-space/space.ts';
+import {
+  compactEtcd,
+  defragmentNext,
+  disarmNoSpace,
+  verifyObjectsFit,
+} from '../../../activities/etcd-space/space.ts';
 import { failure } from '../../../activities/failure.ts';
 import { fails } from '../support/failures.ts';
 import { fullEtcd, mebibyte, names, setInUse, spaceParameters } from '../support/fakes/full-etcd.ts';

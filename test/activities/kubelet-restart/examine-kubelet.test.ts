@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { parseExamined } from '../../../activities/kubelet-restart/parse-examined.ts';
+import { parseExamined } from '../../../activities/kubelet-restart/examine-kubelets.ts';
 import { certificate } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { hung, node, PID, runtimeHung, stalledNode, type StalledNode, stopped } from './stalled-node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { proveKubeletServes } from '../../../activities/kubelet-restart/verify-kubelet.ts';
+import { proveKubeletServes } from '../../../activities/kubelet-restart/restart.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { fails } from '../support/failures.ts';
 import { fakeApi } from '../support/fakes/api.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readAlternativeNames } from '../../../activities/cluster/parse-certificates.ts';
 import { failure } from '../../../activities/failure.ts';
-import { retryWithBackoff } from '../../../activities/node-certificates/retry-with-backoff.ts';
+import { retryWithBackoff } from '../../../activities/node-certificates/query-node.ts';
 import { certificateRequest } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { refused } from '../support/fakes/api.ts';

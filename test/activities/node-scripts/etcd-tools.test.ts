@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { checkEtcd } from '../../../activities/access/etcd.ts';
+import { checkEtcd } from '../../../activities/access/masters.ts';
 import { databaseWithKey, entry, logOf, revisionKey } from '../support/etcd-files.ts';
 import { serveGateway } from '../support/etcd-gateway.ts';
 import { fakeNode } from '../support/fakes/node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readHash } from '../../../activities/etcd/observe/read-hashes.ts';
+import { readHash } from '../../../activities/etcd/observe/read-members.ts';
 import { programsIn, requiredPrograms } from '../../../activities/node-scripts/programs.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
 import { run } from '../../../lib/process.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { createPacer } from '../../../activities/notify/pace.ts';
+import { createPacer } from '../../../activities/notify/notify.ts';
 
 it("messages take turns at each target, within its service's rate limit", () => {
   let now = 0;

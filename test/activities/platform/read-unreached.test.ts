@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseUnreached } from '../../../activities/platform/read-unreached.ts';
+import { parseUnreached } from '../../../activities/platform/observe-platform.ts';
 
 /** A log line from the etcd operator. */
 const line = (address: string, because: string) =>

@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
 import { type OverrideTargetName, overrideTargets } from '../../../domain/overrides/override.ts';
 import type { JsonPatch } from '../../../domain/overrides/rules.ts';
-import { patched } from '../../../simulator/json-patch.ts';
+import { patched } from '../../../simulator/overrides.ts';
 import {
   fakeApi,
   type FakeCall,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it, test } from 'node:test';
 import { chooseNode, requireApplicableFault } from '../../../client/commands/lab/faults.ts';
 import { chooseSource } from '../../../client/commands/lab/kubernetes-source.ts';
+import { requireNode } from '../../../client/commands/lab/lab-work.ts';
 import { renderLabStatus } from '../../../client/commands/lab/render.ts';
-import { requireNode } from '../../../client/commands/lab/running-lab.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { fakeConsole } from '../support/console.ts';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { recoveries } from '../../../domain/runbooks/index.ts';
 import { faultsOf } from '../../../lab/faults/index.ts';
-import { isDue } from '../../../simulator/failing-step.ts';
 import { type PracticeFault, practiceFaults } from '../../../simulator/faults.ts';
 import { newCluster, onCluster } from '../../../simulator/file.ts';
+import { isDue } from '../../../simulator/index.ts';
 import { cpr } from '../support/console.ts';
 
 const faults = Object.entries<PracticeFault>(practiceFaults);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { renderDangerousSteps, renderPlanOf } from '../../../client/render/plan.ts';
-import { renderEnd } from '../../../client/render/run-end.ts';
+import { renderEnd } from '../../../client/render/run.ts';
 import { PAGE_WIDTH, plain } from '../../../client/render/text.ts';
 import type { View } from '../../../client/render/view.ts';
 import { isDangerous, summaryOf } from '../../../domain/pages/summaries.ts';

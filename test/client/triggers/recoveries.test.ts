@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { failure, type FailureCode } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
-import { recoveriesApi } from '../../../client/triggers/recoveries/recoveries-api.ts';
 import {
   errorResponseSchema,
   recoveryListSchema,
   recoveryResponseSchema,
-} from '../../../client/triggers/recoveries/schemas.ts';
+} from '../../../client/triggers/recoveries/openapi.ts';
+import { recoveriesApi } from '../../../client/triggers/recoveries/recoveries-api.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { unusedGateway } from '../support/console.ts';
 import { run, runThrough } from '../support/runs.ts';

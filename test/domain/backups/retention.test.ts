@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { backupsToRemove, copiesToRemove } from '../../../domain/backups/backup.ts';
 import type { CopyRecord } from '../../../domain/backups/record.ts';
-import { backupsToRemove, copiesToRemove } from '../../../domain/backups/retention.ts';
 import { backupDetails, untested } from '../../support/backups.ts';
 import { copy, day, now } from './copies.ts';
 

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
-import { known, unknown } from '../../../domain/cluster/reading.ts';
-import { timedOut } from '../../../domain/cluster/timed-out.ts';
+import { known, timedOut, unknown } from '../../../domain/cluster/reading.ts';
 import { verdictOf } from '../../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { knownValue } from '../../support/etcd/observations.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { it } from 'node:test';
-import { renderNotifiers } from '../../../client/commands/notify/render.ts';
+import { renderNotifiers } from '../../../client/commands/notify/run-notify.ts';
 import { faultFound } from '../../../domain/notifications/faults.ts';
 import {
   type Message,

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { overrideAnnotation } from '../../../domain/overrides/annotation.ts';
 import { type Override, overrideTargets } from '../../../domain/overrides/override.ts';
 import { decideRevert, decideSet, readOverrideIn } from '../../../domain/overrides/rules.ts';
-import { patched } from '../../../simulator/json-patch.ts';
+import { patched } from '../../../simulator/overrides.ts';
 
 const { key } = overrideTargets['etcd-unsafe-override'];
 const override: Override = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAuditLog } from '../../../lab/cluster/api/audit-log.ts';
+import { parseAuditLog } from '../../lab/support/checks/audit-log.ts';
 
 const EVENT = JSON.stringify({
   auditID: 'a1',

@@ -3,12 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import {
-  backUpData,
-  deleteDataBackup,
-  hasDataBackup,
-  restoreData,
-} from '../../../lab/faults/shared/data-backup.ts';
+import { backUpData, deleteDataBackup, hasDataBackup, restoreData } from '../../../lab/faults/etcd/outage.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'data-backup-'));

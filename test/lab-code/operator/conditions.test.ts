@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { takeToken } from '../../../lab/operator/rules/burst.ts';
+import { takeToken } from '../../../lab/operator/events.ts';
 import { clusterOperatorConditions } from '../../../lab/operator/rules/cluster-operator.ts';
 import {
   nodesCondition,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createDebouncer, type Operator } from '../../../lab/operator/context.ts';
-import { syncEndpoints } from '../../../lab/operator/controllers/endpoints.ts';
 import { memberController } from '../../../lab/operator/controllers/membership.ts';
 import { syncStatus } from '../../../lab/operator/controllers/status.ts';
+import { syncEndpoints } from '../../../lab/operator/controllers/target-config.ts';
 import { EtcdError } from '../../../lab/operator/etcd-client.ts';
 import { openStatus } from '../../../lab/operator/own-status.ts';
 import { PROFILES } from '../../../lab/operator/rules/profiles.ts';

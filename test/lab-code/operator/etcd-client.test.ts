@@ -4,8 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { issue, makeSigner } from '../../../lab/cluster/certificates/issue.ts';
-import { type EtcdClient, EtcdError, openEtcd } from '../../../lab/operator/etcd-client.ts';
-import { memberCache } from '../../../lab/operator/member-cache.ts';
+import { type EtcdClient, EtcdError, memberCache, openEtcd } from '../../../lab/operator/etcd-client.ts';
 import { healthy, member, three } from './support.ts';
 
 const signer = await makeSigner('etcd-signer');

@@ -1,5 +1,5 @@
 import { after, test } from 'node:test';
-import { eraseData } from '../../../lab/faults/shared/data-backup.ts';
+import { eraseData } from '../../../lab/faults/etcd/outage.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { startS3Server } from '../../support/s3-server.ts';

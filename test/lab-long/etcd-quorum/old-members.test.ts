@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { eraseData } from '../../../lab/faults/shared/data-backup.ts';
+import { eraseData } from '../../../lab/faults/etcd/outage.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { labDown, labUp, openLab } from '../../../lab/lab.ts';
 import { ETCD } from '../../../lab/operator/own-status.ts';
 import { silentProgress } from '../../../lib/progress.ts';
+import { auditEvents } from '../../lab/support/checks/audit-log.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { memberLines, secretOf } from '../support/etcd-operator.ts';
 
@@ -23,7 +24,7 @@ test("nothing writes to the etcd operator's resources", async () => {
   const since = new Date().toISOString();
   await sleep(QUIET_MS);
   await lab.kubectl(['create', 'configmap', 'last-write', '-n', 'default']);
-  const writes = await lab.auditEvents({ since });
+  const writes = await auditEvents(lab, { since });
   assert.ok(
     writes.some(({ requestURI }) => requestURI.includes('/namespaces/default/configmaps')),
     "the audit log has the test's write, so it would show others",

@@ -8,7 +8,7 @@ import { exampleNames } from '../../../activities/access/own-names.ts';
 import type { ScheduleView } from '../../../client/gateway.ts';
 import type { Check } from '../../../domain/check.ts';
 import { recoveries } from '../../../domain/runbooks/index.ts';
-import { makeIdentity } from '../../../lab/cluster/cpr-identity.ts';
+import { makeIdentity } from '../../../lab/cluster/install.ts';
 import { adminKubeconfig } from '../../../lab/handle.ts';
 import { addressOf } from '../../../lab/settings.ts';
 import { poll } from '../../../lib/wait.ts';

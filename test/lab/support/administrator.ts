@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeIdentity } from '../../../lab/cluster/cpr-identity.ts';
+import { makeIdentity } from '../../../lab/cluster/install.ts';
 import { NODE_KUBECONFIGS } from '../../../lab/cluster/node-files/paths.ts';
 import { adminKubeconfig } from '../../../lab/handle.ts';
 import type { Lab } from '../../../lab/lab.ts';

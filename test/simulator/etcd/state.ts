@@ -1,5 +1,4 @@
-import { defaultEtcdPolicy, type EtcdPolicy } from '../../../domain/run/etcd-policy.ts';
-import type { Policy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, type EtcdPolicy, type Policy } from '../../../domain/run/policy.ts';
 import {
   etcdMasterIn,
   type EtcdModel,

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3';
 import pLimit from 'p-limit';
-import { checkBucket } from '../../../activities/access/backup-storage.ts';
+import { checkBucket } from '../../../activities/access/snapshot-storage.ts';
 import { eachCopy, listCopies, newestCopy } from '../../../activities/connections/storage/copies.ts';
 import { type Bucket, writeText } from '../../../activities/connections/storage/object-store.ts';
 import { s3Store } from '../../../activities/connections/storage/s3.ts';

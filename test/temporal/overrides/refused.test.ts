@@ -4,7 +4,7 @@ import { WorkflowExecutionAlreadyStartedError } from '@temporalio/client';
 import { watchdogId } from '../../../domain/overrides/override.ts';
 import { decideSet, type JsonPatch } from '../../../domain/overrides/rules.ts';
 import type { OverrideRequest, OverrideState } from '../../../domain/overrides/state.ts';
-import { patched } from '../../../simulator/json-patch.ts';
+import { patched } from '../../../simulator/overrides.ts';
 import { leaseStateQuery, releasedSignal } from '../../../workflows/messages.ts';
 import type { OverrideLease } from '../../../workflows/override-lease.ts';
 import { until } from '../support/processes.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { searchAttributeNames } from '../../../domain/search-attributes.ts';
 import { defaultKeys } from '../../../worker/config/defaults.ts';
-import { schemaKeys } from '../../../worker/config/schema-keys.ts';
+import { schemaKeys } from '../../../worker/config/problems.ts';
 import { inventorySchema } from '../../../worker/config/schema.ts';
 import { workerExitCodes } from '../../../worker/errors.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { findInventory, findInventoryFile, type InventorySearch } from '../../../worker/config/find.ts';
-import { unreadableFiles } from '../../../worker/config/unreadable-files.ts';
+import { unreadableFiles } from '../../../worker/process.ts';
 
 const one = 'clusters: { a: { api: { kubeconfig: ./k }, masters: { m: { address: 10.0.0.1 } } } }\n';
 

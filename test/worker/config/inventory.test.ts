@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { generateHybridIdentity, identityToRecipient } from 'age-encryption';
-import { defaultEtcdPolicy } from '../../../domain/run/etcd-policy.ts';
-import { defaultPolicy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy.ts';
 import { parseInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { isInventoryError } from '../../../worker/config/problems.ts';
 

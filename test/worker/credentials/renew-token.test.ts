@@ -11,8 +11,7 @@ import {
 import { dirname, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { Inventory } from '../../../worker/config/inventory.ts';
-import { keepTokensRenewed } from '../../../worker/credentials/keep-renewed.ts';
-import { renewToken } from '../../../worker/credentials/renew-token.ts';
+import { keepTokensRenewed, renewToken } from '../../../worker/credentials/renew-token.ts';
 import { fakeApi, type FakeCall, type FakeResponse, refused } from '../../activities/support/fakes/api.ts';
 import { ownToken } from '../../activities/support/own-tokens.ts';
 

@@ -16,8 +16,7 @@ import { end, expired, type Next, stopped } from '../endings.ts';
 import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { evaluateUnpaused } from '../observe/evaluate.ts';
 import { handleReset, wasReset } from '../reset.ts';
-import { enterPhase, logEvent, now, type Run } from '../run.ts';
-import { stopAt } from '../stop.ts';
+import { enterPhase, logEvent, now, type Run, stopAt } from '../run.ts';
 import { hasApproval } from './approval.ts';
 import { monitorCluster } from './monitor.ts';
 

@@ -4,8 +4,7 @@ import { type BlockedStep, isAbortable, type ResolveAction } from '../../../doma
 import type { Failure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
 import { notifyWaitOver, sendNotification } from '../notify.ts';
-import { enterPhase, logEvent, now, type Run } from '../run.ts';
-import { mustStop } from '../stop.ts';
+import { enterPhase, logEvent, mustStop, now, type Run } from '../run.ts';
 
 export type Decision = NonNullable<Run['resolution']>;
 

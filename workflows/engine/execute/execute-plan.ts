@@ -1,23 +1,20 @@
-import { patched } from '@temporalio/workflow';
+import { type ActivityOptions, patched } from '@temporalio/workflow';
 import { titleOf } from '../../../domain/pages/summaries.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
-import type { ResolveAction } from '../../../domain/run/run.ts';
+import type { ResolveAction, StepState } from '../../../domain/run/run.ts';
 import type { Runbook } from '../../../domain/run/runbook.ts';
-import { findStep } from '../../../domain/run/step.ts';
+import { findStep, type RollbackResult } from '../../../domain/run/step.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { labelled } from '../../temporal/activities.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
-import { type AskOrEnd, end, healed } from '../endings.ts';
-import { enterPhase, logEvent, type Run } from '../run.ts';
-import { mustStop, requestStop } from '../stop.ts';
-import { awaitDecision, type Decision } from './blocked.ts';
-import { holdWhilePaused } from './hold.ts';
+import { type AskOrEnd, end, healed, stopped, withdrew } from '../endings.ts';
+import { type Ending, enterPhase, logEvent, mustStop, now, requestStop, type Run } from '../run.ts';
+import { awaitDecision, awaitRollbackDecision, type Decision } from './blocked.ts';
+import { holdRollbackWhilePaused, holdWhilePaused } from './hold.ts';
 import { isPostponed, maxPostponements } from './point-of-no-return.ts';
-import { rollBack } from './rollback.ts';
 import type { StepExecutor } from './step-executor.ts';
-import { mark, markNotStarted, markRunning, stateOf } from './step-states.ts';
 
 /**
  * Executes an approved plan step by step. A failed step waits for a decision and never ends the run. Returns to waiting
@@ -158,4 +155,79 @@ function skip(run: Run, step: PlanStep, { by, reason }: Decision): void {
 
 function indexOf(plan: Plan, stepId: string): number {
   return plan.steps.findIndex((each) => each.id === stepId);
+}
+
+/**
+ * Rolls back started steps in reverse order; past the point of no return, only those whose rollback is still valid.
+ * Partially completed steps are included, because each rollback checks the current state first.
+ */
+export async function rollBack(run: Run, executor: StepExecutor, plan: Plan): Promise<Ending> {
+  const { stop, withdrawn, state } = run;
+  const started = plan.steps.filter((step) => stateOf(run, step.id)?.startedAt !== undefined);
+  for (const step of started.toReversed()) {
+    const { rollback, alwaysRollBack } = executor(step);
+    if (rollback && (alwaysRollBack || !state.pastPointOfNoReturn))
+      await rollBackStep(run, step, titleOf(plan, step.id), rollback);
+  }
+  return withdrawn ? withdrew(state, withdrawn) : stopped(state, stop!);
+}
+
+async function rollBackStep(
+  run: Run,
+  step: PlanStep,
+  title: string,
+  rollback: (label: ActivityOptions) => Promise<RollbackResult>,
+): Promise<void> {
+  for (let postponed = 0; ;) {
+    await holdRollbackWhilePaused(run);
+    enterPhase(run, 'acting', `Rolling back: ${title}`);
+    const state = markRunning(run, step.id);
+    try {
+      const report = await rollback(labelled(`Roll back: ${title}`));
+      mark(state, report.kept ? 'done' : 'undone', report.sentence);
+      logEvent(run, report.sentence);
+      return;
+    } catch (error) {
+      const failure = describeFailure(error);
+      mark(state, 'blocked', failure.message);
+      if (isPostponed(failure) && ++postponed <= maxPostponements) continue;
+      postponed = 0;
+      const decision = await awaitRollbackDecision(run, step, failure);
+      if (decision?.action === 'skip') return skipRollback(run, step, state, decision);
+    }
+  }
+}
+
+/** The report must state which changes remain and who decided that. */
+function skipRollback(run: Run, step: PlanStep, state: StepState, { by, reason }: Decision): void {
+  const note = `Rollback skipped by ${by} (${reason}) after it failed with: ${state.note ?? 'no reason given'}`;
+  mark(state, 'skipped', note);
+  logEvent(run, `${step.id}: ${note}`);
+}
+
+function stateOf(run: Run, stepId: string): StepState | undefined {
+  return run.state.steps.find((each) => each.id === stepId);
+}
+
+function markRunning(run: Run, stepId: string): StepState {
+  const state = stateOf(run, stepId)!;
+  state.state = 'running';
+  state.startedAt = now();
+  delete state.endedAt;
+  delete state.note;
+  return state;
+}
+
+/** The step did not start this time. Keeps an earlier start time, so that an abort still rolls the step back. */
+function markNotStarted(state: StepState, before: string | undefined, note: string): void {
+  state.state = 'pending';
+  state.note = note;
+  if (before === undefined) delete state.startedAt;
+  else state.startedAt = before;
+}
+
+function mark(state: StepState, as: StepState['state'], note: string): void {
+  state.state = as;
+  state.endedAt = now();
+  state.note = note;
 }

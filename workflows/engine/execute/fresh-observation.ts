@@ -1,6 +1,5 @@
 import { ApplicationFailure, condition } from '@temporalio/workflow';
-import { logEvent, type Run } from '../run.ts';
-import { isAborted } from '../stop.ts';
+import { isAborted, logEvent, type Run } from '../run.ts';
 
 /** Maximum age of an observation, measured from its start because the first reading is the oldest. */
 export const maxObservationAgeMs = 3 * 60_000;

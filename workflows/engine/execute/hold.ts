@@ -6,8 +6,7 @@ import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
 import { hasApproval } from '../approval/approval.ts';
 import { notifyWaitOver, sendNotification } from '../notify.ts';
-import { logEvent, now, type Run } from '../run.ts';
-import { isAborted } from '../stop.ts';
+import { isAborted, logEvent, now, type Run } from '../run.ts';
 
 /**
  * `not`: there was no pause. `released`: there was one, possibly for hours, so earlier observations are stale.

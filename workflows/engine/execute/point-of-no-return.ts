@@ -1,8 +1,7 @@
 import { ApplicationFailure } from '@temporalio/workflow';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct } from '../approval/approval.ts';
-import { now, publish, type Run } from '../run.ts';
-import { mustStop } from '../stop.ts';
+import { mustStop, now, publish, type Run } from '../run.ts';
 
 /**
  * Every irreversible action goes through this function, which records the point of no return. The step may have waited

@@ -1,4 +1,4 @@
-import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
+import { type ActivityOptions, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
 import type { Activities } from '../../../activities/contract.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { StepContext, StepTimeouts } from '../../../domain/run/context.ts';
@@ -6,9 +6,11 @@ import { type Plan, planOf, type PlanStep } from '../../../domain/run/plan.ts';
 import { findStep, type RollbackResult } from '../../../domain/run/step.ts';
 import { clusterQueue } from '../../messages.ts';
 import { labelled, stepRetryPolicy } from '../../temporal/activities.ts';
+import { describeFailure } from '../../temporal/failures.ts';
 import type { WorkflowDefinition } from '../definition.ts';
-import type { Run } from '../run.ts';
-import { commonContext } from './step-context.ts';
+import { logEvent, publish, type Run } from '../run.ts';
+import { holdWhilePaused } from './hold.ts';
+import { pastPointOfNoReturn } from './point-of-no-return.ts';
 
 /** A step of the plan, bound to its context. `label` is the Web UI summary for its activities. */
 interface BoundStep {
@@ -60,4 +62,34 @@ function bindActivities(options: ActivityOptions, label: ActivityOptions) {
     Plan,
     Activities
   >['activities'];
+}
+
+/** The part of the step context that all runbooks share. */
+export function commonContext<P extends Plan>(
+  run: Run,
+  plan: P,
+  stepId: string,
+): Omit<StepContext<P, object>, 'activities'> {
+  return {
+    plan,
+    soakMs: run.policy.soakMs,
+    // A timestamp, because a reset can erase earlier attempts from the run's state but time always advances.
+    attempt: Date.now(),
+    pastPointOfNoReturn: (change, abortMeans) => pastPointOfNoReturn(run, stepId, change, abortMeans),
+    recheckAfterPause: async (check) => {
+      for (;;) {
+        const result = await check();
+        if ((await holdWhilePaused(run)) !== 'released') return result;
+      }
+    },
+    log: (sentence) => logEvent(run, sentence),
+    keep: (what, sentence) => {
+      if (sentence === undefined) run.kept.delete(what);
+      else run.kept.set(what, sentence);
+      run.state.kept = [...run.kept.values()];
+      publish(run);
+    },
+    fail: (because, type = 'PreconditionFailed') => ApplicationFailure.nonRetryable(because, type),
+    describeFailure,
+  };
 }

@@ -1,5 +1,7 @@
-import { condition } from '@temporalio/workflow';
+import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
+import { condition, log, ParentClosePolicy, patched, startChild } from '@temporalio/workflow';
 import type { Proceed, Refuse, Verdict } from '../../../domain/run/verdict.ts';
+import type { TerminationWatchInput } from '../../messages.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
@@ -14,9 +16,7 @@ import {
   waitTimedOut,
 } from '../endings.ts';
 import { holdWhilePaused } from '../execute/hold.ts';
-import { type Ending, logEvent, type Run } from '../run.ts';
-import { isAborted } from '../stop.ts';
-import { watchTermination } from '../watch-termination.ts';
+import { type Ending, isAborted, logEvent, type Run } from '../run.ts';
 
 /** A `wait` condition clears within minutes or not at all, and each observation grows the history. */
 const defaultPace: Pace = { everyMs: 10_000, atMostMs: 10 * 60_000 };
@@ -114,4 +114,26 @@ function endingFor({ runbook }: Planner, run: Run, verdict: Refuse, hasSeenFault
 async function waitBeforeRecheck(run: Run, everyMs: number): Promise<void> {
   const pause = throttledInterval(Math.min(run.policy.reobserveEveryMs, everyMs));
   await condition(() => isAborted(run), pause, { summary: 'Waiting to recheck' });
+}
+
+/** Starts `TerminationWatch` once, if there is anyone to notify or a report to archive. Never delays the run. */
+function watchTermination(run: Run): void {
+  const { notify: names = [], keepReports: keepReport } = run.policy;
+  if (run.isWatched || run.request.dryRun || (names.length === 0 && !keepReport)) return;
+  if (!patched('termination-watch')) return;
+  run.isWatched = true;
+  const { cluster, firstRun, workflow } = run.state;
+  const input: TerminationWatchInput = { cluster, firstRun, names, ...(keepReport && { keepReport }) };
+  startChild('TerminationWatch', {
+    workflowId: `termination/${cluster}/${run.runId}`,
+    args: [input],
+    parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
+    staticSummary: `Report it if ${workflow} is terminated`,
+  }).catch((error: unknown) => {
+    // After a reset, the earlier watch is still running.
+    if (error instanceof WorkflowExecutionAlreadyStartedError) return;
+    log.warn(`A termination of this run would not be reported: ${describeFailure(error).message}`, {
+      cluster,
+    });
+  });
 }

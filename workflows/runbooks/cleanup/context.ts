@@ -3,7 +3,7 @@ import { describeOverride } from '../../../domain/overrides/leftovers.ts';
 import type { OverrideTargetName } from '../../../domain/overrides/override.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
-import { describePause, findLeftoverPauses } from '../../../domain/run/remediators/leftovers.ts';
+import { describePause, findLeftoverPauses } from '../../../domain/run/remediators/pausing.ts';
 import type { CleanupContext } from '../../../domain/runbooks/cleanup/context.ts';
 import type { CleanupPlan } from '../../../domain/runbooks/cleanup/parameters.ts';
 import { revertOverride } from '../../../domain/runbooks/cleanup/steps/override.ts';

@@ -1,9 +1,8 @@
 import { ApplicationFailure, condition } from '@temporalio/workflow';
-import type { QuorumGuardStatus } from '../../../activities/etcd/observe/quorum-guard.ts';
+import type { QuorumGuardStatus } from '../../../activities/etcd/change/redeploy.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
-import { logEvent } from '../../engine/run.ts';
-import { isAborted } from '../../engine/stop.ts';
+import { isAborted, logEvent } from '../../engine/run.ts';
 import { withOverride } from '../../overrides/override.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';
 import { describeFailure } from '../../temporal/failures.ts';

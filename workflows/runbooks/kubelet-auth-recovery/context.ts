@@ -6,8 +6,7 @@ import { type KubeletContext, newMemory } from '../../../domain/runbooks/kubelet
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { runRefOf } from '../../../domain/runbooks/kubelet-auth-recovery/steps/backup.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
-import type { Run } from '../../engine/run.ts';
-import { isAborted } from '../../engine/stop.ts';
+import { isAborted, type Run } from '../../engine/run.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';
 import { openFollowUp } from './open-follow-up.ts';
 import { verifyOthersHealthy } from './verify-others-healthy.ts';

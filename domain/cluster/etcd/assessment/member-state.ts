@@ -1,5 +1,4 @@
-import { hostsOf } from '../addresses.ts';
-import { specAddresses } from '../mismatch.ts';
+import { hostsOf, specAddresses } from '../addresses.ts';
 import type { EtcdMaster, EtcdMember } from '../observation.ts';
 import { type ClusterView, hasStarted, healthOf, membersAt, membersWithoutMaster } from './cluster-view.ts';
 

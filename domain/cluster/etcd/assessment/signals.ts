@@ -1,8 +1,7 @@
 import { platformOf } from '../../../platform/index.ts';
 import { type Evidence, type Reading, valueOf } from '../../reading.ts';
-import { hostsOf, includesHost } from '../addresses.ts';
+import { hostsOf, includesHost, specMismatches } from '../addresses.ts';
 import { certificateFaults } from '../certificates.ts';
-import { specMismatches } from '../mismatch.ts';
 import { defaultDataDirectory } from '../names.ts';
 import type { ContainerState, EtcdHost, EtcdMaster, EtcdObservation } from '../observation.ts';
 import type { ClusterView } from './cluster-view.ts';

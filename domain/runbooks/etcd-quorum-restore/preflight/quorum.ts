@@ -1,8 +1,7 @@
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { duration } from '../../../pages/markdown.ts';
-import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
-import type { ApprovalMode } from '../../../run/policy.ts';
+import type { ApprovalMode, EtcdPolicy } from '../../../run/policy.ts';
 import { listOf } from '../../../text.ts';
 import { restoredAt } from '../data-directories.ts';
 import { timeText } from '../facts.ts';

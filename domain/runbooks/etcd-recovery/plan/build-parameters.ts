@@ -12,7 +12,7 @@ import type { Json } from '../../../cluster/etcd/operator.ts';
 import { canQuarantineBeside, dataDirectoriesOf } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { onPlatform } from '../../../platform/index.ts';
-import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
+import type { EtcdPolicy } from '../../../run/policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
 import { recoveryOn } from '../platforms.ts';

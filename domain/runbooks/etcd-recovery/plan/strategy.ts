@@ -7,7 +7,7 @@ import type { Rollout } from '../../../cluster/etcd/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
-import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
+import type { EtcdPolicy } from '../../../run/policy.ts';
 
 /**
  * - `replace`: remove the member and add a new one.

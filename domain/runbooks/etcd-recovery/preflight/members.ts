@@ -1,7 +1,7 @@
+import { specMismatches } from '../../../cluster/etcd/addresses.ts';
 import { type Assessment, targetOf } from '../../../cluster/etcd/assessment/assess.ts';
 import { hasStarted, membersWithoutMaster } from '../../../cluster/etcd/assessment/cluster-view.ts';
 import { memberStateFacts, type NamedReading, namesOf, unreadFacts } from '../../../cluster/etcd/facts.ts';
-import { specMismatches } from '../../../cluster/etcd/mismatch.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import { checkVoterCount } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';

@@ -6,7 +6,7 @@ import {
   snapshotTimeouts,
 } from '../../etcd-recovery/steps/snapshot.ts';
 import type { SpaceStep } from '../context.ts';
-import { spaceScripts } from '../scripts.ts';
+import { spaceScripts } from '../parameters.ts';
 
 export const snapshot: SpaceStep = {
   id: 'snapshot',

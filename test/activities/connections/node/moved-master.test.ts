@@ -7,7 +7,7 @@ import { createControlSockets } from '../../../../activities/connections/node/co
 import {
   type FindAddresses,
   findAddressesInCluster,
-} from '../../../../activities/connections/node/find-addresses.ts';
+} from '../../../../activities/connections/node/moved-master.ts';
 import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
 import type { NodeScriptCall, NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { fails } from '../../support/failures.ts';

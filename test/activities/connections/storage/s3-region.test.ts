@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { regionOf } from '../../../../activities/connections/storage/s3-region.ts';
+import { regionOf } from '../../../../activities/connections/storage/s3.ts';
 
 test('the region comes from the settings, the environment or the profile, in that order', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-region-'));

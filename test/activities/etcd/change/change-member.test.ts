@@ -3,8 +3,12 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
-import { removeMember, updateMember } from '../../../../activities/etcd/change/change-member.ts';
-import { quarantineEtcd, restoreEtcd } from '../../../../activities/etcd/change/quarantine.ts';
+import {
+  quarantineEtcd,
+  removeMember,
+  restoreEtcd,
+  updateMember,
+} from '../../../../activities/etcd/change/change-member.ts';
 import { failure } from '../../../../activities/failure.ts';
 import { fails } from '../../support/failures.ts';
 import {

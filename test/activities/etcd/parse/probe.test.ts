@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { databaseFault } from '../../../../activities/etcd/parse/data-files.ts';
+import { databaseFault } from '../../../../activities/etcd/parse/host.ts';
 import { parseView, revisionIn } from '../../../../activities/etcd/parse/member-view.ts';
 import { releasedScripts } from '../../../../activities/node-scripts/released.ts';
 import { valueOf } from '../../../../domain/cluster/reading.ts';

@@ -3,14 +3,12 @@ import { describe, it } from 'node:test';
 import { type ClusterAccess, withApi } from '../../../../activities/connections/api/cluster-api.ts';
 import { approveCsr, waitUntilIssued } from '../../../../activities/kubelet/certificate/approve-csr.ts';
 import {
-  installKubeletCertificate,
-  signKubeletCertificate,
-} from '../../../../activities/kubelet/certificate/install-certificate.ts';
-import {
   approveOwnRequest,
   fileKubeletRequest,
+  installKubeletCertificate,
   makeKubeletKey,
   type ManualCsrInput,
+  signKubeletCertificate,
 } from '../../../../activities/kubelet/certificate/manual-csr.ts';
 import { bootstrapRequester, manualCsrName } from '../../../../domain/cluster/kubelet/names.ts';
 import { fails } from '../../support/failures.ts';

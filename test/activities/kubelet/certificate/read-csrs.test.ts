@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
-import { noteWaitingRequest } from '../../../../activities/kubelet/certificate/read-csrs.ts';
+import { noteWaitingRequest } from '../../../../activities/kubelet/certificate/approve-csr.ts';
 import { csrPredicate } from '../../../../domain/cluster/kubelet/names.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeApi } from '../../support/fakes/api.ts';

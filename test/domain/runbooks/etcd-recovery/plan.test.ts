@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { riskOf } from '../../../../domain/run/plan.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
 import { idsOf, planFor } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,

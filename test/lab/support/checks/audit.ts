@@ -1,5 +1,6 @@
-import { CPR_USER } from '../../../../lab/cluster/cpr-identity.ts';
-import type { AuditEvent, Lab } from '../../../../lab/lab.ts';
+import { CPR_USER } from '../../../../lab/cluster/install.ts';
+import type { Lab } from '../../../../lab/lab.ts';
+import { type AuditEvent, auditEvents } from './audit-log.ts';
 
 const reads = ['get', 'list', 'watch'];
 /** Self-reviews use the "create" verb but change nothing. */
@@ -7,7 +8,7 @@ const selfReviews = ['selfsubjectaccessreviews', 'selfsubjectrulesreviews', 'sel
 
 /** The writes by cpr's identity since that time, according to the API server audit logs. */
 export async function writesByCpr(lab: Lab, since: string): Promise<string[]> {
-  const events = await lab.auditEvents({ user: CPR_USER, since });
+  const events = await auditEvents(lab, { user: CPR_USER, since });
   return events
     .filter(({ verb, resource }) => !reads.includes(verb) && !selfReviews.includes(resource))
     .map(describeEvent);
@@ -15,7 +16,7 @@ export async function writesByCpr(lab: Lab, since: string): Promise<string[]> {
 
 /** Counts all requests by cpr. Without any, the absence of writes would be meaningless. */
 export async function requestsByCpr(lab: Lab, since: string): Promise<number> {
-  return (await lab.auditEvents({ user: CPR_USER, since })).length;
+  return (await auditEvents(lab, { user: CPR_USER, since })).length;
 }
 
 function describeEvent({ verb, resource, subresource, code }: AuditEvent): string {

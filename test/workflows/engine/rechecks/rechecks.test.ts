@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import { rollBack } from '../../../../workflows/engine/execute/execute-plan.ts';
 import { holdRollbackWhilePaused, holdWhilePaused } from '../../../../workflows/engine/execute/hold.ts';
 import { pastPointOfNoReturn, postpone } from '../../../../workflows/engine/execute/point-of-no-return.ts';
-import { rollBack } from '../../../../workflows/engine/execute/rollback.ts';
-import { commonContext } from '../../../../workflows/engine/execute/step-context.ts';
+import { commonContext } from '../../../../workflows/engine/execute/step-executor.ts';
 import { handleReset } from '../../../../workflows/engine/reset.ts';
 import { verifySignature } from '../../../../workflows/handlers/verify-signature.ts';
 import { cleanupContext } from '../../../../workflows/runbooks/cleanup/context.ts';
