@@ -7,14 +7,14 @@ import { findAddressesInCluster } from './connections/node/moved-master.ts';
 import { createSshTransport } from './connections/node/ssh-transport.ts';
 import type { NodeTransport } from './connections/node/transport.ts';
 import { createPodTransport } from './connections/pod/pod-transport.ts';
-import { createRenewalActivities } from './control-plane-certificates/activities.ts';
-import { createQuorumActivities } from './etcd-quorum/activities.ts';
-import { createEtcdSpaceActivities } from './etcd-space/activities.ts';
-import { createEtcdActivities } from './etcd/activities.ts';
-import { createKubeletRestartActivities } from './kubelet-restart/activities.ts';
-import { createKubeletActivities } from './kubelet/activities.ts';
-import { createNodeCertificateActivities } from './node-certificates/activities.ts';
 import { createOverrideActivities } from './overrides/activities.ts';
+import { createRenewalActivities } from './runbooks/control-plane-certificates/activities.ts';
+import { createQuorumActivities } from './runbooks/etcd-quorum-restore/activities.ts';
+import { createEtcdActivities } from './runbooks/etcd-recovery/activities.ts';
+import { createEtcdSpaceActivities } from './runbooks/etcd-space/activities.ts';
+import { createKubeletActivities } from './runbooks/kubelet-auth-recovery/activities.ts';
+import { createKubeletRestartActivities } from './runbooks/kubelet-restart/activities.ts';
+import { createNodeCertificateActivities } from './runbooks/node-certificates/activities.ts';
 
 /** Uses SSH unless the inventory sets `nodeAccess: pod`. */
 export function transportTo(cluster: ClusterConnection): NodeTransport {

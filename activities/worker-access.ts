@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { type ClusterRegistry, withCluster } from './cluster-registry.ts';
-import { parseNode } from './cluster/parse-objects.ts';
+import { parseNode } from './cluster/parse/objects.ts';
 import { type ClusterAccess, withApi } from './connections/api/cluster-api.ts';
 import { isNotFound } from './connections/api/kubernetes-errors.ts';
 import type { ClusterConnection } from './connections/cluster.ts';

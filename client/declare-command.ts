@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { durationExamples, parseDuration } from '../worker/config/duration.ts';
+import { durationExamples, parseDuration } from '../worker/config/schema/duration.ts';
 import type { Context } from './context.ts';
 import type { ExitCode } from './exit-codes.ts';
 

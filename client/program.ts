@@ -3,6 +3,7 @@ import { version } from '../worker/version.ts';
 import { declareApprove } from './commands/approve/approve.ts';
 import { declareClean } from './commands/clean.ts';
 import { declareCompletion } from './commands/completion/completion.ts';
+import { declareAbort, declareReject, declareResolve, declareWithdraw } from './commands/decisions.ts';
 import { declareDemo } from './commands/demo/demo.ts';
 import { declareDev } from './commands/dev/dev.ts';
 import { declareDiagnose } from './commands/diagnose/diagnose.ts';
@@ -14,12 +15,6 @@ import { declareNotify } from './commands/notify/notify.ts';
 import { declarePause, declareResume } from './commands/pause.ts';
 import { declarePractice } from './commands/practice/practice.ts';
 import { declareRecover } from './commands/recover/recover.ts';
-import {
-  declareAbort,
-  declareReject,
-  declareResolve,
-  declareWithdraw,
-} from './commands/reject-withdraw-abort.ts';
 import { declareReport } from './commands/report.ts';
 import { declareRuns } from './commands/runs/runs.ts';
 import { declareSchedule } from './commands/schedule/schedule.ts';

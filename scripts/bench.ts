@@ -1,19 +1,14 @@
 import { parseArgs } from 'node:util';
-import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { terminalProgress } from '../lib/progress.ts';
-import { parseDuration } from '../worker/config/duration.ts';
+import { parseDuration } from '../worker/config/schema/duration.ts';
 import { resolveTemporalBinary } from '../worker/local-server/binary.ts';
 import { measureArchives } from './bench/archive.ts';
 import { backupTable, measureBackups } from './bench/backup.ts';
 import { measureChecks } from './bench/checks.ts';
 import { measureDiagnosis } from './bench/diagnosis.ts';
-import { measureEtcd } from './bench/etcd.ts';
 import { fleetTable, measureFleet } from './bench/fleet.ts';
-import { incidents } from './bench/incidents.ts';
-import { kubeadmIncidents } from './bench/kubeadm-incidents.ts';
-import { measureKubelet } from './bench/kubelet.ts';
 import {
   printArchives,
   printChecks,
@@ -23,10 +18,15 @@ import {
   printQuorum,
   printRunbook,
 } from './bench/print.ts';
-import { measureQuorum } from './bench/quorum.ts';
-import { measureResume } from './bench/resume.ts';
-import { measureRunbook } from './bench/runbook.ts';
+import { measureEtcd } from './bench/runbooks/etcd.ts';
+import { incidents } from './bench/runbooks/incidents.ts';
+import { kubeadmIncidents } from './bench/runbooks/kubeadm-incidents.ts';
+import { measureKubelet } from './bench/runbooks/kubelet.ts';
+import { measureQuorum } from './bench/runbooks/quorum.ts';
+import { measureResume } from './bench/runbooks/resume.ts';
+import { measureRunbook } from './bench/runbooks/runbook.ts';
 import { measureStart } from './bench/start.ts';
+import { abortOnInterrupt } from './interrupt.ts';
 
 /**
  * Benchmarks in the lab: `npm run bench`. Times depend on the machine and its load, so each is also reported as a

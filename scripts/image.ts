@@ -2,9 +2,9 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { sizeOf } from '../domain/text.ts';
-import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { terminalProgress } from '../lib/progress.ts';
 import { buildWorkerImage } from './image/build.ts';
+import { abortOnInterrupt } from './interrupt.ts';
 
 const usage = `Usage: npm run image [-- DIRECTORY]
 

@@ -1,6 +1,6 @@
 import { messageOf } from '../domain/text.ts';
-import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { elapsed, terminalProgress } from '../lib/progress.ts';
+import { abortOnInterrupt } from './interrupt.ts';
 import { noCheckpoint, openCheckpoint } from './test/checkpoint.ts';
 import { parseOptions } from './test/options.ts';
 import { emptyResult, failure, merge, type Result, summarize } from './test/result.ts';

@@ -3,7 +3,7 @@ import { decideLoaded } from '../activities/scripted/catalog.ts';
 import type { Observation } from '../domain/cluster/observation.ts';
 import { onPlatform } from '../domain/platform/index.ts';
 import type { PlatformName } from '../domain/platform/platform.ts';
-import { defaultPolicy } from '../domain/run/policy.ts';
+import { defaultPolicy } from '../domain/run/policy/policy.ts';
 import type { Verdict } from '../domain/run/verdict.ts';
 import { requireEtcd } from '../simulator/etcd/state.ts';
 import { type PracticeFault, type PracticeFaultName, practiceFaults } from '../simulator/faults.ts';

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { decodeTextFile } from '../domain/text-file.ts';
-import { parseDuration } from '../worker/config/duration.ts';
 import type { RealCluster } from '../worker/config/inventory.ts';
+import { parseDuration } from '../worker/config/schema/duration.ts';
 import { createIdentity, identitiesIn, recipientsOf } from '../worker/storage/identities.ts';
 import { setupFailed } from './error.ts';
 import { readIfExists } from './files/replace-file.ts';

@@ -8,21 +8,21 @@ import {
   verifyNodeServing,
   verifyRecovered,
 } from '../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
-import { simulatedKubeletActions } from './actions.ts';
-import { simulatedRenewal, withCertificates } from './control-plane-certificates.ts';
-import { simulatedEtcdSpace } from './etcd-space.ts';
 import { simulatedEtcdActions, simulatedEtcdObserve } from './etcd/activities.ts';
 import { inspectionOf } from './etcd/inspect.ts';
 import { simulatedQuorumActions } from './etcd/quorum-actions.ts';
 import { requireEtcd } from './etcd/state.ts';
-import { simulatedKubeletRestart } from './kubelet-restart.ts';
-import { simulatedNodeCertificate } from './node-certificates.ts';
+import { simulatedKubeletActions } from './kubelet/actions.ts';
+import { simulatedStrategies } from './kubelet/strategies.ts';
 import { kubeletOf, masterOf } from './observations/control-plane.ts';
 import { withFunctionalChecks } from './observations/host.ts';
 import { observationOf } from './observe.ts';
 import { simulatedOverrides } from './overrides.ts';
+import { simulatedRenewal, withCertificates } from './runbooks/control-plane-certificates.ts';
+import { simulatedEtcdSpace } from './runbooks/etcd-space.ts';
+import { simulatedKubeletRestart } from './runbooks/kubelet-restart.ts';
+import { simulatedNodeCertificate } from './runbooks/node-certificates.ts';
 import type { SimulatedCluster } from './state.ts';
-import { simulatedStrategies } from './strategies.ts';
 
 /** All activities that access a cluster. Policy and approvers come from the real activities. */
 export type SimulatedActivities = Omit<

@@ -1,9 +1,9 @@
 import { dayMs } from '../domain/cluster/kubeadm-certificates.ts';
 import type { RunbookName } from '../domain/run/plan.ts';
-import { newCsr } from './actions.ts';
-import { withKubeadmPki } from './control-plane-certificates.ts';
 import { fillDatabase, mebibyte } from './etcd/database.ts';
 import { etcdMasterIn, type EtcdModel, type SimulatedMaster } from './etcd/state.ts';
+import { newCsr } from './kubelet/actions.ts';
+import { withKubeadmPki } from './runbooks/control-plane-certificates.ts';
 import { breakKubelet, healthyNode, nodeIn, type SimulatedCluster } from './state.ts';
 
 /** A fault of a practice cluster. Where the lab has the same fault, it has the same name. */

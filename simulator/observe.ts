@@ -12,6 +12,7 @@ import { onPlatform } from '../domain/platform/index.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
 import { hasQuorum, serving } from './etcd/operator.ts';
 import { type EtcdModel, hasEtcd } from './etcd/state.ts';
+import { pendingCsrsIn } from './kubelet/pending-csrs.ts';
 import {
   apiUnreachable,
   bootstrapper,
@@ -24,7 +25,6 @@ import {
   unreachableBySsh,
 } from './observations/control-plane.ts';
 import { knownValue, yearsAfter } from './observations/etcd.ts';
-import { pendingCsrsIn } from './pending-csrs.ts';
 import { simulationOf } from './platforms.ts';
 import { type SimulatedCluster, type SimulatedNode } from './state.ts';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { statementOf } from '../domain/approvals/statement.ts';
-import { keyRing } from './support/signing-keys.ts';
+import { keyRing } from './support/approvals/signing-keys.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../docs/security.md'), 'utf8');
 const keys = keyRing();

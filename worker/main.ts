@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { createActivities } from './activities.ts';
 import { findInventory, labInventories } from './config/find.ts';
-import { isInventoryError } from './config/problems.ts';
+import { isInventoryError } from './config/schema/problems.ts';
 import { isWorkerError, workerExitCodes } from './errors.ts';
 import { createLogger, logLevels } from './logger.ts';
 import { runWorker } from './process.ts';

@@ -2,7 +2,7 @@ import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { describeMismatch, fixForMismatch, type Installation } from '../../domain/platform/installation.ts';
 import { sentenceCase, shortListOf } from '../../domain/text.ts';
-import { parseWorkers } from '../cluster/parse-objects.ts';
+import { parseWorkers } from '../cluster/parse/objects.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
 import { listNodes, readVersion } from '../connections/objects/reads.ts';

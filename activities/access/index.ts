@@ -1,5 +1,5 @@
 import { type Check, good, wrong } from '../../domain/check.ts';
-import type { Policy } from '../../domain/run/policy.ts';
+import type { Policy } from '../../domain/run/policy/policy.ts';
 import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
 import { type ClusterConnection, clusterOf } from '../connections/cluster.ts';
 import { messageOf } from '../failure.ts';

@@ -27,7 +27,7 @@ import {
 } from './api-session.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
 import { type NodeScripts, observeMaster, startScripts, withOwnMember } from './observe-master.ts';
-import { parseBootstrapSecret, parseCsrs, parsePendingCsrs, parseSigner } from './parse-objects.ts';
+import { parseBootstrapSecret, parseCsrs, parsePendingCsrs, parseSigner } from './parse/objects.ts';
 import { readFunctions } from './read-functions.ts';
 import { readNodes } from './read-nodes.ts';
 import { readPermissions } from './read-permissions.ts';

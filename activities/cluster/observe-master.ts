@@ -9,7 +9,7 @@ import { observeNode } from '../kubelet/observe-kubelet.ts';
 import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
 import { podDigest } from '../kubelet/parse/pod-digest.ts';
 import { type ApiSession, read, readUnlessBrief } from './api-session.ts';
-import { parseMirrorPods, parseOperatorPods, parsePressure } from './parse-objects.ts';
+import { parseMirrorPods, parseOperatorPods, parsePressure } from './parse/objects.ts';
 import { readPodLogAccess } from './read-functions.ts';
 import type { NodeReadings } from './read-nodes.ts';
 import { mapReading, readingOf } from './readings.ts';

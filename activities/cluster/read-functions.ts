@@ -7,8 +7,8 @@ import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { messageOf } from '../failure.ts';
 import { type ApiSession, read, readUnlessBrief } from './api-session.ts';
-import { parseUnavailableApis, parseWarningEvents } from './parse-functions.ts';
-import { parseSigner } from './parse-objects.ts';
+import { parseUnavailableApis, parseWarningEvents } from './parse/functions.ts';
+import { parseSigner } from './parse/objects.ts';
 
 const EVENT_WINDOW_MS = 5 * 60_000;
 

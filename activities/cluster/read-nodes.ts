@@ -3,7 +3,7 @@ import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { type ApiSession, read } from './api-session.ts';
-import { parseNode, parseWorkers } from './parse-objects.ts';
+import { parseNode, parseWorkers } from './parse/objects.ts';
 import { mapReading } from './readings.ts';
 
 export interface NodeReadings {

@@ -1,6 +1,6 @@
 import type { BackupPolicy, Retention } from '../../domain/backups/backup.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
-import type { EtcdPolicy, Policy } from '../../domain/run/policy.ts';
+import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { failure } from '../failure.ts';
 import type { Bucket } from './storage/object-store.ts';
 

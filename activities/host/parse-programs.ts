@@ -7,7 +7,7 @@ import {
   type LoggedError,
   type Programs,
 } from '../../domain/cluster/programs.ts';
-import { timeOf } from '../cluster/parse-objects.ts';
+import { timeOf } from '../cluster/parse/objects.ts';
 import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 import { createErrorLog, type ErrorLog, recentErrors, recordError } from '../logs/error-log.ts';

@@ -1,4 +1,4 @@
-import type { KubeletEvidence } from '../../domain/cluster/kubelet-evidence.ts';
+import type { KubeletEvidence } from '../../domain/cluster/kubelet/evidence.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
 import type { RunRef } from '../../domain/run/activities.ts';
 import type { PriorFaults, VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
@@ -9,7 +9,7 @@ import {
   verifyNodeServing,
   verifyRecovered,
 } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
-import { parseMirrorPods } from '../cluster/parse-objects.ts';
+import { parseMirrorPods } from '../cluster/parse/objects.ts';
 import { readNodeStatus } from '../cluster/read-nodes.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';

@@ -3,7 +3,7 @@ import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { requireWatched } from '../temporal/run-over.ts';
-import { readLease, restoreLease, setLease } from './change-override.ts';
+import { readLease, restoreLease, setLease } from './override.ts';
 
 export interface OverrideRef {
   cluster: string;

@@ -4,7 +4,7 @@ import type {
   Metal3,
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
-import { conditionOf, parseCondition, timeOf } from '../cluster/parse-objects.ts';
+import { conditionOf, parseCondition, timeOf } from '../cluster/parse/objects.ts';
 import type { Condition, PodObject } from '../connections/objects/objects.ts';
 import type {
   BareMetalHostObject,

@@ -5,11 +5,11 @@ import type {
   MachineConfigPool,
   OperatorCondition,
   OperatorNode,
-} from '../../domain/cluster/etcd/operator.ts';
+} from '../../domain/cluster/etcd/operator/operator.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { pausesIn } from '../../domain/run/remediators/pausing.ts';
-import { conditionOf, parseCondition, timeOf } from '../cluster/parse-objects.ts';
+import { conditionOf, parseCondition, timeOf } from '../cluster/parse/objects.ts';
 import type { Condition } from '../connections/objects/objects.ts';
 import type {
   ClusterVersionObject,

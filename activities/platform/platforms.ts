@@ -5,7 +5,7 @@ import type { ApiSession } from '../cluster/api-session.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { MachineObject } from '../connections/objects/platform-objects.ts';
 import { listMachineHealthChecks } from '../connections/objects/platform-reads.ts';
-import { matchPeers } from '../etcd-quorum/parse-inspection.ts';
+import { matchPeers } from '../runbooks/etcd-quorum-restore/parse-inspection.ts';
 import {
   memberObjectsReader,
   readEtcdObjects,

@@ -12,7 +12,7 @@ import {
   isRecognized,
   type WithInstallation,
 } from '../../domain/platform/installation.ts';
-import { parseNode } from '../cluster/parse-objects.ts';
+import { parseNode } from '../cluster/parse/objects.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';

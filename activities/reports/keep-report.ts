@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { getClient } from '@temporalio/activity';
-import { type ArchivedReport, archivePath } from '../../domain/run/archived-report.ts';
+import { type ArchivedReport, archivePath } from '../../domain/run/outcome/archived-report.ts';
 import { replaceFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
 import { readTerminated } from '../../lib/terminated-run.ts';

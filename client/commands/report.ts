@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { labelOf } from '../../domain/pages/labels.ts';
-import { shortRunId } from '../../domain/run/archived-report.ts';
+import { shortRunId } from '../../domain/run/outcome/archived-report.ts';
 import type { Context } from '../context.ts';
 import type { Declare } from '../declare-command.ts';
 import { isFailure } from '../failure.ts';

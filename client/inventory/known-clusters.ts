@@ -1,6 +1,6 @@
 import { findInventory, labInventories } from '../../worker/config/find.ts';
 import { type Inventory, realClusters } from '../../worker/config/inventory.ts';
-import { duplicates, isInventoryError } from '../../worker/config/problems.ts';
+import { duplicates, isInventoryError } from '../../worker/config/schema/problems.ts';
 import type { Context, KnownClusters, KnownNotifier } from '../context.ts';
 
 type Search = Pick<Context, 'io' | 'options'>;

@@ -7,7 +7,7 @@ import { type Intent, statementFor, subjectOf } from '../../domain/approvals/sta
 import { needsSignature, validateAbort, validateResolve } from '../../domain/approvals/validate-command.ts';
 import { validateResponse } from '../../domain/approvals/validate-response.ts';
 import { approvalLink } from '../../domain/pages/run-link.ts';
-import { shortRunId } from '../../domain/run/archived-report.ts';
+import { shortRunId } from '../../domain/run/outcome/archived-report.ts';
 import type { AbortRequest, ResolveStep, RunState } from '../../domain/run/run.ts';
 import { SHORT_EXPIRY_MS } from '../approvals/statement.ts';
 import type { Gateway, RunRef, RunSummary } from '../gateway.ts';

@@ -1,5 +1,5 @@
 import { labelOf } from '../../domain/pages/labels.ts';
-import { shortRunId } from '../../domain/run/archived-report.ts';
+import { shortRunId } from '../../domain/run/outcome/archived-report.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { failure } from '../failure.ts';
 import type { Gateway, RunSummary } from '../gateway.ts';

@@ -2,7 +2,7 @@ import type { RecoveryRequest, RunState } from '../../domain/run/run.ts';
 import type { Context } from '../context.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { Gateway, StartedRun } from '../gateway.ts';
-import { renderEnd } from '../render/run.ts';
+import { renderEnd } from '../render/run/run.ts';
 import { printNote, printResult } from '../terminal/output.ts';
 import { claimedName } from '../user-name.ts';
 import { runExitCode, waitsForPerson } from './run-outcome.ts';

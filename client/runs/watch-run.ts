@@ -1,11 +1,11 @@
-import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
+import { mayHaveMadeChanges } from '../../domain/run/outcome/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { liveLine } from '../../lib/live-line.ts';
 import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import type { Context } from '../context.ts';
 import { type CommandFailure, failure, isFailure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
-import { currentActivity, newEvents, renderProgress, renderRun } from '../render/run.ts';
+import { currentActivity, newEvents, renderProgress, renderRun } from '../render/run/run.ts';
 import { wrap } from '../render/text.ts';
 import type { View } from '../render/view.ts';
 import { cancelled } from '../terminal/interruptible.ts';

@@ -5,8 +5,8 @@ import { runbookQueue } from '../../workflows/messages.ts';
 import { failure, isFailure } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
 import { cancelled } from '../terminal/interruptible.ts';
-import type { Session } from './connect.ts';
-import { translated } from './errors.ts';
+import type { Session } from './connection/connect.ts';
+import { translated } from './connection/errors.ts';
 import { waitingIn } from './waiting.ts';
 
 export async function backUp(

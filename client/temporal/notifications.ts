@@ -7,9 +7,9 @@ import { testNotification } from '../../domain/notifications/text.ts';
 import { formatDuration } from '../../domain/text.ts';
 import type { Delivery, NotificationInput } from '../../workflows/messages.ts';
 import type { Undelivered, WaitOptions } from '../gateway.ts';
-import type { Session } from './connect.ts';
-import { translated } from './errors.ts';
-import { startAndWait, withinDeadline } from './messaging.ts';
+import type { Session } from './connection/connect.ts';
+import { translated } from './connection/errors.ts';
+import { startAndWait, withinDeadline } from './runs/messaging.ts';
 
 /** Each notification takes up to two calls to read. */
 const MAX_READ = 30;

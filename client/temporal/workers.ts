@@ -6,9 +6,9 @@ import { failure } from '../failure.ts';
 import type { RunningWorker, TaskQueue } from '../gateway.ts';
 import { describeTarget } from '../render/temporal-target.ts';
 import { cancelled } from '../terminal/interruptible.ts';
-import type { Session } from './connect.ts';
-import { grpcCodes, isGrpcCode, translate, translated } from './errors.ts';
-import { RESPONSE_TIMEOUT_MS, startAndWait, withinDeadline } from './messaging.ts';
+import type { Session } from './connection/connect.ts';
+import { grpcCodes, isGrpcCode, translate, translated } from './connection/errors.ts';
+import { RESPONSE_TIMEOUT_MS, startAndWait, withinDeadline } from './runs/messaging.ts';
 
 type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
 

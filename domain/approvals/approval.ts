@@ -1,5 +1,5 @@
 import { type Plan, type Risk, riskOf } from '../run/plan.ts';
-import type { ApprovalMode, Policy } from '../run/policy.ts';
+import type { ApprovalMode, Policy } from '../run/policy/policy.ts';
 import { sameName } from './input.ts';
 import type { AuthoredMessage, Subject, VerifiedSigner } from './signed-fields.ts';
 

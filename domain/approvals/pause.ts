@@ -1,4 +1,4 @@
-import type { ApprovalMode } from '../run/policy.ts';
+import type { ApprovalMode } from '../run/policy/policy.ts';
 import type { RecoveryPause, RefusedMessage } from '../run/run.ts';
 import { fieldsOf } from './input.ts';
 import type { AuthoredMessage, VerifiedSigner } from './signed-fields.ts';

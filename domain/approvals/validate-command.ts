@@ -1,4 +1,4 @@
-import { mayHaveMadeChanges } from '../run/run-effects.ts';
+import { mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import {
   type AbortRequest,
   type BlockedStep,

@@ -1,5 +1,5 @@
 import type { Health } from './health.ts';
-import type { KubeletUnit } from './kubelet-evidence.ts';
+import type { KubeletUnit } from './kubelet/evidence.ts';
 import type { Component } from './programs.ts';
 
 /** A master's resources, units and probe results. Source: `activities/node-scripts/observe/observe-host.sh`. */

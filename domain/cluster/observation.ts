@@ -6,14 +6,14 @@ import type { MemberView } from './etcd/member.ts';
 import type { ControlPlaneFunctions, LeaderLease } from './functions.ts';
 import type { Health } from './health.ts';
 import type { HostState } from './host.ts';
-import type { ApiFaults, JournalCounts, KubeletEvidence } from './kubelet-evidence.ts';
+import type { ApiFaults, JournalCounts, KubeletEvidence } from './kubelet/evidence.ts';
 import type { OwnToken } from './own-token.ts';
 import type { OperatorPods, PlatformView } from './platform-view.ts';
 import type { Programs } from './programs.ts';
 import type { Reading } from './reading.ts';
 
 export type * from './health.ts';
-export type * from './kubelet-evidence.ts';
+export type * from './kubelet/evidence.ts';
 
 /**
  * One observation of a control plane: the only input to decisions. It is stored in Temporal history, so it contains

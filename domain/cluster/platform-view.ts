@@ -1,4 +1,9 @@
-import type { ClusterVersion, MachineConfigPool, OperatorCondition, OperatorNode } from './etcd/operator.ts';
+import type {
+  ClusterVersion,
+  MachineConfigPool,
+  OperatorCondition,
+  OperatorNode,
+} from './etcd/operator/operator.ts';
 import type { Reading } from './reading.ts';
 
 /**

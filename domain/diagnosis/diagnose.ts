@@ -8,10 +8,10 @@ import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
-import { etcdClusterFindings } from './findings/etcd-cluster.ts';
-import { etcdMemberFindings } from './findings/etcd-member.ts';
+import { etcdClusterFindings } from './findings/etcd/cluster.ts';
+import { etcdMemberFindings } from './findings/etcd/member.ts';
+import { observedMembers } from './findings/etcd/members.ts';
 import { mismatchFindings } from './findings/installation.ts';
-import { observedMembers } from './findings/members.ts';
 import { commandsFor, ownErrorsOf } from './own-errors.ts';
 
 /**

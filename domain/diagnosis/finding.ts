@@ -1,27 +1,27 @@
 import type { FindingDefinition, Occurrence } from './definition.ts';
-import { admissionFindings } from './findings/admission.ts';
-import { apiFindings, permissionFindings } from './findings/api.ts';
+import { admissionFindings } from './findings/api/admission.ts';
+import { apiFindings, permissionFindings } from './findings/api/api.ts';
+import { authenticationFindings } from './findings/api/authentication.ts';
+import { connectionFindings, reachabilityFindings } from './findings/api/connections.ts';
 import { archiveFindings } from './findings/archive.ts';
-import { authenticationFindings } from './findings/authentication.ts';
-import { backupFindings } from './findings/backups.ts';
+import { certificateFindings } from './findings/certificates/certificates.ts';
 import {
   certificateRenewalFindings,
   controlPlaneCertificateFindings,
-} from './findings/certificate-renewal.ts';
-import { certificateFindings } from './findings/certificates.ts';
+} from './findings/certificates/renewal.ts';
 import { changeFindings } from './findings/changes.ts';
-import { connectionFindings, reachabilityFindings } from './findings/connections.ts';
 import { controllerFindings } from './findings/controllers.ts';
-import { etcdClusterFindings } from './findings/etcd-cluster.ts';
-import { etcdMemberFindings } from './findings/etcd-member.ts';
-import { etcdSpaceFindings } from './findings/etcd-space.ts';
-import { clockFindings, hostFindings, unitFindings } from './findings/host.ts';
+import { backupFindings } from './findings/etcd/backups.ts';
+import { etcdClusterFindings } from './findings/etcd/cluster.ts';
+import { etcdMemberFindings } from './findings/etcd/member.ts';
+import { etcdSpaceFindings } from './findings/etcd/space.ts';
 import { installationFindings, mismatchFindings } from './findings/installation.ts';
 import { leftoverFindings } from './findings/leftovers.ts';
-import { nodeFindings } from './findings/node.ts';
+import { clockFindings, hostFindings, unitFindings } from './findings/node/host.ts';
+import { nodeFindings } from './findings/node/node.ts';
+import { podFindings, staticPodFindings } from './findings/node/static-pods.ts';
 import { operatorFindings } from './findings/operators.ts';
 import { platformFindings } from './findings/platform.ts';
-import { podFindings, staticPodFindings } from './findings/static-pods.ts';
 
 /** In dependency order, deepest first. Findings of equal severity are listed in this order. */
 const entries = {

@@ -4,7 +4,7 @@ import { commandOf } from '../pages/next-steps.ts';
 import { approvedBy, doneOf, endOf } from '../pages/run-summary.ts';
 import { summaryOf } from '../pages/summaries.ts';
 import { shellWord } from '../pages/waiting.ts';
-import { mayHaveMadeChanges } from '../run/run-effects.ts';
+import { mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
 import { scriptedRunbook } from '../run/scripted/runbook.ts';
 import { runbookNamed } from '../runbooks/index.ts';

@@ -1,4 +1,4 @@
-import { mayHaveMadeChanges, stepEffectsOf } from '../run/run-effects.ts';
+import { mayHaveMadeChanges, stepEffectsOf } from '../run/outcome/run-effects.ts';
 import type { RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 import { titleOf } from './summaries.ts';

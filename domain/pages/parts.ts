@@ -1,7 +1,7 @@
 import type { RecordedResponse } from '../approvals/approval.ts';
 import type { VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import type { ApprovalMode } from '../run/policy.ts';
+import type { ApprovalMode } from '../run/policy/policy.ts';
 import type { Drift, RecoveryPause, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe, table } from './markdown.ts';
 

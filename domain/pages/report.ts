@@ -1,5 +1,5 @@
 import type { ApprovalRequest } from '../approvals/approval.ts';
-import { changesBeforeReset, readOnlyStepIds } from '../run/run-effects.ts';
+import { changesBeforeReset, readOnlyStepIds } from '../run/outcome/run-effects.ts';
 import type { RunState, TimelineEntry } from '../run/run.ts';
 import { wrapWords } from '../text.ts';
 import { labelOf } from './labels.ts';

@@ -1,5 +1,5 @@
 import { abortPayload, mustSign } from '../approvals/validate-command.ts';
-import type { ApprovalMode } from '../run/policy.ts';
+import type { ApprovalMode } from '../run/policy/policy.ts';
 import { isAbortable, type Outcome, type RunState, type StepState } from '../run/run.ts';
 import { labelOf } from './labels.ts';
 import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts';

@@ -1,5 +1,5 @@
 import type { RecordedResponse } from '../approvals/approval.ts';
-import { describeRemainingChanges, mayHaveMadeChanges } from '../run/run-effects.ts';
+import { describeRemainingChanges, mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import type { OutcomeStatus, RunState, StepState } from '../run/run.ts';
 import { clock, code, list, safe } from './markdown.ts';
 import { commandOf } from './next-steps.ts';

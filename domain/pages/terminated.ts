@@ -1,4 +1,4 @@
-import { describeRemainingChanges, mayHaveMadeChanges } from '../run/run-effects.ts';
+import { describeRemainingChanges, mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import type { Outcome, RunState } from '../run/run.ts';
 import { plain } from './markdown.ts';
 import { nextSteps } from './next-steps.ts';

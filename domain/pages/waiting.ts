@@ -2,7 +2,7 @@ import { type ApprovalRequest, missingApprovals } from '../approvals/approval.ts
 import { indented } from '../approvals/input.ts';
 import { mustSign, payloadFor } from '../approvals/validate-command.ts';
 import { approvalPayload } from '../approvals/validate-response.ts';
-import { changesBeforeReset } from '../run/run-effects.ts';
+import { changesBeforeReset } from '../run/outcome/run-effects.ts';
 import type { BlockedStep, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, responsesTable } from './parts.ts';

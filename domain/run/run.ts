@@ -2,7 +2,7 @@ import type { ApprovalRequest, RecordedResponse } from '../approvals/approval.ts
 import type { AuthoredMessage, VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
 import type { Plan } from './plan.ts';
-import type { ApprovalMode } from './policy.ts';
+import type { ApprovalMode } from './policy/policy.ts';
 import type { RestoreChoices } from './restore-choices.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -4,7 +4,7 @@ import type { Finding } from '../diagnosis/finding.ts';
 import type { Managed } from '../platform/cluster-api.ts';
 import type { WithInstallation } from '../platform/installation.ts';
 import type { Plan } from './plan.ts';
-import type { EtcdPolicy, Policy } from './policy.ts';
+import type { EtcdPolicy, Policy } from './policy/policy.ts';
 import type { PreflightFailure, Refusal } from './refusals.ts';
 import type { RecoveryRequest, RequiredFollowUp } from './run.ts';
 import type { ScriptedDefinition } from './scripted/definition.ts';

@@ -13,7 +13,6 @@ import { etcdAllCorrupt, etcdQuorumLost, powerCutOneDisk, powerCutTwoDisks } fro
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
 import { kubeadmFaults, kubeadmQuorumFaults } from './kubeadm/index.ts';
-import { kubeletAdminIdentity, kubeletAnonymous } from './kubelet/anonymous.ts';
 import { apiConnectionFrozen, apiUnreachableFaults } from './kubelet/api-unreachable.ts';
 import {
   bootstrapAbsent,
@@ -21,11 +20,17 @@ import {
   bootstrapSecretMissing,
 } from './kubelet/bootstrap-credential.ts';
 import { allMastersExpired, allMastersOff, clusterOff, kubeletCertificates } from './kubelet/certificates.ts';
-import { kubeletRequestsPending, kubeletServingPending, signerStopped } from './kubelet/requests-pending.ts';
-import { foreignCsr, nodesWithStaleRequests, rivalCsr, workerRequestPending } from './kubelet/rival-csr.ts';
-import { kubeletBusy, kubeletMasked, kubeletStopped } from './kubelet/stopped.ts';
+import {
+  foreignCsr,
+  nodesWithStaleRequests,
+  rivalCsr,
+  workerRequestPending,
+} from './kubelet/foreign-csrs.ts';
+import { kubeletAdminIdentity, kubeletAnonymous } from './kubelet/identity.ts';
+import { kubeletRequestsPending, kubeletServingPending, signerStopped } from './kubelet/pending-csrs.ts';
+import { kubeletBusy, kubeletMasked, kubeletStopped } from './kubelet/unit.ts';
 import { apiEndpointDown, apiEndpointFlapping, endpointFlaky, endpointOnNode } from './node/endpoint.ts';
-import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from './node/unreachable.ts';
+import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from './node/unresponsive.ts';
 import { operatorReports } from './platform/operators.ts';
 import { hostStates, machineStatusStuck, platformStates } from './platform/platform-objects.ts';
 import { installerPodPending, metal3Stuck } from './platform/stuck-pods.ts';

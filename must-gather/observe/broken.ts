@@ -1,11 +1,11 @@
-import { parseUnavailableApis } from '../../activities/cluster/parse-functions.ts';
+import { parseUnavailableApis } from '../../activities/cluster/parse/functions.ts';
 import {
   parseCsr,
   parseMirrorPods,
   parseNode,
   parseOperatorPods,
   parsePendingCsrs,
-} from '../../activities/cluster/parse-objects.ts';
+} from '../../activities/cluster/parse/objects.ts';
 import { parseEtcdPod, parseMachine, parseNode as parseMaster } from '../../activities/etcd/parse/master.ts';
 import { messageOf } from '../../activities/failure.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from '../../activities/platform/parse-operators.ts';
 import { parsePool, parseRemediators } from '../../activities/platform/parse-platform.ts';
 import type { Collected } from '../read/collect.ts';
-import type { KubernetesObject } from '../read/objects.ts';
+import type { KubernetesObject } from '../read/objects/objects.ts';
 import type { Kind, Objects } from './objects.ts';
 
 /** Drops objects that cannot be parsed, so that one bad object does not hide all others of its kind. */

@@ -7,7 +7,7 @@ import type { EtcdMaster, EtcdObservation } from '../../domain/cluster/etcd/obse
 import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import { countSignatures } from '../read/etcd-log.ts';
+import { countSignatures } from '../read/logs/etcd-log.ts';
 import { nodeNamed, objectsOf, readingOf, readingOfNode, readingOfOne, sources } from './objects.ts';
 
 /** The detailed observation of the etcd members and operator. Undefined if the must-gather lacks the operator. */

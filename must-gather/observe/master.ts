@@ -5,7 +5,7 @@ import {
   parseOperatorPods,
   parsePressure,
   timeOf,
-} from '../../activities/cluster/parse-objects.ts';
+} from '../../activities/cluster/parse/objects.ts';
 import { mapReading, parsedReading } from '../../activities/cluster/readings.ts';
 import type { NodeObject, PodObject } from '../../activities/connections/objects/objects.ts';
 import {
@@ -21,7 +21,7 @@ import type { EtcdMember, MemberView } from '../../domain/cluster/etcd/member.ts
 import type { Health, MasterObservation, NodeStatus } from '../../domain/cluster/observation.ts';
 import { known, type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import { factsOf, type KubeletLog, minutesBetween } from '../read/kubelet-log.ts';
+import { factsOf, type KubeletLog, minutesBetween } from '../read/logs/kubelet-log.ts';
 import { nodeNamed, objectsOf, readingOfNode, sources } from './objects.ts';
 import { observePrograms } from './programs.ts';
 

@@ -1,4 +1,4 @@
-import { parseNode } from '../../activities/cluster/parse-objects.ts';
+import { parseNode } from '../../activities/cluster/parse/objects.ts';
 import { parsedReading } from '../../activities/cluster/readings.ts';
 import type {
   ApiServiceObject,

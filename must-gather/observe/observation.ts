@@ -1,5 +1,5 @@
-import { parseUnavailableApis, parseWarningEvents } from '../../activities/cluster/parse-functions.ts';
-import { parseCsr, parsePendingCsrs, parseWorkers, timeOf } from '../../activities/cluster/parse-objects.ts';
+import { parseUnavailableApis, parseWarningEvents } from '../../activities/cluster/parse/functions.ts';
+import { parseCsr, parsePendingCsrs, parseWorkers, timeOf } from '../../activities/cluster/parse/objects.ts';
 import type { SecretObject } from '../../activities/connections/objects/objects.ts';
 import { verbatim } from '../../activities/redact.ts';
 import type { ControlPlaneFunctions } from '../../domain/cluster/functions.ts';
@@ -9,7 +9,7 @@ import type { Observation } from '../../domain/cluster/observation.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import { detectFencing } from '../../domain/platform/detect.ts';
 import type { Collected } from '../read/collect.ts';
-import { observationTime } from '../read/time.ts';
+import { observationTime } from '../read/logs/time.ts';
 import { observeMaster } from './master.ts';
 import { type ClusterNames, mastersIn, nodeNamed, objectsOf, readingOf, sources } from './objects.ts';
 import { observePlatform } from './platform.ts';

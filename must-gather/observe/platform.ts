@@ -12,8 +12,8 @@ import {
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import type { KubernetesObject } from '../read/objects.ts';
-import { unreachedIn } from '../read/operator-log.ts';
+import { unreachedIn } from '../read/logs/operator-log.ts';
+import type { KubernetesObject } from '../read/objects/objects.ts';
 import { objectsOf, operatorKinds, readingOf, readingOfOne, sources } from './objects.ts';
 
 /** The status of the platform operators when the must-gather was collected. */

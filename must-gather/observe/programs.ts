@@ -1,4 +1,4 @@
-import { timeOf } from '../../activities/cluster/parse-objects.ts';
+import { timeOf } from '../../activities/cluster/parse/objects.ts';
 import { parsedReading } from '../../activities/cluster/readings.ts';
 import type { ContainerStatus, ObjectMeta, PodObject } from '../../activities/connections/objects/objects.ts';
 import { recentErrors } from '../../activities/logs/error-log.ts';
@@ -13,8 +13,8 @@ import {
 } from '../../domain/cluster/programs.ts';
 import { known } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import { type ContainerLog, exitErrorOf, lastLineMs } from '../read/container-logs.ts';
-import { type KubeletLog, timeNear } from '../read/kubelet-log.ts';
+import { type ContainerLog, exitErrorOf, lastLineMs } from '../read/logs/container-logs.ts';
+import { type KubeletLog, timeNear } from '../read/logs/kubelet-log.ts';
 import { objectsOf } from './objects.ts';
 
 const source = 'namespaces/*/pods';

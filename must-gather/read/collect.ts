@@ -2,16 +2,16 @@ import type { EventObject } from '../../activities/connections/objects/objects.t
 import { messageOf } from '../../activities/failure.ts';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { Alert } from '../../domain/cluster/functions.ts';
-import { type ContainerLog, createContainerLog, recordContainerLine } from './container-logs.ts';
 import type { Entry } from './entry.ts';
 import { type FileRole, fileRoleOf } from './file-roles.ts';
-import { countLine, type KubeletLog } from './kubelet-log.ts';
 import { maxObjectsPerKind } from './limits.ts';
-import { forEachObject, type KubernetesObject } from './objects.ts';
-import { type OperatorLog, recordOperatorLine } from './operator-log.ts';
+import { type ContainerLog, createContainerLog, recordContainerLine } from './logs/container-logs.ts';
+import { countLine, type KubeletLog } from './logs/kubelet-log.ts';
+import { type OperatorLog, recordOperatorLine } from './logs/operator-log.ts';
+import { recordGatherTime, recordTimes, type Times } from './logs/time.ts';
+import { forEachObject, type KubernetesObject } from './objects/objects.ts';
 import { createGatherErrorReader, parseAlerts, recordEvent } from './reports.ts';
 import { forEachLine, textOf } from './text.ts';
-import { recordGatherTime, recordTimes, type Times } from './time.ts';
 
 /** The raw contents of a must-gather, with objects deduplicated. */
 export interface Collected {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { lastSeen } from '../../activities/cluster/parse-functions.ts';
+import { lastSeen } from '../../activities/cluster/parse/functions.ts';
 import type { EventObject } from '../../activities/connections/objects/objects.ts';
 import { redact } from '../../activities/redact.ts';
 import type { Alert } from '../../domain/cluster/functions.ts';

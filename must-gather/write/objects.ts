@@ -1,4 +1,4 @@
-import type { EtcdOperator } from '../../domain/cluster/etcd/operator.ts';
+import type { EtcdOperator } from '../../domain/cluster/etcd/operator/operator.ts';
 import type {
   ClientCsr,
   MasterObservation,

@@ -12,10 +12,10 @@ import { mustRun } from '../../lib/process.ts';
 import { silentProgress } from '../../lib/progress.ts';
 import { openLabFixture } from '../../test/lab/support/lab-fixture.ts';
 import { etcdClient } from '../../test/lab/support/writer.ts';
-import { startS3Server } from '../../test/support/s3-server.ts';
+import { startS3Server } from '../../test/support/backups/s3-server.ts';
 import { runbookQueue } from '../../workflows/messages.ts';
-import { asRoot, until } from './incidents.ts';
-import { onMember } from './kubeadm-incidents.ts';
+import { asRoot, until } from './runbooks/incidents.ts';
+import { onMember } from './runbooks/kubeadm-incidents.ts';
 
 const NODE = 'master-0';
 const SIZES = [200e6, 2000e6];

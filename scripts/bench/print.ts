@@ -1,11 +1,11 @@
 import type { ArchiveCost } from './archive.ts';
 import type { CheckRates } from './checks.ts';
 import type { DiagnosisCost } from './diagnosis.ts';
-import type { Share } from './etcd-shares.ts';
-import type { EtcdTimes } from './etcd.ts';
-import type { KubeletTimes } from './kubelet.ts';
-import type { QuorumTimes } from './quorum.ts';
-import type { ResumeTimes } from './resume.ts';
+import type { Share } from './runbooks/etcd-shares.ts';
+import type { EtcdTimes } from './runbooks/etcd.ts';
+import type { KubeletTimes } from './runbooks/kubelet.ts';
+import type { QuorumTimes } from './runbooks/quorum.ts';
+import type { ResumeTimes } from './runbooks/resume.ts';
 
 /** The value of `-o`. Anything but `json` prints a table. */
 type Format = string | undefined;

@@ -44,8 +44,12 @@ export const TIERS: readonly Tier[] = [
     name: 'activities',
     description: 'activities on fake APIs and fake nodes',
     suites: [
-      suite('activities/{etcd,etcd-quorum}/**/*'),
-      suite('activities/*', 'activities/!(access|etcd*|node-scripts|kubelet*)/**/*'),
+      suite('activities/etcd/**/*', 'activities/runbooks/etcd-{quorum-restore,recovery}/*'),
+      suite(
+        'activities/*',
+        'activities/!(access|etcd|node-scripts|kubelet|runbooks)/**/*',
+        'activities/runbooks/!(etcd-*|kubelet-*)/*',
+      ),
     ],
     run: inParallel,
   },
@@ -79,7 +83,10 @@ export const TIERS: readonly Tier[] = [
     name: 'node-scripts',
     description: 'node scripts and the slower activities on fake nodes',
     onRequest: true,
-    suites: [suite('activities/{etcd-space,node-scripts}/**/*'), suite('activities/{access,kubelet*}/**/*')],
+    suites: [
+      suite('activities/{runbooks/etcd-space,node-scripts}/**/*'),
+      suite('activities/{access,kubelet,runbooks/kubelet-*}/**/*'),
+    ],
     run: inParallel,
   },
   {

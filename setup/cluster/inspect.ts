@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { parseNode } from '../../activities/cluster/parse-objects.ts';
+import { parseNode } from '../../activities/cluster/parse/objects.ts';
 import { apiPortOf } from '../../activities/connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import { listAll } from '../../activities/connections/objects/lists.ts';

@@ -7,7 +7,7 @@ import {
   realClusters,
   requireInventorySize,
 } from '../../worker/config/inventory.ts';
-import { isInventoryError } from '../../worker/config/problems.ts';
+import { isInventoryError } from '../../worker/config/schema/problems.ts';
 import { entryMatchesCluster, type Identity } from '../cluster/same-cluster.ts';
 import { setupRefused } from '../error.ts';
 import { readIfExists } from '../files/replace-file.ts';

@@ -1,6 +1,6 @@
-import type { EtcdActivities } from '../../activities/etcd/activities.ts';
 import type { AwaitEtcdInput } from '../../activities/etcd/observe/await-etcd.ts';
 import { failure } from '../../activities/failure.ts';
+import type { EtcdActivities } from '../../activities/runbooks/etcd-recovery/activities.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
@@ -10,7 +10,7 @@ import type {
   EtcdParameters,
 } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
-import { change, unchanged } from '../actions.ts';
+import { change, unchanged } from '../kubelet/actions.ts';
 import { simulationOf } from '../platforms.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
 import { serving } from './operator.ts';

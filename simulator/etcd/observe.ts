@@ -1,4 +1,4 @@
-import type { QuorumGuardStatus } from '../../activities/etcd/change/redeploy.ts';
+import type { QuorumGuardStatus } from '../../activities/runbooks/etcd-recovery/redeploy.ts';
 import type {
   CertificateFacts,
   EtcdMaster,
@@ -6,7 +6,7 @@ import type {
   EtcdObservation,
   MemberView,
 } from '../../domain/cluster/etcd/observation.ts';
-import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator.ts';
+import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator/operator.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';

@@ -1,7 +1,7 @@
-import type { QuorumActivities } from '../../activities/etcd-quorum/activities.ts';
-import type { Admission } from '../../activities/etcd-quorum/context.ts';
 import { failure } from '../../activities/failure.ts';
 import { heartbeating } from '../../activities/heartbeat.ts';
+import type { QuorumActivities } from '../../activities/runbooks/etcd-quorum-restore/activities.ts';
+import type { Admission } from '../../activities/runbooks/etcd-quorum-restore/context.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import {
   membersAtEnd,
@@ -13,7 +13,7 @@ import {
   checkBeforeStart,
 } from '../../domain/runbooks/etcd-quorum-restore/preflight/before-change.ts';
 import { sleep } from '../../lib/wait.ts';
-import { change, unchanged } from '../actions.ts';
+import { change, unchanged } from '../kubelet/actions.ts';
 import { observationOf } from '../observe.ts';
 import { simulationOf } from '../platforms.ts';
 import { kubeletReports } from '../state.ts';

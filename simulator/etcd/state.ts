@@ -1,5 +1,5 @@
 import { failure } from '../../activities/failure.ts';
-import type { OperatorKind } from '../../domain/cluster/etcd/operator-kind.ts';
+import type { OperatorKind } from '../../domain/cluster/etcd/operator/kind.ts';
 import { addressOf, clusterId, memberIds } from '../observations/etcd.ts';
 import type { SimulatedCluster } from '../state.ts';
 import type { SimulatedDatabase } from './database.ts';

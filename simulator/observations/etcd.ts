@@ -7,7 +7,7 @@ import type {
   EtcdObservation,
   MemberView,
 } from '../../domain/cluster/etcd/observation.ts';
-import type { EtcdOperator, OperatorCondition } from '../../domain/cluster/etcd/operator.ts';
+import type { EtcdOperator, OperatorCondition } from '../../domain/cluster/etcd/operator/operator.ts';
 import { known, type Reading } from '../../domain/cluster/reading.ts';
 
 /** An observation of three healthy members and a settled 4.23 operator. Each call returns a new, modifiable object. */

@@ -7,7 +7,7 @@ import { overridesOf } from '../../simulator/etcd/operator.ts';
 import { changeMemberAddress, healthyEtcd, type TestEtcd } from '../simulator/etcd/state.ts';
 import { brokenCluster, nodeIn, type TestCluster } from '../simulator/state.ts';
 import { afterLongShutdown } from '../support/certificates.ts';
-import { clusterWithWorkers } from '../support/stalls.ts';
+import { clusterWithWorkers } from '../support/kubelet/stalls.ts';
 import { approve } from '../temporal/support/approvals/commands.ts';
 import { kubeletRecoveryEffects } from '../temporal/support/effects.ts';
 import { type Runbook, startRecovery, untilFinished } from '../temporal/support/recoveries.ts';

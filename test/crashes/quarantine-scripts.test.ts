@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import type { FakeNode } from '../activities/support/fakes/node.ts';
 import {
   killBefore,
   master,
@@ -10,7 +9,8 @@ import {
   run,
   type Script,
   treeOf,
-} from '../activities/support/quarantine.ts';
+} from '../activities/support/etcd/quarantine.ts';
+import type { FakeNode } from '../activities/support/fakes/node.ts';
 
 /** Kills the script before each change in turn, until a run completes. `again` must recover after each kill. */
 async function killedAnywhere(

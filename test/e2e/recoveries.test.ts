@@ -5,9 +5,9 @@ import { backUp, untilNothingLeft } from '../lab-long/backups/support/backup-lab
 import { recoverFrom } from '../lab-long/support/etcd-cases.ts';
 import { openEtcdFixture } from '../lab-long/support/etcd-recoveries.ts';
 import { ownLab } from '../lab-long/support/own-lab.ts';
-import { whileBroken } from '../lab/support/broken.ts';
 import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
+import { whileBroken } from '../lab/support/faults/broken.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
 import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { FindingCode } from '../../domain/diagnosis/finding.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { runCpr } from '../lab/support/cpr.ts';
-import { EARLIER_FAULTS } from '../lab/support/earlier-faults.ts';
-import { REPORTED_FAULTS } from '../lab/support/reported-faults.ts';
-import { waitUntilRecovered } from '../lab/support/scripted-fault.ts';
-import { UNFAMILIAR_FAULTS } from '../lab/support/unfamiliar-faults.ts';
+import { EARLIER_FAULTS } from '../lab/support/faults/earlier-faults.ts';
+import { REPORTED_FAULTS } from '../lab/support/faults/reported-faults.ts';
+import { waitUntilRecovered } from '../lab/support/faults/scripted-fault.ts';
+import { UNFAMILIAR_FAULTS } from '../lab/support/faults/unfamiliar-faults.ts';
 import { ownFixture } from './support/kubelet-lab.ts';
 
 /** The cause that `cpr diagnose` must name for each fault. None of them has a runbook. */

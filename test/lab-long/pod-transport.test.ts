@@ -5,7 +5,7 @@ import { createPodTransport } from '../../activities/connections/pod/pod-transpo
 import { isFailure } from '../../activities/failure.ts';
 import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
-import { requireHealthy, withFault } from '../lab/support/broken.ts';
+import { requireHealthy, withFault } from '../lab/support/faults/broken.ts';
 import { healthCheckWorkflow, isFault } from '../lab/support/health-check.ts';
 import { until } from '../temporal/support/processes.ts';
 import { ownFixture } from './support/kubelet-lab.ts';

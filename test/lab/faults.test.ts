@@ -3,7 +3,7 @@ import { afterEach, test } from 'node:test';
 import { mirrorPods } from '../../lab/cluster/api/health.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
+import { submitRivalCsr } from '../../lab/faults/kubelet/foreign-csrs.ts';
 import { openLab } from '../../lab/lab.ts';
 import { sshConfigPath } from '../../lab/node/ssh.ts';
 import { run } from '../../lib/process.ts';

@@ -9,7 +9,7 @@ import { mirrorPods } from '../../lab/cluster/api/health.ts';
 import { approvePending, listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { CPR_USER } from '../../lab/cluster/install.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
+import { submitRivalCsr } from '../../lab/faults/kubelet/foreign-csrs.ts';
 import { type Lab, labUp, openLab } from '../../lab/lab.ts';
 import { silentProgress } from '../../lib/progress.ts';
 import { auditEvents } from './support/checks/audit-log.ts';

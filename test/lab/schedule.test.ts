@@ -4,9 +4,9 @@ import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { until } from '../temporal/support/processes.ts';
 import { untilState } from '../temporal/support/recoveries.ts';
-import { whileBroken } from './support/broken.ts';
 import { writesByCpr } from './support/checks/audit.ts';
 import { cpr } from './support/cpr.ts';
+import { whileBroken } from './support/faults/broken.ts';
 import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
 
 const node = 'master-1';

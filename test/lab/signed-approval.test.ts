@@ -5,12 +5,12 @@ import { after, before, test } from 'node:test';
 import { exitCodes } from '../../client/exit-codes.ts';
 import { recoveryWorkflowId, reportQuery } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
-import { keyRing, type KeyRing } from '../support/signing-keys.ts';
+import { keyRing, type KeyRing } from '../support/approvals/signing-keys.ts';
 import { untilApprovalRequest, untilState } from '../temporal/support/recoveries.ts';
-import { whileBroken } from './support/broken.ts';
 import { type Browser, launchBrowser } from './support/browser.ts';
 import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { cpr } from './support/cpr.ts';
+import { whileBroken } from './support/faults/broken.ts';
 import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 const node = 'master-1';

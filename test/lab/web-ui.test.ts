@@ -7,10 +7,10 @@ import { exitCodes } from '../../client/exit-codes.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { untilApprovalRequest } from '../temporal/support/recoveries.ts';
-import { whileBroken } from './support/broken.ts';
 import { type Browser, launchBrowser, type RunPage } from './support/browser.ts';
 import { assertHealthyAndClean } from './support/checks/end-state.ts';
 import { cpr } from './support/cpr.ts';
+import { whileBroken } from './support/faults/broken.ts';
 import { type LabFixture, openLabFixture, waitForResult } from './support/lab-fixture.ts';
 
 type Recovery = WorkflowHandle<typeof KubeletAuthRecovery>;

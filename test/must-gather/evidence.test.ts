@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { verdictOf } from '../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { observationTime } from '../../must-gather/read/time.ts';
+import { observationTime } from '../../must-gather/read/logs/time.ts';
 import { type Files, inDirectory, readGathered } from './support/archives.ts';
 import { ago, condition, gatheredCluster } from './support/gathered-cluster.ts';
 

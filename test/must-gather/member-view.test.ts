@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import { alarms, members, reach, status } from '../activities/support/etcdctl-output.ts';
+import { alarms, members, reach, status } from '../activities/support/etcd/etcdctl-output.ts';
 import { type Files, inDirectory, readGathered, standardFiles } from './support/archives.ts';
 
 /** The etcdctl fixtures come from a real etcd whose masters have these addresses. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Share, sharesOf } from '../../scripts/bench/etcd-shares.ts';
+import { type Share, sharesOf } from '../../scripts/bench/runbooks/etcd-shares.ts';
 
 const start = Date.parse('2026-01-01T00:00:00Z');
 const at = (seconds: number) => new Date(start + seconds * 1000).toISOString();

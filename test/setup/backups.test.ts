@@ -6,7 +6,7 @@ import { after, describe, it } from 'node:test';
 import { planBackups } from '../../setup/plan-backups.ts';
 import type { RealCluster } from '../../worker/config/inventory.ts';
 import { identitiesIn, recipientsOf } from '../../worker/storage/identities.ts';
-import { identity, recipient } from '../support/backups.ts';
+import { identity, recipient } from '../support/backups/backups.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cpr-keys-'));
 after(() => rmSync(directory, { recursive: true }));

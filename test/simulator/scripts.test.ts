@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '../../activities/failure.ts';
 import { scriptHashes } from '../../activities/node-scripts/scripts.ts';
-import { simulatedKubeletActions } from '../../simulator/actions.ts';
+import { simulatedKubeletActions } from '../../simulator/kubelet/actions.ts';
 import { healthyCluster } from '../../simulator/state.ts';
 
 test('an upgraded worker runs the archived versions of approved scripts, and no others', async () => {

@@ -1,4 +1,9 @@
-import { defaultEtcdPolicy, defaultPolicy, type EtcdPolicy, type Policy } from '../../domain/run/policy.ts';
+import {
+  defaultEtcdPolicy,
+  defaultPolicy,
+  type EtcdPolicy,
+  type Policy,
+} from '../../domain/run/policy/policy.ts';
 import * as simulator from '../../simulator/state.ts';
 import { scripts } from '../support/observations.ts';
 

@@ -3,7 +3,7 @@ import { digestOf } from '../../activities/decide/digest.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../domain/run/decide.ts';
 import { planOf } from '../../domain/run/plan.ts';
-import { defaultPolicy } from '../../domain/run/policy.ts';
+import { defaultPolicy } from '../../domain/run/policy/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';

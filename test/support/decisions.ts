@@ -1,7 +1,7 @@
 import { digestOf } from '../../activities/decide/digest.ts';
 import type { KubeletEvidence, Observation } from '../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../domain/run/decide.ts';
-import { defaultPolicy } from '../../domain/run/policy.ts';
+import { defaultPolicy } from '../../domain/run/policy/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { KubeletDecision } from '../../domain/runbooks/kubelet-auth-recovery/decide.ts';
 import { kubeletAuthRecovery } from '../../domain/runbooks/kubelet-auth-recovery/runbook.ts';

@@ -4,7 +4,7 @@ import { authoritiesIn } from '../../activities/backups/take-backup.ts';
 import { destinationIn } from '../../worker/storage/stage.ts';
 import { certificate } from '../activities/support/certificates.ts';
 import { copy } from '../domain/backups/copies.ts';
-import { backupDetails } from '../support/backups.ts';
+import { backupDetails } from '../support/backups/backups.ts';
 
 test("a snapshot goes only to a master that has room and trusts the backup's CA", async () => {
   const { pem } = await certificate('CN=etcd-ca');

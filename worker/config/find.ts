@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { cacheDirectory, exists } from '../../lib/files.ts';
 import { type Inventory, loadInventory } from './inventory.ts';
-import { InventoryError } from './problems.ts';
+import { InventoryError } from './schema/problems.ts';
 
 export interface InventorySearch {
   /** `--config`. */

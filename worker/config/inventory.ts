@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { LineCounter } from 'yaml';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
-import type { EtcdPolicy, Policy } from '../../domain/run/policy.ts';
+import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { masters } from '../../simulator/observations/control-plane.ts';
 import { applyDefaults } from './defaults.ts';
@@ -16,8 +16,8 @@ import {
   inventoryError,
   problemAt,
   type Source,
-} from './problems.ts';
-import { inventorySchema, type WrittenCluster } from './schema.ts';
+} from './schema/problems.ts';
+import { inventorySchema, type WrittenCluster } from './schema/schema.ts';
 import { type Site, toApprovers, toSite } from './site.ts';
 import { parseYaml, valuesOf } from './yaml.ts';
 

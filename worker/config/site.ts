@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Approvers } from '../../activities/connections/cluster.ts';
 import type { Notifier } from '../../activities/notify/notifier.ts';
 import { notifierKinds } from '../../domain/notifications/notification.ts';
-import type { WrittenSite } from './site-schema.ts';
+import type { WrittenSite } from './schema/site-schema.ts';
 
 /** Inventory settings shared by all clusters. Paths are absolute. */
 export interface Site {

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ArchivedReport, safeName, shortRunId } from '../../domain/run/archived-report.ts';
+import { type ArchivedReport, safeName, shortRunId } from '../../domain/run/outcome/archived-report.ts';
 
 const maxReports = 20;
 

@@ -1,9 +1,9 @@
 import type { ApprovalRequest } from '../../domain/approvals/approval.ts';
 import type { Evidence } from '../../domain/cluster/reading.ts';
 import { commandOf, nextSteps } from '../../domain/pages/next-steps.ts';
+import { describeRemainingChanges } from '../../domain/run/outcome/run-effects.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import { commonRefusals } from '../../domain/run/refusals.ts';
-import { describeRemainingChanges } from '../../domain/run/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import type { PlanResult } from '../../domain/run/runbook.ts';
 import type { Proceed, Refuse, Verdict } from '../../domain/run/verdict.ts';

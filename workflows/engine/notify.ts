@@ -9,7 +9,7 @@ import { alertsFor } from '../../domain/notifications/alerts.ts';
 import type { NotificationEvent } from '../../domain/notifications/notification.ts';
 import { notificationFor } from '../../domain/notifications/text.ts';
 import { safe } from '../../domain/pages/markdown.ts';
-import { defaultPolicy } from '../../domain/run/policy.ts';
+import { defaultPolicy } from '../../domain/run/policy/policy.ts';
 import type { NotificationInput } from '../messages.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import { throttledInterval } from '../temporal/history-limits.ts';

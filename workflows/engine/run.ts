@@ -10,8 +10,8 @@ import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
 import type { RunAlerts } from '../../domain/notifications/alerts.ts';
 import { renderDetails } from '../../domain/pages/run-page.ts';
-import { defaultPolicy, type Policy } from '../../domain/run/policy.ts';
-import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
+import { mayHaveMadeChanges } from '../../domain/run/outcome/run-effects.ts';
+import { defaultPolicy, type Policy } from '../../domain/run/policy/policy.ts';
 import {
   isAbortable,
   nodeRunId,

@@ -5,7 +5,7 @@ import type { EtcdObservation, UnreachableEndpoints } from '../../domain/cluster
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { isReached } from '../../domain/cluster/kubelet/classification/classify.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
-import { areMembersHealthy, observedMembers } from '../../domain/diagnosis/findings/members.ts';
+import { areMembersHealthy, observedMembers } from '../../domain/diagnosis/findings/etcd/members.ts';
 import type { HealthCheckResult } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 

@@ -2,7 +2,7 @@ import type { RecoveryHistory } from '../../activities/temporal/recovery-history
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { safe } from '../../domain/pages/markdown.ts';
-import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../domain/run/damping.ts';
+import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../domain/run/policy/damping.ts';
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { Choice } from '../../domain/runbooks/choose-runbook.ts';
 import { observeDetails } from '../engine/observe/observe-masters.ts';

@@ -19,9 +19,9 @@ import {
 import type { LeaseEnd } from '../../domain/overrides/state.ts';
 import { isAborted, type Run } from '../engine/run.ts';
 import { releasedSignal } from '../messages.ts';
-import type { OverrideLease } from '../override-lease.ts';
 import { labelled } from '../temporal/activities.ts';
 import { startInBackground } from '../temporal/background-task.ts';
+import type { OverrideLease } from '../watchdogs/override-lease.ts';
 import { overrideActivities } from './override-activities.ts';
 
 type Watchdog = ChildWorkflowHandle<typeof OverrideLease>;

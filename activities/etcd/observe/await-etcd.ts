@@ -1,5 +1,5 @@
-import type { EtcdOperator } from '../../../domain/cluster/etcd/operator.ts';
-import { rolloutOf } from '../../../domain/cluster/etcd/rollout.ts';
+import type { EtcdOperator } from '../../../domain/cluster/etcd/operator/operator.ts';
+import { rolloutOf } from '../../../domain/cluster/etcd/operator/rollout.ts';
 import { isNotOnPlatform, type Reading } from '../../../domain/cluster/reading.ts';
 import type { VerificationResult } from '../../../domain/run/postconditions/postcondition.ts';
 import {

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { CopyDestination } from '../../../domain/cluster/etcd/operator.ts';
+import type { CopyDestination } from '../../../domain/cluster/etcd/operator/operator.ts';
 import { known, type Reading, unknown } from '../../../domain/cluster/reading.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
 import { messageOf } from '../../failure.ts';

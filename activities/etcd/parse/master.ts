@@ -4,7 +4,7 @@ import type {
   MasterMachine,
   MasterNode,
 } from '../../../domain/cluster/etcd/observation.ts';
-import { conditionOf } from '../../cluster/parse-objects.ts';
+import { conditionOf } from '../../cluster/parse/objects.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import type { Address, ContainerStatus, LeaseObject, NodeObject } from '../../connections/objects/objects.ts';
 import type { EtcdPodObject, MachineObject } from '../../connections/objects/platform-objects.ts';

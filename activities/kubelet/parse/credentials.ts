@@ -4,7 +4,7 @@ import type {
   KubeletEvidence,
   KubeletIdentity,
 } from '../../../domain/cluster/observation.ts';
-import { readCertificate } from '../../cluster/parse-certificates.ts';
+import { readCertificate } from '../../cluster/parse/certificates.ts';
 import { hash, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 

@@ -10,7 +10,7 @@ import type {
   Snapshot,
 } from '../../../domain/cluster/observation.ts';
 import type { NodeInstallation } from '../../../domain/platform/installation.ts';
-import { readCertificate } from '../../cluster/parse-certificates.ts';
+import { readCertificate } from '../../cluster/parse/certificates.ts';
 import {
   count,
   hash,

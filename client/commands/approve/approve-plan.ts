@@ -6,8 +6,8 @@ import { approvalMessage, notWaitingForApproval, sendMessage, sendTo } from '../
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { renderDangerousSteps, renderPlanOf } from '../../render/plan.ts';
-import { renderEnd } from '../../render/run.ts';
+import { renderDangerousSteps, renderPlanOf } from '../../render/run/plan.ts';
+import { renderEnd } from '../../render/run/run.ts';
 import { requireOpenRun } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';

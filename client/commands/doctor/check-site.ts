@@ -1,5 +1,5 @@
 import { type Check, good, warning, wrong } from '../../../domain/check.ts';
-import { isInventoryError } from '../../../worker/config/problems.ts';
+import { isInventoryError } from '../../../worker/config/schema/problems.ts';
 import { DEFAULT_POLL_LIMIT, pollsFor, RUNBOOK_POLLS } from '../../../worker/temporal/pollers.ts';
 import { version } from '../../../worker/version.ts';
 import type { Context, KnownClusters } from '../../context.ts';

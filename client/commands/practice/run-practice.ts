@@ -1,5 +1,5 @@
 import { duration } from '../../../domain/pages/markdown.ts';
-import type { EtcdPolicy } from '../../../domain/run/policy.ts';
+import type { EtcdPolicy } from '../../../domain/run/policy/policy.ts';
 import { findStep } from '../../../domain/run/step.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { messageOf } from '../../../domain/text.ts';

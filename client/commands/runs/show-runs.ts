@@ -1,5 +1,5 @@
 import { labelOf } from '../../../domain/pages/labels.ts';
-import { shortRunId } from '../../../domain/run/archived-report.ts';
+import { shortRunId } from '../../../domain/run/outcome/archived-report.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';

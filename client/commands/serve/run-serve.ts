@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { shortListOf } from '../../../domain/text.ts';
 import type { Inventory } from '../../../worker/config/inventory.ts';
-import { listenAddress } from '../../../worker/config/site-schema.ts';
+import { listenAddress } from '../../../worker/config/schema/site-schema.ts';
 import { createLogger, type Logger } from '../../../worker/logger.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';

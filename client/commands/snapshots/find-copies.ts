@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { shownRecipient } from '../../../domain/backups/record.ts';
 import { listOf, progressOf } from '../../../domain/text.ts';
 import type { RealCluster } from '../../../worker/config/inventory.ts';
-import { asPrefix, bucketName } from '../../../worker/config/storage-schema.ts';
+import { asPrefix, bucketName } from '../../../worker/config/schema/storage-schema.ts';
 import {
   allLocations,
   CopyFault,

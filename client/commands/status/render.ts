@@ -5,7 +5,7 @@ import type { RunState } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { describeBackups } from '../../render/backups.ts';
-import { currentActivity } from '../../render/run.ts';
+import { currentActivity } from '../../render/run/run.ts';
 import {
   joinNonEmpty,
   PAGE_WIDTH,

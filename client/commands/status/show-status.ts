@@ -6,7 +6,7 @@ import type { Gateway } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { renderPauseStatus } from '../../render/pause.ts';
-import { renderRun } from '../../render/run.ts';
+import { renderRun } from '../../render/run/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
 import { joinNonEmpty, labeled, wrap } from '../../render/text.ts';
 import { formatAge, withLocalTimes } from '../../render/time.ts';

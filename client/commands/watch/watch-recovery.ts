@@ -1,7 +1,7 @@
 import type { Context } from '../../context.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { renderEnd, renderRun } from '../../render/run.ts';
+import { renderEnd, renderRun } from '../../render/run/run.ts';
 import { requireRun, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';

@@ -2,7 +2,7 @@ import { type ApprovalRequest, effectiveResponses } from '../../../domain/approv
 import { sameName } from '../../../domain/approvals/input.ts';
 import { type BlockedStep, isAbortable, type RunState } from '../../../domain/run/run.ts';
 import { sentenceCase } from '../../../domain/text.ts';
-import { describeChoices } from '../../render/steps.ts';
+import { describeChoices } from '../../render/run/steps.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
 import type { Choice } from '../choices.ts';
 import { type Content, type Html, html } from './html.ts';

@@ -6,11 +6,17 @@ import { driftBlock, evidenceTable, pausedText } from '../../../domain/pages/par
 import { planNotes, planTable, shortHashes } from '../../../domain/pages/plan-text.ts';
 import { briefOf, endingOf } from '../../../domain/pages/run-summary.ts';
 import { isDangerous, summaryOf, titleOf } from '../../../domain/pages/summaries.ts';
+import { changesBeforeReset } from '../../../domain/run/outcome/run-effects.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
-import { changesBeforeReset } from '../../../domain/run/run-effects.ts';
 import type { RunState, StepState } from '../../../domain/run/run.ts';
-import { abortText, dangerLabel, describeMissingApprovals, timeLeft, undoLabel } from '../../render/plan.ts';
-import { stepDuration, titleOfStep, waitingLines } from '../../render/steps.ts';
+import {
+  abortText,
+  dangerLabel,
+  describeMissingApprovals,
+  timeLeft,
+  undoLabel,
+} from '../../render/run/plan.ts';
+import { stepDuration, titleOfStep, waitingLines } from '../../render/run/steps.ts';
 import { type Decider, decisionForm } from './decision.ts';
 import { type Content, type Html, html } from './html.ts';
 import { notice, statusBadge, statusOf, type View } from './layout.ts';

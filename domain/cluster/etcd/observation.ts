@@ -3,7 +3,12 @@ import type { ApiEndpoint, ObservationCost } from '../observation.ts';
 import type { Remediator } from '../platform-view.ts';
 import type { Reading, Unknown } from '../reading.ts';
 import type { MemberView } from './member.ts';
-import type { ClusterVersion, CopyDestination, EtcdOperator, MachineConfigPool } from './operator.ts';
+import type {
+  ClusterVersion,
+  CopyDestination,
+  EtcdOperator,
+  MachineConfigPool,
+} from './operator/operator.ts';
 import type { Sighting } from './sighting.ts';
 
 export type * from './member.ts';

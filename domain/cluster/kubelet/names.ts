@@ -1,4 +1,4 @@
-import type { KubeletEvidence, KubeletPaths } from '../kubelet-evidence.ts';
+import type { KubeletEvidence, KubeletPaths } from './evidence.ts';
 
 /** Platform names and paths. A wrong path here would overwrite the wrong file on a master. */
 

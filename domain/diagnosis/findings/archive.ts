@@ -4,7 +4,7 @@ import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/read
 import { shortListOf } from '../../text.ts';
 import { type FindingDefinition, isWithinMinutes } from '../definition.ts';
 import { apiOutages } from '../possible-causes.ts';
-import { describeSpan } from './certificate-renewal.ts';
+import { describeSpan } from './certificates/renewal.ts';
 
 /** Findings from evidence that only an archive has. */
 export const archiveFindings = {

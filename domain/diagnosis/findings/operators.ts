@@ -12,7 +12,7 @@ import {
   updaterTimeoutMinutes,
 } from '../definition.ts';
 import { apiOutages, deeperFaults } from '../possible-causes.ts';
-import { slowDiskPattern } from './etcd-space.ts';
+import { slowDiskPattern } from './etcd/space.ts';
 
 /** Findings that quote OpenShift's cluster operators. */
 export const operatorFindings = {

@@ -1,4 +1,4 @@
-import type { KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
+import type { KubeletEvidence } from '../../cluster/kubelet/evidence.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
 import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';

@@ -1,4 +1,4 @@
-import type { ClusterEntry, Kubeconfig } from '../../cluster/kubelet-evidence.ts';
+import type { ClusterEntry, Kubeconfig } from '../../cluster/kubelet/evidence.ts';
 import { mastersGroup } from '../../cluster/kubelet/identity.ts';
 import { pathsOf } from '../../cluster/kubelet/names.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';

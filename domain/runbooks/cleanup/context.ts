@@ -1,5 +1,5 @@
-import type { RemediatorActivities } from '../../../activities/etcd/activities.ts';
-import type { KubeletActivities } from '../../../activities/kubelet/activities.ts';
+import type { RemediatorActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
+import type { KubeletActivities } from '../../../activities/runbooks/kubelet-auth-recovery/activities.ts';
 import type { RetainedEtcdData, RunOnNode } from '../../cluster/observation.ts';
 import type { Override } from '../../overrides/override.ts';
 import type { LeaseEnd } from '../../overrides/state.ts';

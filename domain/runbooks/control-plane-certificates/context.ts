@@ -1,4 +1,4 @@
-import type { RenewalActivities } from '../../../activities/control-plane-certificates/activities.ts';
+import type { RenewalActivities } from '../../../activities/runbooks/control-plane-certificates/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
 import type { RenewalPlan, RenewalPlanInput } from './parameters.ts';

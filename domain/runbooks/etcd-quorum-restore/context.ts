@@ -1,4 +1,4 @@
-import type { QuorumActivities } from '../../../activities/etcd-quorum/activities.ts';
+import type { QuorumActivities } from '../../../activities/runbooks/etcd-quorum-restore/activities.ts';
 import type { ActivityResult } from '../../run/activities.ts';
 import { type StepContext, type StepTimeouts, upTo } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';

@@ -1,6 +1,6 @@
 import { canQuarantineBeside, dataDirectoriesOf } from '../../cluster/etcd/quarantine.ts';
 import { onPlatform } from '../../platform/index.ts';
-import type { EtcdPolicy } from '../../run/policy.ts';
+import type { EtcdPolicy } from '../../run/policy/policy.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { type Decision, propose, wait } from '../../run/verdict.ts';
 import { inspectionFacts } from './facts.ts';

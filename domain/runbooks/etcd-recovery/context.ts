@@ -1,4 +1,4 @@
-import type { EtcdActivities } from '../../../activities/etcd/activities.ts';
+import type { EtcdActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
 import type { MemberStateName } from '../../cluster/etcd/assessment/member-state.ts';
 import type { ActivityResult } from '../../run/activities.ts';
 import type { StepContext } from '../../run/context.ts';

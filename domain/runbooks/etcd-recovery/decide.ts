@@ -1,9 +1,9 @@
 import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
-import { quorumGuardOf } from '../../cluster/etcd/operator-kind.ts';
+import { quorumGuardOf } from '../../cluster/etcd/operator/kind.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeQuorumImpact } from '../../cluster/topology.ts';
-import type { EtcdPolicy } from '../../run/policy.ts';
+import type { EtcdPolicy } from '../../run/policy/policy.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';

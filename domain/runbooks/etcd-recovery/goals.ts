@@ -1,10 +1,10 @@
 import { hostsOf, includesHost } from '../../cluster/etcd/addresses.ts';
 import { hasStarted } from '../../cluster/etcd/assessment/cluster-view.ts';
 import { certificateFaults } from '../../cluster/etcd/certificates.ts';
-import { isMachineStale } from '../../cluster/etcd/machines.ts';
 import { ipVariable, urlHostVariable } from '../../cluster/etcd/names.ts';
 import type { EtcdMaster, EtcdMember, EtcdPod } from '../../cluster/etcd/observation.ts';
-import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
+import { isMachineStale } from '../../cluster/etcd/operator/machines.ts';
+import type { EtcdOperator } from '../../cluster/etcd/operator/operator.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
 import type { GoalParameters } from './plan/parameters.ts';
 

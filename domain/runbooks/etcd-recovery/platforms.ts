@@ -1,7 +1,7 @@
 import { etcdScripts } from '../../cluster/etcd/names.ts';
 import type { EtcdHost } from '../../cluster/etcd/observation.ts';
 import { perPlatform } from '../../platform/index.ts';
-import type { EtcdPolicy } from '../../run/policy.ts';
+import type { EtcdPolicy } from '../../run/policy/policy.ts';
 import type { EtcdParameters } from './plan/parameters.ts';
 
 /** How a platform replaces one member. */

@@ -6,8 +6,8 @@ import { certificateFaults } from '../../cluster/etcd/certificates.ts';
 import { type NamedReading, unreadFacts } from '../../cluster/etcd/facts.ts';
 import { overrideKey } from '../../cluster/etcd/names.ts';
 import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
-import type { EtcdOperator } from '../../cluster/etcd/operator.ts';
-import type { Rollout } from '../../cluster/etcd/rollout.ts';
+import type { EtcdOperator } from '../../cluster/etcd/operator/operator.ts';
+import type { Rollout } from '../../cluster/etcd/operator/rollout.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { perPlatform } from '../../platform/index.ts';
 import {

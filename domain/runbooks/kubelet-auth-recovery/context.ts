@@ -1,5 +1,5 @@
-import type { RemediatorActivities } from '../../../activities/etcd/activities.ts';
-import type { KubeletActivities } from '../../../activities/kubelet/activities.ts';
+import type { RemediatorActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
+import type { KubeletActivities } from '../../../activities/runbooks/kubelet-auth-recovery/activities.ts';
 import type { ActivityResult, Conclusion } from '../../run/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';

@@ -1,5 +1,5 @@
-import type { ClientCertificate } from '../../cluster/kubelet-evidence.ts';
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import type { ClientCertificate } from '../../cluster/kubelet/evidence.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { checkSigner } from '../../run/preflight/masters.ts';

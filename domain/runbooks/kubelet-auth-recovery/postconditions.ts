@@ -1,5 +1,5 @@
-import type { ClientCertificate, KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
 import { bootstrapOwner, isLongLived } from '../../cluster/kubelet/bootstrap.ts';
+import type { ClientCertificate, KubeletEvidence } from '../../cluster/kubelet/evidence.ts';
 import { isOwnSubject } from '../../cluster/kubelet/identity.ts';
 import { bootstrapRequester, nodeCommonName, pathsOf } from '../../cluster/kubelet/names.ts';
 import { platformOf } from '../../platform/index.ts';

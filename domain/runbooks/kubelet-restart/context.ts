@@ -1,5 +1,5 @@
-import type { KubeletRestartActivities } from '../../../activities/kubelet-restart/activities.ts';
-import type { KubeletActivities } from '../../../activities/kubelet/activities.ts';
+import type { KubeletActivities } from '../../../activities/runbooks/kubelet-auth-recovery/activities.ts';
+import type { KubeletRestartActivities } from '../../../activities/runbooks/kubelet-restart/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { PriorFaults } from '../../run/postconditions/kubelet.ts';

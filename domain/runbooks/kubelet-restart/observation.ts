@@ -1,4 +1,4 @@
-import type { ApiFaults, KubeletUnit } from '../../cluster/kubelet-evidence.ts';
+import type { ApiFaults, KubeletUnit } from '../../cluster/kubelet/evidence.ts';
 import { type Evidence, evidenceFrom, type Reading } from '../../cluster/reading.ts';
 import { sizeOf } from '../../text.ts';
 

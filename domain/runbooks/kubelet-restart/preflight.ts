@@ -1,4 +1,4 @@
-import type { ApiFaults } from '../../cluster/kubelet-evidence.ts';
+import type { ApiFaults } from '../../cluster/kubelet/evidence.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
 import { checkManifests } from '../../run/preflight/masters.ts';

@@ -1,4 +1,4 @@
-import type { NodeCertificateActivities } from '../../../activities/node-certificates/activities.ts';
+import type { NodeCertificateActivities } from '../../../activities/runbooks/node-certificates/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { OnSingleNode } from '../../run/single-node.ts';

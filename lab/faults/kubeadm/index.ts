@@ -3,8 +3,8 @@ import { etcdFull, etcdFullOfObjects } from '../etcd/full.ts';
 import { etcdLearnerLeft, etcdMemberStopped, etcdNoSpace } from '../etcd/obstacles.ts';
 import { etcdAllCorrupt, outage, QUORUM_LOST } from '../etcd/outage.ts';
 import type { Fault } from '../fault.ts';
-import { kubeletStopped } from '../kubelet/stopped.ts';
-import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from '../node/unreachable.ts';
+import { kubeletStopped } from '../kubelet/unit.ts';
+import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from '../node/unresponsive.ts';
 import {
   certificatesExpired,
   certificatesExpiredAfterShutdown,

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { configKinds, operatorKinds } from './config.ts';
+import { configKinds, operatorKinds } from './cluster.ts';
 import { machineKinds } from './machine.ts';
 import { definition, type Kind } from './schema.ts';
 

@@ -3,7 +3,7 @@ import { SERVICE_NETWORK } from '../../cluster/certificates/cluster-pki.ts';
 import { seconds, withConditions } from '../../operator/rules/conditions.ts';
 import { type ReportedCondition, verdict } from '../../operator/rules/types.ts';
 import { apiIntName, type LabSettings, MASTERS } from '../../settings.ts';
-import { operatorKinds } from '../crds/config.ts';
+import { operatorKinds } from '../crds/cluster.ts';
 import { collection, customObject, type PlatformObject } from './object.ts';
 
 export const CLUSTER_VERSIONS = collection('ClusterVersion');

@@ -7,7 +7,7 @@ import {
   podObject,
   poolObject,
   versionObject,
-} from '../../../test/activities/support/etcd-platform.ts';
+} from '../../../test/activities/support/etcd/platform.ts';
 import { healthyOutput } from '../../../test/activities/support/stub-transport.ts';
 
 export const masters: Record<string, { address: string }> = {

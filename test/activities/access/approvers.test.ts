@@ -8,7 +8,7 @@ import { stringify } from 'yaml';
 import { checkCredential } from '../../../activities/access/api.ts';
 import { checkApprovers } from '../../../activities/access/approvers.ts';
 import { checkNotifiers } from '../../../activities/access/index.ts';
-import { defaultPolicy } from '../../../domain/run/policy.ts';
+import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { certificate, token } from '../support/certificates.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 

@@ -8,7 +8,7 @@ import type { ClusterConnection } from '../../../activities/connections/cluster.
 import { requiredPrograms } from '../../../activities/node-scripts/programs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
-import { etcdNode } from '../support/etcd-node.ts';
+import { etcdNode } from '../support/etcd/node.ts';
 import { fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
 import { clusterWith, type FakeNode } from '../support/fakes/node.ts';
 

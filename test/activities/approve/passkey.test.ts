@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { verifySignature } from '../../../activities/approve/verify.ts';
-import { type Circumstances, softwarePasskey } from '../../support/passkey.ts';
+import { type Circumstances, softwarePasskey } from '../../support/approvals/passkey.ts';
 import { allow, approval, keys, refusedAs } from './signed-statements.ts';
 
 const page = 'https://cpr.example.com:8443';

@@ -4,7 +4,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { createApproveActivities } from '../../../activities/approve/index.ts';
 import type { Approvers } from '../../../activities/connections/cluster.ts';
 import type { SignatureVerdict, Statement } from '../../../domain/approvals/signed-fields.ts';
-import { keyRing } from '../../support/signing-keys.ts';
+import { keyRing } from '../../support/approvals/signing-keys.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 
 /** Helpers to sign statements and verify them as the worker does. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { describe, it } from 'node:test';
 import canonicalize from 'canonicalize';
 import type { Approvers } from '../../../activities/connections/cluster.ts';
-import { softwareSecurityKey } from '../../support/security-key.ts';
+import { softwareSecurityKey } from '../../support/approvals/security-key.ts';
 import { allow, anna, annaAllowed, approval, keys, refusedAs, verify } from './signed-statements.ts';
 
 describe('a valid signature', () => {

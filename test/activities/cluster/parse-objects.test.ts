@@ -5,7 +5,7 @@ import {
   parseCsr,
   parseMirrorPods,
   parseNode,
-} from '../../../activities/cluster/parse-objects.ts';
+} from '../../../activities/cluster/parse/objects.ts';
 import { certificateRequest } from '../support/certificates.ts';
 
 const kubelet = { manager: 'kubelet', subresource: 'status', time: '2026-11-22T20:00:00Z' };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parsePendingCsrs, parseWorkers } from '../../../activities/cluster/parse-objects.ts';
+import { parsePendingCsrs, parseWorkers } from '../../../activities/cluster/parse/objects.ts';
 import type { CsrObject } from '../../../activities/connections/objects/objects.ts';
 import { bootstrapRequester, clientSigner, servingSigner } from '../../../domain/cluster/kubelet/names.ts';
 import { certificateRequest } from '../support/certificates.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { failure, isFailure } from '../../../activities/failure.ts';
-import { readLease, restoreLease, setLease } from '../../../activities/overrides/change-override.ts';
+import { readLease, restoreLease, setLease } from '../../../activities/overrides/override.ts';
 import { type Override, overrideTargets } from '../../../domain/overrides/override.ts';
 import type { ActivityErrorType } from '../../../domain/run/error-types.ts';
 import { overrideObject, type OverrideObject } from '../support/override-object.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { observeControlPlane } from '../../../activities/cluster/observe-control-plane.ts';
-import { parseOperatorPods } from '../../../activities/cluster/parse-objects.ts';
+import { parseOperatorPods } from '../../../activities/cluster/parse/objects.ts';
 import type { PodObject } from '../../../activities/connections/objects/objects.ts';
 import {
   parseClusterOperator,

@@ -12,7 +12,7 @@ import {
   operatorObject,
   poolObject,
   versionObject,
-} from '../support/etcd-platform.ts';
+} from '../support/etcd/platform.ts';
 
 function withOverrides(overrides?: unknown) {
   const object = operatorObject(['master-0']);

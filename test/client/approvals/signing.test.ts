@@ -6,7 +6,7 @@ import { pasteable } from '../../../domain/approvals/input.ts';
 import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import { statementOf } from '../../../domain/approvals/statement.ts';
 import type { ResolveStep, RunState } from '../../../domain/run/run.ts';
-import { keyRing, startAgent } from '../../support/signing-keys.ts';
+import { keyRing, startAgent } from '../../support/approvals/signing-keys.ts';
 import { type CommandResult, type ConsoleOptions, cpr } from '../support/console.ts';
 import { acceptingRun, runThrough } from '../support/runs.ts';
 import { approvalRequest, blocked, waiting } from '../support/states.ts';

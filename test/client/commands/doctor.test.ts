@@ -4,7 +4,7 @@ import { runCommandLine } from '../../../client/command-line.ts';
 import { failure } from '../../../client/failure.ts';
 import type { DoctorGateway, Gateway, ScheduleView } from '../../../client/gateway.ts';
 import { type Check, good, wrong } from '../../../domain/check.ts';
-import { InventoryError } from '../../../worker/config/problems.ts';
+import { InventoryError } from '../../../worker/config/schema/problems.ts';
 import { version } from '../../../worker/version.ts';
 import { cpr, fakeConsole, unusedGateway } from '../support/console.ts';
 import { now } from '../support/states.ts';

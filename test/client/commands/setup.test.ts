@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { failure } from '../../../client/failure.ts';
-import { searchAttributeGateway } from '../../../client/temporal/search-attributes.ts';
+import { searchAttributeGateway } from '../../../client/temporal/connection/search-attributes.ts';
 import { searchAttributeNames } from '../../../domain/search-attributes.ts';
 import { kubeconfigText } from '../../../setup/files/kubeconfig.ts';
 import { fakeApi, refused } from '../../activities/support/fakes/api.ts';

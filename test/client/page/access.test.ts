@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { softwarePasskey } from '../../support/passkey.ts';
+import { softwarePasskey } from '../../support/approvals/passkey.ts';
 import { waiting } from '../support/states.ts';
 import { portalToken } from '../triggers/support/serve.ts';
 import { anna, bob, origin, runPath, servePage, textOf } from './serve-page.ts';

@@ -5,8 +5,12 @@ import type { Gateway, RunSummary } from '../../../client/gateway.ts';
 import { approvalPage } from '../../../client/page/page.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { parseInventory } from '../../../worker/config/inventory.ts';
-import { type Circumstances, softwarePasskey, type SoftwarePasskey } from '../../support/passkey.ts';
-import { keyRing } from '../../support/signing-keys.ts';
+import {
+  type Circumstances,
+  softwarePasskey,
+  type SoftwarePasskey,
+} from '../../support/approvals/passkey.ts';
+import { keyRing } from '../../support/approvals/signing-keys.ts';
 import { now, startedAt, waiting } from '../support/states.ts';
 import { serve } from '../triggers/support/serve.ts';
 

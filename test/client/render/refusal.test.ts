@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { renderRefusal } from '../../../client/render/run.ts';
+import { renderRefusal } from '../../../client/render/run/run.ts';
 import { plain } from '../../../client/render/text.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { acting, ended } from '../support/states.ts';

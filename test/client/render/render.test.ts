@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { renderFaults, renderLabStatus, renderLabUp } from '../../../client/commands/lab/render.ts';
 import { renderSchedule } from '../../../client/commands/schedule/schedule.ts';
-import { newEvents, renderEnd, renderRun } from '../../../client/render/run.ts';
+import { newEvents, renderEnd, renderRun } from '../../../client/render/run/run.ts';
 import { PAGE_WIDTH, plain, styleFor, table } from '../../../client/render/text.ts';
 import type { View } from '../../../client/render/view.ts';
 import type { RunState } from '../../../domain/run/run.ts';

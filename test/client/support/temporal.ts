@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import type { Session } from '../../../client/temporal/connect.ts';
+import type { Session } from '../../../client/temporal/connection/connect.ts';
 
 /** A session whose client has only the parts that a test needs. */
 export function sessionWith(client: object = {}): Session {

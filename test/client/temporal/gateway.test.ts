@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CommandFailure, failureFrom } from '../../../client/failure.ts';
-import { translate } from '../../../client/temporal/errors.ts';
+import { translate } from '../../../client/temporal/connection/errors.ts';
 import { howToSign } from '../../../domain/approvals/statement-checks.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { fakeTemporal } from '../support/fake-temporal.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { defaultPayloadConverter } from '@temporalio/common';
-import { latestCheckResult } from '../../../client/temporal/latest-checks.ts';
+import { latestCheckResult } from '../../../client/temporal/checks/latest-checks.ts';
 import { healthCheck, incident } from '../support/states.ts';
 import { sessionWith } from '../support/temporal.ts';
 

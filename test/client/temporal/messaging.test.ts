@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { grpcCodes } from '../../../client/temporal/errors.ts';
-import { sendQuery } from '../../../client/temporal/messaging.ts';
+import { grpcCodes } from '../../../client/temporal/connection/errors.ts';
+import { sendQuery } from '../../../client/temporal/runs/messaging.ts';
 import { sessionWith } from '../support/temporal.ts';
 
 describe('a query to a run', () => {

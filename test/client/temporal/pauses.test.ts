@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { pauseGateway } from '../../../client/temporal/pauses.ts';
+import { pauseGateway } from '../../../client/temporal/runs/pauses.ts';
 import { named, sessionWith } from '../support/temporal.ts';
 
 const request = { cluster: 'lab', by: 'anna', reason: 'stop' };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { runWithId } from '../../../client/temporal/recoveries.ts';
-import { startRecovery } from '../../../client/temporal/start-recovery.ts';
+import { runWithId } from '../../../client/temporal/runs/recoveries.ts';
+import { startRecovery } from '../../../client/temporal/runs/start-recovery.ts';
 import { run } from '../support/runs.ts';
 import { named, sessionWith } from '../support/temporal.ts';
 

@@ -10,8 +10,8 @@ import {
   rulesChanged,
 } from '../../../domain/approvals/approval.ts';
 import { validateResponse } from '../../../domain/approvals/validate-response.ts';
-import { defaultPolicy } from '../../../domain/run/policy.ts';
-import { approval, approvalRequest, now, recorded, withdrawn } from '../../support/approvals.ts';
+import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
+import { approval, approvalRequest, now, recorded, withdrawn } from '../../support/approvals/approvals.ts';
 import { decide } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';
 

@@ -6,7 +6,7 @@ import {
   validateApprover,
   validateResponse,
 } from '../../../domain/approvals/validate-response.ts';
-import { approval, approvalRequest, now, recorded } from '../../support/approvals.ts';
+import { approval, approvalRequest, now, recorded } from '../../support/approvals/approvals.ts';
 
 /** A request in signed mode, and a complete response whose signature has not been verified yet. */
 const signedRequest = approvalRequest({ mode: 'signed', votesNeeded: 2 });

@@ -4,7 +4,7 @@ import type { ApprovalRequest, ApprovalResponse } from '../../../domain/approval
 import { unreadable } from '../../../domain/approvals/input.ts';
 import { type ApprovalRefusal, approvalRefusals } from '../../../domain/approvals/refusals.ts';
 import { approvalPayload, validateResponse } from '../../../domain/approvals/validate-response.ts';
-import { approval, approvalRequest, now, recorded, withdrawn } from '../../support/approvals.ts';
+import { approval, approvalRequest, now, recorded, withdrawn } from '../../support/approvals/approvals.ts';
 
 function refusalOf(
   input: unknown,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { copyName, copyRecordIn, keyOf } from '../../../domain/backups/record.ts';
-import { backupDetails } from '../../support/backups.ts';
+import { backupDetails } from '../../support/backups/backups.ts';
 import { copy } from './copies.ts';
 
 describe('the record of a copy', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { backupsToRemove, copiesToRemove } from '../../../domain/backups/backup.ts';
 import type { CopyRecord } from '../../../domain/backups/record.ts';
-import { backupDetails, untested } from '../../support/backups.ts';
+import { backupDetails, untested } from '../../support/backups/backups.ts';
 import { copy, day, now } from './copies.ts';
 
 const runsOf = (gone: CopyRecord[]) => gone.map(({ run }) => run).sort();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { withKubeadmKubelets } from '../../support/kubeadm-kubelets.ts';
+import { withKubeadmKubelets } from '../../support/kubelet/kubeadm.ts';
 import { leavePaused, retainedEtcdData } from '../../support/leftovers.ts';
 import { healthyObservation, kubeletOf } from '../../support/observations.ts';
 

@@ -6,7 +6,7 @@ import {
   type ClosedRecovery,
   dampingReason,
   dampingReasonBeforePlan,
-} from '../../../domain/run/damping.ts';
+} from '../../../domain/run/policy/damping.ts';
 import { decide } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';
 

@@ -5,9 +5,9 @@ import { known, unknown } from '../../../domain/cluster/reading.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import { checkBeforeRestart } from '../../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
 import { decideChanged } from '../../support/decisions.ts';
-import { listOnly, makeSingleNode, withKubeadmKubelets } from '../../support/kubeadm-kubelets.ts';
+import { listOnly, makeSingleNode, withKubeadmKubelets } from '../../support/kubelet/kubeadm.ts';
+import { restartVerdict } from '../../support/kubelet/stalls.ts';
 import { apiUnreachable, incidentOn, masterOf } from '../../support/observations.ts';
-import { restartVerdict } from '../../support/stalls.ts';
 
 const node = 'master-1';
 type Shape = (observation: Observation, node: string) => void;

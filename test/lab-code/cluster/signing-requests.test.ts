@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { approvePending } from '../../../lab/cluster/api/signing-requests.ts';
 import { BOOTSTRAPPER_USER } from '../../../lab/cluster/certificates/cluster-pki.ts';
-import { clientRequest } from '../../../lab/faults/kubelet/rival-csr.ts';
+import { clientRequest } from '../../../lab/faults/kubelet/foreign-csrs.ts';
 
 async function pendingCsr(name: string, creationTimestamp: string): Promise<object> {
   const { spec } = (await clientRequest('master-1')) as { spec: object };

@@ -1,6 +1,6 @@
 import { after, test } from 'node:test';
 import { crashContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
-import { startS3Server } from '../../support/s3-server.ts';
+import { startS3Server } from '../../support/backups/s3-server.ts';
 import { openKubeadmLab } from '../kubeadm/support/kubeadm-lab.ts';
 import { onAll, testBackups } from './support/backup-lab.ts';
 import { assertRestored, loseEverything } from './support/disaster.ts';

@@ -9,7 +9,7 @@ import { isApiServerReady } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { cpr, runCpr } from '../../lab/support/cpr.ts';
-import { startS3Server } from '../../support/s3-server.ts';
+import { startS3Server } from '../../support/backups/s3-server.ts';
 import { openKubeadmLab } from '../kubeadm/support/kubeadm-lab.ts';
 import {
   afterSnapshot,

@@ -2,7 +2,7 @@ import { after, test } from 'node:test';
 import { eraseData } from '../../../lab/faults/etcd/outage.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
-import { startS3Server } from '../../support/s3-server.ts';
+import { startS3Server } from '../../support/backups/s3-server.ts';
 import { openRestoreFixture } from '../etcd-quorum/support/restore-fixture.ts';
 import { assertEtcdHealthy } from '../support/etcd-health.ts';
 import { testBackups } from './support/backup-lab.ts';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
-import { withFault } from '../../lab/support/broken.ts';
+import { withFault } from '../../lab/support/faults/broken.ts';
 import { checkHealth } from '../../temporal/support/approvals/health-checks.ts';
 import { untilEtcdApprovalRequest } from '../support/etcd-recoveries.ts';
 import { retainedPaths } from '../support/leftovers.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { withFault } from '../../lab/support/broken.ts';
+import { withFault } from '../../lab/support/faults/broken.ts';
 import type { LabFixture } from '../../lab/support/lab-fixture.ts';
 import { recoverFrom } from '../support/etcd-cases.ts';
 import { openEtcdFixture } from '../support/etcd-recoveries.ts';

@@ -6,14 +6,18 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Decrypter } from 'age-encryption';
 import { createSshTransport } from '../../../activities/connections/node/ssh-transport.ts';
-import { renewCertificates } from '../../../activities/etcd/change/certificates.ts';
-import { quarantineEtcd, removeMember, restoreEtcd } from '../../../activities/etcd/change/change-member.ts';
-import { copySnapshot } from '../../../activities/etcd/change/copy.ts';
-import { forceRedeployment } from '../../../activities/etcd/change/redeploy.ts';
-import { takeSnapshot } from '../../../activities/etcd/change/snapshot.ts';
+import { takeSnapshot } from '../../../activities/etcd/snapshot.ts';
 import { isFailure } from '../../../activities/failure.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { pauseRemediators, resumeRemediators } from '../../../activities/platform/remediators.ts';
+import { renewCertificates } from '../../../activities/runbooks/etcd-recovery/certificates.ts';
+import {
+  quarantineEtcd,
+  removeMember,
+  restoreEtcd,
+} from '../../../activities/runbooks/etcd-recovery/change-member.ts';
+import { copySnapshot } from '../../../activities/runbooks/etcd-recovery/copy.ts';
+import { forceRedeployment } from '../../../activities/runbooks/etcd-recovery/redeploy.ts';
 import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';

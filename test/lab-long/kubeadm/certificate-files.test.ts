@@ -4,12 +4,12 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { chmodSync, chownSync, readdirSync, renameSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { inspectCertificates } from '../../../activities/control-plane-certificates/inspect.ts';
+import { inspectCertificates } from '../../../activities/runbooks/control-plane-certificates/inspect.ts';
 import {
   backUpCertificates,
   renewKubeletCertificates,
   renewWithKubeadm,
-} from '../../../activities/control-plane-certificates/renew.ts';
+} from '../../../activities/runbooks/control-plane-certificates/renew.ts';
 import { dayMs, endsBefore, signerOf } from '../../../domain/cluster/kubeadm-certificates.ts';
 import { CONDA_KUBERNETES, ensureFromConda } from '../../../lab/binaries/conda.ts';
 import { silentProgress } from '../../../lib/progress.ts';
@@ -18,7 +18,7 @@ import {
   kubeadmMaster,
   node,
   runDirectory,
-} from '../../activities/control-plane-certificates/kubeadm-master.ts';
+} from '../../activities/runbooks/control-plane-certificates/kubeadm-master.ts';
 
 /** The renewal scripts with the real kubeadm and openssl, on a master in a directory. Needs no lab. */
 const kubeadm = join(await ensureFromConda({ progress: silentProgress() }), 'kubeadm');

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { powerOff, switchOn } from '../../../lab/faults/shared/power.ts';
 import { waitForSsh } from '../../../lab/node/ssh.ts';
 import { ownToken } from '../../activities/support/own-tokens.ts';
-import { whileBroken } from '../../lab/support/broken.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
+import { whileBroken } from '../../lab/support/faults/broken.ts';
 import { assertRenewed, proposeRenewal } from './support/certificates.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { whileBroken } from '../../lab/support/broken.ts';
 import { journalEntries, nodeNow } from '../../lab/support/checks/times.ts';
+import { whileBroken } from '../../lab/support/faults/broken.ts';
 import { assertRenewed, proposeRenewal } from './support/certificates.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { whileBroken } from '../../lab/support/broken.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
+import { whileBroken } from '../../lab/support/faults/broken.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 import { repair, testKubeletIncidents } from './support/kubelets.ts';
 

@@ -6,7 +6,7 @@ import { openLab } from '../../../lab/lab.ts';
 import { MASTERS } from '../../../lab/settings.ts';
 import { MASTER_COUNTS } from '../../../lib/lab-variants.ts';
 import { silentProgress } from '../../../lib/progress.ts';
-import { requireHealthy } from '../../lab/support/broken.ts';
+import { requireHealthy } from '../../lab/support/faults/broken.ts';
 import { type OwnLab, ownLab } from '../support/own-lab.ts';
 
 const options = { progress: silentProgress() };

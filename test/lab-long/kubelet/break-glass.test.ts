@@ -5,10 +5,10 @@ import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { silentProgress } from '../../../lib/progress.ts';
-import { requireHealthy, whileBroken } from '../../lab/support/broken.ts';
 import { writesByCpr } from '../../lab/support/checks/audit.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf, pendingCsrsSince } from '../../lab/support/checks/node-checks.ts';
+import { requireHealthy, whileBroken } from '../../lab/support/faults/broken.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { untilApprovalRequest } from '../../temporal/support/recoveries.ts';
 import { approveAll, ownFixture } from '../support/kubelet-lab.ts';

@@ -4,10 +4,10 @@ import { kubeletClasses } from '../../../domain/cluster/kubelet/classification/c
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { silentProgress } from '../../../lib/progress.ts';
-import { requireHealthy } from '../../lab/support/broken.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf, lastMirrorPodAt } from '../../lab/support/checks/node-checks.ts';
 import { etcdLeader } from '../../lab/support/etcd-leader.ts';
+import { requireHealthy } from '../../lab/support/faults/broken.ts';
 import { healthCheckWorkflow, isFault } from '../../lab/support/health-check.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';

@@ -5,7 +5,7 @@ import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery
 import type { Lab } from '../../../lab/lab.ts';
 import type { Platform } from '../../../lib/lab-variants.ts';
 import { voteUpdate } from '../../../workflows/messages.ts';
-import { whileBroken, withFault } from '../../lab/support/broken.ts';
+import { whileBroken, withFault } from '../../lab/support/faults/broken.ts';
 import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
 import { type Recovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
 import { ownLab } from './own-lab.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseHost } from '../../../activities/etcd/parse/host.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { countSignatures } from '../../../must-gather/read/etcd-log.ts';
-import { etcdNode } from '../../activities/support/etcd-node.ts';
+import { countSignatures } from '../../../must-gather/read/logs/etcd-log.ts';
+import { etcdNode } from '../../activities/support/etcd/node.ts';
 import { dataCorrupt } from '../../support/etcd/faults.ts';
 import { healthyGathering, inDirectory, readGathered, standardFiles } from '../support/archives.ts';
 

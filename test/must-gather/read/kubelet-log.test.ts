@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
-import { countLine, factsOf, type KubeletLog, timeNear } from '../../../must-gather/read/kubelet-log.ts';
+import { countLine, factsOf, type KubeletLog, timeNear } from '../../../must-gather/read/logs/kubelet-log.ts';
 import { fakeNode } from '../../activities/support/fakes/node.ts';
 
 const api = 'Get \\"https://api-int.lab.test:6443/api/v1/nodes/master-1?timeout=10s\\"';

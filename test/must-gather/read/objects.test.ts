@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { stringify as toYaml } from 'yaml';
 import { maxObjectBytes } from '../../../must-gather/read/limits.ts';
-import { forEachObject, type KubernetesObject } from '../../../must-gather/read/objects.ts';
+import { forEachObject, type KubernetesObject } from '../../../must-gather/read/objects/objects.ts';
 
 /** Matches the output of `oc`, which does not indent list items. */
 const stringify = (value: unknown) => toYaml(value, { indentSeq: false });

@@ -1,12 +1,12 @@
-import { defaultEtcdPolicy, type EtcdPolicy, type Policy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, type EtcdPolicy, type Policy } from '../../../domain/run/policy/policy.ts';
 import {
   etcdMasterIn,
   type EtcdModel,
   type EtcdModelOptions,
   withEtcd,
 } from '../../../simulator/etcd/state.ts';
-import { spaceScriptHashes } from '../../support/etcd-space.ts';
 import { etcdScripts } from '../../support/etcd/decisions.ts';
+import { spaceScriptHashes } from '../../support/etcd/space.ts';
 import { healthyCluster, type TestCluster } from '../state.ts';
 
 export { etcdMasterIn } from '../../../simulator/etcd/state.ts';

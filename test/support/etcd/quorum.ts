@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { digestOf } from '../../../activities/decide/digest.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
-import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
 import type { QuorumDecision } from '../../../domain/runbooks/etcd-quorum-restore/decide.ts';
 import type { Inspection, SnapshotFile } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';

@@ -15,9 +15,9 @@ import { copyName } from '../../../domain/backups/record.ts';
 import { freePorts } from '../../../worker/local-server/ports.ts';
 import { checkCopy } from '../../../worker/storage/copies.ts';
 import { clusterWith } from '../../activities/support/fakes/node.ts';
-import { backupDetails, snapshotOf, storeSample } from '../../support/backups.ts';
-import { type S3Server, startS3Server, withoutS3 } from '../../support/s3-server.ts';
-import { testStore } from '../../support/store-contract.ts';
+import { backupDetails, snapshotOf, storeSample } from '../../support/backups/backups.ts';
+import { type S3Server, startS3Server, withoutS3 } from '../../support/backups/s3-server.ts';
+import { testStore } from '../../support/backups/store-contract.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 

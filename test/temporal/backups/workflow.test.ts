@@ -19,7 +19,7 @@ import {
 } from '../../../workflows/messages.ts';
 import { certificate } from '../../activities/support/certificates.ts';
 import { fakeConsole } from '../../client/support/console.ts';
-import { archiveOf, recipient, snapshotOf } from '../../support/backups.ts';
+import { archiveOf, recipient, snapshotOf } from '../../support/backups/backups.ts';
 import { until } from '../support/processes.ts';
 import { recordLast } from '../support/record-history.ts';
 import { startTestTemporal } from '../support/temporal.ts';

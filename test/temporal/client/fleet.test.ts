@@ -4,7 +4,7 @@ import { NativeConnection } from '@temporalio/worker';
 import type { Activities } from '../../../activities/contract.ts';
 import { failure } from '../../../activities/failure.ts';
 import type { StatusRow } from '../../../client/commands/status/health.ts';
-import { healthyChecks, listChecks } from '../../../client/temporal/latest-checks.ts';
+import { healthyChecks, listChecks } from '../../../client/temporal/checks/latest-checks.ts';
 import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';

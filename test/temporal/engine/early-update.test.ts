@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CompleteAsyncError, Context } from '@temporalio/activity';
 import type { Activities } from '../../../activities/contract.ts';
-import { withResend } from '../../../client/temporal/messaging.ts';
+import { withResend } from '../../../client/temporal/runs/messaging.ts';
 import { voteUpdate } from '../../../workflows/messages.ts';
 import { simulate } from '../../simulator/simulator.ts';
 import { brokenCluster } from '../../simulator/state.ts';

@@ -1,5 +1,5 @@
-import { abortOnInterrupt } from '../../../lab/host/interrupt.ts';
 import { silentProgress } from '../../../lib/progress.ts';
+import { abortOnInterrupt } from '../../../scripts/interrupt.ts';
 import { describeDev, runDev } from '../../../worker/local-server/dev.ts';
 import { freePorts } from '../../../worker/local-server/ports.ts';
 import { createLogger } from '../../../worker/logger.ts';

@@ -6,7 +6,7 @@ import { decideSet, type JsonPatch } from '../../../domain/overrides/rules.ts';
 import type { OverrideRequest, OverrideState } from '../../../domain/overrides/state.ts';
 import { patched } from '../../../simulator/overrides.ts';
 import { leaseStateQuery, releasedSignal } from '../../../workflows/messages.ts';
-import type { OverrideLease } from '../../../workflows/override-lease.ts';
+import type { OverrideLease } from '../../../workflows/watchdogs/override-lease.ts';
 import { until } from '../support/processes.ts';
 import type { TestTemporal } from '../support/temporal.ts';
 import { type LateAttempt, workDone } from './support/lease-workflows.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { ArchivedReport } from '../../../domain/run/archived-report.ts';
+import type { ArchivedReport } from '../../../domain/run/outcome/archived-report.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
 import { recordLast } from '../support/record-history.ts';

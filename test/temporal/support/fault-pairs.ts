@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { chooseRecovery } from '../../../client/runs/choose-recovery.ts';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { newCsr } from '../../../simulator/actions.ts';
 import { hasQuorum } from '../../../simulator/etcd/operator.ts';
+import { newCsr } from '../../../simulator/kubelet/actions.ts';
 import { breakKubelet, healthyNode, nodeIn } from '../../../simulator/state.ts';
 import {
   breakMemberCertificate,

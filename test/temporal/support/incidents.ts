@@ -3,7 +3,7 @@ import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { withKubeadmPki } from '../../../simulator/control-plane-certificates.ts';
+import { withKubeadmPki } from '../../../simulator/runbooks/control-plane-certificates.ts';
 import {
   breakMemberCertificate,
   changeMemberAddress,
@@ -17,7 +17,7 @@ import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
 import { afterLongShutdown } from '../../support/certificates.ts';
 import { afterOutage } from '../../support/etcd/quorum.ts';
-import { clusterWithWorkers } from '../../support/stalls.ts';
+import { clusterWithWorkers } from '../../support/kubelet/stalls.ts';
 
 export interface Incident {
   cluster: (name: string) => TestCluster;

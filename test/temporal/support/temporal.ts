@@ -9,7 +9,7 @@ import {
   type WorkflowClientInterceptor,
 } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
-import { withResend } from '../../../client/temporal/messaging.ts';
+import { withResend } from '../../../client/temporal/runs/messaging.ts';
 import { terminalProgress } from '../../../lib/progress.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 import { startTemporalServer, type TemporalServer } from '../../../worker/local-server/server.ts';

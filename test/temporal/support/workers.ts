@@ -1,5 +1,5 @@
 import type { Activities } from '../../../activities/contract.ts';
-import { defaultEtcdPolicy, defaultPolicy, type Policy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy, type Policy } from '../../../domain/run/policy/policy.ts';
 import { workflowBundle, type WorkflowBundle } from '../../../worker/bundle.ts';
 import type { Inventory } from '../../../worker/config/inventory.ts';
 import { startWorkers } from '../../../worker/run-worker.ts';

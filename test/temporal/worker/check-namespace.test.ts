@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultPolicy } from '../../../domain/run/policy.ts';
+import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { checkNamespace } from '../../../worker/temporal/check-namespace.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { testInventory } from '../support/workers.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { retainedWorkflowIds } from '../../../client/temporal/list-runs.ts';
+import { retainedWorkflowIds } from '../../../client/temporal/runs/list-runs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';

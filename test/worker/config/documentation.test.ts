@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { searchAttributeNames } from '../../../domain/search-attributes.ts';
 import { defaultKeys } from '../../../worker/config/defaults.ts';
-import { schemaKeys } from '../../../worker/config/problems.ts';
-import { inventorySchema } from '../../../worker/config/schema.ts';
+import { schemaKeys } from '../../../worker/config/schema/problems.ts';
+import { inventorySchema } from '../../../worker/config/schema/schema.ts';
 import { workerExitCodes } from '../../../worker/errors.ts';
 
 const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.url), 'utf8');

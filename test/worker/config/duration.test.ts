@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { didYouMean } from '../../../worker/config/did-you-mean.ts';
-import { parseDuration } from '../../../worker/config/duration.ts';
+import { parseDuration } from '../../../worker/config/schema/duration.ts';
 
 it('durations are parsed', () => {
   const table: [string, number][] = [

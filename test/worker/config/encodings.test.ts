@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { loadInventory } from '../../../worker/config/inventory.ts';
-import { isInventoryError } from '../../../worker/config/problems.ts';
+import { isInventoryError } from '../../../worker/config/schema/problems.ts';
 
 const inventory = `# Zürich
 clusters:

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { generateHybridIdentity, identityToRecipient } from 'age-encryption';
-import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { parseInventory, realClusters } from '../../../worker/config/inventory.ts';
-import { isInventoryError } from '../../../worker/config/problems.ts';
+import { isInventoryError } from '../../../worker/config/schema/problems.ts';
 
 const healthy = `clusters:
   prod-eu-1:

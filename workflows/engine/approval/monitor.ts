@@ -1,6 +1,6 @@
 import { setHandler, workflowInfo } from '@temporalio/workflow';
 import { type ApprovalRequest, rulesChanged } from '../../../domain/approvals/approval.ts';
-import type { Policy } from '../../../domain/run/policy.ts';
+import type { Policy } from '../../../domain/run/policy/policy.ts';
 import type { Proceed, Verdict } from '../../../domain/run/verdict.ts';
 import { excerpt, shortListOf } from '../../../domain/text.ts';
 import { alertsResolvedSignal } from '../../messages.ts';

@@ -1,5 +1,5 @@
 import { ApplicationFailure, condition } from '@temporalio/workflow';
-import type { QuorumGuardStatus } from '../../../activities/etcd/change/redeploy.ts';
+import type { QuorumGuardStatus } from '../../../activities/runbooks/etcd-recovery/redeploy.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
 import { isAborted, logEvent } from '../../engine/run.ts';

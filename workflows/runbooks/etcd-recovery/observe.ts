@@ -2,7 +2,7 @@ import { type ActivityOptions, workflowInfo } from '@temporalio/workflow';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
-import { defaultEtcdPolicy, type EtcdPolicy } from '../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, type EtcdPolicy } from '../../../domain/run/policy/policy.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { EtcdDecision } from '../../../domain/runbooks/etcd-recovery/decide.ts';
 import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';

@@ -1,7 +1,7 @@
 import { platformOf } from '../../../platform/index.ts';
 import { isNotOnPlatform } from '../../reading.ts';
 import type { EtcdObservation } from '../observation.ts';
-import { type Rollout, rolloutOf } from '../rollout.ts';
+import { type Rollout, rolloutOf } from '../operator/rollout.ts';
 import { nextSighting, type Sighting } from '../sighting.ts';
 import { type ClusterView, clusterViewOf } from './cluster-view.ts';
 import { type Fault, faultOf } from './fault.ts';

@@ -1,7 +1,7 @@
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { duration } from '../../../pages/markdown.ts';
-import type { ApprovalMode, EtcdPolicy } from '../../../run/policy.ts';
+import type { ApprovalMode, EtcdPolicy } from '../../../run/policy/policy.ts';
 import { listOf } from '../../../text.ts';
 import { restoredAt } from '../data-directories.ts';
 import { timeText } from '../facts.ts';

@@ -1,4 +1,4 @@
-import type { Admission } from '../../../../activities/etcd-quorum/context.ts';
+import type { Admission } from '../../../../activities/runbooks/etcd-quorum-restore/context.ts';
 import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
 import type { ActivityResult } from '../../../run/activities.ts';
 import { listOf } from '../../../text.ts';

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../../cluster/etcd/assessment/fault.ts';
-import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
+import type { OperatorKind } from '../../../cluster/etcd/operator/kind.ts';
 import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
 import type { PlannedRemediator } from '../../../cluster/platform-view.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';

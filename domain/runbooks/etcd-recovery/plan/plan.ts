@@ -1,6 +1,6 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
-import { isUnreviewedRelease } from '../../../cluster/etcd/operator-kind.ts';
+import { isUnreviewedRelease } from '../../../cluster/etcd/operator/kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';

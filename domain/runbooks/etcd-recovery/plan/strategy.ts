@@ -2,12 +2,12 @@ import { hostsOf } from '../../../cluster/etcd/addresses.ts';
 import type { Fault } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import { certificateFaults } from '../../../cluster/etcd/certificates.ts';
-import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
-import type { Rollout } from '../../../cluster/etcd/rollout.ts';
+import type { OperatorKind } from '../../../cluster/etcd/operator/kind.ts';
+import type { Rollout } from '../../../cluster/etcd/operator/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
-import type { EtcdPolicy } from '../../../run/policy.ts';
+import type { EtcdPolicy } from '../../../run/policy/policy.ts';
 
 /**
  * - `replace`: remove the member and add a new one.

@@ -13,7 +13,7 @@ import type {
   EtcdObservation,
   MemberView,
 } from '../../../cluster/etcd/observation.ts';
-import { operatorKind, type OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
+import { operatorKind, type OperatorKind } from '../../../cluster/etcd/operator/kind.ts';
 import { type Evidence, evidenceFrom, factOf, isNotOnPlatform, valueOf } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
-import type { EtcdPolicy } from '../../../run/policy.ts';
+import type { EtcdPolicy } from '../../../run/policy/policy.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import { checkAlarms, checkOperator, checkSurvivorsAgree, type OverrideOwnerRef } from './cluster.ts';
 import {

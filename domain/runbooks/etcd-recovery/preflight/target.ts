@@ -7,8 +7,8 @@ import {
 } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import { unreadFacts } from '../../../cluster/etcd/facts.ts';
-import { operatorUsesMachines } from '../../../cluster/etcd/machines.ts';
 import type { EtcdImage } from '../../../cluster/etcd/observation.ts';
+import { operatorUsesMachines } from '../../../cluster/etcd/operator/machines.ts';
 import { layoutProblem, snapshotToolProblem } from '../../../cluster/etcd/support.ts';
 import { factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';

@@ -1,4 +1,4 @@
-import type { AdminKubeconfig } from '../../../cluster/kubelet-evidence.ts';
+import type { AdminKubeconfig } from '../../../cluster/kubelet/evidence.ts';
 import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';

@@ -1,5 +1,5 @@
-import type { BootstrapFile } from '../../../cluster/kubelet-evidence.ts';
 import { bootstrapOwner } from '../../../cluster/kubelet/bootstrap.ts';
+import type { BootstrapFile } from '../../../cluster/kubelet/evidence.ts';
 import { kubeletCsrs } from '../../../cluster/kubelet/kubelet-csrs.ts';
 import { isTemporary } from '../../../cluster/kubelet/leftovers.ts';
 import { bootstrapRequester, removableAdminFiles } from '../../../cluster/kubelet/names.ts';

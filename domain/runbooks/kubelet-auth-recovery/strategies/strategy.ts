@@ -1,5 +1,5 @@
-import type { KubeletEvidence } from '../../../cluster/kubelet-evidence.ts';
 import type { Classification } from '../../../cluster/kubelet/classification/classes.ts';
+import type { KubeletEvidence } from '../../../cluster/kubelet/evidence.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import type { Situation } from '../../../run/preflight/masters.ts';
 import { preflightFailure } from '../../../run/refusals.ts';

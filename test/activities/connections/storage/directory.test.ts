@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { directoryStore } from '../../../../activities/connections/storage/directory.ts';
-import { testStore } from '../../../support/store-contract.ts';
+import { testStore } from '../../../support/backups/store-contract.ts';
 
 describe('a directory', () => {
   testStore((t) => {

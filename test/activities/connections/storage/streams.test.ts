@@ -12,7 +12,7 @@ import {
   snapshotName,
   snapshotOf,
   tarOf,
-} from '../../../support/backups.ts';
+} from '../../../support/backups/backups.ts';
 
 function chunksOf(bytes: Buffer, size: number): Buffer[] {
   return Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeScriptCall } from '../../../../activities/connections/node/transport.ts';
-import { readQuorumGuard } from '../../../../activities/etcd/change/redeploy.ts';
 import {
   awaitEtcd,
   type AwaitEtcdInput,
   pollDelayMs,
 } from '../../../../activities/etcd/observe/await-etcd.ts';
 import { isFailure } from '../../../../activities/failure.ts';
+import { readQuorumGuard } from '../../../../activities/runbooks/etcd-recovery/redeploy.ts';
 import type { EtcdParameters } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { machineObject, operatorObject, podObject } from '../../support/etcd-platform.ts';
+import { machineObject, operatorObject, podObject } from '../../support/etcd/platform.ts';
 import { fails } from '../../support/failures.ts';
 import { type FakeCall, type FakeResponse, refused } from '../../support/fakes/api.ts';
 import { fakeEtcd, hashOutput, observeEtcdOutput } from '../../support/fakes/etcd.ts';

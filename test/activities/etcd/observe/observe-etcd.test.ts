@@ -6,7 +6,7 @@ import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { type Reading, unknown, valueOf } from '../../../../domain/cluster/reading.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { refused } from '../../support/fakes/api.ts';
 import { fakeEtcd, type FakeEtcd, gone, observeEtcdOutput, secretKey } from '../../support/fakes/etcd.ts';

@@ -10,7 +10,7 @@ import {
 import { parseView } from '../../../../activities/etcd/parse/member-view.ts';
 import { parseReleasedProbe } from '../../../../activities/etcd/parse/released-probes.ts';
 import { isMemberId } from '../../../../domain/cluster/etcd/member-id.ts';
-import { alarms, memberOutput, members, reach, status } from '../../support/etcdctl-output.ts';
+import { alarms, memberOutput, members, reach, status } from '../../support/etcd/etcdctl-output.ts';
 
 /** `endpoint health` output in which every endpoint is unhealthy with this error. */
 function allUnhealthy(error: string): string {

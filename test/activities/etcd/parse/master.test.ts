@@ -6,7 +6,7 @@ import {
   parseMachine,
   parseNode,
 } from '../../../../activities/etcd/parse/master.ts';
-import { machineObject, nodeObject, podObject } from '../../support/etcd-platform.ts';
+import { machineObject, nodeObject, podObject } from '../../support/etcd/platform.ts';
 
 describe('parsing the objects of a master', () => {
   it('returns only internal addresses', () => {

@@ -4,7 +4,7 @@ import { databaseFault } from '../../../../activities/etcd/parse/host.ts';
 import { parseView, revisionIn } from '../../../../activities/etcd/parse/member-view.ts';
 import { releasedScripts } from '../../../../activities/node-scripts/released.ts';
 import { valueOf } from '../../../../domain/cluster/reading.ts';
-import { checksum } from '../../support/etcd-node.ts';
+import { checksum } from '../../support/etcd/node.ts';
 import { fakeMasters } from '../../support/fakes/masters.ts';
 
 for (const [code, body, running, unconfirmed] of [

@@ -5,9 +5,9 @@ import type { ClusterConnection } from '../../../../activities/connections/clust
 import type { NodeScriptCall, NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import { certificate } from '../certificates.ts';
-import { database } from '../etcd-node.ts';
-import * as platform from '../etcd-platform.ts';
-import { memberOutput, members, reach, status } from '../etcdctl-output.ts';
+import { memberOutput, members, reach, status } from '../etcd/etcdctl-output.ts';
+import { database } from '../etcd/node.ts';
+import * as platform from '../etcd/platform.ts';
 import { stubTransport } from '../stub-transport.ts';
 import { fakeApi, type FakeApi, type FakeCall, type FakeResponse, refused } from './api.ts';
 import { clusterWith } from './node.ts';

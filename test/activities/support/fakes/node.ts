@@ -8,7 +8,7 @@ import { createControlSockets } from '../../../../activities/connections/node/co
 import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
 import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import type { OnPlatform } from '../../../../domain/platform/platform.ts';
-import { defaultEtcdPolicy, defaultPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy, defaultPolicy } from '../../../../domain/run/policy/policy.ts';
 
 /** A fake master in a directory: the kubelet's files, and fake commands such as systemctl and kubectl. */
 export interface FakeNode {

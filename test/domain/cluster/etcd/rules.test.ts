@@ -9,8 +9,8 @@ import {
 } from '../../../../domain/cluster/etcd/addresses.ts';
 import { isMemberId, memberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets, ipVariable } from '../../../../domain/cluster/etcd/names.ts';
-import { operatorKind, quorumGuardOf } from '../../../../domain/cluster/etcd/operator-kind.ts';
-import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/rollout.ts';
+import { operatorKind, quorumGuardOf } from '../../../../domain/cluster/etcd/operator/kind.ts';
+import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/operator/rollout.ts';
 import { nextSighting } from '../../../../domain/cluster/etcd/sighting.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import {

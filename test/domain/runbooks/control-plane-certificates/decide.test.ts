@@ -10,7 +10,7 @@ import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { InspectedMaster } from '../../../../domain/runbooks/control-plane-certificates/observation.ts';
 import type { RenewalPlan } from '../../../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
-import { withKubeadmPki } from '../../../../simulator/control-plane-certificates.ts';
+import { withKubeadmPki } from '../../../../simulator/runbooks/control-plane-certificates.ts';
 import { healthyCluster } from '../../../simulator/state.ts';
 import { observedAt } from '../../../support/observations.ts';
 import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requiredApprovals } from '../../../../domain/approvals/approval.ts';
 import { summaryOf } from '../../../../domain/pages/summaries.ts';
-import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
 import type { EtcdNodeState } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import {
   decideQuorum,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requiredApprovals } from '../../../../domain/approvals/approval.ts';
-import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
 import { joining, joiningLater } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import {
   achievedBy,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange, membershipOf } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberDown, memberRemoved } from '../../../support/etcd/faults.ts';

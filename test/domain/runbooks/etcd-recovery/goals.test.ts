@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdMember, EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
-import { quorumGuardOf } from '../../../../domain/cluster/etcd/operator-kind.ts';
+import { quorumGuardOf } from '../../../../domain/cluster/etcd/operator/kind.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import {
   missingForRevision,

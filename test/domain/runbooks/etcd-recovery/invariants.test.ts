@@ -6,7 +6,7 @@ import { hostsOf, includesHost } from '../../../../domain/cluster/etcd/addresses
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown, valueOf } from '../../../../domain/cluster/reading.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import type { EtcdPlan } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideEtcd, etcdDecisionOn, outcomeOf, seenFor } from '../../../support/etcd/decisions.ts';

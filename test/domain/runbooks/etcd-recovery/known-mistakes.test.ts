@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { decideRevert, decideSet } from '../../../../domain/overrides/rules.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange, membershipOf } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { verifyEtcdRecovered } from '../../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';

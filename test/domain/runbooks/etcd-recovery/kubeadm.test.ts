@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdHost, EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, notOnPlatform, unknown } from '../../../../domain/cluster/reading.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { decideAfter, decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { certificateBroken, dataCorrupt, dataLost, memberRemoved } from '../../../support/etcd/faults.ts';

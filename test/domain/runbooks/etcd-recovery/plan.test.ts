@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { riskOf } from '../../../../domain/run/plan.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { idsOf, planFor } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import {
   type DataHash,
   verifyEtcdRecovered,

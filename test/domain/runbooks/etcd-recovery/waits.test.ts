@@ -5,7 +5,7 @@ import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
-import { defaultEtcdPolicy } from '../../../../domain/run/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideAfter, decideEtcd, etcdDecisionOn, outcomeOf } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberRemoved } from '../../../support/etcd/faults.ts';

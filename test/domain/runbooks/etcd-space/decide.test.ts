@@ -8,8 +8,8 @@ import {
   spaceForSnapshot,
 } from '../../../../domain/runbooks/etcd-space/disk-space.ts';
 import { spaceRefusals } from '../../../../domain/runbooks/etcd-space/refusals.ts';
-import { decideSpace, type FullCluster, fullCluster, spaceOf, viewOf } from '../../../support/etcd-space.ts';
 import { knownValue, memberOf } from '../../../support/etcd/observations.ts';
+import { decideSpace, type FullCluster, fullCluster, spaceOf, viewOf } from '../../../support/etcd/space.ts';
 import {
   apiUnreachable,
   laterObservation,

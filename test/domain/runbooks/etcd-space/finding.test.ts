@@ -4,8 +4,8 @@ import { known } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import type { PlatformName } from '../../../../domain/platform/platform.ts';
 import { outlookOf } from '../../../../domain/runbooks/etcd-space/outlook.ts';
-import { type FullCluster, fullCluster, viewOf } from '../../../support/etcd-space.ts';
 import { knownValue } from '../../../support/etcd/observations.ts';
+import { type FullCluster, fullCluster, viewOf } from '../../../support/etcd/space.ts';
 
 const gibibyte = 1024 ** 3;
 

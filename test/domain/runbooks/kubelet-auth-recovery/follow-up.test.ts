@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { assessFollowUp } from '../../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import { decide } from '../../../support/decisions.ts';
-import { adminSubject, noSigner, present } from '../../../support/kubelet-strategies.ts';
+import { adminSubject, noSigner, present } from '../../../support/kubelet/strategies.ts';
 import {
   clientFile,
   healthyObservation,

@@ -8,8 +8,8 @@ import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { verifyFinalized } from '../../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { decide } from '../../../support/decisions.ts';
-import { crashLoop, withKubeadmKubelets } from '../../../support/kubeadm-kubelets.ts';
-import { older, present } from '../../../support/kubelet-strategies.ts';
+import { crashLoop, withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
+import { older, present } from '../../../support/kubelet/strategies.ts';
 import {
   healthyObservation,
   kubeletOf,

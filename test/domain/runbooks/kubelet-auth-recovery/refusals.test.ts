@@ -4,7 +4,7 @@ import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRefusals } from '../../../../domain/runbooks/kubelet-auth-recovery/refusals.ts';
 import { type Change, decideChanged, named } from '../../../support/decisions.ts';
-import { withKubeadmKubelets } from '../../../support/kubeadm-kubelets.ts';
+import { withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
 import { leavePaused } from '../../../support/leftovers.ts';
 import {
   apiUnreachable,

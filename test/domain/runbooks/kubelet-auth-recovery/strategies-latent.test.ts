@@ -5,7 +5,7 @@ import type { Kubeconfig, KubeletEvidence, Observation } from '../../../../domai
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { decide } from '../../../support/decisions.ts';
-import { adminSubject } from '../../../support/kubelet-strategies.ts';
+import { adminSubject } from '../../../support/kubelet/strategies.ts';
 import { healthyObservation, kubeletOf, masterOf, server } from '../../../support/observations.ts';
 
 /** The kubelet still works, so it must not be restarted without a usable credential. */

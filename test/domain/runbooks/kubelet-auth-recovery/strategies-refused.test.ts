@@ -13,7 +13,7 @@ import {
   older,
   planFor,
   request,
-} from '../../../support/kubelet-strategies.ts';
+} from '../../../support/kubelet/strategies.ts';
 import {
   incidentOn,
   kubeletOf,

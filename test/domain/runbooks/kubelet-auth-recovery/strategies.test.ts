@@ -23,7 +23,7 @@ import {
   planFor,
   present,
   request,
-} from '../../../support/kubelet-strategies.ts';
+} from '../../../support/kubelet/strategies.ts';
 import {
   clientFile,
   kubeletOf,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { known } from '../../../../domain/cluster/reading.ts';
+import { type RestartFixture, restartPlanIn, restartVerdict } from '../../../support/kubelet/stalls.ts';
 import { masterOf, observedAt, secondsAfter } from '../../../support/observations.ts';
 import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
-import { type RestartFixture, restartPlanIn, restartVerdict } from '../../../support/stalls.ts';
 
 const hangs = { hangs: 'kubelet' } as const;
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRestartRefusals } from '../../../../domain/runbooks/kubelet-restart/refusals.ts';
+import { type RestartFixture, restartVerdict } from '../../../support/kubelet/stalls.ts';
 import { apiUnreachable, kubeletOf, masterOf, secondsAfter } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
-import { type RestartFixture, restartVerdict } from '../../../support/stalls.ts';
 
 /** Each case is a hung kubelet on master-1 plus one change. */
 const onMaster: [string, string, (asked: RestartFixture) => unknown][] = [

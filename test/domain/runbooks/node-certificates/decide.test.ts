@@ -4,14 +4,14 @@ import { digestOf } from '../../../../activities/decide/digest.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
-import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
 import type { CertificateQuestion } from '../../../../domain/runbooks/node-certificates/decide.ts';
 import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificates/observation.ts';
 import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
 import { nodeCertificates } from '../../../../domain/runbooks/node-certificates/runbook.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
-import { withKubeadmKubelets } from '../../../support/kubeadm-kubelets.ts';
+import { withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
 import { healthyObservation, kubeletCsr, secondsAfter } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ClientCsr } from '../../../../domain/cluster/observation.ts';
 import { summarizePendingCsrs } from '../../../../domain/runbooks/node-certificates/pending.ts';
 import type { KnownNode, KubeletCsr } from '../../../../domain/runbooks/node-certificates/predicate.ts';
-import { servingCsr } from '../../../../simulator/pending-csrs.ts';
+import { servingCsr } from '../../../../simulator/kubelet/pending-csrs.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 
 const now = Date.parse('2026-11-22T12:00:00Z');

@@ -6,7 +6,7 @@ import {
   type KnownNode,
   type KubeletCsr,
 } from '../../../../domain/runbooks/node-certificates/predicate.ts';
-import { servingCsr } from '../../../../simulator/pending-csrs.ts';
+import { servingCsr } from '../../../../simulator/kubelet/pending-csrs.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 
 const nodes: KnownNode[] = [

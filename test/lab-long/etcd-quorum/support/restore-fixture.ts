@@ -10,7 +10,7 @@ import type { RecoveryResult } from '../../../../workflows/messages.ts';
 import { cpr, runCpr } from '../../../lab/support/cpr.ts';
 import { waitForResult } from '../../../lab/support/lab-fixture.ts';
 import type { Writer } from '../../../lab/support/writer.ts';
-import { keyRing } from '../../../support/signing-keys.ts';
+import { keyRing } from '../../../support/approvals/signing-keys.ts';
 import type { Recovery } from '../../../temporal/support/recoveries.ts';
 import { openEtcdFixture, stepTimes, untilEtcdApprovalRequest } from '../../support/etcd-recoveries.ts';
 import { ownLab } from '../../support/own-lab.ts';

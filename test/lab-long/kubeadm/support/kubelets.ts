@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { exitCodes } from '../../../../client/exit-codes.ts';
-import { whileBroken } from '../../../lab/support/broken.ts';
 import { assertHealthyAndClean } from '../../../lab/support/checks/end-state.ts';
 import { journalEntries, nodeNow } from '../../../lab/support/checks/times.ts';
 import { cpr } from '../../../lab/support/cpr.ts';
+import { whileBroken } from '../../../lab/support/faults/broken.ts';
 import type { Breakpoint } from '../../../lab/support/interrupt/ssh-shim.ts';
 import type { KubeadmLab } from './kubeadm-lab.ts';
 

@@ -8,7 +8,7 @@ import {
   withOverride,
 } from '../../../../workflows/overrides/override.ts';
 
-export { OverrideLease } from '../../../../workflows/override-lease.ts';
+export { OverrideLease } from '../../../../workflows/watchdogs/override-lease.ts';
 
 /** The work done under the override: finishes on a signal, fails, or never finishes. */
 export type ProbeWork = 'until-told' | 'fail' | 'for-ever';

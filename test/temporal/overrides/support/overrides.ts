@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Client, WorkflowHandleWithFirstExecutionRunId } from '@temporalio/client';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 import { watchdogId } from '../../../../domain/overrides/override.ts';
-import type { OverrideLease } from '../../../../workflows/override-lease.ts';
+import type { OverrideLease } from '../../../../workflows/watchdogs/override-lease.ts';
 import type { LeaseProbe, OverrideProbeInput } from './lease-workflows.ts';
 
 const here = import.meta.dirname;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { newCsr } from '../../../../simulator/actions.ts';
+import { newCsr } from '../../../../simulator/kubelet/actions.ts';
 import { brokenCluster } from '../../../simulator/state.ts';
 import { approve, retry } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';

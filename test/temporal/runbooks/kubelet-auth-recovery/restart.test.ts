@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
 import { failure } from '../../../../activities/failure.ts';
-import { newCsr } from '../../../../simulator/actions.ts';
+import { newCsr } from '../../../../simulator/kubelet/actions.ts';
 import { brokenCluster, nodeIn } from '../../../simulator/state.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { untilBlocked, untilFinished } from '../../support/recoveries.ts';

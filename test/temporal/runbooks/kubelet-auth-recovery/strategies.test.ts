@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
-import { defaultPolicy } from '../../../../domain/run/policy.ts';
-import { newCsr, startKubelet } from '../../../../simulator/actions.ts';
+import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
+import { newCsr, startKubelet } from '../../../../simulator/kubelet/actions.ts';
 import { observationOf } from '../../../../simulator/observe.ts';
 import type { Simulator } from '../../../simulator/simulator.ts';
 import { brokenCluster, nodeIn, type TestCluster } from '../../../simulator/state.ts';

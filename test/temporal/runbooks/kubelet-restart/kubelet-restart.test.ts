@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { KubeletsInspection } from '../../../../domain/runbooks/kubelet-restart/observation.ts';
 import { knownValue } from '../../../../simulator/observations/etcd.ts';
 import { nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
-import { clusterWithWorkers } from '../../../support/stalls.ts';
+import { clusterWithWorkers } from '../../../support/kubelet/stalls.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { recordHistory } from '../../support/record-history.ts';

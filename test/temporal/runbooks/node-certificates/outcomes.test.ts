@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { newCsr } from '../../../../simulator/actions.ts';
+import { newCsr } from '../../../../simulator/kubelet/actions.ts';
 import { nodeIn } from '../../../simulator/state.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
 import { kubeletCsr } from '../../../support/observations.ts';

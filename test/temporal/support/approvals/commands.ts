@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { WorkflowHandle } from '@temporalio/client';
-import { withResend } from '../../../../client/temporal/messaging.ts';
+import { withResend } from '../../../../client/temporal/runs/messaging.ts';
 import type { ApprovalRequest, ApprovalResponse } from '../../../../domain/approvals/approval.ts';
 import type { AbortRequest, ResolveStep } from '../../../../domain/run/run.ts';
 import {

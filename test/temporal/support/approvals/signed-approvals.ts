@@ -4,12 +4,12 @@ import { createApproveActivities } from '../../../../activities/approve/index.ts
 import type { ApprovalResponse } from '../../../../domain/approvals/approval.ts';
 import type { Statement } from '../../../../domain/approvals/signed-fields.ts';
 import { type Intent, statementFor } from '../../../../domain/approvals/statement.ts';
-import type { Policy } from '../../../../domain/run/policy.ts';
+import type { Policy } from '../../../../domain/run/policy/policy.ts';
 import type { RunState } from '../../../../domain/run/run.ts';
 import { clusterWith } from '../../../activities/support/fakes/node.ts';
 import type { Simulator } from '../../../simulator/simulator.ts';
 import { brokenCluster } from '../../../simulator/state.ts';
-import { keyRing, type KeyRing } from '../../../support/signing-keys.ts';
+import { keyRing, type KeyRing } from '../../../support/approvals/signing-keys.ts';
 import { type Recovery, refusalOf } from '../recoveries.ts';
 import type { Recoveries } from '../served-clusters.ts';
 import { approvalsRequired, sendResponse } from './commands.ts';

@@ -4,7 +4,7 @@ import { AsyncLocalStorage, log } from '@temporalio/workflow';
 import { RootCancellationScope } from '@temporalio/workflow/lib/cancellation-scope';
 import { setActivator } from '@temporalio/workflow/lib/global-attributes';
 import { openRun } from '../../../../workflows/engine/run.ts';
-import { approvalRequest, recorded } from '../../../support/approvals.ts';
+import { approvalRequest, recorded } from '../../../support/approvals/approvals.ts';
 
 // Outside its sandbox, the SDK uses an empty class in place of Node's.
 const scopes = new NodeStorage();

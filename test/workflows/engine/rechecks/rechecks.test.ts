@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
 import { rollBack } from '../../../../workflows/engine/execute/execute-plan.ts';
 import { holdRollbackWhilePaused, holdWhilePaused } from '../../../../workflows/engine/execute/hold.ts';
 import { pastPointOfNoReturn, postpone } from '../../../../workflows/engine/execute/point-of-no-return.ts';

@@ -1,0 +1,163 @@
+import {
+  type ApprovalRequest,
+  missingApprovals,
+  type RecordedResponse,
+} from '../../../domain/approvals/approval.ts';
+import { renderPlan, shortHashes } from '../../../domain/pages/plan-text.ts';
+import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from '../../../domain/pages/summaries.ts';
+import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
+import type { RunState } from '../../../domain/run/run.ts';
+import { cut, formatDuration } from '../../../domain/text.ts';
+import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, printable, wrap } from '../text.ts';
+import { formatTime } from '../time.ts';
+import { SHORT_DIGEST, type View } from '../view.ts';
+import { INDENT, renderSteps, stepStart } from './steps.ts';
+
+/** A one-screen summary for the approver; with `wide`, the full plan. Empty if there is no plan. */
+export function renderPlanOf(state: RunState, view: View): string {
+  const { plan } = state;
+  if (!plan) return '';
+  if (view.wide) return renderWidePlan(state);
+  const { problem, plan: what, impact, success } = summaryOf(plan);
+  return [
+    view.style.bold(oneLine(headingOf(state))),
+    '',
+    labeled('Problem', problem, view.style),
+    labeled('Plan', what, view.style),
+    labeled('Impact', impact, view.style),
+    '',
+    renderSteps(state, view),
+    ...legend(plan).map((line) => view.style.dim(line)),
+    '',
+    wrap(success),
+  ].join('\n');
+}
+
+/** Explains the `!` mark, and up to which step an abort rolls everything back. */
+function legend(plan: Plan): string[] {
+  const parts = [plan.steps.some(isDangerous) ? `! ${lowerFirst(dangerLabel(plan))}` : '', abortText(plan)];
+  const text = joinNonEmpty(parts, '. ');
+  return text === '' ? [] : [wrap(text, '   ', undefined, ' ')];
+}
+
+export function dangerLabel({ steps }: Pick<Plan, 'steps'>): string {
+  return steps.some(grantsTemporaryAdmin)
+    ? 'Irreversible, or temporarily grants cluster-admin'
+    : 'Irreversible';
+}
+
+function lowerFirst(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}
+
+export function abortText({ steps }: Plan): string {
+  const noReturn = steps.findIndex(({ pointOfNoReturn }) => pointOfNoReturn);
+  if (noReturn < 1) return '';
+  const isFullyReversible = steps.slice(0, noReturn).every(({ undo }) => undo !== undefined);
+  return `Until step ${noReturn + 1} starts, an abort rolls back all ${isFullyReversible ? '' : 'other '}changes.`;
+}
+
+/** The full details of the irreversible steps, shown before approval. */
+export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'style'>): string {
+  const { plan, digest = '' } = state;
+  if (!plan) return '';
+  const dangerous = plan.steps.flatMap((step, index) =>
+    isDangerous(step) ? [renderStepDetails(step, index + 1)] : [],
+  );
+  const abort = abortText(plan);
+  return [
+    style.bold(oneLine(`${headingOf(state)}, plan ${digest.slice(0, SHORT_DIGEST)}`)),
+    '',
+    labeled('Plan', summaryOf(plan).plan, style),
+    '',
+    ...(dangerous.length > 0
+      ? [style.yellow(`${dangerLabel(plan)}:`), ...dangerous]
+      : ['No step is irreversible.']),
+    ...(abort === '' ? [] : ['', abort]),
+  ].join('\n');
+}
+
+/** An irreversible step has affected the cluster even if its change is reverted later. */
+export function undoLabel({ risk }: PlanStep): string {
+  return risk === 'irreversible' ? 'reverted afterward' : 'rollback';
+}
+
+function renderStepDetails(step: PlanStep, number: number): string {
+  const { sentence, changes, proof, undo } = step;
+  const lines = [
+    ...changes.flatMap(({ what, from, to }) => [what, `  ${from} → ${to}`]),
+    ...(undo === undefined ? [] : [`${undoLabel(step)}: ${undo}`]),
+    `verification: ${proof}`,
+  ];
+  return [
+    wrap(sentence, INDENT, undefined, stepStart('!', number)),
+    ...lines.map((line) => {
+      const indent = `${INDENT}${line.startsWith('  ') ? '  ' : ''}`;
+      return wrap(shortHashes(line), `${indent}  `, undefined, indent);
+    }),
+  ].join('\n');
+}
+
+function renderWidePlan({ plan, digest = '', verdict }: RunState): string {
+  if (!plan) return '';
+  const facts = (verdict?.evidence ?? []).map(({ fact, source }) =>
+    wrap(`${fact} (${source})`, '    ', WIDE_PAGE, '  - '),
+  );
+  const found = facts.length === 0 ? [] : ['Evidence:', ...facts, ''];
+  return [...found, renderPlan(plan, digest).trimEnd()].join('\n');
+}
+
+/** The width of `renderPlan`. */
+const WIDE_PAGE = 100;
+
+export function renderApprovalRequest(state: RunState, view: View): string {
+  const { gate, cluster, digest = '' } = state;
+  if (!gate) return '';
+  const detailLinks = [
+    ...(view.wide ? [] : [`  cpr status ${cluster} -o wide`]),
+    ...(view.page === undefined ? [] : [`  ${view.page}`]),
+  ];
+  return [
+    ...renderDrift(state, view),
+    view.style.bold(
+      wrap(
+        `${describeMissingApprovals(gate)} until ${formatTime(gate.deadline, view.now)} (${timeLeft(gate, view.now)})`,
+      ),
+    ),
+    ...gate.votes.map((vote) => wrap(approvalLine(vote), '    ', undefined, '  ')),
+    `  cpr approve ${cluster}`,
+    `  cpr reject ${cluster} --reason '…'`,
+    ...(detailLinks.length === 0
+      ? []
+      : [`Full details of plan ${digest.slice(0, SHORT_DIGEST)}:`, ...detailLinks]),
+  ].join('\n');
+}
+
+export function describeMissingApprovals(gate: ApprovalRequest): string {
+  const missing = missingApprovals(gate);
+  const more = missing < gate.votesNeeded ? 'more ' : '';
+  const signed = gate.mode === 'signed' ? 'signed ' : '';
+  return `Waiting for ${missing} ${more}${signed}${missing === 1 ? 'approval' : 'approvals'}`;
+}
+
+/** Omits seconds unless less than two minutes remain. */
+export function timeLeft({ deadline }: ApprovalRequest, now: number): string {
+  const left = Date.parse(deadline) - now;
+  return formatDuration(left < 120_000 ? left : left - (left % 60_000));
+}
+
+const pastTense = { approve: 'Approved', reject: 'Rejected', withdraw: 'Withdrawn' };
+
+function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResponse): string {
+  const who = proof ? `${by} (${proof.key})` : `${by} (not signed)`;
+  return `${pastTense[decision]} by ${who}${withdrawnAt === undefined ? '' : ', later withdrawn'}: ${reason}`;
+}
+
+/** How this plan differs from the previous one. */
+function renderDrift({ drifts }: RunState, { wide }: View): string[] {
+  const last = drifts?.at(-1);
+  if (!last) return [];
+  const head = wrap(`The plan has changed, so earlier approvals no longer count: ${last.why}`);
+  const lines = wide ? last.lines.map((line) => cut(printable(line), PAGE_WIDTH)) : [];
+  return [head, ...lines, ''];
+}

@@ -1,0 +1,145 @@
+import { createHash } from 'node:crypto';
+import type { WorkflowExecutionInfo } from '@temporalio/client';
+import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
+import canonicalize from 'canonicalize';
+import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
+import { describeRun } from '../../../domain/approvals/pause-reading.ts';
+import type { RunState } from '../../../domain/run/run.ts';
+import { readTerminated } from '../../../lib/terminated-run.ts';
+import {
+  type ApprovalResult,
+  type RecoveryResult,
+  recoveryWorkflowId,
+  stateQuery,
+  voteUpdate,
+} from '../../../workflows/messages.ts';
+import { failure } from '../../failure.ts';
+import type { RunRef, RunSummary } from '../../gateway.ts';
+import type { Session } from '../connection/connect.ts';
+import { hasName, translated } from '../connection/errors.ts';
+import { waitingIn } from '../waiting.ts';
+import { sendMessage, sendQuery, withinDeadline } from './messaging.ts';
+
+/** Avoids a visibility query: it is eventually consistent, and callers look a run up right after starting it. */
+export async function runWithId(
+  session: Session,
+  cluster: string,
+  runId: string,
+): Promise<RunSummary | undefined> {
+  // Temporal rejects any other format as an invalid request.
+  return isRunId.test(runId) ? findRun(session, cluster, runId) : undefined;
+}
+
+const isRunId = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/** Without a run ID, finds the latest run. */
+export async function findRun(
+  session: Session,
+  cluster: string,
+  runId?: string,
+): Promise<RunSummary | undefined> {
+  const info = await describe(session, cluster, recoveryWorkflowId(cluster), runId);
+  return info && summarize(info, cluster);
+}
+
+export async function isOpen(session: Session, workflowId: string): Promise<boolean> {
+  return (await describe(session, '', workflowId))?.status.name === 'RUNNING';
+}
+
+function describe(session: Session, cluster: string, workflowId: string, runId?: string) {
+  return translated({ place: session.place, cluster, doing: `look up ${workflowId}` }, () =>
+    withinDeadline(session, () => describeRun(session.client.workflow, workflowId, runId)),
+  );
+}
+
+export function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: string): RunSummary {
+  const { workflowId, runId, type: runbook, status, startTime: startedAt, closeTime } = info;
+  const closed = closeTime ? { closedAt: closeTime } : {};
+  return { cluster, workflowId, runId, runbook, status: status.name, startedAt, ...closed };
+}
+
+export async function stateOf(session: Session, run: RunRef): Promise<RunState> {
+  const state = await queryRun(session, run, stateQuery, 'query the state of');
+  if (state.outcome) return state;
+  // Best effort: the state is useful without these details.
+  const described = await withinDeadline(session, () => handleOf(session, run).describe()).catch(
+    () => undefined,
+  );
+  // A terminated run still answers queries, as if it were open.
+  if (described?.status.name === 'TERMINATED') return (await resultOf(session, run)).state;
+  const running = state.steps.find((step) => step.state === 'running');
+  const waitingFor = running && described ? waitingIn(described) : [];
+  if (running && waitingFor.length > 0) running.waitingFor = waitingFor;
+  return state;
+}
+
+export function queryRun<Answer>(
+  session: Session,
+  run: RunRef,
+  query: QueryDefinition<Answer>,
+  doing: string,
+): Promise<Answer> {
+  return onRun(session, run, doing, () => sendQuery(session, () => handleOf(session, run).query(query)));
+}
+
+export function resultOf(session: Session, run: RunRef): Promise<RecoveryResult> {
+  const attempt = {
+    place: session.place,
+    cluster: run.cluster,
+    doing: `read the result of ${run.workflowId}`,
+  };
+  return translated(attempt, () =>
+    handleOf(session, run)
+      .result()
+      .catch((error: Error) => {
+        if (!error.cause || !hasName(error.cause, 'TerminatedFailure')) throw error;
+        return terminatedResult(session, run);
+      }),
+  );
+}
+
+function terminatedResult({ client }: Session, run: RunRef): Promise<RecoveryResult> {
+  return readTerminated(client, run).catch((cause: unknown) => {
+    throw failure('RunFailed', {
+      what: `${run.workflowId} was terminated in Temporal, and no worker could read its state.`,
+      next: `Run \`cpr diagnose ${run.cluster}\` to see the cluster's state and any leftovers. If no worker is running, start one and try again.`,
+      cause,
+    });
+  });
+}
+
+export function send<Answer, Sent>(
+  session: Session,
+  run: RunRef,
+  update: UpdateDefinition<Answer, [Sent | undefined]>,
+  message: Sent,
+  updateId?: string,
+): Promise<Answer | string> {
+  return onRun(session, run, `send the update ${update.name} to`, () =>
+    sendMessage(session, handleOf(session, run), update, message, updateId),
+  );
+}
+
+/**
+ * The update ID is a hash of the entire approval response. A response that is sent or pasted twice counts once, while
+ * one that is signed again, or repeated after a withdrawal, counts as new.
+ */
+export function vote(
+  session: Session,
+  run: RunRef,
+  cast: ApprovalResponse,
+): Promise<ApprovalResult | string> {
+  const hash = createHash('sha256').update(canonicalize(cast) ?? '');
+  return send(session, run, voteUpdate, cast, `vote:${cast.gate}:${hash.digest('hex')}`);
+}
+
+function handleOf({ client }: Session, run: RunRef) {
+  return client.workflow.getHandle(run.workflowId, run.runId);
+}
+
+function onRun<T>({ place }: Session, run: RunRef, doing: string, call: () => Promise<T>): Promise<T> {
+  return translated(
+    { place, cluster: run.cluster, doing: `${doing} ${run.workflowId}`, needsWorker: true },
+    call,
+  );
+}

@@ -1,0 +1,209 @@
+import type { KubeletEvidence, PendingKubeletCsr } from '../../../cluster/observation.ts';
+import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
+import { listOf, shortListOf } from '../../../text.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  type ObservedMaster,
+  type Occurrence,
+  onEachMaster,
+  waitsForApproval,
+} from '../../definition.ts';
+
+/** Findings about expired or expiring kubelet certificates and pending CSRs. */
+export const certificateFindings = {
+  /** A running kubelet rotates its certificate early, so several long-expired certificates imply a shutdown. */
+  ClusterWasOff: {
+    headline: 'certificates expired while the cluster was shut down',
+    causedBy: ['ControlPlaneCertificatesExpired'],
+    find: (context) => {
+      const {
+        masters,
+        observation: { cluster, origin },
+      } = context;
+      if (origin === 'must-gather') return shutdownInArchive(context);
+      const expired = masters.flatMap((observed) => {
+        const days = daysSinceExpiry(observed);
+        return days === undefined ? [] : [{ ...observed, days }];
+      });
+      if (expired.length < 2 || expired.length < masters.length / 2) return undefined;
+      const names = listOf(expired.map(({ master }) => master.name));
+      const days = Math.min(...expired.map((one) => one.days));
+      return {
+        severity: 'critical',
+        sentence: `the kubelet certificates on ${names} expired at least ${days === 1 ? 'a day' : `${days} days`} ago, while nothing was running to renew them`,
+        evidence: expired.map(clientFact),
+        remedy: {
+          // Kubelets whose bootstrap credential has also expired cannot create a CSR.
+          runbook: expired.some(waitsForApproval) ? 'NodeCertificates' : 'KubeletAuthRecovery',
+          target: cluster,
+        },
+      };
+    },
+  },
+
+  CertificateRequestsWaiting: {
+    headline: 'kubelet CSRs are waiting for approval',
+    causedBy: ['EtcdOutOfSpace', 'WritesRefused', 'ClusterWasOff'],
+    find: (context) => {
+      const waiting = newestPendingCsrs(context);
+      const serving = waiting.filter(({ kind }) => kind === 'serving').map(nodeOf);
+      const client = waiting.filter(({ kind }) => kind === 'client').map(nodeOf);
+      if (waiting.length === 0) return undefined;
+      const { cli, credentials } = platformOf(context.observation);
+      // Without a permanent bootstrap credential, cpr approves only what a node has requested itself.
+      const isApprovable =
+        credentials.keepsBootstrapKubeconfig ||
+        waiting.some(({ requester }) => requester.startsWith('system:node:'));
+      const effects = [
+        client.length === 0
+          ? ''
+          : `${shortListOf(client)} cannot join the cluster without a client certificate`,
+        serving.length === 0
+          ? ''
+          : `\`${cli} logs\`, \`${cli} exec\` and \`${cli} debug\` fail on ${shortListOf(serving)} without a serving certificate`,
+      ].filter((text) => text !== '');
+      return {
+        severity: 'warning',
+        sentence: `CSRs from ${shortListOf([...new Set([...client, ...serving])])} are waiting for approval: ${effects.join(', and ')}`,
+        evidence: waiting.slice(0, maxCsrsShown).map(({ name, kind, createdAt, ...request }) => ({
+          fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
+          source: context.observation.waitingRequests?.source ?? '',
+        })),
+        ...(isApprovable
+          ? { remedy: { runbook: 'NodeCertificates', target: context.observation.cluster } }
+          : {
+              commands: [
+                `${cli} get csr`,
+                `${cli} get clusterrolebinding kubeadm:node-autoapprove-bootstrap`,
+              ],
+            }),
+      };
+    },
+  },
+
+  KubeletCertificateEnding: {
+    headline: "a certificate of NODE's kubelet is not being renewed",
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'ClusterWasOff',
+      'CertificateRequestsWaiting',
+      'SignerDown',
+    ],
+    find: onEachMaster((observed) => {
+      const kubelet = valueOf(observed.master.kubelet);
+      const expiring = kubelet ? overdue(kubelet) : [];
+      if (!kubelet || expiring.length === 0) return undefined;
+      const hours = Math.min(...expiring.map(({ notAfter }) => hoursUntil(notAfter, kubelet)));
+      const days = Math.floor(hours / 24);
+      const expiry =
+        hours < 0 ? 'has expired' : `expires in ${days >= 2 ? `${days} days` : `${Math.floor(hours)} hours`}`;
+      const which = listOf(expiring.map(({ kind }) => kind));
+      return {
+        severity: hours < 24 ? 'warning' : 'info',
+        sentence: `the ${which} certificate of the kubelet on ${observed.master.name} ${expiry} and should have been renewed by now`,
+        evidence: evidenceFrom(
+          observed.master.kubelet.source,
+          expiring.map(
+            ({ kind, notBefore, notAfter }) => `${kind} certificate: valid from ${notBefore} to ${notAfter}`,
+          ),
+        ),
+      };
+    }),
+  },
+} satisfies Record<string, FindingDefinition>;
+
+const hourMs = 3_600_000;
+
+/** An archive has no certificates, but shows kubelets that have not reported for days and now request new ones. */
+function shutdownInArchive({
+  masters,
+  observation: { at, cluster },
+}: DiagnosisContext): Occurrence | undefined {
+  const silent = masters.filter(waitsForApproval).flatMap(({ master: { name, node } }) => {
+    const days = Math.floor((Date.parse(at) - Date.parse(valueOf(node)?.heartbeatAt ?? at)) / (24 * hourMs));
+    return days >= 1 ? { name, node, days } : [];
+  });
+  if (silent.length === 0 || silent.length < masters.length / 2) return undefined;
+  const days = Math.min(...silent.map((one) => one.days));
+  return {
+    severity: 'critical',
+    sentence: `the kubelets on ${listOf(silent.map(({ name }) => name))} last reported ${days === 1 ? 'a day' : `${days} days`} ago, and their CSRs for new client certificates are waiting for approval`,
+    evidence: silent.map(({ name, node }) =>
+      factOf(node, `Node ${name}`, ({ heartbeatAt }) => `last heartbeat ${heartbeatAt}`),
+    ),
+    remedy: { runbook: 'NodeCertificates', target: cluster },
+  };
+}
+
+/** Full days since the client certificate expired, by the node's clock. Undefined if less than one. */
+function daysSinceExpiry({ master }: ObservedMaster): number | undefined {
+  const kubelet = valueOf(master.kubelet);
+  if (kubelet?.clientCertificate.state !== 'present') return undefined;
+  const days = Math.floor(-hoursUntil(kubelet.clientCertificate.notAfter, kubelet) / 24);
+  return days >= 1 ? days : undefined;
+}
+
+function clientFact({ master: { name, kubelet } }: ObservedMaster): Evidence {
+  return factOf(kubelet, `client certificate of ${name}`, ({ clientCertificate: seen }) =>
+    seen.state === 'present' ? `valid until ${seen.notAfter}` : seen.state,
+  );
+}
+
+function hoursUntil(time: string, { nodeTime }: KubeletEvidence): number {
+  return (Date.parse(time) - Date.parse(nodeTime)) / hourMs;
+}
+
+/** A kubelet rotates a certificate at 70 to 90% of its lifetime. Past that point, rotation has failed. */
+const rotationDeadline = 0.9;
+
+function overdue(kubelet: KubeletEvidence) {
+  const { clientCertificate: client, servingCertificate: serving, nodeTime } = kubelet;
+  const present = [
+    ...(client.state === 'present' ? [{ kind: 'client', ...client }] : []),
+    ...(serving?.state === 'present' ? [{ kind: 'serving', ...serving }] : []),
+  ];
+  const now = Date.parse(nodeTime);
+  return present.filter(({ kind, notBefore, notAfter }) => {
+    const [begin, end] = [Date.parse(notBefore), Date.parse(notAfter)];
+    // An expired client certificate is a separate finding.
+    return (now < end || kind === 'serving') && now - begin > rotationDeadline * (end - begin);
+  });
+}
+
+const maxCsrsShown = 20;
+/** The platform approves CSRs within seconds. A waiting kubelet creates one every 15 minutes, so old CSRs are stale. */
+const pendingAgeMs = { atLeast: 120_000, atMost: hourMs };
+
+/** The newest CSR per node and kind. A master with a stopped or unauthenticated kubelet is a separate finding. */
+function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingKubeletCsr[] {
+  const { waitingRequests, at } = observation;
+  const lost = masters
+    .filter(({ kubelet }) => kubelet.standing === 'lost' || kubelet.standing === 'stopped')
+    .map(({ master }) => master.name);
+  const without = masters.filter(lacksServingCertificate).map(({ master }) => master.name);
+  const newest = new Map<string, PendingKubeletCsr>();
+  for (const request of valueOf(waitingRequests) ?? []) {
+    const node = nodeOf(request);
+    const age = Date.parse(at) - Date.parse(request.createdAt);
+    const isUrgent = request.kind === 'serving' && without.includes(node);
+    if (!((isUrgent || age >= pendingAgeMs.atLeast) && age <= pendingAgeMs.atMost)) continue;
+    if (request.kind === 'client' && lost.includes(node)) continue;
+    const before = newest.get(`${request.kind} ${node}`);
+    if (!before || before.createdAt < request.createdAt) newest.set(`${request.kind} ${node}`, request);
+  }
+  return [...newest.values()];
+}
+
+/** Such a node needs a serving certificate now, so its CSR is reported immediately. */
+function lacksServingCertificate({ master }: ObservedMaster): boolean {
+  const kubelet = valueOf(master.kubelet);
+  const serving = kubelet?.servingCertificate;
+  if (!kubelet || !serving) return false;
+  return serving.state !== 'present' || hoursUntil(serving.notAfter, kubelet) < 0;
+}
+
+function nodeOf({ node, requester }: Pick<PendingKubeletCsr, 'node' | 'requester'>): string {
+  return node ?? requester.replace(/^system:node:/, '');
+}

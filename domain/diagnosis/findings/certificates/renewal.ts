@@ -1,0 +1,261 @@
+import type { ControlPlaneCertificate } from '../../../cluster/host.ts';
+import {
+  endsBefore,
+  isCa,
+  isDue,
+  isInUse,
+  isKubelets,
+  lacksKubeletCertificate,
+  notLoaded,
+} from '../../../cluster/kubeadm-certificates.ts';
+import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
+import { type Evidence, valueOf } from '../../../cluster/reading.ts';
+import { formatDuration, listOf } from '../../../text.ts';
+import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
+import { breaksQuorum } from '../etcd/members.ts';
+
+export const controlPlaneCertificateFindings = {
+  ControlPlaneCertificateInvalid: {
+    headline: ['control plane certificates are invalid', 'control plane certificates expire soon'],
+    causedBy: ['ClockSkew', 'ClusterWasOff', 'EtcdMemberCertificateBroken'],
+    find: ({ observation }) => {
+      const all = certificatesIn(observation).flatMap(({ certificate, node, source }) => {
+        const problem = problemOf(certificate, Date.parse(observation.at));
+        return problem
+          ? { name: certificate.name, node, source, isInvalid: problem.isInvalid, text: problem.text }
+          : [];
+      });
+      const invalid = all.filter(({ isInvalid }) => isInvalid);
+      const found = invalid.length > 0 ? invalid : all;
+      const [first] = found;
+      if (!first) return undefined;
+      const { node, name, text, isInvalid } = first;
+      const more =
+        found.length === 1
+          ? ''
+          : `, and ${found.length - 1} more ${isInvalid ? 'cannot be used' : 'will expire soon'}`;
+      return {
+        severity: isInvalid ? 'critical' : 'warning',
+        ...(node !== undefined && found.every((one) => one.node === node) && { node }),
+        sentence: `the certificate ${name}${node === undefined ? '' : ` on ${node}`} ${text}${more}`,
+        evidence: all.slice(0, 20).map((one) => ({ fact: `${one.name} ${one.text}`, source: one.source })),
+        ...(node === undefined
+          ? { commands: ['oc get csr', 'oc get clusteroperators kube-apiserver'] }
+          : { commands: [`sudo openssl x509 -noout -dates -in ${name}`], commandsOn: node }),
+      };
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+interface FoundCertificate {
+  certificate: ControlPlaneCertificate;
+  source: string;
+  node?: string;
+}
+
+function certificatesIn({ masters, functions }: Observation): FoundCertificate[] {
+  const secrets = functions?.certificates;
+  return [
+    ...masters.flatMap(({ name, host }) =>
+      (valueOf(host)?.certificates ?? []).map((certificate) => ({
+        certificate,
+        node: name,
+        source: host?.source ?? '',
+      })),
+    ),
+    ...(valueOf(secrets) ?? []).map((certificate) => ({ certificate, source: secrets?.source ?? '' })),
+  ];
+}
+
+const DAY_MS = 86_400_000;
+
+/** OpenShift rotates a certificate at 80% of its lifetime at the latest. */
+function problemOf(
+  certificate: ControlPlaneCertificate,
+  nowMs: number,
+): { isInvalid: boolean; text: string } | undefined {
+  const { validity, role } = certificate;
+  if (role === 'kubelet') return undefined;
+  if (!validity) return { isInvalid: true, text: 'cannot be parsed' };
+  const [fromMs, untilMs] = [Date.parse(validity.notBefore), Date.parse(validity.notAfter)];
+  // `certificate-renewal.ts` reports the expiry of those that a runbook renews.
+  if (role !== undefined && !isCa(certificate) && fromMs - nowMs <= 5 * 60_000) return undefined;
+  if (untilMs < nowMs) return { isInvalid: true, text: `expired ${describeSpan(nowMs - untilMs)} ago` };
+  if (fromMs - nowMs > 5 * 60_000)
+    return { isInvalid: true, text: `is not valid until ${validity.notBefore}` };
+  const isOverdue = untilMs - nowMs < Math.min((untilMs - fromMs) / 10, 30 * DAY_MS);
+  return isOverdue ? { isInvalid: false, text: `expires in ${describeSpan(untilMs - nowMs)}` } : undefined;
+}
+
+export function describeSpan(ms: number): string {
+  return ms < 2 * DAY_MS ? formatDuration(ms, { pad: false }) : `${Math.floor(ms / DAY_MS)} days`;
+}
+
+/** Certificates that no operator renews. Only those have a role. ControlPlaneCertificates repairs these findings. */
+export const certificateRenewalFindings = {
+  ControlPlaneCertificatesExpired: {
+    headline: 'the control plane certificates have expired',
+    causedBy: ['ClockSkew'],
+    find: (context) => {
+      const expired = expiredIn(context.observation);
+      if (expired.length === 0) return strandedKubelets(context);
+      if (isClusterWide(context, nodesOf(expired))) return outage(expired, context.observation);
+      return nodesOf(expired).map((node): Occurrence => {
+        const own = expired.filter(({ master }) => master.name === node);
+        const headline = `the control plane certificates on ${node} have expired`;
+        return Object.assign(outage(own, context.observation), { node, headline });
+      });
+    },
+  },
+
+  ControlPlaneCertificatesExpiring: {
+    headline: 'the control plane certificates expire soon',
+    find: ({ observation }) => {
+      // The renewal of expired certificates comes first.
+      if (expiredIn(observation).length > 0) return undefined;
+      const nowMs = Date.parse(observation.at);
+      const due = certificatesWhere(
+        observation,
+        (one) => isDue(one, nowMs) && !(isKubelets(one) && endsBefore(one, nowMs)),
+      );
+      if (due.length === 0) return undefined;
+      return { severity: 'warning', ...describe(due, observation), remedy: remedyFor(observation) };
+    },
+  },
+
+  RenewedCertificatesNotLoaded: {
+    headline: ['the controllers still use expired certificates', 'renewed certificates are not in use yet'],
+    find: ({ observation }) => {
+      const found = observation.masters.flatMap((master) => {
+        const containers = valueOf(master.programs)?.containers ?? [];
+        const outdated = notLoaded(
+          valueOf(master.host)?.certificates ?? [],
+          (component) => containers.find(({ name, running }) => running && name === component)?.startedAt,
+        );
+        return outdated.map(({ certificate, component }) => ({ master, certificate, component }));
+      });
+      if (found.length === 0) return undefined;
+      const haveStopped = valueOf(observation.signer)?.alive === false;
+      return {
+        severity: haveStopped ? 'critical' : 'warning',
+        sentence: `the certificates on ${listOf(nodesOf(found))} changed, but ${listOf([...new Set(found.map(({ component }) => component))])} did not restart, and ${haveStopped ? 'still use the previous ones' : 'will stop working when the previous ones expire'}`,
+        evidence: found.map(({ master, certificate, component }) => ({
+          fact: `${certificate.name} was modified at ${certificate.modifiedAt}, after ${component} started`,
+          source: master.host?.source ?? '',
+        })),
+        remedy: remedyFor(observation),
+      };
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+interface Found {
+  master: MasterObservation;
+  certificate: ControlPlaneCertificate;
+}
+
+/** Sorted by expiry. */
+function certificatesWhere(
+  { masters }: Observation,
+  matches: (certificate: ControlPlaneCertificate) => boolean,
+): Found[] {
+  return masters
+    .flatMap((master) =>
+      (valueOf(master.host)?.certificates ?? []).map((certificate) => ({ master, certificate })),
+    )
+    .filter(({ certificate }) => matches(certificate))
+    .toSorted((left, right) => endOf(left) - endOf(right));
+}
+
+/** While the API works, an expired kubelet certificate alone is left to KubeletAuthRecovery. */
+function expiredIn(observation: Observation): Found[] {
+  const nowMs = Date.parse(observation.at);
+  const expired = certificatesWhere(observation, (one) => isInUse(one) && endsBefore(one, nowMs));
+  return observation.api.known && expired.every(({ certificate }) => isKubelets(certificate)) ? [] : expired;
+}
+
+/** A lost certificate has the same effect as an expired one, and KubeletAuthRecovery needs the API. */
+function strandedKubelets(context: DiagnosisContext): Occurrence[] {
+  const { observation } = context;
+  const stranded = observation.masters.filter(
+    ({ host, kubelet, apiServer }) =>
+      !observation.api.known &&
+      lacksKubeletCertificate(valueOf(host)?.certificates ?? []) &&
+      valueOf(kubelet)?.healthz === 'refused' &&
+      valueOf(apiServer)?.healthy === false,
+  );
+  const occurrence = (masters: MasterObservation[], node?: string): Occurrence => {
+    const names = listOf(masters.map(({ name }) => name));
+    return {
+      severity: 'critical',
+      ...(node !== undefined && { node }),
+      headline: `the kubelet on ${names} has no certificate, and the API is down`,
+      sentence: `the client certificate of the kubelet on ${names} is missing or cannot be parsed, so it cannot start the control plane`,
+      evidence: masters.map(({ name, host }) => ({
+        fact: `${name}: no kubelet client certificate`,
+        source: host?.source ?? '',
+      })),
+      remedy: remedyFor(observation),
+      repairFirst: true,
+    };
+  };
+  if (
+    isClusterWide(
+      context,
+      stranded.map(({ name }) => name),
+    )
+  )
+    return [occurrence(stranded)];
+  return stranded.map((master) => occurrence([master], master.name));
+}
+
+/** Whether the expiry makes the difference between a working control plane and none. */
+function isClusterWide({ members }: DiagnosisContext, nodes: string[]): boolean {
+  const affected = members.filter(({ name }) => nodes.includes(name));
+  const failed = members.filter((one) => !affected.includes(one) && !valueOf(one.health)?.healthy);
+  return breaksQuorum(members, [...affected, ...failed]) && !breaksQuorum(members, failed);
+}
+
+function outage(expired: Found[], observation: Observation): Occurrence {
+  const stopsEtcd = expired.some(({ certificate: { role = '' } }) => /^(etcd-|kubelet$)/.test(role));
+  return {
+    severity: 'critical',
+    ...describe(expired, observation),
+    ...(!stopsEtcd && { doesNotExplain: ['EtcdQuorumLost', 'EtcdNoLeader', 'EtcdMemberUnhealthy'] }),
+    remedy: remedyFor(observation),
+    repairFirst: true,
+  };
+}
+
+function describe(found: Found[], { at }: Observation): { sentence: string; evidence: Evidence[] } {
+  const expiry = (one: Found) => {
+    const leftMs = endOf(one) - Date.parse(at);
+    return leftMs < 0 ? `expired ${describeSpan(-leftMs)} ago` : `expires in ${describeSpan(leftMs)}`;
+  };
+  const first = found[0]!;
+  const more =
+    found.length === 1 ? '' : `; ${found.length} certificates on ${listOf(nodesOf(found))} need renewal`;
+  return {
+    sentence: `the certificate ${first.certificate.name} on ${first.master.name} ${expiry(first)}${more}`,
+    evidence: nodesOf(found).map((node) => {
+      const own = found.filter(({ master }) => master.name === node);
+      const roles = own.map(({ certificate }) => certificate.role ?? '').toSorted();
+      return {
+        fact: `${node}: ${roles.join(', ')}; the first ${expiry(own[0]!)}`,
+        source: own[0]!.master.host?.source ?? '',
+      };
+    }),
+  };
+}
+
+function endOf({ certificate }: Found): number {
+  return Date.parse(certificate.validity?.notAfter ?? '');
+}
+
+function nodesOf(found: Pick<Found, 'master'>[]): string[] {
+  return [...new Set(found.map(({ master }) => master.name))].toSorted();
+}
+
+function remedyFor({ cluster }: Observation) {
+  return { runbook: 'ControlPlaneCertificates', target: cluster } as const;
+}

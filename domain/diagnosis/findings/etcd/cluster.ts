@@ -1,0 +1,204 @@
+import { healthFact } from '../../../cluster/health-fact.ts';
+import { valueOf } from '../../../cluster/reading.ts';
+import { quorumOf } from '../../../cluster/topology.ts';
+import { platformOf } from '../../../platform/index.ts';
+import { listOf } from '../../../text.ts';
+import type { FindingDefinition, Occurrence } from '../../definition.ts';
+import { healthyComponents } from '../../impact.ts';
+import { ownErrorsOf } from '../../own-errors.ts';
+import {
+  alarmsOf,
+  breaksQuorum,
+  canRead,
+  clusterFacts,
+  clustersAmong,
+  dataFaultEvidence,
+  dataFaultOf,
+  lacksLeader,
+  quorumLoss,
+  revisionFacts,
+} from './members.ts';
+
+/** Faults that affect the whole etcd cluster, regardless of which member reports them. */
+export const etcdClusterFindings = {
+  EtcdDataInconsistent: {
+    headline: 'the etcd members have inconsistent data',
+    find: (context) => {
+      const raised = alarmsOf(context, 'CORRUPT');
+      if (raised.length === 0) return undefined;
+      return {
+        severity: 'critical',
+        sentence: 'the etcd members have inconsistent data: etcd has raised the CORRUPT alarm',
+        evidence: [...raised, ...context.members.flatMap(revisionFacts)],
+        consequences: ['API responses depend on which member serves the request'],
+      };
+    },
+  },
+
+  EtcdSplit: {
+    headline: 'etcd on NODE has formed a separate cluster',
+    find: ({ members, observation }) => {
+      const [largest = [], ...others] = clustersAmong(members);
+      const evidence = members.flatMap(clusterFacts);
+      const splits = others.flat().map(({ name }): Occurrence => ({
+        severity: 'critical',
+        node: name,
+        // With two equal halves, there is no way to determine which is correct.
+        sentence:
+          largest.length > 1
+            ? `the etcd member on ${name} has formed a cluster separate from the other members, and both clusters accept writes`
+            : `the etcd members on ${name} and ${largest[0]?.name} are two separate clusters, and both accept writes`,
+        evidence,
+        consequences: ['an API server that uses this member reads and writes different data'],
+      }));
+      const commands = platformOf(observation).advice.stopSplitMember;
+      if (!commands || largest.length < 2) return splits;
+      return splits.map((one) => Object.assign(one, { commands }));
+    },
+  },
+
+  /** etcd and its pods keep the masters' old addresses. A single changed address is `EtcdMemberAddressChanged`. */
+  MastersMoved: {
+    headline: 'the masters have new addresses, but etcd still uses the old ones',
+    find: ({ members }) => {
+      const moved = members.filter(({ host }) => (valueOf(host)?.log.addressRefused ?? 0) > 0);
+      if (!breaksQuorum(members, moved)) return undefined;
+      return {
+        severity: 'critical',
+        sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so etcd cannot start there: it is configured for the old addresses`,
+        ...(moved.length === 1 && {
+          headline: 'the master has a new address, but etcd still uses the old one',
+          sentence: `${moved[0]?.name} has a new address, so etcd cannot start: it is configured for the old address`,
+        }),
+        evidence: moved.map(({ name, host }) => ({
+          fact: `etcd on ${name} logs: 'expected … IP to be <new>, got <old>'`,
+          source: host?.source ?? '',
+        })),
+      };
+    },
+  },
+
+  /** From the etcd operator's log: a master has a new address or is off. Inspecting the master often shows which. */
+  EtcdAddressesUnreached: {
+    headline: 'etcd member addresses are unreachable',
+    causedBy: ['MastersMoved'],
+    find: ({ members, etcd, observation: { platform, origin } }) => {
+      const unreached = valueOf(platform.unreached) ?? [];
+      const gone = unreached.filter(({ because }) => because.includes('no route to host'));
+      // If all members are healthy, the log line is stale. An unreachable master is a separate finding.
+      const mayBeUnhealthy = members.some(({ health }) =>
+        health.known ? !health.value.healthy : origin === 'must-gather',
+      );
+      if (gone.length === 0 || !mayBeUnhealthy || etcd?.fault?.cause === 'address-changed') return undefined;
+      return {
+        severity: 'critical',
+        sentence: `the etcd operator has no route to the etcd members at ${listOf(gone.map(({ address }) => address))}: their masters have new addresses or are powered off`,
+        evidence: gone.map(({ address, because, times }) => ({
+          fact: `etcd operator log: ${address}: ${because}, ${times} times`,
+          source: platform.unreached?.source ?? '',
+        })),
+      };
+    },
+  },
+
+  /** If the other members still serve, this is `EtcdSplit`. */
+  EtcdStartedEmpty: {
+    headline: 'etcd has lost its data and started an empty cluster',
+    find: ({ members, observation }) => {
+      const empty = observation.masters.filter(({ member }) => member?.isEmpty);
+      const names = empty.map(({ name }) => name);
+      if (empty.length === 0 || members.some((one) => canRead(one) && !names.includes(one.name)))
+        return undefined;
+      return {
+        severity: 'critical',
+        sentence: `etcd on ${listOf(names)} has lost its data and started an empty cluster, and no member serves the real one`,
+        evidence: empty.map(({ name, member }) => ({
+          fact: `etcd on ${name} lists only itself, and has neither kubeadm-config nor kubeadm's ClusterRoleBindings`,
+          source: member?.members.source ?? '',
+        })),
+        consequences: ['the API rejects most credentials and has no workloads'],
+        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+        repairFirst: true,
+      };
+    },
+  },
+
+  EtcdDataUnreadable: {
+    headline: 'most etcd members cannot read their data',
+    find: ({ members, observation }) => {
+      const broken = members.filter(dataFaultOf);
+      // During a restore, masters that have not joined yet have no data, but they are not voting members either.
+      if (!breaksQuorum(members, broken) || members.some(canRead)) return undefined;
+      const names = listOf(broken.map(({ name }) => name));
+      return {
+        severity: 'critical',
+        sentence: `the etcd data on ${names} is missing or unreadable, and quorum requires ${quorumOf(members.length)} of ${members.length} members`,
+        ...(members.length === 1 && {
+          headline: 'etcd cannot read its data',
+          sentence: `the data of the only etcd member, on ${names}, is missing or unreadable`,
+        }),
+        evidence: dataFaultEvidence(broken),
+        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+        repairFirst: true,
+        working: healthyComponents(observation, 'etcd'),
+      };
+    },
+  },
+
+  EtcdQuorumLost: {
+    headline: 'etcd has lost quorum',
+    causedBy: ['ControlPlaneCertificatesExpired', 'MastersMoved', 'EtcdDataUnreadable'],
+    find: (context) => {
+      const down = quorumLoss(context);
+      if (!down) return undefined;
+      const { members, observation } = context;
+      const left = members.length - down.length;
+      const isConfirmed = down.every(({ health }) => health.known);
+      return {
+        severity: 'critical',
+        sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isConfirmed ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
+        ...(members.length === 1 && {
+          headline: 'etcd is down',
+          sentence: `the only etcd member, on ${members[0]?.name}, is down. Do not remove its data`,
+        }),
+        evidence: [
+          ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
+          ...dataFaultEvidence(down),
+        ],
+        errors: observation.masters.flatMap((master) =>
+          down.some(({ name }) => name === master.name)
+            ? ownErrorsOf(master, 'etcd', observation).slice(0, 1)
+            : [],
+        ),
+        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+        repairFirst: true,
+        working: healthyComponents(observation, 'etcd'),
+      };
+    },
+  },
+
+  /** Members run but cannot elect a leader, due to the network or a disk. A normal election takes about a second. */
+  EtcdNoLeader: {
+    headline: 'etcd has no leader',
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'EtcdDataUnreadable',
+      'EtcdQuorumLost',
+      'EtcdDiskSlow',
+      'ConnectionFailing',
+    ],
+    find: ({ members, observation }) => {
+      const leaderless = members.filter(lacksLeader);
+      if (leaderless.length < quorumOf(members.length) || members.some(canRead)) return undefined;
+      return {
+        severity: 'critical',
+        sentence: `the etcd members on ${listOf(leaderless.map(({ name }) => name))} are running but have no leader: they cannot reach each other in time`,
+        ...(members.length === 1 && {
+          sentence: `the etcd member on ${members[0]?.name} is running but has not become the leader`,
+        }),
+        evidence: leaderless.flatMap(revisionFacts),
+        working: healthyComponents(observation, 'etcd'),
+      };
+    },
+  },
+} satisfies Record<string, FindingDefinition>;

@@ -1,0 +1,148 @@
+import { type Cause, type FaultKind, needsManualRepair } from '../../../cluster/etcd/assessment/fault.ts';
+import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
+import type { EtcdMember } from '../../../cluster/etcd/member.ts';
+import { valueOf } from '../../../cluster/reading.ts';
+import { toleranceOf } from '../../../cluster/topology.ts';
+import { platformOf } from '../../../platform/index.ts';
+import type { RunbookName } from '../../../run/plan.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  isUpdating,
+  type Occurrence,
+} from '../../definition.ts';
+import { unhealthy } from '../../health.ts';
+import { hostFaults, kubeletOutages, runtimeOutages } from '../../possible-causes.ts';
+import { dataFaultOf, quorumLoss } from './members.ts';
+
+/** Faults of a single etcd member. If the detailed observation finds the cause, the finding reports that cause. */
+export const etcdMemberFindings = {
+  EtcdMemberAddressChanged: repairableFault(
+    'address-changed',
+    'etcd on NODE is disconnected: the node has a new address',
+  ),
+  EtcdMemberDataLost: repairableFault('data-lost', 'etcd on NODE has lost its data'),
+  EtcdMemberDataCorrupt: repairableFault('data-corrupt', 'etcd on NODE cannot read its data'),
+  EtcdMemberCertificateBroken: repairableFault('certificate', 'etcd on NODE has broken certificates'),
+  EtcdMemberManifestBroken: repairableFault('manifest', 'etcd on NODE has no valid manifest'),
+  EtcdMemberNotRejoined: repairableFault('not-rejoined', 'etcd on NODE was removed and has not rejoined'),
+
+  EtcdMemberUnhealthy: {
+    headline: ['etcd on NODE is unhealthy', 'etcd on NODE could not be checked'],
+    causedBy: [
+      'ControlPlaneCertificatesExpired',
+      'EtcdOutOfSpace',
+      'EtcdDataInconsistent',
+      'EtcdNoLeader',
+      'EtcdDiskSlow',
+      'EtcdAddressesUnreached',
+      'MasterUpdating',
+      'EtcdRollOut',
+      'NodeUnreachable',
+      ...kubeletOutages,
+      ...runtimeOutages,
+      ...hostFaults,
+      'ConnectionFailing',
+      'NodeNotReady',
+    ],
+    program: 'etcd',
+    find: (context) => {
+      // EtcdQuorumLost already lists all affected members.
+      if (quorumLoss(context)) return [];
+      const explained = [
+        context.etcd?.fault?.node,
+        ...context.members.filter(dataFaultOf).map(({ name }) => name),
+      ];
+      const others = unhealthyMembers(context).filter(({ node }) => !explained.includes(node));
+      const found = [...memberFault(context, ['transient', 'host', 'unexplained', 'unseen']), ...others];
+      if (platformOf(context.observation).members.apiServerUsesLocalMember) return found;
+      return found.map((one) => Object.assign(one, { doesNotExplain: ['ApiServerUnhealthy'] }));
+    },
+  },
+
+  /** Typically left behind when a master is replaced. */
+  EtcdMemberWithoutNode: {
+    headline: 'an etcd member has no Node',
+    find: (context) => {
+      const listing = context.members.find(({ view }) => view?.members.known);
+      const list = listing?.view?.members;
+      if (!listing || !list?.known) return undefined;
+      const voters = list.value.filter(({ learner }) => !learner).length;
+      const orphans = list.value.filter((member) => hasNoNode(member, context));
+      const left = toleranceOf(voters, voters - orphans.filter(({ learner }) => !learner).length);
+      return orphans.map(({ id, name, peerUrls }) => ({
+        severity: 'warning',
+        sentence: `the etcd member ${name || id} at ${peerUrls.join(', ')} belongs to no Node. If its machine is gone for good, remove the member`,
+        evidence: [
+          { fact: `member ${id}, name "${name}", peer URLs ${peerUrls.join(', ')}`, source: list.source },
+        ],
+        consequences: left === 0 ? ['it counts toward quorum, so one more failure causes an outage'] : [],
+        commands: ['sudo crictl ps --name etcd', 'sudo crictl exec <container> etcdctl member list'],
+        commandsOn: listing.name,
+      }));
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+/** Certain only if every master's own member has identified itself, because names can be empty or reused. */
+function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean {
+  const { members, observation } = context;
+  const ids = members.map(({ view }) => valueOf(view?.self)?.memberId);
+  if (ids.includes(id) || (name === 'etcd-bootstrap' && isUpdating(context))) return false;
+  const others = valueOf(observation.workers);
+  if (!others || [...members, ...others].some((node) => node.name === name)) return false;
+  return !ids.includes(undefined);
+}
+
+const unhealthyMembers = unhealthy('etcd', 'the etcd member');
+
+function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
+  const find = (context: DiagnosisContext) => {
+    const isRepairable = !needsManualRepair(cause, context.observation);
+    return [
+      ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),
+      ...dataFaults(context, cause),
+    ];
+  };
+  const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
+  // A member of a separate cluster is missing from the member list, so it appears to have been removed.
+  return { headline, causedBy: ['EtcdSplit', ...expiry], program: 'etcd', find };
+}
+
+/** The assessment names at most one member, and none if it lacks evidence. Each master's files still show data faults. */
+function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] {
+  if (quorumLoss(context)) return [];
+  return context.members.flatMap((member): Occurrence[] => {
+    const fault = dataFaultOf(member);
+    if (fault?.cause !== wanted || member.name === context.etcd?.fault?.node) return [];
+    const sentence = `the etcd member on ${member.name} ${wanted === 'data-lost' ? 'has lost' : 'cannot read'} its data`;
+    return [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence }];
+  });
+}
+
+/** The fault of the only unhealthy member, if it has one of these causes. */
+function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: RunbookName): Occurrence[] {
+  const fault = etcd?.fault;
+  if (!fault || !causes.includes(fault.cause)) return [];
+  const { node, sentence, signals } = fault;
+  return [
+    {
+      severity: 'critical',
+      node,
+      sentence,
+      evidence: signals.map(({ fact, source }) => ({ fact, source })),
+      consequences: [describeFaultTolerance(etcd.memberStates)],
+      ...(runbook === undefined ? {} : { remedy: { runbook, target: node } }),
+    },
+  ];
+}
+
+function describeFaultTolerance(statuses: MemberState[]): string {
+  const healthy = statuses.filter(({ state }) => state === 'healthy').length;
+  const left = toleranceOf(statuses.length, healthy);
+  const count = `${healthy} of ${statuses.length} etcd members are healthy`;
+  if (left < 0) return `${count}, too few for quorum`;
+  return left === 0
+    ? `${count}, and one more failure causes an outage`
+    : `${count}, and ${left} more can fail without an outage`;
+}

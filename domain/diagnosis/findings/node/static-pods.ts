@@ -1,0 +1,153 @@
+import { errorClassOf } from '../../../cluster/error-classes.ts';
+import type { FailingPod, MasterObservation, Observation } from '../../../cluster/observation.ts';
+import { type Component, components, type LoggedError, type Program } from '../../../cluster/programs.ts';
+import { evidenceFrom, valueOf } from '../../../cluster/reading.ts';
+import { listOf } from '../../../text.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  type ObservedMaster,
+  type Occurrence,
+  onEachMaster,
+  startupSeverity,
+} from '../../definition.ts';
+import { commandsFor, loggedFact, ownErrorsOf } from '../../own-errors.ts';
+import { apiOutages, deeperFaults, nodeFaults } from '../../possible-causes.ts';
+import {
+  failedContainerOf,
+  faultOf,
+  hasOwnCrash,
+  mainContainerOf,
+  persistentErrorsOf,
+  programNames,
+  secondsSince,
+} from '../../programs.ts';
+import { isController, outageOf } from '../controllers.ts';
+
+/** Findings about components that fail in a way for which there is no more specific finding. */
+export const staticPodFindings = {
+  StaticPodFailing: {
+    headline: 'a static pod on NODE is failing',
+    causedBy: [...apiOutages, ...nodeFaults],
+    find: (context) =>
+      components.flatMap((component) =>
+        context.masters.flatMap(({ master }) => failingPod(master, component, context) ?? []),
+      ),
+  },
+
+  ComponentErrors: {
+    headline: 'a control plane component keeps logging errors',
+    causedBy: [...deeperFaults, 'AggregatedApiUnavailable'],
+    find: ({ observation }) => {
+      const logged = observation.masters.flatMap((master) =>
+        persistentErrorsOf(master, 'storage', 'leaderElection', 'informer', 'denied', 'resources', 'manifest')
+          .filter(
+            ({ program }) =>
+              !hasOwnFinding(master, program, observation) &&
+              !(isController(program) && faultOf(master, program)),
+          )
+          .map((error) => ({ master, error })),
+      );
+      return [...Map.groupBy(logged, ({ error }) => error.program)].map(([program, own]) =>
+        loggingErrors(program, own),
+      );
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+/** Failing platform pods, detected in the kubelet log. That log is available only in a must-gather. */
+export const podFindings = {
+  StaticPodSilent: {
+    headline: 'a static pod on NODE is unresponsive',
+    causedBy: [...apiOutages, ...nodeFaults],
+    find: onEachMaster((observed) => {
+      const [guard] = failing(observed, 'health check');
+      if (!guard) return undefined;
+      const [, name = guard.pod] = /^[^/]+\/(.+)-guard-/.exec(guard.pod) ?? [];
+      const times = `${guard.times} ${guard.times === 1 ? 'health check' : 'health checks'}`;
+      const where = `the static pod ${name} on ${observed.master.name}`;
+      return {
+        ...(guard.goesOn
+          ? {}
+          : { headline: `a static pod on ${observed.master.name} was briefly unresponsive` }),
+        severity: guard.goesOn ? 'warning' : 'info',
+        sentence: guard.goesOn
+          ? `${where} is not responding to its health check`
+          : `${where} failed ${times}, most recently at ${guard.lastAt}, and has responded since. This happens on every restart`,
+        evidence: evidenceOf(observed, 'health check'),
+      };
+    }),
+  },
+
+  PodsCrashLooping: {
+    headline: 'pods on NODE are crash-looping',
+    causedBy: [...apiOutages, ...nodeFaults],
+    find: onEachMaster((observed) => {
+      const pods = failing(observed, 'crash loop').filter(({ goesOn }) => goesOn);
+      if (pods.length === 0) return undefined;
+      const names = listOf(pods.map(({ pod }) => pod));
+      return {
+        severity: 'info',
+        sentence: `the kubelet on ${observed.master.name} keeps restarting ${names} (CrashLoopBackOff)`,
+        evidence: evidenceOf(observed, 'crash loop'),
+      };
+    }),
+  },
+} satisfies Record<string, FindingDefinition>;
+
+function hasOwnFinding(master: MasterObservation, program: Program, observation: Observation): boolean {
+  if (isController(program)) return outageOf(program, observation) !== undefined;
+  if (program === 'etcd') return !valueOf(master.etcd)?.healthy;
+  return program === 'kube-apiserver' && !valueOf(master.apiServer)?.healthy;
+}
+
+function failingPod(
+  master: MasterObservation,
+  component: Component,
+  context: DiagnosisContext,
+): Occurrence | undefined {
+  const fault = faultOf(master, component);
+  if (fault === undefined || hasOwnFinding(master, component, context.observation)) return undefined;
+  const failed = failedContainerOf(master, component);
+  const isStarting = !failed && secondsSince(mainContainerOf(master, component)?.startedAt, master) < 20;
+  const where = `${programNames[component]} on ${master.name}`;
+  return {
+    severity: hasOwnCrash(failed) ? 'warning' : startupSeverity(context),
+    node: master.name,
+    headline: `${where} is ${isStarting ? 'starting' : 'failing'}`,
+    sentence: `${where} ${fault}`,
+    evidence: evidenceFrom(master.programs?.source ?? '', [`${where} ${fault}`]),
+    errors: ownErrorsOf(master, component, context.observation),
+    commands: commandsFor(master, component),
+  };
+}
+
+function loggingErrors(
+  program: Program,
+  logged: { master: MasterObservation; error: LoggedError }[],
+): Occurrence {
+  const nodes = [...new Set(logged.map(({ master }) => master.name))];
+  const errors = logged.map(({ master, error }) => loggedFact(master, error));
+  return {
+    severity: logged.some(({ error }) => errorClassOf(error) === 'storage') ? 'critical' : 'warning',
+    ...(nodes.length === 1 && { node: nodes[0]! }),
+    headline: `${programNames[program]} keeps logging errors`,
+    sentence: `${programNames[program]} on ${listOf(nodes)} is running, but keeps logging errors that stop it from doing its job`,
+    evidence: errors.slice(1),
+    errors: errors.slice(0, 1),
+    commands: commandsFor(logged[0]!.master, program),
+    commandsOn: nodes[0]!,
+  };
+}
+
+function failing({ master }: ObservedMaster, fault: FailingPod['fault']): FailingPod[] {
+  return (valueOf(master.kubeletLog)?.failingPods ?? []).filter((pod) => pod.fault === fault);
+}
+
+function evidenceOf(observed: ObservedMaster, fault: FailingPod['fault']): Occurrence['evidence'] {
+  const source = observed.master.kubeletLog?.source ?? '';
+  return failing(observed, fault).map(({ pod, times, lastAt }) => ({
+    fact: `${pod}: ${fault}, ${times} times, last at ${lastAt}`,
+    source,
+  }));
+}

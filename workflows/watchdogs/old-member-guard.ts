@@ -1,0 +1,83 @@
+import { continueAsNew, isCancellation, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { list, safe } from '../../domain/pages/markdown.ts';
+import { upTo } from '../../domain/run/context.ts';
+import {
+  joining,
+  joiningLater,
+  type QuorumActivityInput,
+} from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { listOf } from '../../domain/text.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
+import { badRequest, describeFailure } from '../temporal/failures.ts';
+
+interface Watch {
+  silent: string[];
+  /** Masters that have returned but are not voting members yet. */
+  fenced: string[];
+  told: string[];
+}
+
+/**
+ * Fences and readmits masters that were unreachable, or whose kubelet had no certificate, during a quorum restore. Runs
+ * as long as needed, without the cluster's lock. The approved plan lists them. Returns its action log.
+ */
+export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Watch }): Promise<string[]> {
+  if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
+    throw badRequest('This workflow is started only by EtcdQuorumRestore.');
+  const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
+  while (watch.silent.length + watch.fenced.length > 0) {
+    if (workflowInfo().continueAsNewSuggested)
+      return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
+    show(watch);
+    try {
+      if (watch.silent.length > 0) await fenceReturnedMasters({ cluster, pins }, watch);
+      if (watch.fenced.length > 0) await admit({ cluster, pins }, watch);
+    } catch (error) {
+      if (isCancellation(error)) throw error;
+      show(watch, `Retrying after an error: ${describeFailure(error).message}`);
+      await sleep('15s');
+    }
+  }
+  show(watch);
+  return watch.told;
+}
+
+async function fenceReturnedMasters(approved: QuorumActivityInput, watch: Watch): Promise<void> {
+  const { change } = clusterActivities(approved.cluster);
+  const { back, over } = await change.awaitOldMembers.executeWithOptions(
+    { ...labelled(`Wait for ${listOf(watch.silent)}`), ...upTo(35) },
+    [{ ...approved, nodes: watch.silent, forMs: watch.fenced.length > 0 ? 0 : 30 * 60_000 }],
+  );
+  if (over !== undefined) Object.assign(watch, { silent: [], told: [...watch.told, over] });
+  for (const node of back) {
+    const { sentence } = await change.fenceOldMember.executeWithOptions(
+      { ...labelled(`Fence ${node}`), ...upTo(6) },
+      [{ ...approved, node }],
+    );
+    watch.silent = watch.silent.filter((other) => other !== node);
+    watch.fenced.push(node);
+    watch.told.push(sentence);
+  }
+}
+
+async function admit(approved: QuorumActivityInput, watch: Watch): Promise<void> {
+  // Include the run's own masters, which may not have joined yet, so that two never join at the same time.
+  const nodes = [...joining(approved.pins), ...watch.fenced];
+  const { waiting } = await clusterActivities(approved.cluster).change.admitNext.executeWithOptions(
+    { ...labelled(`Add ${listOf(watch.fenced)} to the etcd cluster`), ...upTo(5) },
+    [{ ...approved, nodes }],
+  );
+  watch.told.push(
+    ...watch.fenced.filter((node) => !waiting.includes(node)).map((node) => `${node} is a voting member.`),
+  );
+  watch.fenced = watch.fenced.filter((node) => waiting.includes(node));
+}
+
+function show({ silent, fenced, told }: Watch, ...more: string[]): void {
+  const open = [
+    ...silent.map((node) => `${node} is unreachable and may still have old data.`),
+    ...fenced.map((node) => `${node} is waiting to be added.`),
+  ];
+  setCurrentDetails(list([...told, ...open, ...more].map((line) => safe(line, 800))));
+}
