@@ -61,7 +61,7 @@ export interface Gateway {
   /** The interim report of an open run; needs a worker. */
   report(run: RunRef): Promise<string>;
   /** Returns a message instead of the run's response if the approval had to be sent as a signal. */
-  vote(run: RunRef, vote: ApprovalResponse): Promise<ApprovalResult | string>;
+  respond(run: RunRef, response: ApprovalResponse): Promise<ApprovalResult | string>;
   resolve(run: RunRef, decision: ResolveStep): Promise<string>;
   abort(run: RunRef, request: AbortRequest): Promise<string>;
   /** Ends a run that is waiting for approval, so that another can start. */
@@ -77,7 +77,7 @@ export interface Gateway {
     cluster: string,
     options: { signal: AbortSignal; pollMs: number; onProgress: (status: string) => void },
   ): Promise<BackupResult>;
-  brake: PauseGateway;
+  pauses: PauseGateway;
   /** The scheduled health check. */
   schedule: ScheduleGateway;
   backupSchedule: ScheduleGateway;

@@ -48,8 +48,8 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
   if (observation.waitingRequests?.known) observation.waitingRequests.value = pendingCsrsIn(cluster);
   knownValue(observation.signer).alive = cluster.signerAlive;
   knownValue(observation.bootstrapSecret).hasToken = cluster.bootstrapSecret;
-  const powers = knownValue(observation.powers);
-  Object.assign(powers, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
+  const permissions = knownValue(observation.powers);
+  Object.assign(permissions, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
   describeWorkers(observation, cluster);
   if (hasEtcd(cluster)) describeEtcd(observation, cluster);
   const target = 'etcd-unsafe-override';

@@ -45,8 +45,8 @@ export function simulatedOverrides(
 const nothing = { changed: false, keyRemains: false, evidence: [] };
 
 /** Sets a temporary override as if a run had died while holding it. */
-export function setAbandonedOverride(cluster: SimulatedCluster, lease: Override): void {
-  const verdict = decideSet(cluster.etcdObject, lease);
+export function setAbandonedOverride(cluster: SimulatedCluster, override: Override): void {
+  const verdict = decideSet(cluster.etcdObject, override);
   if (verdict.may !== 'set') throw new Error(`the override cannot be set: ${verdict.may}`);
   cluster.etcdObject = patched(cluster.etcdObject, verdict.patch);
 }

@@ -9,7 +9,7 @@ import {
 import type { Activities } from '../activities/contract.ts';
 import { fieldsOf } from '../domain/approvals/input.ts';
 import type { BackupResult, StoredBackup } from '../domain/backups/backup.ts';
-import { brakeWorkflowId, clusterQueue, type EtcdBackupInput } from './messages.ts';
+import { clusterQueue, type EtcdBackupInput, pauseWorkflowId } from './messages.ts';
 import { labelled, nonRetryableErrorTypes } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';
 
@@ -35,7 +35,7 @@ export async function EtcdBackup(input: EtcdBackupInput): Promise<BackupResult> 
 
   let backup: StoredBackup;
   try {
-    const request = { ...run, brake: brakeWorkflowId(cluster) };
+    const request = { ...run, brake: pauseWorkflowId(cluster) };
     backup = await takeBackup.executeWithOptions(labelled('Take, test and store the backup'), [request]);
   } catch (error) {
     const { type, message, notStarted } = describeFailure(error);

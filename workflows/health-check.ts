@@ -40,8 +40,8 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   countHealthCheck(result);
   Object.assign(result, sinceIn(result));
   await reportToIncident(request, result);
-  const brake = await readBrake(cluster);
-  if (brake.state !== 'off') result.paused = pausedBy(brake, result.at);
+  const pauseReading = await readBrake(cluster);
+  if (pauseReading.state !== 'off') result.paused = pausedBy(pauseReading, result.at);
   markIfHealthy(result);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
   return triggers.again && !result.recovery ? recheckAfterDebounce(request) : result;

@@ -65,9 +65,9 @@ async function advance(
   updates: IncidentUpdate[],
   targets: string[] | undefined,
 ): Promise<IncidentStep> {
-  const question = { state, updates, now: now(), ...(targets && { targets }) };
+  const input = { state, updates, now: now(), ...(targets && { targets }) };
   try {
-    return await incidents.advanceIncident.executeWithOptions(labelled('Decide what to report'), [question]);
+    return await incidents.advanceIncident.executeWithOptions(labelled('Decide what to report'), [input]);
   } catch (error) {
     if (isCancellation(error) || updates.length === 0) throw error;
     // A malformed update must not erase the record of what was reported.

@@ -26,8 +26,8 @@ import type {
  * Messages that every runbook accepts. Each is both a signal and an update with the same payload. The update returns a
  * result or validation error immediately; the signal works from any client, and the server records its sender.
  */
-export const voteSignal = defineSignal<[ApprovalResponse | undefined]>('vote');
-export const voteUpdate = defineUpdate<ApprovalResult, [ApprovalResponse | undefined]>('vote');
+export const approvalSignal = defineSignal<[ApprovalResponse | undefined]>('vote');
+export const approvalUpdate = defineUpdate<ApprovalResult, [ApprovalResponse | undefined]>('vote');
 export const resolveStepSignal = defineSignal<[ResolveStep | undefined]>('resolveStep');
 export const resolveStepUpdate = defineUpdate<string, [ResolveStep | undefined]>('resolveStep');
 export const abortSignal = defineSignal<[AbortRequest | undefined]>('abort');
@@ -47,11 +47,11 @@ export const reportQuery = defineQuery<string>('report');
 /** `Brake` workflow: resumes the cluster's recoveries. */
 export const releaseSignal = defineSignal<[ResumeRequest | undefined]>('release');
 export const releaseUpdate = defineUpdate<string, [ResumeRequest | undefined]>('release');
-export const brakeStateQuery = defineQuery<PauseState>('state');
+export const pauseStateQuery = defineQuery<PauseState>('state');
 
 /** `OverrideLease` workflow: reverts the override now. Anyone may send it, as it only restores the original value. */
 export const releasedSignal = defineSignal('released');
-export const leaseStateQuery = defineQuery<OverrideState>('state');
+export const overrideStateQuery = defineQuery<OverrideState>('state');
 
 /** `KubeletFollowUp` workflow. */
 export const followUpStateQuery = defineQuery<FollowUpState>('debt');
@@ -224,7 +224,7 @@ export function clusterQueue(cluster: string, shared = configuredQueues()): stri
 export { recoveryWorkflowId } from '../domain/run/run.ts';
 
 /** One pause workflow per cluster. Recoveries are paused while it is open. */
-export function brakeWorkflowId(cluster: string): string {
+export function pauseWorkflowId(cluster: string): string {
   return `brake/${cluster}`;
 }
 

@@ -25,7 +25,7 @@ import type { ApprovalMode } from '../domain/run/policy/policy.ts';
 import { now, renderSafely, upsertKeywords } from './engine/run.ts';
 import { type Receiver, refuse, registerMessage } from './handlers/receive-message.ts';
 import { noVerifications } from './handlers/verify-signature.ts';
-import { brakeStateQuery, brakeWorkflowId, clusterQueue, releaseSignal, releaseUpdate } from './messages.ts';
+import { clusterQueue, pauseStateQuery, pauseWorkflowId, releaseSignal, releaseUpdate } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
 import { badRequest } from './temporal/failures.ts';
 import { randomnessSeed } from './temporal/seed.ts';
@@ -66,13 +66,16 @@ export async function Brake(input: PauseRequest): Promise<PauseState> {
 }
 
 function readPause(input: unknown): PauseRequest {
-  const judged = validatePause(input);
-  if ('refused' in judged)
-    throw ApplicationFailure.nonRetryable(`Expected ${judged.expected}\n${judged.sentence}`, judged.refused);
-  const { cluster } = judged.counts;
+  const validated = validatePause(input);
+  if ('refused' in validated)
+    throw ApplicationFailure.nonRetryable(
+      `Expected ${validated.expected}\n${validated.sentence}`,
+      validated.refused,
+    );
+  const { cluster } = validated.counts;
   const { workflowId } = workflowInfo();
-  if (workflowId === brakeWorkflowId(cluster)) return judged.counts;
-  const sentence = `expected the workflow ID ${brakeWorkflowId(cluster)}, got ${workflowId}: runs do not check any other ID`;
+  if (workflowId === pauseWorkflowId(cluster)) return validated.counts;
+  const sentence = `expected the workflow ID ${pauseWorkflowId(cluster)}, got ${workflowId}: runs do not check any other ID`;
   throw badRequest(`${sentence}. Example input: ${pausePayload(cluster)}`);
 }
 
@@ -100,7 +103,7 @@ function setSearchAttributes(cluster: string, status: 'paused' | 'released'): vo
 
 /** Registers the pause handlers before the first await, so that no message is lost. Returns the cancel handler. */
 function listenForResume(state: PauseState, publish: () => void): () => void {
-  setHandler(brakeStateQuery, () => state, {
+  setHandler(pauseStateQuery, () => state, {
     description: 'Who paused recoveries, why and when, as JSON.',
   });
   const receiver: Receiver = { state, verifications: noVerifications(), publish, handleReset: () => {} };
@@ -141,7 +144,7 @@ async function verifiedPause(request: PauseRequest): Promise<{ mode: ApprovalMod
   const subject: Subject = {
     kind: 'pause',
     cluster,
-    workflow: brakeWorkflowId(cluster),
+    workflow: pauseWorkflowId(cluster),
     // The request is signed before the workflow has a run ID.
     firstRun: '',
     plan: '',

@@ -61,7 +61,7 @@ async function readSshVersion(signal: AbortSignal): Promise<string> {
 
 async function checkSigners(
   { allowedSigners, revoked }: Approvers,
-  votes: ClusterConnection['policy']['votes'],
+  requiredApprovals: ClusterConnection['policy']['votes'],
 ): Promise<Check> {
   const name = 'approvers';
   const unusable = (file: string, why: string) =>
@@ -76,7 +76,7 @@ async function checkSigners(
   // A CA can issue certificates to any number of people.
   if (names === 'any') return good(name, 'Approvers: anyone with a certificate from your CA');
   const people = `${names.length} ${names.length === 1 ? 'person' : 'people'}`;
-  const needed = { quorumRestore: 2, ...votes };
+  const needed = { quorumRestore: 2, ...requiredApprovals };
   const first = (['reversible', 'irreversible', 'breakGlass', 'quorumRestore'] as const).find(
     (kind) => needed[kind] > names.length,
   );

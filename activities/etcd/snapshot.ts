@@ -22,11 +22,11 @@ interface SnapshotParameters extends Pick<EtcdParameters, 'clusterId' | 'runId'>
  */
 export async function takeSnapshot(
   access: NodeAccess,
-  pins: SnapshotParameters,
+  params: SnapshotParameters,
 ): Promise<ActivityResult & SnapshotTaken> {
-  const { executor, clusterId, runId } = pins;
+  const { executor, clusterId, runId } = params;
   const { node } = executor;
-  const before = highestRevision(await readAllMembers(access, pins, ['revision']));
+  const before = highestRevision(await readAllMembers(access, params, ['revision']));
   const args = [decimalId(clusterId), decimalId(executor.memberId), before];
   reportWaiting([`${node} is saving and verifying the snapshot`]);
   const values = await runScript(access, node, ['snapshot-etcd.sh', ...args], SNAPSHOT_MS, runId);

@@ -5,7 +5,7 @@ import {
   type OverrideReading,
   readOverrideIn,
 } from '../../domain/overrides/rules.ts';
-import type { LeaseEnd } from '../../domain/overrides/state.ts';
+import type { OverrideEnd } from '../../domain/overrides/state.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import { createBudget } from '../connections/api/budget.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
@@ -23,34 +23,34 @@ const LIMITS = { apiCalls: 20, bytes: 2_000_000 };
  */
 export async function setLease(
   access: ClusterAccess,
-  lease: Override,
-  requireWatched: (lease: Override) => Promise<void>,
+  override: Override,
+  requireWatched: (override: Override) => Promise<void>,
 ): Promise<ActivityResult> {
-  const { object: path, key } = overrideTargets[lease.target];
+  const { object: path, key } = overrideTargets[override.target];
   return await retryOnConflict(access, async (api) => {
     const object = await readOverrideTarget(api, path);
-    await requireWatched(lease);
-    const verdict = decideSet(object, lease);
+    await requireWatched(override);
+    const verdict = decideSet(object, override);
     if (verdict.may === 'held') return { changed: false, sentence: `${key} is already set by this override` };
     if (verdict.may === 'foreign')
       throw failure('LeaseForeign', `${key} was not set by this override: ${verdict.evidence.join('; ')}`);
-    const wasApplied = async () => decideSet(await readOverrideTarget(api, path), lease).may === 'held';
+    const wasApplied = async () => decideSet(await readOverrideTarget(api, path), override).may === 'held';
     await patchOnce(api, path, verdict.patch, wasApplied);
-    return { changed: true, sentence: `${key} is set until ${lease.deadline} at the latest` };
+    return { changed: true, sentence: `${key} is set until ${override.deadline} at the latest` };
   });
 }
 
 /** Needs no watchdog or approval and runs even while recoveries are paused: it only restores the previous value. */
-export async function restoreLease(access: ClusterAccess, lease: Override): Promise<LeaseEnd> {
-  const { object: path, key } = overrideTargets[lease.target];
+export async function restoreLease(access: ClusterAccess, override: Override): Promise<OverrideEnd> {
+  const { object: path, key } = overrideTargets[override.target];
   return await retryOnConflict(access, async (api) => {
     const object = await readUnlessGone(api, path);
     // The setting was deleted with its object. An open watchdog would block every later override on the cluster.
     if (object === undefined)
       return revertResult('already-gone', false, `${path} was deleted, including ${key}`);
-    const verdict = decideRevert(object, lease);
+    const verdict = decideRevert(object, override);
     if (verdict.is === 'gone') return revertResult('already-gone', false, verdict.sentence);
-    const wasApplied = async () => decideRevert(await readOverrideTarget(api, path), lease).is === 'gone';
+    const wasApplied = async () => decideRevert(await readOverrideTarget(api, path), override).is === 'gone';
     if (verdict.patch) await patchOnce(api, path, verdict.patch, wasApplied);
     if (verdict.is === 'ours') return revertResult('restored', true, verdict.sentence);
     const { keyRemains, evidence } = verdict;
@@ -61,7 +61,7 @@ export async function restoreLease(access: ClusterAccess, lease: Override): Prom
   });
 }
 
-function revertResult(outcome: LeaseEnd['outcome'], changed: boolean, sentence: string): LeaseEnd {
+function revertResult(outcome: OverrideEnd['outcome'], changed: boolean, sentence: string): OverrideEnd {
   return { outcome, changed, keyRemains: false, sentence, evidence: [] };
 }
 

@@ -1,4 +1,4 @@
-import { advanceIncident, type IncidentQuestion } from '../../domain/incidents/advance.ts';
+import { advanceIncident, type AdvanceIncidentInput } from '../../domain/incidents/advance.ts';
 import { reportCheck, reportNotice } from './incident.ts';
 import { awaitBrake, readBrake } from './pause.ts';
 import { readRequestedCheck, recoveryHistory } from './recovery-history.ts';
@@ -12,7 +12,7 @@ export const runHistoryActivities = {
   awaitBrake,
   reportCheck,
   reportNotice,
-  advanceIncident: async (question: IncidentQuestion) => advanceIncident(question),
+  advanceIncident: async (input: AdvanceIncidentInput) => advanceIncident(input),
   readRequestedCheck,
   readRunEnd,
 };

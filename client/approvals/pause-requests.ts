@@ -1,7 +1,7 @@
 import type { PauseRequest, ResumeRequest } from '../../domain/approvals/pause.ts';
 import type { Statement, Subject } from '../../domain/approvals/signed-fields.ts';
 import { statementOf } from '../../domain/approvals/statement.ts';
-import { brakeWorkflowId } from '../../workflows/messages.ts';
+import { pauseWorkflowId } from '../../workflows/messages.ts';
 import type { Context } from '../context.ts';
 import type { Gateway } from '../gateway.ts';
 import { claimedName } from '../user-name.ts';
@@ -18,7 +18,7 @@ export async function pauseRequest(
   const inventory = await context.inventory();
   const signed = options.key !== undefined || inventory?.allowedSigners?.has(cluster) === true;
   if (!signed) return { cluster, by: claimedName(context, options.by), reason: options.reason };
-  const workflow = brakeWorkflowId(cluster);
+  const workflow = pauseWorkflowId(cluster);
   const nonce = crypto.randomUUID();
   const subject: Subject = { kind: 'pause', cluster, workflow, firstRun: '', plan: '', nonce };
   return (await signedRequest(context, subject, options)) as Statement & PauseRequest;
@@ -31,7 +31,7 @@ export async function resumeRequest(
   cluster: string,
   options: PauseCommandOptions,
 ): Promise<ResumeRequest> {
-  const { mode, workflow, firstRun, nonce } = await gateway.brake.state(cluster);
+  const { mode, workflow, firstRun, nonce } = await gateway.pauses.state(cluster);
   if (mode !== 'signed') return { by: claimedName(context, options.by), reason: options.reason };
   const subject: Subject = { kind: 'resume', cluster, workflow, firstRun, plan: '', nonce };
   return (await signedRequest(context, subject, options)) as Statement & ResumeRequest;

@@ -33,7 +33,7 @@ export function approvalMessage(decision: ApprovalResponse['decision']): Message
     check: (state) => {
       if (!state.gate) throw notWaitingForApproval(state);
     },
-    send: (gateway, run, vote) => gateway.vote(run, vote),
+    send: (gateway, run, response) => gateway.respond(run, response),
   };
 }
 
@@ -76,10 +76,10 @@ export async function sendTo<Sent>(
     return false;
   }
   const answer = await send(gateway, run, statement as Statement & Sent);
-  const brake = await pauseThatDelays(gateway, run, intent);
-  const paused = brake ? renderPauseStatus(run.cluster, brake, viewOf(context)) : '';
+  const pause = await pauseThatDelays(gateway, run, intent);
+  const paused = pause ? renderPauseStatus(run.cluster, pause, viewOf(context)) : '';
   const text = () => joinNonEmpty([typeof answer === 'string' ? answer : answer.sentence, paused], '\n\n');
-  await printResult(context, { data: { [name]: statement, answer, ...(brake && { brake }) }, text });
+  await printResult(context, { data: { [name]: statement, answer, ...(pause && { brake: pause }) }, text });
   return true;
 }
 
@@ -87,6 +87,6 @@ export async function sendTo<Sent>(
 async function pauseThatDelays(gateway: Gateway, { cluster }: RunRef, intent: Intent) {
   if (intent.kind === 'supersede' || (intent.kind === 'vote' && intent.decision !== 'approve'))
     return undefined;
-  const brake = await gateway.brake.read(cluster).catch(() => undefined);
-  return brake?.state === 'off' ? undefined : brake;
+  const pauseReading = await gateway.pauses.read(cluster).catch(() => undefined);
+  return pauseReading?.state === 'off' ? undefined : pauseReading;
 }

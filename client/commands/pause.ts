@@ -48,12 +48,12 @@ export const declareResume: Declare = (parent) => {
     .handle(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
       const { resumeRequest } = await import('../approvals/pause-requests.ts');
       return setPaused(context, 'resume', cluster, options.all, async (gateway, each) => {
-        const reading = await gateway.brake.read(each);
+        const reading = await gateway.pauses.read(each);
         const row = { cluster: each, exitCode: exitCodes.done };
         if (reading.state === 'off') return { ...row, brake: 'was not on', sentence: 'nothing to resume' };
         requireOpen(each, reading);
         const sentence = await describeResumedRun(gateway, each);
-        await gateway.brake.resume(each, await resumeRequest(context, gateway, each, options));
+        await gateway.pauses.resume(each, await resumeRequest(context, gateway, each, options));
         return { ...row, brake: 'released', sentence };
       });
     });
@@ -61,12 +61,17 @@ export const declareResume: Declare = (parent) => {
 
 async function pauseCluster(gateway: Gateway, request: PauseRequest): Promise<PauseResult> {
   const { cluster } = request;
-  const brake = await gateway.brake.pause(request);
-  const row = (sentence: string, exitCode: ExitCode): PauseResult => ({ cluster, brake, sentence, exitCode });
-  if (brake === 'on')
+  const pause = await gateway.pauses.pause(request);
+  const row = (sentence: string, exitCode: ExitCode): PauseResult => ({
+    cluster,
+    brake: pause,
+    sentence,
+    exitCode,
+  });
+  if (pause === 'on')
     return row(`no further changes until you run \`cpr resume ${cluster}\``, exitCodes.done);
-  if (brake === 'unconfirmed') return row('runs wait until a worker confirms the pause', exitCodes.error);
-  const reading = await gateway.brake.read(cluster);
+  if (pause === 'unconfirmed') return row('runs wait until a worker confirms the pause', exitCodes.error);
+  const reading = await gateway.pauses.read(cluster);
   if (reading.state !== 'on') return row('but they have since been resumed; pause again', exitCodes.error);
   const { since, by, reason } = reading.brake;
   return row(`since ${since}, by ${by}: ${reason}`, exitCodes.done);

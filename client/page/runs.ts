@@ -56,7 +56,7 @@ export async function showRun(visit: Visit, cluster: string, runId: string): Pro
     const { state, report } = await gateway.result(run);
     return runView({ state, report, pause: { state: 'off' }, ...links }, decider, visit.now());
   }
-  const [state, pause] = await Promise.all([gateway.state(run), gateway.brake.read(cluster)]);
+  const [state, pause] = await Promise.all([gateway.state(run), gateway.pauses.read(cluster)]);
   return runView({ state, pause, ...links }, decider, visit.now());
 }
 
@@ -142,6 +142,6 @@ function requireValid(state: RunState, { kind }: Intent, statement: Statement, n
 async function send(gateway: Gateway, run: RunRef, { kind }: Intent, statement: Statement): Promise<string> {
   if (kind === 'resolveStep') return gateway.resolve(run, statement as Statement & ResolveStep);
   if (kind !== 'vote') return gateway.abort(run, statement as Statement & AbortRequest);
-  const answer = await gateway.vote(run, statement as Statement & ApprovalResponse);
+  const answer = await gateway.respond(run, statement as Statement & ApprovalResponse);
   return typeof answer === 'string' ? answer : answer.sentence;
 }

@@ -19,12 +19,12 @@ export function renderPauseStatus(cluster: string, reading: PauseReading, view: 
 }
 
 /** Who paused recoveries, when and why, and how to resume them. */
-export function renderPaused(cluster: string, brake: RecoveryPause, { now, style }: View): string {
+export function renderPaused(cluster: string, pause: RecoveryPause, { now, style }: View): string {
   const paused = style.red(
-    wrap(`${pausedLine(brake, now)}. No changes are made until recoveries are resumed.`, '  ', undefined, ''),
+    wrap(`${pausedLine(pause, now)}. No changes are made until recoveries are resumed.`, '  ', undefined, ''),
   );
   // An unreadable pause state counts as paused, so there may be nothing to resume.
-  return brake.assumed ? paused : `${paused}\nTo resume:\n  cpr resume ${cluster} --reason '…'`;
+  return pause.assumed ? paused : `${paused}\nTo resume:\n  cpr resume ${cluster} --reason '…'`;
 }
 
 export function pausedLine({ by, reason, since, proof }: RecoveryPause, now: number): string {

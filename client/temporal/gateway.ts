@@ -13,7 +13,7 @@ import { testNotifiers, undelivered } from './notifications.ts';
 import { listRuns, retainedWorkflowIds } from './runs/list-runs.ts';
 import { startAndWait } from './runs/messaging.ts';
 import { pauseGateway } from './runs/pauses.ts';
-import { findRun, isOpen, queryRun, resultOf, runWithId, send, stateOf, vote } from './runs/recoveries.ts';
+import { findRun, isOpen, queryRun, respond, resultOf, runWithId, send, stateOf } from './runs/recoveries.ts';
 import { startRecovery } from './runs/start-recovery.ts';
 import { listWorkers, queueOf, queuesOf, requireWorkers, workerWait } from './workers.ts';
 
@@ -54,7 +54,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     state: (run) => stateOf(session, run),
     result: (run) => resultOf(session, run),
     report: (run) => queryRun(session, run, reportQuery, 'query the report of'),
-    vote: (run, cast) => vote(session, run, cast),
+    respond: (run, response) => respond(session, run, response),
     resolve: (run, decision) => send(session, run, resolveStepUpdate, decision),
     abort: (run, request) => send(session, run, abortUpdate, request),
     supersede: (run, request) => send(session, run, supersedeUpdate, request),
@@ -67,7 +67,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       await requireWorkers(session, cluster, forWorkers, options.signal);
       return backUp(session, cluster, options);
     },
-    brake: pauseGateway(session),
+    pauses: pauseGateway(session),
     schedule: scheduleGateway(session, healthChecks),
     backupSchedule: scheduleGateway(session, backups),
     searchAttributes: searchAttributeGateway(session),

@@ -60,12 +60,12 @@ export function requiredApprovals(plan: Plan, policy: Policy): number {
  * Describes how the inventory's approval rules changed since the request was opened, or returns undefined. Approvals
  * given under different rules authorize nothing.
  */
-export function rulesChanged(policy: Policy, plan: Plan, gate: ApprovalRequest): string | undefined {
-  if (policy.approvals !== gate.mode)
-    return `the cluster's approval mode changed from ${gate.mode} to ${policy.approvals}`;
+export function rulesChanged(policy: Policy, plan: Plan, request: ApprovalRequest): string | undefined {
+  if (policy.approvals !== request.mode)
+    return `the cluster's approval mode changed from ${request.mode} to ${policy.approvals}`;
   const needed = requiredApprovals(plan, policy);
-  if (needed === gate.votesNeeded) return undefined;
-  return `the number of required approvals changed from ${gate.votesNeeded} to ${needed}`;
+  if (needed === request.votesNeeded) return undefined;
+  return `the number of required approvals changed from ${request.votesNeeded} to ${needed}`;
 }
 
 /** The reason of an approval whose sender gave none. */
@@ -74,8 +74,10 @@ export function defaultReason(digest: string): string {
 }
 
 /** The responses in effect, excluding withdrawals and withdrawn approvals. */
-export function effectiveResponses(gate: ApprovalRequest): RecordedResponse[] {
-  return gate.votes.filter((vote) => vote.decision !== 'withdraw' && vote.withdrawnAt === undefined);
+export function effectiveResponses(request: ApprovalRequest): RecordedResponse[] {
+  return request.votes.filter(
+    (response) => response.decision !== 'withdraw' && response.withdrawnAt === undefined,
+  );
 }
 
 /**
@@ -83,11 +85,11 @@ export function effectiveResponses(gate: ApprovalRequest): RecordedResponse[] {
  * required, one must come from someone other than the requester. Two approvals under one name are refused earlier as
  * `DuplicateVote`.
  */
-export function missingApprovals(gate: ApprovalRequest): number {
-  const approvals = effectiveResponses(gate).filter((vote) => vote.decision === 'approve');
-  const missing = Math.max(0, Math.max(1, gate.votesNeeded) - approvals.length);
-  const others = approvals.some((vote) => !sameName(vote.by, gate.requester));
-  return missing === 0 && gate.votesNeeded > 1 && !others ? 1 : missing;
+export function missingApprovals(request: ApprovalRequest): number {
+  const approvals = effectiveResponses(request).filter((response) => response.decision === 'approve');
+  const missing = Math.max(0, Math.max(1, request.votesNeeded) - approvals.length);
+  const others = approvals.some((response) => !sameName(response.by, request.requester));
+  return missing === 0 && request.votesNeeded > 1 && !others ? 1 : missing;
 }
 
 /**
@@ -111,16 +113,18 @@ const maxRecordedResponses = 200;
  * Records a response for the report. Over the limit, drops the oldest withdrawal or withdrawn approval, or else the
  * oldest response.
  */
-export function remember(votes: RecordedResponse[], cast: RecordedResponse): void {
-  votes.push(cast);
-  if (votes.length <= maxRecordedResponses) return;
-  const idle = votes.findIndex((vote) => vote.decision === 'withdraw' || vote.withdrawnAt !== undefined);
-  votes.splice(Math.max(0, idle), 1);
+export function remember(responses: RecordedResponse[], recorded: RecordedResponse): void {
+  responses.push(recorded);
+  if (responses.length <= maxRecordedResponses) return;
+  const idle = responses.findIndex(
+    (response) => response.decision === 'withdraw' || response.withdrawnAt !== undefined,
+  );
+  responses.splice(Math.max(0, idle), 1);
 }
 
 /** One rejection or the deadline closes the request. A timeout never approves. */
-export function approvalRequestStateAt(gate: ApprovalRequest, now: string): ApprovalRequestState {
-  if (effectiveResponses(gate).some((vote) => vote.decision === 'reject')) return 'rejected';
-  if (missingApprovals(gate) === 0) return 'approved';
-  return Date.parse(now) < Date.parse(gate.deadline) ? 'open' : 'expired';
+export function approvalRequestStateAt(request: ApprovalRequest, now: string): ApprovalRequestState {
+  if (effectiveResponses(request).some((response) => response.decision === 'reject')) return 'rejected';
+  if (missingApprovals(request) === 0) return 'approved';
+  return Date.parse(now) < Date.parse(request.deadline) ? 'open' : 'expired';
 }

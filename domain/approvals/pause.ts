@@ -62,15 +62,17 @@ export interface PauseDescription {
 export function pauseFrom(described: PauseDescription | undefined): PauseReading {
   if (!described) return { state: 'off' };
   const status = described.status.name;
-  const brake = pauseIn(described.memo);
+  const pause = pauseIn(described.memo);
   if (status === 'COMPLETED' || status === 'FAILED') return { state: 'off' };
   if (status === 'RUNNING' || status === 'PAUSED') {
-    return brake ? { state: 'on', brake } : { state: 'pending', since: described.startTime.toISOString() };
+    return pause
+      ? { state: 'on', brake: pause }
+      : { state: 'pending', since: described.startTime.toISOString() };
   }
-  if (!brake) return { state: 'off' };
+  if (!pause) return { state: 'off' };
   const ended = status.toLowerCase().replaceAll('_', ' ');
-  const reason = `${brake.reason} (the pause workflow was ${ended}, which does not resume recoveries: pause again, then resume)`;
-  return { state: 'on', brake: { ...brake, reason }, ended };
+  const reason = `${pause.reason} (the pause workflow was ${ended}, which does not resume recoveries: pause again, then resume)`;
+  return { state: 'on', brake: { ...pause, reason }, ended };
 }
 
 /** The memo field that records who paused recoveries, why and when. */
@@ -86,13 +88,13 @@ function pauseIn(memo: Record<string, unknown> | undefined): RecoveryPause | und
   const found = memo?.[pauseMemoKey];
   if (typeof found !== 'object' || found === null) return undefined;
   const { by, reason, since, proof } = found as Record<string, unknown>;
-  const brake: RecoveryPause = {
+  const pause: RecoveryPause = {
     by: textOr(by, 'unknown'),
     reason: textOr(reason, 'no reason'),
     since: textOr(since, ''),
   };
   const signer = signerIn(proof);
-  return signer ? { ...brake, proof: signer } : brake;
+  return signer ? { ...pause, proof: signer } : pause;
 }
 
 function signerIn(value: unknown): VerifiedSigner | undefined {

@@ -26,13 +26,13 @@ import { statementOf } from './statement.ts';
  * these include the signature, which `cpr approve --print` creates.
  */
 export function approvalPayload(
-  gate: ApprovalRequest,
+  request: ApprovalRequest,
   decision: ApprovalResponse['decision'] = 'approve',
 ): string {
-  const own = { gate: gate.id, nonce: gate.nonce, decision };
-  if (gate.mode === 'signed')
-    return pasteable({ ...statementOf(gate.subject, own, blanks), signature: signatureBlank });
-  const typed = mustTypeCluster(gate, decision) ? { cluster: clusterBlank } : {};
+  const own = { gate: request.id, nonce: request.nonce, decision };
+  if (request.mode === 'signed')
+    return pasteable({ ...statementOf(request.subject, own, blanks), signature: signatureBlank });
+  const typed = mustTypeCluster(request, decision) ? { cluster: clusterBlank } : {};
   return pasteable({ ...own, reason: 'reviewed the plan', by: blanks.by, ...typed });
 }
 
@@ -49,73 +49,73 @@ function mustTypeCluster({ risk }: ApprovalRequest, decision: unknown): boolean 
  */
 export function validateResponse(
   input: unknown,
-  gate: ApprovalRequest | undefined,
+  request: ApprovalRequest | undefined,
   now: string,
 ): Validation<ApprovalResponse, ApprovalRefusal> {
-  if (!gate)
+  if (!request)
     return {
       refused: 'NoGateOpen',
       sentence: 'No approval request is open.',
       expected: 'This run is not waiting for approval.',
     };
-  const refusal = refusalOf(input, gate, now);
+  const refusal = refusalOf(input, request, now);
   if (!refusal) return { counts: responseFrom(input as Record<string, unknown>) };
   return {
     refused: refusal[0],
     sentence: refusal[1],
-    expected: gate.mode === 'signed' ? howToSign(gate.subject) : approvalPayload(gate),
+    expected: request.mode === 'signed' ? howToSign(request.subject) : approvalPayload(request),
   };
 }
 
 /** Two names that share a key count as one person. */
 export function validateApprover(
-  vote: ApprovalResponse,
-  proof: VerifiedSigner,
-  gate: ApprovalRequest,
+  response: ApprovalResponse,
+  signer: VerifiedSigner,
+  request: ApprovalRequest,
 ): Refusal {
   // Rejections and withdrawals can only prevent changes.
-  if (vote.decision !== 'approve') return undefined;
-  const same = effectiveResponses(gate).find((cast) => cast.proof?.key === proof.key);
+  if (response.decision !== 'approve') return undefined;
+  const same = effectiveResponses(request).find((recorded) => recorded.proof?.key === signer.key);
   if (!same) return undefined;
-  return ['DuplicateVote', `The key ${proof.key} has already approved this plan, as ${excerpt(same.by)}.`];
+  return ['DuplicateVote', `The key ${signer.key} has already approved this plan, as ${excerpt(same.by)}.`];
 }
 
 type Refusal = Refused<ApprovalRefusal> | undefined;
 
 const own = ['gate', 'nonce', 'decision'];
 
-function refusalOf(input: unknown, gate: ApprovalRequest, now: string): Refusal {
+function refusalOf(input: unknown, request: ApprovalRequest, now: string): Refusal {
   const fields = fieldsOf(input);
   return (
-    closedRefusal(fields?.decision, gate, now) ??
+    closedRefusal(fields?.decision, request, now) ??
     statementRefusal(fields, {
-      subject: gate.subject,
-      signed: gate.mode === 'signed',
+      subject: request.subject,
+      signed: request.mode === 'signed',
       own,
       malformed: 'MalformedVote',
       expired: 'VoteExpired',
-      ownRefusal: () => ownRefusal(fields!, gate),
+      ownRefusal: () => ownRefusal(fields!, request),
       now,
     }) ??
-    lateRefusal(fields!, gate)
+    lateRefusal(fields!, request)
   );
 }
 
 /** After approval, only a rejection or withdrawal is accepted, and only until the first change starts. */
-function closedRefusal(decision: unknown, gate: ApprovalRequest, now: string): Refusal {
-  if (gate.closed !== undefined)
-    return ['GateClosed', `Approval request ${gate.id} is closed: ${gate.closed}.`];
-  const state = approvalRequestStateAt(gate, now);
+function closedRefusal(decision: unknown, request: ApprovalRequest, now: string): Refusal {
+  if (request.closed !== undefined)
+    return ['GateClosed', `Approval request ${request.id} is closed: ${request.closed}.`];
+  const state = approvalRequestStateAt(request, now);
   if (state === 'open') return undefined;
   if (state === 'approved' && (decision === 'reject' || decision === 'withdraw')) return undefined;
-  return ['GateClosed', `Approval request ${gate.id} is closed: ${state}.`];
+  return ['GateClosed', `Approval request ${request.id} is closed: ${state}.`];
 }
 
-function ownRefusal({ gate: id, decision }: Record<string, unknown>, gate: ApprovalRequest): Refusal {
-  if (textOf(id) !== gate.id)
+function ownRefusal({ gate: id, decision }: Record<string, unknown>, request: ApprovalRequest): Refusal {
+  if (textOf(id) !== request.id)
     return [
       'WrongGate',
-      `The open approval request is ${gate.id}, not ${excerpt(id)}: the plan you saw may have changed.`,
+      `The open approval request is ${request.id}, not ${excerpt(id)}: the plan you saw may have changed.`,
     ];
   if (decision === 'approve' || decision === 'reject' || decision === 'withdraw') return undefined;
   return [
@@ -124,48 +124,51 @@ function ownRefusal({ gate: id, decision }: Record<string, unknown>, gate: Appro
   ];
 }
 
-function lateRefusal(fields: Record<string, unknown>, gate: ApprovalRequest): Refusal {
-  if (mustTypeCluster(gate, fields.decision) && isBlank(fields.cluster))
+function lateRefusal(fields: Record<string, unknown>, request: ApprovalRequest): Refusal {
+  if (mustTypeCluster(request, fields.decision) && isBlank(fields.cluster))
     return [
       'ClusterNotTyped',
       'This plan has a step that cannot be rolled back. Type the cluster name in "cluster".',
     ];
-  const vote = responseFrom(fields);
-  const before = gate.votes.find((cast) => isSameStatement(cast, vote));
-  if (before && !effectiveResponses(gate).includes(before)) {
+  const response = responseFrom(fields);
+  const before = request.votes.find((recorded) => isSameStatement(recorded, response));
+  if (before && !effectiveResponses(request).includes(before)) {
     return [
       'ReplayedVote',
       `An identical response was already accepted at ${before.at} and is no longer in effect. Send a new response with a different "issued" or "reason".`,
     ];
   }
-  const hasApproved = effectiveResponses(gate).some(
-    (cast) => cast.decision === 'approve' && sameName(cast.by, vote.by),
+  const hasApproved = effectiveResponses(request).some(
+    (recorded) => recorded.decision === 'approve' && sameName(recorded.by, response.by),
   );
-  if (vote.decision === 'approve' && hasApproved)
-    return ['DuplicateVote', `${excerpt(vote.by)} has already approved this plan. ${othersNeeded(gate)}`];
-  if (vote.decision === 'approve' && isFull(gate)) return ['TooManyVotes', fullSentence(gate)];
-  if (vote.decision !== 'withdraw' || hasApproved) return undefined;
+  if (response.decision === 'approve' && hasApproved)
+    return [
+      'DuplicateVote',
+      `${excerpt(response.by)} has already approved this plan. ${othersNeeded(request)}`,
+    ];
+  if (response.decision === 'approve' && isFull(request)) return ['TooManyVotes', fullSentence(request)];
+  if (response.decision !== 'withdraw' || hasApproved) return undefined;
   return [
     'NothingToWithdraw',
-    `Approval request ${gate.id} has no approval by ${excerpt(vote.by)} to withdraw.`,
+    `Approval request ${request.id} has no approval by ${excerpt(response.by)} to withdraw.`,
   ];
 }
 
-function othersNeeded(gate: ApprovalRequest): string {
-  const missing = missingApprovals(gate);
+function othersNeeded(request: ApprovalRequest): string {
+  const missing = missingApprovals(request);
   return `${missing === 1 ? 'One more person' : `${missing} more people`} must approve it.`;
 }
 
 /** Ignores the signature, because one statement can have several valid signatures and encodings. */
-function isSameStatement(cast: ApprovalResponse, vote: ApprovalResponse): boolean {
+function isSameStatement(recorded: ApprovalResponse, response: ApprovalResponse): boolean {
   return [...own, 'by', 'reason', ...signedFieldNames].every(
-    (name) => cast[name as keyof ApprovalResponse] === vote[name as keyof ApprovalResponse],
+    (name) => recorded[name as keyof ApprovalResponse] === response[name as keyof ApprovalResponse],
   );
 }
 
 /** Copies only the known fields, trimmed, so that nothing else in a hostile payload reaches the state. */
 function responseFrom(fields: Record<string, unknown>): ApprovalResponse {
-  const vote: ApprovalResponse = {
+  const response: ApprovalResponse = {
     gate: textOf(fields.gate),
     nonce: textOf(fields.nonce),
     decision: fields.decision as ApprovalResponse['decision'],
@@ -173,8 +176,8 @@ function responseFrom(fields: Record<string, unknown>): ApprovalResponse {
     reason: textOf(fields.reason),
   };
   for (const name of optional)
-    if (!isBlank(fields[name])) Object.assign(vote, { [name]: textOf(fields[name]) });
-  return vote;
+    if (!isBlank(fields[name])) Object.assign(response, { [name]: textOf(fields[name]) });
+  return response;
 }
 
 const optional = signedFieldNames.filter((name) => name !== 'nonce');

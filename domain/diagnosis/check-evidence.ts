@@ -120,10 +120,10 @@ export const etcd = onMasters((master, { origin }) => {
 /** The list still has a member whose machine is gone, so each master's member must also identify itself. */
 export const etcdMembers = onMasters(({ name, member }, { masters }) => {
   const list = masters.find((one) => one.member?.members.known)?.member?.members;
-  const votes = (memberId: string) => valueOf(list)?.some(({ id, learner }) => id === memberId && !learner);
+  const isVoter = (memberId: string) => valueOf(list)?.some(({ id, learner }) => id === memberId && !learner);
   return [
     having(list, ({ length }) => length <= masters.length, 'there are more members than masters'),
-    having(member?.self, ({ memberId }) => votes(memberId), `${name} is not a voting member`),
+    having(member?.self, ({ memberId }) => isVoter(memberId), `${name} is not a voting member`),
   ];
 });
 

@@ -13,7 +13,7 @@ import {
   type TrackedRun,
 } from './incident.ts';
 
-export interface IncidentQuestion {
+export interface AdvanceIncidentInput {
   state: IncidentState;
   updates: IncidentUpdate[];
   now: string;
@@ -43,7 +43,12 @@ const scheduledRecheckMs = 60 * minuteMs;
 const abandonedMs = 7 * 24 * 60 * minuteMs;
 
 /** Applies the updates, and decides what to report and when to look again. */
-export function advanceIncident({ state: before, updates, now, targets }: IncidentQuestion): IncidentStep {
+export function advanceIncident({
+  state: before,
+  updates,
+  now,
+  targets,
+}: AdvanceIncidentInput): IncidentStep {
   const state = structuredClone(before);
   state.resolved = state.resolved.filter(({ at }) => now < after(at, flappingMs));
   for (const update of updates) applyUpdate(state, update, now);

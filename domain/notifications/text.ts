@@ -134,8 +134,8 @@ function decisionNeeded(state: RunState, reminder: boolean): NotificationText {
   };
 }
 
-function paused({ cluster, paused: brake }: RunState): NotificationText {
-  const { by = 'unknown user', reason = '', assumed } = brake ?? {};
+function paused({ cluster, paused: pause }: RunState): NotificationText {
+  const { by = 'unknown user', reason = '', assumed } = pause ?? {};
   const name = shellWord(cluster);
   return {
     sentence: `The recovery of ${cluster} is still paused: ${reason} (${by}).`,

@@ -30,21 +30,23 @@ export type SetDecision =
   | { may: 'foreign'; evidence: string[] };
 
 /** Whether the override's key can be set on this object, and with which patch. */
-export function decideSet(object: unknown, lease: Override): SetDecision {
-  const parent = valueAt(object, overrideTargets[lease.target].parent);
-  if (isRecorded(object, lease) && hasOverrideValue(parent, lease)) return { may: 'held' };
-  const evidence = findConflicts(object, parent, lease);
-  return evidence.length > 0 ? { may: 'foreign', evidence } : { may: 'set', patch: setPatch(object, lease) };
+export function decideSet(object: unknown, override: Override): SetDecision {
+  const parent = valueAt(object, overrideTargets[override.target].parent);
+  if (isRecorded(object, override) && hasOverrideValue(parent, override)) return { may: 'held' };
+  const evidence = findConflicts(object, parent, override);
+  return evidence.length > 0
+    ? { may: 'foreign', evidence }
+    : { may: 'set', patch: setPatch(object, override) };
 }
 
 /** Finds another override's annotation, an externally set key, or an unexpected object shape. */
-function findConflicts(object: unknown, parent: unknown, lease: Override): string[] {
-  const { parent: path, key } = overrideTargets[lease.target];
+function findConflicts(object: unknown, parent: unknown, override: Override): string[] {
+  const { parent: path, key } = overrideTargets[override.target];
   const holder = fieldsOf(parent);
   if (readOverrideRecord(object) !== 'none')
-    return [describeAnnotation(object), describeCurrentValue(parent, lease)];
+    return [describeAnnotation(object), describeCurrentValue(parent, override)];
   if (holder && Object.hasOwn(holder, key))
-    return [describeCurrentValue(parent, lease), describeAnnotation(object)];
+    return [describeCurrentValue(parent, override), describeAnnotation(object)];
   if (parent !== undefined && parent !== null && !holder)
     return [`${pointer(path)} is not an object: ${excerpt(parent)}`];
   const around = path.slice(0, -1);
@@ -52,8 +54,8 @@ function findConflicts(object: unknown, parent: unknown, lease: Override): strin
   return versionOf(object) === undefined ? ['the object has no resourceVersion'] : [];
 }
 
-function setPatch(object: unknown, lease: Override): JsonPatch {
-  const { parent: path, key, value } = overrideTargets[lease.target];
+function setPatch(object: unknown, override: Override): JsonPatch {
+  const { parent: path, key, value } = overrideTargets[override.target];
   const parent = valueAt(object, path);
   const holder = fieldsOf(parent);
   const before: PreviousState = parent === undefined ? 'absent' : { value: holder ?? null };
@@ -69,7 +71,7 @@ function setPatch(object: unknown, lease: Override): JsonPatch {
     // second time. A resourceVersion never repeats.
     testResourceVersion(object),
     ...add,
-    addAnnotation(object, overrideAnnotation, serializeRecord({ ...lease, before })),
+    addAnnotation(object, overrideAnnotation, serializeRecord({ ...override, before })),
   ];
 }
 
@@ -85,16 +87,16 @@ export type RevertDecision =
   | { is: 'foreign'; keyRemains: boolean; evidence: string[]; patch?: JsonPatch };
 
 /** Determines how to revert the override without changing values that others wrote. */
-export function decideRevert(object: unknown, lease: Override): RevertDecision {
-  const { parent: path, key } = overrideTargets[lease.target];
+export function decideRevert(object: unknown, override: Override): RevertDecision {
+  const { parent: path, key } = overrideTargets[override.target];
   const parent = valueAt(object, path);
   const holder = fieldsOf(parent);
   const keyRemains = holder !== undefined && Object.hasOwn(holder, key);
   const record = readOverrideRecord(object);
   if (record === 'none' && !keyRemains)
     return { is: 'gone', sentence: `${key} is not set, and no override is recorded` };
-  const evidence = [describeCurrentValue(parent, lease), describeAnnotation(object)];
-  if (typeof record !== 'object' || !isRecorded(object, lease))
+  const evidence = [describeCurrentValue(parent, override), describeAnnotation(object)];
+  if (typeof record !== 'object' || !isRecorded(object, override))
     return { is: 'foreign', keyRemains, evidence };
   const text = { op: 'test' as const, path: annotationPath, value: rawAnnotation(object) };
   if (!keyRemains) {
@@ -104,8 +106,8 @@ export function decideRevert(object: unknown, lease: Override): RevertDecision {
       evidence.push('an empty field remains that did not exist before the override');
     return { is: 'foreign', keyRemains, evidence, patch };
   }
-  if (!hasOverrideValue(parent, lease)) return { is: 'foreign', keyRemains, evidence };
-  const { patch, sentence } = revertPatch(holder, record.before, lease);
+  if (!hasOverrideValue(parent, override)) return { is: 'foreign', keyRemains, evidence };
+  const { patch, sentence } = revertPatch(holder, record.before, override);
   return { is: 'ours', patch: [text, ...patch, { op: 'remove', path: annotationPath }], sentence };
 }
 
@@ -113,9 +115,9 @@ export function decideRevert(object: unknown, lease: Override): RevertDecision {
 function revertPatch(
   parent: Record<string, unknown>,
   before: PreviousState,
-  lease: Override,
+  override: Override,
 ): { patch: JsonPatch; sentence: string } {
-  const { parent: path, key, value } = overrideTargets[lease.target];
+  const { parent: path, key, value } = overrideTargets[override.target];
   const field = pointer(path);
   const others = Object.keys(parent).filter((name) => name !== key);
   if (others.length > 0) {
@@ -145,9 +147,9 @@ export function readOverrideIn(object: unknown, target: OverrideTargetName): Ove
   const isSet = fieldsOf(parent) !== undefined && Object.hasOwn(fieldsOf(parent)!, key);
   if (record === 'none' && !isSet) return { state: 'free' };
   if (typeof record === 'object' && record.target === target) {
-    const { before: _, ...lease } = record;
-    const decision = decideRevert(object, lease);
-    if (decision.is === 'ours') return { state: 'held', lease, back: decision.sentence };
+    const { before: _, ...override } = record;
+    const decision = decideRevert(object, override);
+    if (decision.is === 'ours') return { state: 'held', lease: override, back: decision.sentence };
   }
   const evidence = [describeCurrentValue(parent, { target }), describeAnnotation(object)];
   return { state: 'foreign', evidence, ...(record === 'none' ? {} : { noted: true }) };

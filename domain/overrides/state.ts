@@ -11,7 +11,7 @@ import {
   watchdogId,
 } from './override.ts';
 
-export interface LeaseEnd {
+export interface OverrideEnd {
   outcome: 'restored' | 'already-gone' | 'foreign';
   changed: boolean;
   /** The key is still set because cpr does not own it. It needs manual review. */
@@ -41,7 +41,7 @@ export interface OverrideState extends Override {
   because?: OverrideEndReason;
   /** Why the last revert attempt failed. */
   lastError?: string;
-  end?: LeaseEnd;
+  end?: OverrideEnd;
 }
 
 /** `now`: milliseconds since the epoch. */

@@ -5,8 +5,8 @@ import type { ApprovalMode } from '../run/policy/policy.ts';
 import type { Drift, RecoveryPause, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe, table } from './markdown.ts';
 
-export function signerText(proof: VerifiedSigner | undefined): string {
-  return proof ? `key ${code(proof.key, 80)}` : 'unverified name';
+export function signerText(signer: VerifiedSigner | undefined): string {
+  return signer ? `key ${code(signer.key, 80)}` : 'unverified name';
 }
 
 /** `maxLengths` is for pages with a size limit. */
@@ -28,8 +28,8 @@ export const modeSentence: Record<ApprovalMode, string> = {
     "This cluster uses signed approvals: each response required an OpenSSH signature over this exact plan, from a key that the cluster's allowed-signers file assigns to that name.",
 };
 
-export function responsesTable(votes: RecordedResponse[]): string {
-  return table(['request', 'decision', 'by', 'signature', 'reason'], votes.map(responseRow));
+export function responsesTable(responses: RecordedResponse[]): string {
+  return table(['request', 'decision', 'by', 'signature', 'reason'], responses.map(responseRow));
 }
 
 function responseRow({ gate, decision, by, reason, proof, withdrawnAt }: RecordedResponse): string[] {

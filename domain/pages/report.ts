@@ -77,14 +77,14 @@ function planned(state: RunState): string {
 }
 
 function approvals(state: RunState): string {
-  const votes = state.outcome?.votes ?? state.gate?.votes ?? [];
-  if (!state.gate && votes.length === 0) return '';
+  const responses = state.outcome?.votes ?? state.gate?.votes ?? [];
+  if (!state.gate && responses.length === 0) return '';
   const mode = modeSentence[state.gate?.mode ?? state.approvals];
   return paragraphs(
     '## Approvals',
     mode,
     state.gate && approvalRequestLine(state.gate),
-    votes.length > 0 && responsesTable(votes),
+    responses.length > 0 && responsesTable(responses),
   );
 }
 

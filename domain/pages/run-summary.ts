@@ -119,8 +119,10 @@ export function endOf(state: RunState): string {
 }
 
 export function approvedBy({ outcome, gate }: RunState): string | undefined {
-  const votes = outcome?.votes ?? gate?.votes ?? [];
-  const counted = votes.filter((vote) => vote.decision === 'approve' && vote.withdrawnAt === undefined);
+  const responses = outcome?.votes ?? gate?.votes ?? [];
+  const counted = responses.filter(
+    (response) => response.decision === 'approve' && response.withdrawnAt === undefined,
+  );
   return counted.length === 0 ? undefined : `${counted.map(approverText).join(', ')} UTC.`;
 }
 

@@ -30,7 +30,7 @@ export function asTerminated(last: RunState, termination: Termination): RunState
       evidence: [],
       handOver: wasReset
         ? `The recovery continues in a new run. Run "cpr watch ${state.cluster}" to follow it.`
-        : handOverOf(state),
+        : nextStepOf(state),
       votes: state.gate?.votes ?? [],
       endedAt: at,
     },
@@ -43,7 +43,7 @@ function describe({ by, reason, wasReset }: Termination): string {
   return `The run was ${wasReset ? 'reset' : 'terminated'} in Temporal${who}${why}`;
 }
 
-function handOverOf(state: RunState): string {
+function nextStepOf(state: RunState): string {
   const clean = mayHaveMadeChanges(state) ? ` "cpr clean ${state.cluster}" removes the leftovers.` : '';
   return `${nextSteps(state)}${clean}`;
 }

@@ -15,17 +15,17 @@ export function waitingSections(state: RunState): string[] {
 
 function pendingInput(state: RunState): string {
   if (state.blocked) return blocked(state, state.blocked);
-  return state.phase === 'waiting-for-approval' && state.gate ? gate(state, state.gate) : '';
+  return state.phase === 'waiting-for-approval' && state.gate ? approvalSection(state, state.gate) : '';
 }
 
-function paused({ paused: brake, cluster }: RunState): string {
-  if (!brake) return '';
-  const howToResume = brake.assumed
+function paused({ paused: pause, cluster }: RunState): string {
+  if (!pause) return '';
+  const howToResume = pause.assumed
     ? 'The run continues automatically once cpr confirms that recoveries are not paused.'
     : `To resume, see the workflow ${code(`brake/${cluster}`)} or run ${code(`cpr resume ${shellWord(cluster)} --reason '…'`)}.`;
   return paragraphs(
     '### Recoveries are paused',
-    `${pausedText(brake)}. No new change starts until recoveries are resumed. ${howToResume}`,
+    `${pausedText(pause)}. No new change starts until recoveries are resumed. ${howToResume}`,
   );
 }
 
@@ -41,7 +41,7 @@ export function jsonBlock(json: string): string {
   return block(indented(json), 'json');
 }
 
-function gate({ cluster, actedBefore }: RunState, open: ApprovalRequest): string {
+function approvalSection({ cluster, actedBefore }: RunState, open: ApprovalRequest): string {
   const { id, deadline, votesNeeded, votes } = open;
   const missing = missingApprovals(open);
   const requirement = `The plan needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.'}`;

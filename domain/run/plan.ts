@@ -8,7 +8,7 @@ export type Risk = 'reversible' | 'irreversible' | 'break-glass';
  * timestamps, counters, process IDs or other volatile values: two observations of the same fault must produce the same
  * digest, or no approval would stay valid.
  */
-export interface Plan<Name extends string = string, Pins extends RunParameters = RunParameters> {
+export interface Plan<Name extends string = string, Params extends RunParameters = RunParameters> {
   runbook: Name;
   cluster: string;
   /** The node that the plan changes, or the cluster name if there is none. */
@@ -23,7 +23,7 @@ export interface Plan<Name extends string = string, Pins extends RunParameters =
   /** What users should know afterwards. A sentence that starts with `Until ` no longer applies after a recovery. */
   residualRisk: string[];
   /** The plan parameters passed to activities. The approval covers them, and they are never recomputed. */
-  pins: Pins;
+  pins: Params;
 }
 
 /** The plan parameters shared by all runbooks. */

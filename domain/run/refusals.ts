@@ -10,7 +10,7 @@ export interface Refusal {
    * The condition may be transient, so the run checks up to three times before it ends: `always`, only once the fault
    * `was-seen`, or only once a plan `was-shown` and may have been approved.
    */
-  lookAgain?: 'always' | 'was-seen' | 'was-shown';
+  reobserve?: 'always' | 'was-seen' | 'was-shown';
 }
 
 /** A failed preflight check. `because` has no final period. */
@@ -57,31 +57,31 @@ export function firstPreflightFailure<Subject, Reason extends string>(
 export const commonRefusals = {
   EvidenceIncomplete: {
     handOver: 'The evidence shows what could not be read. Fix that, then try again.',
-    lookAgain: 'always',
+    reobserve: 'always',
   },
   ApiUnreachable: {
     handOver:
       'Restore access to the API server first. Check etcd, kube-apiserver and the load balancer, in that order. If etcd has lost quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
   UnknownNode: { handOver: 'Use the name shown by `kubectl get nodes`, or add the node to clusters.yaml.' },
   NodeUnreachable: {
     handOver: 'Restore SSH access to the node (console, BMC or jump host), then try again.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
   OtherMasterUnhealthy: {
     handOver:
       'Fix the other master first: changing this one now would risk the control plane. If one master has a broken kubelet and another a failed etcd member, no runbook repairs either: repair the kubelet manually, then run `cpr recover` for the member.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   OtherMasterUnknown: {
     handOver: 'First check whether the other masters are healthy.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
   SignerDown: {
     handOver:
       'Restore the kube-controller-manager first: certificates cannot be issued without it. If it depends on this node, `cpr recover --break-glass` proposes giving the kubelet temporary cluster-admin until it is running again.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   TwoMatchingCsrs: {
     handOver:

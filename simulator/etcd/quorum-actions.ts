@@ -29,8 +29,8 @@ export function simulatedQuorumActions(
   clock: () => Date,
 ): Omit<QuorumActivities, 'surveyEtcd'> {
   const restores = () => (load().model.restores ??= {});
-  const recheckPreconditions = (preflightCheck: typeof checkBeforeFence, pins: QuorumParameters) => {
-    const because = preflightCheck(inspectionOf(load(), clock()), pins);
+  const recheckPreconditions = (preflightCheck: typeof checkBeforeFence, params: QuorumParameters) => {
+    const because = preflightCheck(inspectionOf(load(), clock()), params);
     if (because !== undefined) throw failure('PreconditionFailed', because, { unbegun: true });
   };
   return {
@@ -107,9 +107,9 @@ function unfence(cluster: EtcdModel, node: string, runId: string): void {
   cluster.effects.push(`unfence ${node}`);
 }
 
-function start(cluster: EtcdModel, pins: QuorumParameters): ActivityResult {
-  const { restore, first, runId } = pins;
-  const nodes = restore ? [first] : membersAtEnd(pins);
+function start(cluster: EtcdModel, params: QuorumParameters): ActivityResult {
+  const { restore, first, runId } = params;
+  const nodes = restore ? [first] : membersAtEnd(params);
   for (const node of nodes)
     Object.assign(etcdMasterIn(cluster, node), { data: 'sound', stopped: false, behind: 0 });
   if (restore) {

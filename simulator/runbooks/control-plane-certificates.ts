@@ -90,8 +90,8 @@ export function simulatedRenewal(cluster: SimulatedCluster, clock: () => Date): 
     proveCertificatesInUse: async ({ nodes, ...input }) => {
       const outdated = nodes.find((node) => !pkiOf(input, node).isLoaded);
       if (outdated !== undefined) throw failure('NotYetHealthy', `${outdated} has not restarted`);
-      const proofs = nodes.map((node) => `${node} presents its new certificates`);
-      return { changed: false, sentence: `Verified: ${proofs.join('; ')}.`, proofs };
+      const postconditions = nodes.map((node) => `${node} presents its new certificates`);
+      return { changed: false, sentence: `Verified: ${postconditions.join('; ')}.`, proofs: postconditions };
     },
   };
 }

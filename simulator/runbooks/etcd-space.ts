@@ -83,10 +83,14 @@ export function simulatedEtcdSpace(cluster: SimulatedCluster): EtcdSpaceActiviti
     proveSpace: async ({ pins }) => {
       const { model } = requireAllMembers(cluster, pins);
       if (model.alarms) throw failure('NotYetHealthy', `the ${model.alarms} alarm is active`);
-      const proofs = ['no member reports an alarm', 'etcd commits writes', 'all members have the same hash'];
+      const postconditions = [
+        'no member reports an alarm',
+        'etcd commits writes',
+        'all members have the same hash',
+      ];
       const space = spaceOn(model, pins.executor.node);
       const outlook = outlookOf({ space, kinds: kindsIn(model) }, cluster);
-      return { changed: false, sentence: `${proofs.join('; ')}.`, proofs, outlook };
+      return { changed: false, sentence: `${postconditions.join('; ')}.`, proofs: postconditions, outlook };
     },
   };
 }

@@ -64,8 +64,8 @@ export function simulatedKubeletRestart(
 /** No soak time, because the simulated kubelet cannot fail again. */
 function serves(node: SimulatedNode, { node: name, runId }: RunRef) {
   if (node.backups[runId]) node.concluded[runId] ??= 'healed';
-  const proofs = [`the kubelet on ${name} responds`, `Node ${name} is Ready`];
-  return { changed: false, sentence: `Verified: ${proofs.join('; ')}.`, proofs };
+  const postconditions = [`the kubelet on ${name} responds`, `Node ${name} is Ready`];
+  return { changed: false, sentence: `Verified: ${postconditions.join('; ')}.`, proofs: postconditions };
 }
 
 function examined(cluster: SimulatedCluster, name: string, now: Date): InspectedNode {

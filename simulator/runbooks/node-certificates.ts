@@ -28,8 +28,12 @@ export function simulatedNodeCertificate(
         csrsIn(cluster),
         clock().getTime(),
       );
-      const powers = { approveClient: cluster.mayApprove, approveServing: cluster.mayApprove };
-      return { nodes: known(nodes, source), strangers, powers: known(powers, 'SelfSubjectAccessReview') };
+      const permissions = { approveClient: cluster.mayApprove, approveServing: cluster.mayApprove };
+      return {
+        nodes: known(nodes, source),
+        strangers,
+        powers: known(permissions, 'SelfSubjectAccessReview'),
+      };
     },
 
     approveNodes: async (input) => {
@@ -83,10 +87,10 @@ function approveClient(cluster: SimulatedCluster, input: ApproveNodesInput, name
 }
 
 function matchingCsrs(cluster: SimulatedCluster, name: string): ClientCsr[] {
-  const judge = createCsrMatcher(knownNodesIn(cluster));
+  const matchCsr = createCsrMatcher(knownNodesIn(cluster));
   return csrsIn(cluster).filter((request) => {
-    const judgement = judge(request);
-    return judgement.fits && judgement.node === name && judgement.kind === 'client';
+    const match = matchCsr(request);
+    return match.fits && match.node === name && match.kind === 'client';
   });
 }
 

@@ -59,7 +59,7 @@ describe('errors', () => {
       what: 'The nonce does not match this approval request.',
       reason: 'WrongNonce',
     });
-    const gateway = { ...runThrough(waiting()), vote: () => Promise.reject(refused) };
+    const gateway = { ...runThrough(waiting()), respond: () => Promise.reject(refused) };
     const { code, err } = await cpr("reject lab --reason 'no'", gateway);
     assert.equal(code, 5);
     assert.match(

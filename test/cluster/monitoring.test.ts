@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { mustRun } from '../../lib/process.ts';
 import { freePorts } from '../../worker/local-server/ports.ts';
-import { brakeWorkflowId, healthCheckScheduleId, runbookQueue } from '../../workflows/messages.ts';
+import { healthCheckScheduleId, pauseWorkflowId, runbookQueue } from '../../workflows/messages.ts';
 import { until } from '../temporal/support/processes.ts';
 import { startRecovery, untilApprovalRequest } from '../temporal/support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../temporal/support/temporal.ts';
@@ -94,7 +94,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
     await untilApprovalRequest(await startRecovery(temporal, { cluster }));
     const taskQueue = runbookQueue;
     await workflow.start('Brake', {
-      workflowId: brakeWorkflowId(cluster),
+      workflowId: pauseWorkflowId(cluster),
       taskQueue,
       args: [{ cluster, by: 'ada', reason: 'a drill' }],
     });

@@ -24,10 +24,10 @@ test('EtcdQuorumRestore restores from the only survivor while every mutating act
   t.after(() => writer.stop());
   await restore.break('etcd-quorum-lost', 'master-1');
   await restore.recover('--runbook=EtcdQuorumRestore');
-  const pins = await restore.approve(t);
-  assert.deepEqual([pins.restore?.source.way, pins.first], ['survivor', 'master-1']);
+  const params = await restore.approve(t);
+  assert.deepEqual([params.restore?.source.way, params.first], ['survivor', 'master-1']);
   await restore.expectOutcome(t, 'healed');
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   await assertEtcdHealthy(lab);
   assertRepeated([worker], ['prepareRestore', 'fenceMasters', 'startQuorum', 'bringApiBack', 'admitNext']);
   await assertHealthyAndClean(fixture);

@@ -9,7 +9,7 @@ import { ago, condition, gatheredCluster } from './support/gathered-cluster.ts';
 const config = 'cluster-scoped-resources/config.openshift.io';
 const core = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
-async function judge(t: TestContext, files: Files) {
+async function evaluate(t: TestContext, files: Files) {
   const { observation, open, etcd } = await readGathered(inDirectory(t, files));
   const findings = diagnose(observation, open, etcd);
   const { verdict, checks = [] } = verdictOf(observation, findings);
@@ -26,7 +26,7 @@ for (const [names, verdict] of [
     for (const name of names) operators.set(name, []);
     assert.equal(
       (
-        await judge(
+        await evaluate(
           t,
           files().filter(([path]) => path.startsWith(config)),
         )
@@ -38,7 +38,7 @@ for (const [names, verdict] of [
 test('an archive with only kubelet logs is inconclusive', async (t) => {
   const line = 'Mar 04 09:58:00.1 m0 kubenswrapper[1]: I0304 09:58:00.1 1 kubelet.go:1] "SyncLoop"';
   assert.equal(
-    (await judge(t, [['host_service_logs/masters/kubelet_service.log', line]])).verdict,
+    (await evaluate(t, [['host_service_logs/masters/kubelet_service.log', line]])).verdict,
     'inconclusive',
   );
 });
@@ -47,7 +47,7 @@ test('checks do not pass on pods, conditions or certificates that the archive la
   const { pod, list, files } = gatheredCluster();
   pod('kube-scheduler', 'm1').metadata.name = 'other';
   list('namespaces/openshift-etcd/core/secrets', [{ metadata: { name: 'token' } }]);
-  const { status } = await judge(t, files());
+  const { status } = await evaluate(t, files());
   for (const name of ['static pods', 'disks', 'memory', 'certificates'])
     assert.equal(status[name], 'unknown', name);
 });
@@ -60,7 +60,7 @@ test('an operator that is unavailable during an update is shown, and its check d
   list(`${config}/clusterversions`, [
     { metadata: { name: 'version' }, status: { history, conditions: [condition('Progressing', 'True', 9)] } },
   ]);
-  const { findings, status } = await judge(t, files());
+  const { findings, status } = await evaluate(t, files());
   assert.equal(status['operators'], 'unknown');
   assert.equal(findings.at(-1)?.headline, 'during the update, ingress is unavailable');
 });
@@ -78,7 +78,7 @@ for (const [name, expected] of [
       secret(name, 60),
       ...masters.map((master) => secret(`etcd-peer-${master}`, -1e6)),
     ]);
-    assert.equal((await judge(t, files())).status['certificates'], expected);
+    assert.equal((await evaluate(t, files())).status['certificates'], expected);
   });
 
 function secret(name: string, expiredMinutes: number) {
@@ -95,7 +95,7 @@ test('two nodes with fencing are reported as unsupported', async (t) => {
     { metadata: { name: 'cluster' }, status: { controlPlaneTopology: 'DualReplica' } },
   ]);
   assert.deepEqual(
-    (await judge(t, files())).findings.map(({ code }) => code),
+    (await evaluate(t, files())).findings.map(({ code }) => code),
     ['UnsupportedPlatform'],
   );
 });

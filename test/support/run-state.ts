@@ -28,7 +28,7 @@ export function waitingRun(change: Partial<RunState> = {}): RunState {
   const verdict = decide(incidentOn('master-1'));
   if (verdict.kind !== 'proceed') throw new Error(verdict.because);
   const { plan, digest } = verdict;
-  const gate: ApprovalRequest = {
+  const request: ApprovalRequest = {
     id: 'plan-1',
     nonce: '0f9a5c0e-8f1b-4a51-9a55-6a8d1d5f8e11',
     digest,
@@ -55,7 +55,7 @@ export function waitingRun(change: Partial<RunState> = {}): RunState {
     verdict,
     plan,
     digest,
-    gate,
+    gate: request,
     steps,
     ...change,
   });
@@ -87,7 +87,7 @@ export function recoveredRun(): RunState {
     phase: 'closed',
     pastPointOfNoReturn: { stepId: 'restart', at: secondsAfter(observedAt, 62) },
   });
-  const vote = {
+  const response = {
     gate: 'plan-1',
     nonce: state.gate?.nonce ?? '',
     decision: 'approve' as const,
@@ -95,7 +95,7 @@ export function recoveredRun(): RunState {
     reason: 'go',
     at: secondsAfter(observedAt, 60),
   };
-  state.gate?.votes.push(vote);
+  state.gate?.votes.push(response);
   state.steps.forEach((step, index) => {
     const startedAt = secondsAfter(observedAt, 60 + index);
     Object.assign(step, {
@@ -109,7 +109,7 @@ export function recoveredRun(): RunState {
     status: 'healed',
     sentence: 'The kubelet on master-1 is authenticated and can rotate its certificate.',
     evidence: [{ fact: 'the Node is Ready', source: 'observed on master-1 after the last step' }],
-    votes: [vote],
+    votes: [response],
     endedAt: secondsAfter(observedAt, 68),
   };
   return state;

@@ -5,7 +5,7 @@ import { failure } from '../../activities/failure.ts';
 import { heartbeating } from '../../activities/heartbeat.ts';
 import { readBrake } from '../../activities/temporal/pause.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
-import { brakeWorkflowId } from '../../workflows/messages.ts';
+import { pauseWorkflowId } from '../../workflows/messages.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 
 /**
@@ -71,7 +71,7 @@ export function guardPause(): ActivityInterceptorsFactory {
 }
 
 async function refuseWhilePaused(cluster: string): Promise<void> {
-  const reading = await readBrake({ workflowId: brakeWorkflowId(cluster) });
+  const reading = await readBrake({ workflowId: pauseWorkflowId(cluster) });
   if (reading.state === 'off') return;
   const { by, reason } = pausedBy(reading, new Date().toISOString());
   // An earlier attempt may have succeeded and lost its response.

@@ -3,8 +3,8 @@ import pLimit from 'p-limit';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import type { RunState } from '../../domain/run/run.ts';
 import {
-  brakeWorkflowId,
   type HealthCheckResult,
+  pauseWorkflowId,
   recoveryWorkflowId,
   stateQuery,
 } from '../../workflows/messages.ts';
@@ -173,7 +173,7 @@ async function listWaiting(client: Client): Promise<Waiting[]> {
 async function waitingSince(client: Client, run: WorkflowExecutionInfo): Promise<Waiting> {
   const { workflowId, runId, startTime } = run;
   if (run.type === 'Brake')
-    return { what: 'brake', cluster: workflowId.slice(brakeWorkflowId('').length), since: startTime };
+    return { what: 'brake', cluster: workflowId.slice(pauseWorkflowId('').length), since: startTime };
   const what = run.searchAttributes['RunbookPhase']?.[0] === 'blocked' ? 'blocked' : 'gate';
   // If the query fails, fall back to the run's start time: an early alert is better than a late one.
   const state = await client

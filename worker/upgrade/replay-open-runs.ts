@@ -3,7 +3,7 @@ import { Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { watchdogId } from '../../domain/overrides/override.ts';
 import { sizeOf } from '../../domain/text.ts';
-import { brakeWorkflowId, recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
+import { pauseWorkflowId, recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
 import type { WorkflowBundle } from '../bundle.ts';
 
 export interface OpenRun {
@@ -30,7 +30,7 @@ export interface ReplayLimits {
 const defaultLimits: ReplayLimits = { withinMs: 15_000, historyBytes: 10_000_000 };
 
 /** Replay order in case time runs out: recoveries first, then override watchdogs, then pauses. */
-const urgent = [recoveryWorkflowId(''), watchdogId(''), brakeWorkflowId('')];
+const urgent = [recoveryWorkflowId(''), watchdogId(''), pauseWorkflowId('')];
 
 /**
  * Determines which open runs this workflow code can continue. Replays are sequential and send no commands. `codeId`

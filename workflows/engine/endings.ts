@@ -41,11 +41,11 @@ export function withdrew(state: RunState, { verdict, faultGone }: Withdrawal): E
   return { ...ending, sentence: `${ending.sentence} ${remainingChanges}` };
 }
 
-export function expired(state: RunState, gate: ApprovalRequest): Ending {
+export function expired(state: RunState, request: ApprovalRequest): Ending {
   return {
     status: 'expired',
     reason: 'GateExpired',
-    sentence: `Approval request ${gate.id} did not receive enough approvals before ${gate.deadline}. ${describeRemainingChanges(state)}`,
+    sentence: `Approval request ${request.id} did not receive enough approvals before ${request.deadline}. ${describeRemainingChanges(state)}`,
     evidence: [],
     handOver: nextSteps(state),
   };
@@ -119,8 +119,8 @@ export function approvalsNotConfigured(state: RunState, verdict: Proceed): Endin
   };
 }
 
-function incomplete(sentence: string, handOver: string, evidence: Evidence[] = []): Ending {
-  return { status: 'refused', reason: 'EvidenceIncomplete', sentence, evidence, handOver };
+function incomplete(sentence: string, nextStep: string, evidence: Evidence[] = []): Ending {
+  return { status: 'refused', reason: 'EvidenceIncomplete', sentence, evidence, handOver: nextStep };
 }
 
 /** Plans became outdated faster than they could be approved. */

@@ -21,7 +21,7 @@ export function handleReset(run: Run): void {
   if (state.blocked) state.blocked.nonce = uuid4();
   if (state.gate) {
     const nonce = uuid4();
-    for (const vote of state.gate.votes) vote.withdrawnAt ??= now();
+    for (const response of state.gate.votes) response.withdrawnAt ??= now();
     Object.assign(state.gate, { nonce, subject: { ...state.gate.subject, nonce }, votes: [] });
   }
   logEvent(

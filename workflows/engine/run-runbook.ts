@@ -66,14 +66,14 @@ async function recover(recovery: Recovery, run: Run): Promise<Ending> {
     `${request.requester} requested recovery of ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
   );
 
-  let judged = await evaluate(recovery, run);
+  let evaluation = await evaluate(recovery, run);
   for (let count = 1; count <= maxApprovalRequests; count++) {
-    if (judged.next === 'end') return judged.ending;
-    const { proposal } = judged;
+    if (evaluation.next === 'end') return evaluation.ending;
+    const { proposal } = evaluation;
     showPlan(run, proposal);
     const early = endBeforeApproval(recovery.runbook, run, proposal);
     if (early) return early;
-    judged = await approveAndAct(recovery, run, proposal, openApprovalRequest(run, proposal, count));
+    evaluation = await approveAndAct(recovery, run, proposal, openApprovalRequest(run, proposal, count));
   }
   return unsettled(maxApprovalRequests);
 }
@@ -92,17 +92,17 @@ async function approveAndAct(
   recovery: Recovery,
   run: Run,
   proposal: Proceed,
-  gate: ApprovalRequest,
+  request: ApprovalRequest,
 ): Promise<AskOrEnd> {
   for (;;) {
-    const approved = await awaitApproval(recovery, run, proposal, gate);
+    const approved = await awaitApproval(recovery, run, proposal, request);
     if (approved.next !== 'act') return approved;
     const executor = recovery.executorFor(approved.proposal.plan);
     const acted = await executePlan(recovery.runbook, executor, run, approved.proposal);
     if (acted.next === 'end') return acted;
     // The approval request stays open after a withdrawal or a pause before the first action. After that action, only a
     // reset leads here, and the run's record of its actions is then unreliable.
-    if (gate.closed === undefined) continue;
+    if (request.closed === undefined) continue;
     delete run.state.pastPointOfNoReturn;
     return await evaluate(recovery, run);
   }

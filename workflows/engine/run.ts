@@ -246,7 +246,7 @@ export function mustStop(run: Run): boolean {
 }
 
 /** Returns who stopped the run while it was waiting for approval. Rejections are stored in the approval request. */
-export function stopAt(run: Run, gate: ApprovalRequest): Stop | undefined {
-  const no = effectiveResponses(gate).find((vote) => vote.decision === 'reject');
+export function stopAt(run: Run, request: ApprovalRequest): Stop | undefined {
+  const no = effectiveResponses(request).find((response) => response.decision === 'reject');
   return run.stop ?? (no && { how: 'reject', by: no.by, reason: no.reason });
 }

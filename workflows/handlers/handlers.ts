@@ -25,14 +25,14 @@ import {
   abortSignal,
   abortUpdate,
   type ApprovalResult,
+  approvalSignal,
+  approvalUpdate,
   reportQuery,
   resolveStepSignal,
   resolveStepUpdate,
   stateQuery,
   supersedeSignal,
   supersedeUpdate,
-  voteSignal,
-  voteUpdate,
 } from '../messages.ts';
 import { type Receiver, refuse, registerMessage } from './receive-message.ts';
 
@@ -62,10 +62,10 @@ function listenForApprovals(run: Run, receiver: Receiver): void {
       what: 'vote',
       validate: (input) => validateResponse(input, run.state.gate, now()),
       mustSign: () => run.state.gate?.mode === 'signed',
-      checkSigner: (vote, proof) => run.state.gate && validateApprover(vote, proof, run.state.gate),
-      accept: (vote, proof) => recordResponse(run, vote, proof),
+      checkSigner: (response, signer) => run.state.gate && validateApprover(response, signer, run.state.gate),
+      accept: (response, signer) => recordResponse(run, response, signer),
     },
-    [voteUpdate, voteSignal],
+    [approvalUpdate, approvalSignal],
     'Approve or reject the pending plan, or withdraw an approval. Current Details shows the exact JSON to paste: {"gate":"plan-1","nonce":"…","decision":"approve","by":"you","reason":"…"}',
   );
 }
@@ -88,9 +88,9 @@ function listenForResolutions(run: Run, receiver: Receiver): void {
       what: 'resolveStep',
       validate: (input) => validateResolve(input, run.state, now()),
       mustSign: ({ action }) => mustSign(run.state, { kind: 'resolveStep', action }),
-      accept: ({ action, by, reason }, proof) => {
+      accept: ({ action, by, reason }, signer) => {
         run.resolution = { action, by, reason };
-        logEvent(run, `${formatSender(by, proof)} chose to ${action} the blocked step (${reason})`);
+        logEvent(run, `${formatSender(by, signer)} chose to ${action} the blocked step (${reason})`);
         // Clear the block now, so that a concurrent second decision is refused instead of overriding this one.
         delete run.state.blocked;
         return resolveResponses[action];
@@ -108,7 +108,7 @@ function listenForStops(run: Run, receiver: Receiver): void {
       what: 'abort',
       validate: (input) => validateAbort(input, run.state, now()),
       mustSign: () => mustSign(run.state, { kind: 'abort' }),
-      accept: (request, proof) => acceptAbort(run, request, proof),
+      accept: (request, signer) => acceptAbort(run, request, signer),
     },
     [abortUpdate, abortSignal],
     'Stop at the next step boundary and roll back: {"by":"you","reason":"…"}. Past the point of no return the rollback is partial or the abort is refused; see Current Details.',
@@ -119,11 +119,11 @@ function listenForStops(run: Run, receiver: Receiver): void {
       what: 'supersede',
       validate: (input) => validateSupersede(input, run.state, now()),
       mustSign: () => mustSign(run.state, { kind: 'supersede' }),
-      accept: (request, proof) => {
+      accept: (request, signer) => {
         requestStop(run, { how: 'supersede', ...request });
         logEvent(
           run,
-          `${formatSender(request.by, proof)} superseded this run to start another recovery: ${request.reason}`,
+          `${formatSender(request.by, signer)} superseded this run to start another recovery: ${request.reason}`,
         );
         return 'The run is ending without making changes, and another can start.';
       },
@@ -136,55 +136,58 @@ function listenForStops(run: Run, receiver: Receiver): void {
 /** Treats a cancel request as an abort under the same rules, except that it is unsigned and gets no response. */
 export function receiveCancel(run: Run): void {
   const request = { by: 'cancel request', reason: 'workflow cancellation was requested' };
-  const judged = validateAbort(request, run.state, now());
-  if ('counts' in judged) return void acceptAbort(run, judged.counts);
-  refuse(receiverOf(run), 'cancel', request, judged);
-  logEvent(run, `The cancel request was refused: ${judged.sentence} ${judged.expected}`);
+  const validated = validateAbort(request, run.state, now());
+  if ('counts' in validated) return void acceptAbort(run, validated.counts);
+  refuse(receiverOf(run), 'cancel', request, validated);
+  logEvent(run, `The cancel request was refused: ${validated.sentence} ${validated.expected}`);
 }
 
-function acceptAbort(run: Run, request: AbortRequest, proof?: VerifiedSigner): string {
+function acceptAbort(run: Run, request: AbortRequest, signer?: VerifiedSigner): string {
   requestStop(run, { how: 'abort', ...request });
   logEvent(
     run,
-    `${formatSender(request.by, proof)} requested an abort (${request.reason}): the run will stop at the next step boundary`,
+    `${formatSender(request.by, signer)} requested an abort (${request.reason}): the run will stop at the next step boundary`,
   );
   return 'The run will stop at the next step boundary and roll back where possible. The outcome lists any changes that remain. An abort has no effect after the last step.';
 }
 
 /** Expects a validated response. Synchronous, so concurrent responses are recorded one at a time. */
-function recordResponse(run: Run, vote: ApprovalResponse, proof?: VerifiedSigner): ApprovalResult {
+function recordResponse(run: Run, response: ApprovalResponse, signer?: VerifiedSigner): ApprovalResult {
   const { gate } = run.state;
   if (!gate) throw ApplicationFailure.nonRetryable('no plan is waiting for approval', 'NoGateOpen');
-  const cast: RecordedResponse = proof ? { ...vote, at: now(), proof } : { ...vote, at: now() };
-  if (vote.decision === 'withdraw') withdraw(gate, cast);
-  gate.votes.push(cast);
-  remember(run.votes, cast);
+  const recorded: RecordedResponse = signer
+    ? { ...response, at: now(), proof: signer }
+    : { ...response, at: now() };
+  if (response.decision === 'withdraw') withdraw(gate, recorded);
+  gate.votes.push(recorded);
+  remember(run.votes, recorded);
   const have = effectiveResponses(gate).filter((each) => each.decision === 'approve').length;
   const need = gate.votesNeeded;
   const verb = { approve: 'approved', reject: 'rejected', withdraw: 'withdrew the approval of' }[
-    vote.decision
+    response.decision
   ];
   logEvent(
     run,
-    `${formatSender(vote.by, proof)} ${verb} ${gate.id}: ${vote.reason} (${have} of ${need} approvals)`,
+    `${formatSender(response.by, signer)} ${verb} ${gate.id}: ${response.reason} (${have} of ${need} approvals)`,
   );
-  const isIncomplete = vote.decision === 'approve' && have < need && run.notifications.isAny;
+  const isIncomplete = response.decision === 'approve' && have < need && run.notifications.isAny;
   if (isIncomplete && patched('notify-partial-approval')) sendNotification(run, 'approval-needed');
-  return { have, need, sentence: describeEffect(gate, vote.decision) };
+  return { have, need, sentence: describeEffect(gate, response.decision) };
 }
 
-function withdraw(gate: ApprovalRequest, { by, at }: RecordedResponse): void {
-  for (const vote of effectiveResponses(gate)) if (sameName(vote.by, by)) vote.withdrawnAt = at;
+function withdraw(request: ApprovalRequest, { by, at }: RecordedResponse): void {
+  for (const response of effectiveResponses(request))
+    if (sameName(response.by, by)) response.withdrawnAt = at;
 }
 
-function describeEffect(gate: ApprovalRequest, decision: ApprovalResponse['decision']): string {
+function describeEffect(request: ApprovalRequest, decision: ApprovalResponse['decision']): string {
   if (decision === 'reject') return 'Rejected: the plan will not be executed.';
-  const missing = missingApprovals(gate);
+  const missing = missingApprovals(request);
   if (decision === 'withdraw') return `Withdrawn: ${missing} more needed before the plan is executed.`;
   if (missing > 0) return `Approval recorded; ${missing} more needed.`;
   return 'Approved: rechecking the cluster, then executing the plan.';
 }
 
-function formatSender(by: string, proof?: VerifiedSigner): string {
-  return proof ? `${by} (key ${proof.key})` : by;
+function formatSender(by: string, signer?: VerifiedSigner): string {
+  return signer ? `${by} (key ${signer.key})` : by;
 }

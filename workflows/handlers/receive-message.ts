@@ -24,8 +24,8 @@ export interface Message<Payload, Result> {
   validate: (input: unknown) => Validation<Payload, string>;
   mustSign: (payload: Payload) => boolean;
   /** Returns the refusal name and message if the message is refused despite a valid signature. */
-  checkSigner?: (payload: Payload, proof: VerifiedSigner) => [string, string] | undefined;
-  accept: (payload: Payload, proof?: VerifiedSigner) => Result;
+  checkSigner?: (payload: Payload, signer: VerifiedSigner) => [string, string] | undefined;
+  accept: (payload: Payload, signer?: VerifiedSigner) => Result;
 }
 
 /** Registers a message as both an update (immediate response) and a signal (any client), with the same rules. */
@@ -46,8 +46,8 @@ type Received<Result> = { answer: Result } | Refused;
 
 /** Validators must be synchronous: a returned promise, and its refusal, would be ignored. */
 function check<S, A>(message: Message<S, A>, input: unknown): void {
-  const judged = message.validate(input);
-  if ('refused' in judged) throw refusal(judged);
+  const validated = message.validate(input);
+  if ('refused' in validated) throw refusal(validated);
 }
 
 /** Validates again: validators do not run on replay, and another message may have arrived in between. */

@@ -56,12 +56,12 @@ async function reasonNotToPropose(
   const read = await readPolicyOf(cluster, { scheduleToCloseTimeout: '60s' });
   const { policy, scripts } = read;
   const now = new Date().toISOString();
-  const closer = await observeDetails(runbook, request, { scheduleToCloseTimeout: '60s' });
-  const baseInput = { observation, ...closer, request, policy, runId: proposalRunId, scripts, now };
+  const details = await observeDetails(runbook, request, { scheduleToCloseTimeout: '60s' });
+  const baseInput = { observation, ...details, request, policy, runId: proposalRunId, scripts, now };
   const more = { ...(etcd === undefined ? {} : { etcd }), etcdPolicy: read.etcd, leaseWatched };
-  const question = runbook.healthCheckInput?.(baseInput, more) ?? baseInput;
+  const input = runbook.healthCheckInput?.(baseInput, more) ?? baseInput;
   // The registry does not know each runbook's input type, which `defineRunbook` has checked.
-  const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), question as never);
+  const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), input as never);
   const isTriggered = request.origin === 'trigger';
   if (verdict.kind === 'wait' && !isTriggered)
     return `${verdict.because} A recovery started now would wait for this automatically.`;

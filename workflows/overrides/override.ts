@@ -16,7 +16,7 @@ import {
   overrideTargets,
   watchdogId,
 } from '../../domain/overrides/override.ts';
-import type { LeaseEnd } from '../../domain/overrides/state.ts';
+import type { OverrideEnd } from '../../domain/overrides/state.ts';
 import { isAborted, type Run } from '../engine/run.ts';
 import { releasedSignal } from '../messages.ts';
 import { labelled } from '../temporal/activities.ts';
@@ -39,7 +39,7 @@ export interface OverrideOptions {
 export interface OverrideResult<T> {
   /** The result of the work; absent if the run was aborted first. */
   done?: { value: T };
-  end: LeaseEnd;
+  end: OverrideEnd;
 }
 
 /**
@@ -100,17 +100,19 @@ async function openWatchdog(
 /** An abort cancels the work without waiting for it; a later observation shows how far it got. */
 async function attempt<T>(
   run: Pick<Run, 'request' | 'stop'>,
-  lease: Override,
+  override: Override,
   work: () => Promise<T>,
 ): Promise<{ done?: { value: T } } | { failed: unknown }> {
   const { cluster } = run.request;
-  const { key } = overrideTargets[lease.target];
+  const { key } = overrideTargets[override.target];
   const working = startInBackground(async () => {
-    const label = labelled(`Set ${key} until ${lease.deadline} at the latest`);
-    await overrideActivities(cluster).brief.setLease.executeWithOptions(label, [{ cluster, lease }]);
+    const label = labelled(`Set ${key} until ${override.deadline} at the latest`);
+    await overrideActivities(cluster).brief.setLease.executeWithOptions(label, [
+      { cluster, lease: override },
+    ]);
     return await work();
   });
-  const leftMs = Math.max(1, Date.parse(lease.deadline) - Date.now());
+  const leftMs = Math.max(1, Date.parse(override.deadline) - Date.now());
   try {
     const isOver = () => working.result !== undefined || isAborted(run);
     await condition(isOver, leftMs, { summary: 'Override deadline' });
@@ -122,13 +124,13 @@ async function attempt<T>(
   working.stop();
   return isAborted(run)
     ? {}
-    : { failed: overrideFailure('LeaseOver', `the temporary override expired at ${lease.deadline}`) };
+    : { failed: overrideFailure('LeaseOver', `the temporary override expired at ${override.deadline}`) };
 }
 
 const waitForWatchdogMs = 60_000;
 
 /** Lets the watchdog revert the override. Reverts it directly if the watchdog was terminated or does not respond. */
-async function revertOverride(watchdog: Watchdog, cluster: string, lease: Override): Promise<LeaseEnd> {
+async function revertOverride(watchdog: Watchdog, cluster: string, override: Override): Promise<OverrideEnd> {
   // After the deadline, the watchdog has finished and cannot be signaled; its result is enough.
   await watchdog.signal(releasedSignal).catch(() => {});
   const ending = startInBackground(() => watchdog.result());
@@ -137,8 +139,10 @@ async function revertOverride(watchdog: Watchdog, cluster: string, lease: Overri
   });
   const { result } = ending;
   if (result && 'value' in result && result.value.end) return result.value.end;
-  const label = labelled(`Revert ${lease.target} (not confirmed by its watchdog)`);
-  return await overrideActivities(cluster).brief.restoreLease.executeWithOptions(label, [{ cluster, lease }]);
+  const label = labelled(`Revert ${override.target} (not confirmed by its watchdog)`);
+  return await overrideActivities(cluster).brief.restoreLease.executeWithOptions(label, [
+    { cluster, lease: override },
+  ]);
 }
 
 function overrideFailure(

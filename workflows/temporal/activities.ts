@@ -110,7 +110,7 @@ const localActivities = proxyLocalActivities<Pick<Activities, 'readBrake'>>(read
  * The pause state is read before every step, so it uses a fast local activity. Runs started by the first release keep
  * using a regular activity.
  */
-export function readBrakeOf(workflowId: string): Promise<PauseReading> {
+export function readPauseOf(workflowId: string): Promise<PauseReading> {
   const reads = patched('brake-read-beside-the-run') ? localActivities : runHistory;
   return reads.readBrake.executeWithOptions(labelled('Check whether recoveries are paused'), [
     { workflowId },

@@ -46,16 +46,16 @@ export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpSta
     const since = recoveries;
     const isNew = () => recoveries !== since;
     if (await condition(isNew, pauseMs(state), { summary: 'Waiting to recheck' })) continue;
-    const debt = await checkNode(state);
+    const status = await checkNode(state);
     if (isNew()) continue;
-    state.debt = debt;
-    if (debt.certificate !== undefined) {
-      const isFirst = state.first === undefined || debt.state === 'watching';
-      if (isFirst) state.first = debt.certificate;
+    state.debt = status;
+    if (status.certificate !== undefined) {
+      const isFirst = state.first === undefined || status.state === 'watching';
+      if (isFirst) state.first = status.certificate;
     }
     publishDetails(state);
-    if (debt.state === 'paid') return state;
-    if (debt.state === 'owed' && state.lent) await propose(state, input.requester);
+    if (status.state === 'paid') return state;
+    if (status.state === 'owed' && state.lent) await propose(state, input.requester);
     if (checks >= maxChecksPerRun || workflowInfo().continueAsNewSuggested)
       await continueInNewRun(state, input.requester);
   }

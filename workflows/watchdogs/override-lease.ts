@@ -12,7 +12,7 @@ import {
 import { type Override, overrideEndingMemo } from '../../domain/overrides/override.ts';
 import {
   checkNewOverride,
-  type LeaseEnd,
+  type OverrideEnd,
   type OverrideEndReason,
   type OverrideRequest,
   type OverrideState,
@@ -20,7 +20,7 @@ import {
   renderOverride,
 } from '../../domain/overrides/state.ts';
 import { renderSafely } from '../engine/run.ts';
-import { leaseStateQuery, releasedSignal } from '../messages.ts';
+import { overrideStateQuery, releasedSignal } from '../messages.ts';
 import { overrideActivities, ownerWatch } from '../overrides/override-activities.ts';
 import { labelled } from '../temporal/activities.ts';
 import { startInBackground } from '../temporal/background-task.ts';
@@ -37,9 +37,9 @@ const retryDelayMs = 15_000;
 export async function OverrideLease(input: OverrideRequest): Promise<OverrideState> {
   const request = readRequest(input);
   const { cluster, target, owner, deadline } = request;
-  const lease: Override = { target, id: workflowInfo().firstExecutionRunId, owner, deadline };
-  const state: OverrideState = { ...lease, cluster, phase: 'watching' };
-  setHandler(leaseStateQuery, () => state, {
+  const override: Override = { target, id: workflowInfo().firstExecutionRunId, owner, deadline };
+  const state: OverrideState = { ...override, cluster, phase: 'watching' };
+  setHandler(overrideStateQuery, () => state, {
     description: 'The full state of this temporary override, as JSON.',
   });
   setHandler(releasedSignal, () => void (state.because ??= 'released'), {
@@ -50,19 +50,19 @@ export async function OverrideLease(input: OverrideRequest): Promise<OverrideSta
   return await CancellationScope.nonCancellable(async () => {
     enter(state, 'watching');
     state.because = request.because ?? (await awaitEndReason(state));
-    state.end = await finish(state, lease, request);
+    state.end = await finish(state, override, request);
     enter(state, 'over');
     return state;
   });
 }
 
 function readRequest(input: unknown): OverrideRequest {
-  const judged = parseOverrideRequest(input, workflowInfo().workflowId, Date.now());
-  if ('wrong' in judged) throw invalidRequest(judged.wrong);
-  const rejection = checkNewOverride(judged);
+  const validated = parseOverrideRequest(input, workflowInfo().workflowId, Date.now());
+  if ('wrong' in validated) throw invalidRequest(validated.wrong);
+  const rejection = checkNewOverride(validated);
   // Watchdogs started by an earlier release have no patch marker and run to completion.
   if (rejection !== undefined && patched('retired-lease-targets')) throw invalidRequest(rejection);
-  return judged;
+  return validated;
 }
 
 function invalidRequest(why: string): Error {
@@ -89,29 +89,33 @@ async function awaitEndReason(state: OverrideState): Promise<OverrideEndReason> 
  * Writes the memo before reading the object, so that no new attempt can set this override. An attempt already past that
  * check still could, so if there was nothing to revert, the watchdog outwaits any such attempt and rechecks.
  */
-async function finish(state: OverrideState, lease: Override, request: OverrideRequest): Promise<LeaseEnd> {
+async function finish(
+  state: OverrideState,
+  override: Override,
+  request: OverrideRequest,
+): Promise<OverrideEnd> {
   upsertMemo({ [overrideEndingMemo]: state.because });
   enter(state, 'putting-back');
-  const first = await revertOverride(state, lease, request);
+  const first = await revertOverride(state, override, request);
   if (first.changed) return first;
   enter(state, 'looking-again');
   await sleep(request.lookAgainMs ?? recheckDelayMs, { summary: 'Waiting to recheck' });
-  const second = await revertOverride(state, lease, request);
+  const second = await revertOverride(state, override, request);
   return second.changed ? second : first;
 }
 
 /** Retries indefinitely, even through an overnight API server outage. */
 async function revertOverride(
   state: OverrideState,
-  lease: Override,
+  override: Override,
   request: OverrideRequest,
-): Promise<LeaseEnd> {
+): Promise<OverrideEnd> {
   const { cluster } = state;
   for (;;) {
     try {
       return await overrideActivities(cluster).patient.restoreLease.executeWithOptions(
-        labelled(`Revert ${lease.target}`),
-        [{ cluster, lease }],
+        labelled(`Revert ${override.target}`),
+        [{ cluster, lease: override }],
       );
     } catch (error) {
       state.lastError = describeFailure(error).message;

@@ -153,37 +153,37 @@ async function checkRevision(api: ApiSession, { pins, after = 0 }: AwaitEtcdInpu
   return { missing, proofs: [`revision ${newest} is available`] };
 }
 
-async function checkRollout(api: ApiSession, pins: GoalParameters): Promise<CheckResult> {
-  const { node } = pins.target;
+async function checkRollout(api: ApiSession, params: GoalParameters): Promise<CheckResult> {
+  const { node } = params.target;
   const [operator, pod] = await Promise.all([
     readOperator(api),
     read(api, 'GET pods in openshift-etcd', async (kubernetes) =>
       parseEtcdPod(await platform.listEtcdPods(kubernetes), node),
     ),
   ]);
-  const verification = `pod etcd-${node} is at the latest revision and is configured with ${pins.target.addresses.join(', ')}`;
-  return { missing: missingForRollout(operator, pod, pins), proofs: [verification] };
+  const verification = `pod etcd-${node} is at the latest revision and is configured with ${params.target.addresses.join(', ')}`;
+  return { missing: missingForRollout(operator, pod, params), proofs: [verification] };
 }
 
 /** Queries only the surviving members. The cause of a delay is investigated only after the timeout. */
-async function checkVoter(access: NodeAccess, pins: GoalParameters): Promise<CheckResult> {
+async function checkVoter(access: NodeAccess, params: GoalParameters): Promise<CheckResult> {
   const survivors = await Promise.all(
-    pins.survivors.map(async ({ node: name }) => ({ name, view: await queryMember(access, name) })),
+    params.survivors.map(async ({ node: name }) => ({ name, view: await queryMember(access, name) })),
   );
   access.signal.throwIfAborted();
-  return { ...voterAmong(survivors, pins), only: 'survivors' };
+  return { ...voterAmong(survivors, params), only: 'survivors' };
 }
 
-async function checkVoterAndMachine(access: ClusterAccess, pins: GoalParameters): Promise<CheckResult> {
+async function checkVoterAndMachine(access: ClusterAccess, params: GoalParameters): Promise<CheckResult> {
   const { masters } = await observeEtcd(access);
-  const result = voterAmong(masters, pins);
+  const result = voterAmong(masters, params);
   if (result.missing.length === 0) return result;
-  return { ...result, machine: waitsForMachine(masters, pins) };
+  return { ...result, machine: waitsForMachine(masters, params) };
 }
 
-function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalParameters): CheckResult {
-  const verification = `every surviving member reaches a voting member at ${pins.target.addresses.join(' or ')}`;
-  return { missing: missingForVoter(masters, pins), proofs: [verification] };
+function voterAmong(masters: Parameters<typeof missingForVoter>[0], params: GoalParameters): CheckResult {
+  const verification = `every surviving member reaches a voting member at ${params.target.addresses.join(' or ')}`;
+  return { missing: missingForVoter(masters, params), proofs: [verification] };
 }
 
 /**
@@ -191,9 +191,9 @@ function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalPa
  * failure: data that is equal at a revision stays equal. A rollout takes minutes, so only the operator is queried until
  * it has settled.
  */
-function createRecoveryChecker(access: ClusterAccess, pins: GoalParameters): Checker {
+function createRecoveryChecker(access: ClusterAccess, params: GoalParameters): Checker {
   const { cluster } = access;
-  const expected = { pins, raftGapAtMost: cluster.etcd.raftGapAtMost };
+  const expected = { pins: params, raftGapAtMost: cluster.etcd.raftGapAtMost };
   let hashes: DataHash[] = [];
   let isSettled = true;
   const checkAll = async (): Promise<CheckResult> => {
@@ -204,8 +204,8 @@ function createRecoveryChecker(access: ClusterAccess, pins: GoalParameters): Che
     // Without hashes, the check that they match always fails.
     if (hashes.length > 0 || verification.missing.length > 1) {
       if (verification.missing.length > 0) hashes = [];
-      const isVoter = missingForVoter(observation.masters, pins).length === 0;
-      return { ...verification, machine: isVoter ? undefined : waitsForMachine(observation.masters, pins) };
+      const isVoter = missingForVoter(observation.masters, params).length === 0;
+      return { ...verification, machine: isVoter ? undefined : waitsForMachine(observation.masters, params) };
     }
     const fresh = await readHashes(access, observation);
     const all = verifyEtcdRecovered(observation, fresh, expected);

@@ -101,7 +101,7 @@ function startsOf({ restore, first, asTheyAre }: QuorumParameters): QuorumParame
  */
 async function recheckPreconditions(
   context: RestoreContext,
-  preflightCheck: (inspection: Inspection, pins: QuorumParameters) => string | undefined,
+  preflightCheck: (inspection: Inspection, params: QuorumParameters) => string | undefined,
 ): Promise<'started' | 'due'> {
   const { pins } = context;
   const inspection = await inspectEtcd(context, { scope: 'data', runId: pins.runId });

@@ -68,11 +68,11 @@ export async function verifyQuorumServes(
   return { proofs };
 }
 
-function withApiServer(pins: QuorumParameters): string[] {
-  const serving = platformOf(pins).members.apiServerUsesLocalMember
-    ? membersAtEnd(pins)
-    : reachableMasters(pins);
-  return serving.filter((node) => !pins.arbiters?.includes(node));
+function withApiServer(params: QuorumParameters): string[] {
+  const serving = platformOf(params).members.apiServerUsesLocalMember
+    ? membersAtEnd(params)
+    : reachableMasters(params);
+  return serving.filter((node) => !params.arbiters?.includes(node));
 }
 
 async function garbageCollectorWorks(context: RestoreContext): Promise<boolean> {
@@ -131,7 +131,7 @@ export async function verifyEtcdRecovered(
   if (clusterId === undefined)
     throw failure('OutcomeUnknown', `the cluster ID of etcd on ${first} cannot be read`);
   const cluster = context.cluster.name;
-  const pins = {
+  const params = {
     ...onPlatform(context.pins),
     clusterId,
     target: { node: first, addresses: [canonicalHost(hosts[first] ?? '')] },
@@ -141,7 +141,7 @@ export async function verifyEtcdRecovered(
     // The overrides were unreadable before approval. Reverting a temporary override restores the previous value.
     overrides: 'other keys' as const,
   };
-  return await awaitEtcd(context, { cluster, pins, goal: 'recovered', soakMs, timeoutMs });
+  return await awaitEtcd(context, { cluster, pins: params, goal: 'recovered', soakMs, timeoutMs });
 }
 
 /** Throws `NotYetHealthy` unless the operators settle. `notReady`: worker nodes, left to other runbooks. */

@@ -23,7 +23,7 @@ export function createEtcdActivities(access: ClusterRegistry) {
   /** For actions on masters. Runs only the approved scripts. */
   function onMasters<T>(
     { cluster, pins }: EtcdActivityInput,
-    work: (session: ClusterAccess, pins: EtcdParameters) => Promise<T>,
+    work: (session: ClusterAccess, params: EtcdParameters) => Promise<T>,
   ): Promise<T> {
     const { target, executor, survivors, scripts } = pins;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
@@ -62,7 +62,7 @@ export function createEtcdActivities(access: ClusterRegistry) {
     readEtcdGate: (input: { cluster: string }) => onCluster(input, readQuorumGuard),
     takeSnapshot: (input: EtcdActivityInput) => onMasters(input, takeSnapshot),
     copySnapshot: (input: EtcdActivityInput & { snapshot: SnapshotTaken }) =>
-      onMasters(input, (session, pins) => copySnapshot(session, pins, input.snapshot)),
+      onMasters(input, (session, params) => copySnapshot(session, params, input.snapshot)),
     quarantineEtcd: (input: EtcdActivityInput) => onMasters(input, quarantineEtcd),
     restoreEtcd: (input: EtcdActivityInput) => onMasters(input, restoreEtcd),
     removeMember: (input: EtcdActivityInput) => onMasters(input, removeMember),
@@ -72,7 +72,7 @@ export function createEtcdActivities(access: ClusterRegistry) {
         joinMember(session, { runId, clusterId, through: executor.node, node, peerUrl: newPeerUrl }),
       ),
     updateMember: (input: EtcdActivityInput & { to: string[] }) =>
-      onMasters(input, (session, pins) => updateMember(session, pins, input.to)),
+      onMasters(input, (session, params) => updateMember(session, params, input.to)),
     renewCertificates: (input: EtcdActivityInput) =>
       onCluster(input, (session) => renewCertificates(session, input.pins)),
     forceRedeployment: (input: { cluster: string; pins: Pick<EtcdParameters, 'runId'> }) =>

@@ -25,11 +25,11 @@ import { patchOnce, retryOnConflict, sendOnce } from '../../platform/update-obje
  */
 export async function renewCertificates(
   access: ClusterAccess,
-  pins: EtcdParameters,
+  params: EtcdParameters,
 ): Promise<ActivityResult> {
-  const { cure } = pins.certificates;
-  if (cure === 'drop-from-all-certs') return await dropFromAllCerts(access, pins);
-  if (cure === 'delete-secrets') return await deleteSecrets(access, pins);
+  const { cure } = params.certificates;
+  if (cure === 'drop-from-all-certs') return await dropFromAllCerts(access, params);
+  if (cure === 'delete-secrets') return await deleteSecrets(access, params);
   return { changed: false, sentence: 'the plan does not renew certificates' };
 }
 

@@ -23,14 +23,14 @@ const CHANGE_MS = 60_000;
 const QUARANTINE_MS = 330_000;
 
 /** Removes only the approved member, and returns once no surviving member lists it. */
-export async function removeMember(access: NodeAccess, pins: EtcdParameters): Promise<ActivityResult> {
-  const { member, node } = pins.target;
+export async function removeMember(access: NodeAccess, params: EtcdParameters): Promise<ActivityResult> {
+  const { member, node } = params.target;
   if (!member) return { changed: false, sentence: `${node} had no member, so there is nothing to remove` };
   const from = member.peerUrls;
-  const changed = await change(access, pins, { how: 'remove', from, to: [], wanted: 'removed' });
-  const listed = `${survivorsIn(pins, ' and ')} no longer list it`;
+  const changed = await change(access, params, { how: 'remove', from, to: [], wanted: 'removed' });
+  const listed = `${survivorsIn(params, ' and ')} no longer list it`;
   const sentence = changed
-    ? `removed member ${member.id} of ${node} through ${pins.executor.node}: ${listed}`
+    ? `removed member ${member.id} of ${node} through ${params.executor.node}: ${listed}`
     : `member ${member.id} of ${node} was already removed: ${listed}`;
   return { changed, sentence };
 }
@@ -38,10 +38,10 @@ export async function removeMember(access: NodeAccess, pins: EtcdParameters): Pr
 /** Sets the approved member's peer URLs to `to`: either the planned URL or, for a rollback, the original URLs. */
 export async function updateMember(
   access: NodeAccess,
-  pins: EtcdParameters,
+  params: EtcdParameters,
   to: string[],
 ): Promise<ActivityResult> {
-  const { member, newPeerUrl } = pins.target;
+  const { member, newPeerUrl } = params.target;
   const planned = newPeerUrl === undefined ? [] : [newPeerUrl];
   const forward = isSame(to, planned);
   if (!member || planned.length === 0 || to.length === 0 || !(forward || isSame(to, member.peerUrls)))
@@ -49,8 +49,8 @@ export async function updateMember(
   const from = forward ? member.peerUrls : planned;
   const wanted = forward ? 'updated' : 'listed';
   const how = forward ? 'update' : 'restore';
-  const changed = await change(access, pins, { how, from, to, wanted });
-  const sentence = `member ${member.id} of ${pins.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${survivorsIn(pins, ' and ')}`;
+  const changed = await change(access, params, { how, from, to, wanted });
+  const sentence = `member ${member.id} of ${params.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${survivorsIn(params, ' and ')}`;
   return { changed, sentence };
 }
 
@@ -67,10 +67,10 @@ interface Change {
  */
 async function change(
   access: NodeAccess,
-  pins: EtcdParameters,
+  params: EtcdParameters,
   { how, from, to, wanted }: Change,
 ): Promise<boolean> {
-  const { executor, target, clusterId, runId } = pins;
+  const { executor, target, clusterId, runId } = params;
   const id = target.member?.id ?? '';
   if (executor.node === target.node || executor.memberId === id)
     throw failure('PreconditionFailed', 'a member must not change itself');
@@ -82,14 +82,14 @@ async function change(
   );
   access.signal.throwIfAborted();
   if ('error' in outcome && isFailure(outcome.error, 'PreconditionFailed')) throw outcome.error;
-  const seen = await poll(() => readAllMembers(access, pins), {
-    until: (members) => membershipOf(members, pins) === wanted,
+  const seen = await poll(() => readAllMembers(access, params), {
+    until: (members) => membershipOf(members, params) === wanted,
     onWait: () => reportWaiting([`not every healthy member reports the member as ${wanted} yet`]),
     maxTries: MAX_READS,
     everyMs: PAUSE_MS,
     signal: access.signal,
   });
-  const membership = membershipOf(seen, pins);
+  const membership = membershipOf(seen, params);
   if (membership === wanted) return 'error' in outcome || outcome.changed;
   if (membership === 'unclear') throw membershipUnclearError(id, seen);
   // All surviving members list the member unchanged, so the next attempt can safely retry.
@@ -130,10 +130,10 @@ export async function quarantineEtcd(
  * restored: in that case this restores only the manifest, which the operator's replacement member needs, and throws
  * `MemberRemoved`. Throws `MembershipUnclear` if a surviving member does not respond.
  */
-export async function restoreEtcd(access: NodeAccess, pins: EtcdParameters): Promise<ActivityResult> {
-  const { target, runId } = pins;
+export async function restoreEtcd(access: NodeAccess, params: EtcdParameters): Promise<ActivityResult> {
+  const { target, runId } = params;
   const { node } = target;
-  const membership = membershipOf(await readAllMembers(access, pins), pins);
+  const membership = membershipOf(await readAllMembers(access, params), params);
   if (membership !== 'listed' && membership !== 'removed') {
     throw failure(
       'MembershipUnclear',

@@ -23,24 +23,24 @@ const STREAM_MS = 7_200_000;
  */
 export async function copySnapshot(
   access: ClusterAccess,
-  pins: EtcdParameters,
+  params: EtcdParameters,
   snapshot: SnapshotTaken,
 ): Promise<ActivityResult & { path: string }> {
   const { name } = access.cluster;
-  const { directory, keep } = destinationOf(access.cluster, pins);
+  const { directory, keep } = destinationOf(access.cluster, params);
   const store = directoryStore(directory);
   const ownCopies = async () => (await listCopies(store, name, ['snapshot'])).map(({ record }) => record);
   try {
-    const present = await findExistingCopy(store, await ownCopies(), pins, snapshot);
-    const record = present ?? (await makeCopy(access, store, pins, snapshot));
+    const present = await findExistingCopy(store, await ownCopies(), params, snapshot);
+    const record = present ?? (await makeCopy(access, store, params, snapshot));
     const expired = copiesToRemove(await ownCopies(), keep, new Date().toISOString()).filter(
-      ({ run }) => run !== pins.runId,
+      ({ run }) => run !== params.runId,
     );
     // An old copy that cannot be deleted must not block a recovery.
     const removals = await Promise.allSettled(expired.map((old) => removeCopy(store, old)));
     const removed = removals.filter(({ status }) => status === 'fulfilled').length;
     const path = store.pathOf(nameOf(record));
-    return { changed: !present, sentence: describeCopy(path, pins, !present, removed), path };
+    return { changed: !present, sentence: describeCopy(path, params, !present, removed), path };
   } catch (error) {
     if (!(error instanceof StorageError)) throw error;
     throw failure('PreconditionFailed', `cannot write snapshot copies to ${error.message}`);

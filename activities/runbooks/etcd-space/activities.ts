@@ -15,7 +15,7 @@ export function createEtcdSpaceActivities(access: ClusterRegistry) {
   /** Runs only the approved scripts, on the masters in the plan. */
   function onMasters<T>(
     { cluster, pins }: SpaceActivityInput,
-    work: (session: ClusterAccess, pins: EtcdSpaceParameters) => Promise<T>,
+    work: (session: ClusterAccess, params: EtcdSpaceParameters) => Promise<T>,
   ): Promise<T> {
     const nodes = [pins.executor, ...pins.members].map(({ node }) => node);
     return withCluster(access, { cluster, nodes, scripts: pins.scripts }, (session) => work(session, pins));
@@ -26,7 +26,7 @@ export function createEtcdSpaceActivities(access: ClusterRegistry) {
     saveEtcdSnapshot: (
       input: SpaceActivityInput,
     ): Promise<ActivityResult & { path: string; revision: number }> =>
-      onMasters(input, (session, pins) => takeSnapshot(session, { ...pins, survivors: pins.members })),
+      onMasters(input, (session, params) => takeSnapshot(session, { ...params, survivors: params.members })),
     compactEtcd: (input: SpaceActivityInput) => onMasters(input, compactEtcd),
     proveObjectsFit: (input: SpaceActivityInput) => onMasters(input, verifyObjectsFit),
     defragmentNext: (input: SpaceActivityInput) => onMasters(input, defragmentNext),

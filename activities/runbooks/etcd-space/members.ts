@@ -20,10 +20,10 @@ const POLL_MS = 2000;
  */
 export async function measureIdleMembers(
   access: ClusterAccess,
-  pins: EtcdSpaceParameters,
+  params: EtcdSpaceParameters,
 ): Promise<MemberMeasurement[]> {
   const measure = async () => {
-    const members = await Promise.all(pins.members.map(({ node }) => measureMember(access, node)));
+    const members = await Promise.all(params.members.map(({ node }) => measureMember(access, node)));
     refuseIfRestartNeeded(members);
     const busy = members.filter(({ isDefragmenting }) => isDefragmenting).map(({ node }) => node);
     return { members, unmet: busy.length > 0 ? `etcd on ${listOf(busy)} is still being defragmented` : '' };
@@ -36,7 +36,7 @@ export async function measureIdleMembers(
     signal: access.signal,
   });
   if (last.unmet !== '') throw failure('OutcomeUnknown', last.unmet);
-  for (const member of last.members) requireApprovedMember(member, pins);
+  for (const member of last.members) requireApprovedMember(member, params);
   return last.members;
 }
 

@@ -28,9 +28,9 @@ const compactionWait = { soakMs: 5000, timeoutMs: 300_000, pollMs: 1500 };
 /** Defragments the next fragmented member. The leader goes last. */
 export async function defragmentNext(
   access: ClusterAccess,
-  pins: EtcdSpaceParameters,
+  params: EtcdSpaceParameters,
 ): Promise<ActivityResult & { done: boolean }> {
-  const members = await measureIdleMembers(access, pins);
+  const members = await measureIdleMembers(access, params);
   // A learner rejects defragmentation requests.
   const large = members.filter((one) => !one.isLearner && isFragmented(one));
   const next = large.find(({ isLeader }) => !isLeader) ?? large[0];
@@ -38,7 +38,7 @@ export async function defragmentNext(
   const { node, inUseBytes } = next;
   const sizes = [defragmentedSizeLimit(next), spaceForDefragmentation(next)];
   reportWaiting([`etcd on ${node} is defragmenting ${sizeOf(inUseBytes)}`]);
-  const values = await callMember(access, pins, node, ['defragment-etcd.sh', ...sizes], DEFRAGMENT_MS);
+  const values = await callMember(access, params, node, ['defragment-etcd.sh', ...sizes], DEFRAGMENT_MS);
   const [before, after] = [Number(values['before']), Number(values['file'])].map(sizeOf);
   const changed = values['changed'] === 'yes';
   const sentence = `the etcd database on ${node} is ${after}${changed ? ` (was ${before})` : ''}, with ${sizeOf(inUseBytes)} in use`;
@@ -57,17 +57,17 @@ function defragmentedSizeLimit({ inUseBytes }: MemberMeasurement): number {
 /** Disarms the alarm once no member would raise it again. */
 export async function disarmNoSpace(
   access: ClusterAccess,
-  pins: EtcdSpaceParameters,
+  params: EtcdSpaceParameters,
 ): Promise<ActivityResult> {
-  const members = await measureIdleMembers(access, pins);
+  const members = await measureIdleMembers(access, params);
   const full = members.find(isOverQuota);
   if (full)
     throw failure(
       'PreconditionFailed',
       `the etcd database on ${full.node} is ${sizeOf(full.fileBytes)}, and its quota is ${sizeOf(full.quotaBytes)}: the alarm would soon be raised again`,
     );
-  const { node } = pins.executor;
-  const { changed } = await callMember(access, pins, node, ['disarm-etcd.sh'], DISARM_MS);
+  const { node } = params.executor;
+  const { changed } = await callMember(access, params, node, ['disarm-etcd.sh'], DISARM_MS);
   const sentence = changed === 'yes' ? 'the NOSPACE alarm was disarmed' : 'no NOSPACE alarm is active';
   return { changed: changed === 'yes', sentence };
 }
@@ -78,19 +78,22 @@ export function isOverQuota({ fileBytes, quotaBytes }: MemberMeasurement): boole
 }
 
 /** Compacts the history of all objects. Returns once every member has finished. */
-export async function compactEtcd(access: ClusterAccess, pins: EtcdSpaceParameters): Promise<ActivityResult> {
-  const before = await measureIdleMembers(access, pins);
+export async function compactEtcd(
+  access: ClusterAccess,
+  params: EtcdSpaceParameters,
+): Promise<ActivityResult> {
+  const before = await measureIdleMembers(access, params);
   // The problem may have been fixed manually since the plan was created.
   if (before.every(hasEnoughSpace)) {
     const sentence = 'etcd accepts writes again and every member has enough space: compaction was skipped';
     return { changed: false, sentence };
   }
-  const { node } = pins.executor;
+  const { node } = params.executor;
   reportWaiting([`etcd on ${node} is compacting`]);
-  const values = await callMember(access, pins, node, ['compact-etcd.sh'], COMPACT_MS);
+  const values = await callMember(access, params, node, ['compact-etcd.sh'], COMPACT_MS);
   const after = await (values['finished'] === 'all'
-    ? measureIdleMembers(access, pins)
-    : waitForCompaction(access, pins, before));
+    ? measureIdleMembers(access, params)
+    : waitForCompaction(access, params, before));
   const changed = values['changed'] === 'yes';
   const revision = values['revision'] ?? '';
   const done = changed ? 'was compacted' : 'was already compacted';
@@ -106,13 +109,13 @@ function hasEnoughSpace(member: MemberMeasurement): boolean {
 /** For members that did not confirm the end of their compaction to the script. */
 async function waitForCompaction(
   access: ClusterAccess,
-  pins: EtcdSpaceParameters,
+  params: EtcdSpaceParameters,
   before: MemberMeasurement[],
 ): Promise<MemberMeasurement[]> {
   let last = before;
   const { members } = await waitUntilStable(
     async () => {
-      const now = await measureIdleMembers(access, pins);
+      const now = await measureIdleMembers(access, params);
       const shrinking = now.filter(
         ({ inUseBytes }, index) => inUseBytes + NEGLIGIBLE_BYTES < (last[index]?.inUseBytes ?? 0),
       );
@@ -128,9 +131,9 @@ async function waitForCompaction(
 /** Throws if live objects alone would fill a quota again. The error lists the largest resource types. */
 export async function verifyObjectsFit(
   access: ClusterAccess,
-  pins: EtcdSpaceParameters,
+  params: EtcdSpaceParameters,
 ): Promise<ActivityResult> {
-  const members = await measureIdleMembers(access, pins);
+  const members = await measureIdleMembers(access, params);
   const full = members.find((member) => isFilledBy(member.inUseBytes, member));
   const inUse = sizeOf(maxInUseBytes(members));
   const quota = sizeOf(Math.min(...members.map(({ quotaBytes }) => quotaBytes)));
@@ -140,7 +143,7 @@ export async function verifyObjectsFit(
   if (!full && short)
     throw failure(
       'PreconditionFailed',
-      `${short.node} has ${sizeOf(short.freeBytes)} free in ${dataDirectory(pins, short.node)}, but defragmentation needs ${sizeOf(spaceForDefragmentation(short))}`,
+      `${short.node} has ${sizeOf(short.freeBytes)} free in ${dataDirectory(params, short.node)}, but defragmentation needs ${sizeOf(spaceForDefragmentation(short))}`,
     );
   if (!full)
     return { changed: false, sentence: `after compaction, ${inUse} of the ${quota} quota is in use` };

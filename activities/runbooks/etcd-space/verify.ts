@@ -28,14 +28,14 @@ interface Sample {
  */
 export async function verifySpace(
   access: ClusterAccess,
-  pins: EtcdSpaceParameters,
+  params: EtcdSpaceParameters,
   { soakMs, timeoutMs }: { soakMs: number; timeoutMs: number },
 ): Promise<ActivityResult & { proofs: string[]; outlook: string }> {
-  const startRevision = revisionOf(await measureIdleMembers(access, pins));
+  const startRevision = revisionOf(await measureIdleMembers(access, params));
   let first: Sample | undefined;
   const last = await waitUntilStable(
     async (): Promise<Sample> => {
-      const members = await measureIdleMembers(access, pins);
+      const members = await measureIdleMembers(access, params);
       const missing = faultsOf(members);
       if (revisionOf(members) <= startRevision)
         missing.push(`etcd has not committed a write since revision ${startRevision}`);
@@ -47,7 +47,7 @@ export async function verifySpace(
     { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal },
   );
   const { hash, revision } = await verifySameHash(access, last.members);
-  const proofs = [
+  const postconditions = [
     `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
     `every member's database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
     `etcd commits writes: its revision went from ${startRevision} to ${revisionOf(last.members)}`,
@@ -55,7 +55,12 @@ export async function verifySpace(
   ];
   const notes = [growthWarning(first ?? last, last), await outlookNow(access, last.members)];
   const outlook = notes.filter(Boolean).join(' ');
-  return { changed: false, sentence: 'etcd accepts writes and has free space', proofs, outlook };
+  return {
+    changed: false,
+    sentence: 'etcd accepts writes and has free space',
+    proofs: postconditions,
+    outlook,
+  };
 }
 
 function faultsOf(members: MemberMeasurement[]): string[] {

@@ -160,7 +160,7 @@ async function readNodeBootstrap(
     throw failure('PreconditionFailed', `${node}: the CA in the kubeconfig is not the approved CA`);
   }
   if (value('proved') !== 'yes') {
-    const detail = value('proofDetail');
+    const detail = value('postconditionDetail');
     const untrusted = /x509|certificate/.test(detail);
     const message = `${node}: ${server} could not be verified with the CA in the kubeconfig: ${detail}`;
     throw failure(untrusted ? 'PreconditionFailed' : 'OutcomeUnknown', message);

@@ -85,13 +85,13 @@ export async function readAwaitedCertificates(access: ClusterAccess): Promise<Pe
   const withRetry = <T>(work: () => Promise<T>) => retryWithBackoff(access.signal, work, until);
   const reading = await readingOf(
     withApi(access, async (api) => {
-      const powers = await readingOf(
+      const permissions = await readingOf(
         withRetry(() => readApprovalPermissions(api)),
         'SelfSubjectAccessReview',
       );
       const nodes = knownNodesIn(await withRetry(() => listFullNodes(api)), access.cluster);
       const requests = await withRetry(() => kubeletCsrs(api));
-      return { ...summarizePendingCsrs(nodes, requests, apiNow(api)), powers };
+      return { ...summarizePendingCsrs(nodes, requests, apiNow(api)), powers: permissions };
     }),
     source,
   );
@@ -160,11 +160,11 @@ export async function proveNodesServe(
     await waitUntilStable(checkOnce, timeoutError, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
     const { cli } = platformOf(access.cluster);
-    const proofs = [
+    const postconditions = [
       `${all}: Ready for ${soakMs / 1000} s, with Leases renewed within 40 s`,
       `${all}: the kubelet presents a serving certificate, which \`${cli} logs\` and \`${cli} exec\` require`,
     ];
-    return { changed: false, sentence: proofs.join('; '), proofs };
+    return { changed: false, sentence: postconditions.join('; '), proofs: postconditions };
   });
 }
 

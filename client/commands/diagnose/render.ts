@@ -189,12 +189,12 @@ function explain({ code }: Finding): string {
 
 function renderPaused(
   { cluster }: HealthCheckResult,
-  brake: NonNullable<HealthCheckResult['paused']>,
+  pause: NonNullable<HealthCheckResult['paused']>,
   view: View,
 ) {
-  const paused = oneLine(pausedLine(brake, view.now)).replace(/^Paused /, '');
+  const paused = oneLine(pausedLine(pause, view.now)).replace(/^Paused /, '');
   // An unreadable pause state counts as paused, so there may be nothing to resume.
-  if (brake.assumed) return labeled('Paused', `${paused}.`, view.style);
+  if (pause.assumed) return labeled('Paused', `${paused}.`, view.style);
   return labeled('Paused', `${paused}. No changes are made until recoveries are resumed.`, view.style, [
     `cpr resume ${cluster} --reason '…'`,
   ]);

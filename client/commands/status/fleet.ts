@@ -2,9 +2,9 @@ import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import {
-  brakeWorkflowId,
   type HealthCheckResult,
   type HealthyCheck,
+  pauseWorkflowId,
   recoveryWorkflowId,
 } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
@@ -67,7 +67,7 @@ export async function readFleet(
     return readCluster(gateway, reader, cluster, {
       ...listed,
       passed,
-      mayBePaused: mayExist(brakeWorkflowId(cluster)),
+      mayBePaused: mayExist(pauseWorkflowId(cluster)),
       needsLastRun: !passed && mayExist(recoveryWorkflowId(cluster)),
     });
   });
@@ -99,7 +99,7 @@ async function readCluster(
   cluster: string,
   { open, checks, passed, mayBePaused, needsLastRun }: Listed,
 ): Promise<ClusterStatus> {
-  const [brake, run, look] = await Promise.all([
+  const [pause, run, lastCheck] = await Promise.all([
     mayBePaused ? readPause(gateway, reader, cluster) : neverPaused,
     open ?? (needsLastRun ? reader.attempt(() => gateway.newestRun(cluster)) : undefined),
     passed ?? (checks && reader.attempt(() => gateway.latestCheckResult(checks))),
@@ -108,16 +108,16 @@ async function readCluster(
   const state = run && (await stateOf(gateway, run).catch(() => undefined));
   return {
     cluster,
-    brake,
+    brake: pause,
     ...(run ? { run } : {}),
     ...(state ? { state } : {}),
-    ...(look ? { look } : {}),
+    ...(lastCheck ? { look: lastCheck } : {}),
     ...(checks?.schedule ? { schedule: checks.schedule } : {}),
   };
 }
 
 async function readPause(gateway: Gateway, reader: PartialReader, cluster: string): Promise<PauseReading> {
-  return (await reader.attempt(() => gateway.brake.read(cluster))) ?? unread;
+  return (await reader.attempt(() => gateway.pauses.read(cluster))) ?? unread;
 }
 
 const neverPaused: PauseReading = { state: 'off' };

@@ -104,16 +104,16 @@ function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, vi
   return details.filter((detail) => detail !== '');
 }
 
-function pausedBy(brake: PauseReading): string {
-  switch (brake.state) {
+function pausedBy(pauseReading: PauseReading): string {
+  switch (pauseReading.state) {
     case 'off':
       return '';
     case 'on':
-      return `Paused by ${brake.brake.by}: ${brake.brake.reason}`;
+      return `Paused by ${pauseReading.brake.by}: ${pauseReading.brake.reason}`;
     case 'pending':
       return 'Paused (not yet confirmed)';
     case 'unknown':
-      return `Treated as paused: ${brake.because}`;
+      return `Treated as paused: ${pauseReading.because}`;
   }
 }
 

@@ -24,8 +24,8 @@ import { renderFleet } from './render.ts';
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
   const gateway = await connectFor(context, cluster);
   const checking = latestCheck(gateway, cluster);
-  const [brake, checked, run, failed] = await Promise.all([
-    gateway.brake.read(cluster),
+  const [pause, checked, run, failed] = await Promise.all([
+    gateway.pauses.read(cluster),
     // A recovery is shown even if the health checks cannot be read.
     checking.catch(() => undefined),
     gateway.newestRun(cluster),
@@ -33,9 +33,15 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   ]);
   const backups = checked?.look?.backups?.newest === undefined ? undefined : checked.look.backups;
   if (!run)
-    return statusWithoutRun(context, gateway, { cluster, brake, ...(await checking) }, backups, failed);
+    return statusWithoutRun(
+      context,
+      gateway,
+      { cluster, brake: pause, ...(await checking) },
+      backups,
+      failed,
+    );
   const backedUp = backups ? `${describeBackups(backups, context.io.now())}.` : '';
-  const paused = renderPauseStatus(cluster, brake, viewOf(context));
+  const paused = renderPauseStatus(cluster, pause, viewOf(context));
   const state = await stateOf(gateway, run).catch((error: unknown) => {
     // A cluster can be paused even if no worker can return the recovery's state.
     const known = joinNonEmpty([paused, backedUp]);
@@ -48,7 +54,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
       workflowId: run.workflowId,
       runId: run.runId,
       page: view.page,
-      brake,
+      brake: pause,
       state,
       backups,
       ...failed.data,
@@ -62,7 +68,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   // The outcome of a finished recovery does not affect the exit code.
   if (state.outcome) return exitCodes.done;
   // The run notices a pause only before its next step.
-  return brake.state === 'on' ? exitCodes.waiting : runExitCode(state);
+  return pause.state === 'on' ? exitCodes.waiting : runExitCode(state);
 }
 
 /** Best effort: the status is shown even if these cannot be read. */
@@ -79,8 +85,8 @@ async function latestCheck(
   cluster: string,
 ): Promise<Pick<ClusterStatus, 'look' | 'schedule'>> {
   const checks = (await gateway.checks()).get(cluster);
-  const look = checks && (await gateway.latestCheckResult(checks));
-  return { ...(look && { look }), ...(checks?.schedule && { schedule: checks.schedule }) };
+  const lastCheck = checks && (await gateway.latestCheckResult(checks));
+  return { ...(lastCheck && { look: lastCheck }), ...(checks?.schedule && { schedule: checks.schedule }) };
 }
 
 async function statusWithoutRun(

@@ -33,8 +33,8 @@ export async function signIn(visit: Visit): Promise<ApiResponse> {
   if (!sessions.isOpenChallenge(text)) throw usedChallenge();
   const passkey = await signerOf(visit, assertion, text);
   if (!passkey) throw unknownPasskey();
-  const proof = { text, signature: sshSignature(passkey, assertion, origin) };
-  const session = { passkey, credentialId: assertion.id, proof };
+  const signedChallenge = { text, signature: sshSignature(passkey, assertion, origin) };
+  const session = { passkey, credentialId: assertion.id, proof: signedChallenge };
   const [name] = (await access.namesOf(session)).values();
   if (name === undefined)
     throw new Refusal(403, 'This passkey is revoked or has expired. Use another, or create one.');

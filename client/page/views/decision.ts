@@ -22,9 +22,9 @@ export interface Decider {
 export function decisionForm(state: RunState, decider: Decider): Content {
   const { outcome, blocked, gate, phase } = state;
   if (outcome) return undefined;
-  if (blocked) return question(state, decider, blocked.nonce, resolveFields(state, blocked));
+  if (blocked) return decisionSection(state, decider, blocked.nonce, resolveFields(state, blocked));
   if (gate && phase === 'waiting-for-approval')
-    return question(state, decider, gate.nonce, approvalFields(state, gate, decider));
+    return decisionSection(state, decider, gate.nonce, approvalFields(state, gate, decider));
   if ((phase !== 'acting' && phase !== 'verifying') || !isAbortable(state)) return undefined;
   const fields = html`<p>${describeChoices(state).abort}</p>
     ${reasonField()}${formError}${button('stop', 'Abort the recovery', 'danger')}`;
@@ -34,7 +34,7 @@ export function decisionForm(state: RunState, decider: Decider): Content {
   </details>`;
 }
 
-function question(state: RunState, decider: Decider, nonce: string, fields: Html): Html {
+function decisionSection(state: RunState, decider: Decider, nonce: string, fields: Html): Html {
   return html`<section id="decision" data-request="${nonce}" aria-label="Your decision">
     ${form(state, decider, nonce, fields)}
   </section>`;
@@ -52,8 +52,12 @@ function form({ approvals }: RunState, { name, isSignedIn }: Decider, nonce: str
   </form>`;
 }
 
-function approvalFields({ cluster }: RunState, gate: ApprovalRequest, { name, isSignedIn }: Decider): Html {
-  const approvers = effectiveResponses(gate).filter(({ decision }) => decision === 'approve');
+function approvalFields(
+  { cluster }: RunState,
+  request: ApprovalRequest,
+  { name, isSignedIn }: Decider,
+): Html {
+  const approvers = effectiveResponses(request).filter(({ decision }) => decision === 'approve');
   if (isSignedIn && approvers.some(({ by }) => sameName(by, name)))
     return html`<p>You have approved this plan. Someone else must approve it too.</p>
       ${reasonField()}${formError}
@@ -67,10 +71,10 @@ function approvalFields({ cluster }: RunState, gate: ApprovalRequest, { name, is
       autocorrect="off"
       spellcheck="false"
     />`;
-  return html`${gate.risk !== 'reversible' && confirmation}${reasonField('Reason (required to reject)')}${formError}
+  return html`${request.risk !== 'reversible' && confirmation}${reasonField('Reason (required to reject)')}${formError}
     <div class="row">${button('approve', 'Approve', 'primary')}${button('reject', 'Reject', 'danger')}</div>
     <p class="quiet">
-      An approval applies only to this plan, <code>${gate.digest.slice(0, SHORT_DIGEST)}</code>.
+      An approval applies only to this plan, <code>${request.digest.slice(0, SHORT_DIGEST)}</code>.
     </p>`;
 }
 

@@ -124,7 +124,7 @@ export function renderApprovalRequest(state: RunState, view: View): string {
         `${describeMissingApprovals(gate)} until ${formatTime(gate.deadline, view.now)} (${timeLeft(gate, view.now)})`,
       ),
     ),
-    ...gate.votes.map((vote) => wrap(approvalLine(vote), '    ', undefined, '  ')),
+    ...gate.votes.map((response) => wrap(approvalLine(response), '    ', undefined, '  ')),
     `  cpr approve ${cluster}`,
     `  cpr reject ${cluster} --reason '…'`,
     ...(detailLinks.length === 0
@@ -133,10 +133,10 @@ export function renderApprovalRequest(state: RunState, view: View): string {
   ].join('\n');
 }
 
-export function describeMissingApprovals(gate: ApprovalRequest): string {
-  const missing = missingApprovals(gate);
-  const more = missing < gate.votesNeeded ? 'more ' : '';
-  const signed = gate.mode === 'signed' ? 'signed ' : '';
+export function describeMissingApprovals(request: ApprovalRequest): string {
+  const missing = missingApprovals(request);
+  const more = missing < request.votesNeeded ? 'more ' : '';
+  const signed = request.mode === 'signed' ? 'signed ' : '';
   return `Waiting for ${missing} ${more}${signed}${missing === 1 ? 'approval' : 'approvals'}`;
 }
 

@@ -1,7 +1,7 @@
 import { describeRun, findPause } from '../../../domain/approvals/pause-reading.ts';
 import { pauseFrom, type PauseRequest } from '../../../domain/approvals/pause.ts';
 import { sleep } from '../../../lib/wait.ts';
-import { brakeStateQuery, brakeWorkflowId, releaseUpdate } from '../../../workflows/messages.ts';
+import { pauseStateQuery, pauseWorkflowId, releaseUpdate } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
 import type { PauseGateway } from '../../gateway.ts';
 import type { Session } from '../connection/connect.ts';
@@ -12,16 +12,16 @@ const POLL_MS = 150;
 
 export function pauseGateway(session: Session): PauseGateway {
   const { client, place } = session;
-  const handle = (cluster: string) => client.workflow.getHandle(brakeWorkflowId(cluster));
+  const handle = (cluster: string) => client.workflow.getHandle(pauseWorkflowId(cluster));
   const on = <T>(cluster: string, doing: string, call: () => Promise<T>, needsWorker = false) =>
     translated({ place, cluster, doing: `${doing} the pause state of ${cluster}`, needsWorker }, call);
   return {
     read: (cluster) =>
       on(cluster, 'read', () =>
-        withinDeadline(session, () => findPause(client.workflow, brakeWorkflowId(cluster))),
+        withinDeadline(session, () => findPause(client.workflow, pauseWorkflowId(cluster))),
       ),
     state: (cluster) =>
-      on(cluster, 'read', () => sendQuery(session, () => handle(cluster).query(brakeStateQuery)), true),
+      on(cluster, 'read', () => sendQuery(session, () => handle(cluster).query(pauseStateQuery)), true),
     pause: (request) => on(request.cluster, 'set', () => pause(session, request)),
     resume: (cluster, release) =>
       on(cluster, 'clear', () => sendMessage(session, handle(cluster), releaseUpdate, release), true),
@@ -48,7 +48,7 @@ async function pause(session: Session, request: PauseRequest): Promise<'on' | 'o
 async function start(session: Session, request: PauseRequest): Promise<boolean> {
   const { cluster, by } = request;
   const runId = await startUnlessOpen(session, 'Brake', {
-    workflowId: brakeWorkflowId(cluster),
+    workflowId: pauseWorkflowId(cluster),
     args: [request],
     staticSummary: `Pause recoveries of ${cluster}`.slice(0, 190),
     staticDetails: `Paused by \`${by.replaceAll('`', "'")}\` with \`cpr\`. See the current details for the reason and how to resume.`,
@@ -60,7 +60,7 @@ async function start(session: Session, request: PauseRequest): Promise<boolean> 
 async function confirmedState(session: Session, cluster: string): Promise<string> {
   for (const until = Date.now() + RESPONSE_TIMEOUT_MS; Date.now() < until;) {
     const described = await withinDeadline(session, () =>
-      describeRun(session.client.workflow, brakeWorkflowId(cluster)),
+      describeRun(session.client.workflow, pauseWorkflowId(cluster)),
     );
     const { state } = pauseFrom(described);
     if (state === 'on') return 'on';
@@ -72,7 +72,7 @@ async function confirmedState(session: Session, cluster: string): Promise<string
 
 async function refusal({ client }: Session, cluster: string): Promise<Error> {
   const error: unknown = await client.workflow
-    .getHandle(brakeWorkflowId(cluster))
+    .getHandle(pauseWorkflowId(cluster))
     .result()
     .catch((thrown: unknown) => thrown);
   const cause = (error as Error | undefined)?.cause as { message?: string; type?: string } | undefined;

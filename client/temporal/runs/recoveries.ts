@@ -8,10 +8,10 @@ import type { RunState } from '../../../domain/run/run.ts';
 import { readTerminated } from '../../../lib/terminated-run.ts';
 import {
   type ApprovalResult,
+  approvalUpdate,
   type RecoveryResult,
   recoveryWorkflowId,
   stateQuery,
-  voteUpdate,
 } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
 import type { RunRef, RunSummary } from '../../gateway.ts';
@@ -124,13 +124,13 @@ export function send<Answer, Sent>(
  * The update ID is a hash of the entire approval response. A response that is sent or pasted twice counts once, while
  * one that is signed again, or repeated after a withdrawal, counts as new.
  */
-export function vote(
+export function respond(
   session: Session,
   run: RunRef,
-  cast: ApprovalResponse,
+  response: ApprovalResponse,
 ): Promise<ApprovalResult | string> {
-  const hash = createHash('sha256').update(canonicalize(cast) ?? '');
-  return send(session, run, voteUpdate, cast, `vote:${cast.gate}:${hash.digest('hex')}`);
+  const hash = createHash('sha256').update(canonicalize(response) ?? '');
+  return send(session, run, approvalUpdate, response, `vote:${response.gate}:${hash.digest('hex')}`);
 }
 
 function handleOf({ client }: Session, run: RunRef) {

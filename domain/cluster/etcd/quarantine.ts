@@ -31,16 +31,16 @@ export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
   return host?.data.ownMount === false;
 }
 
-export function quarantineDirectory(pins: QuarantineParameters, node: string): string {
-  const { runId, quarantineBeside = [] } = pins;
-  return `${dataDirectory(pins, node)}${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
+export function quarantineDirectory(params: QuarantineParameters, node: string): string {
+  const { runId, quarantineBeside = [] } = params;
+  return `${dataDirectory(params, node)}${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
 }
 
 export function quarantinesOn(
-  pins: QuarantineParameters,
+  params: QuarantineParameters,
   nodes: string[],
 ): [directory: string, nodes: string][] {
-  const groups = Map.groupBy(nodes, (node) => quarantineDirectory(pins, node));
+  const groups = Map.groupBy(nodes, (node) => quarantineDirectory(params, node));
   return [...groups].map(([directory, group]) => [directory, listOf(group)]);
 }
 

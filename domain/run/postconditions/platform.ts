@@ -93,10 +93,10 @@ function unreadable(what: string, why: string): Postcondition {
 function applicable<T>(
   reading: Reading<T | 'none'>,
   what: string,
-  judge: (value: T) => Postcondition[],
+  evaluate: (value: T) => Postcondition[],
 ): Postcondition[] {
   if (!reading.known) return [unreadable(what, reading.why)];
-  return reading.value === 'none' ? [] : judge(reading.value);
+  return reading.value === 'none' ? [] : evaluate(reading.value);
 }
 
 function podPostconditions({ guards, unacknowledged }: OperatorPods): Postcondition[] {

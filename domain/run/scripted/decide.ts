@@ -20,7 +20,7 @@ export const scriptedRefusals = {
   NoNodeSelected: { handOver: 'No action needed.' },
   PreflightCheckFailed: {
     handOver: 'Fix what the check reports, then try again.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
 } satisfies Record<string, Refusal>;
 
@@ -87,7 +87,7 @@ function buildPlan(
   const { problem, plan, impact } = summary({ nodes, observation });
   requireStrings('the problem, plan and impact of the summary', [problem, plan, impact]);
   const actions: Record<string, Action> = {};
-  const pins = {
+  const params = {
     runId,
     scripts,
     ...onPlatform(observation),
@@ -104,7 +104,7 @@ function buildPlan(
       const kind = action.script
         ? { id: 'run', script: action.script }
         : ({ id: 'verify', verifies: true } as const);
-      return planStep({ ...kind, text: () => textOf(step, action) }, { pins }, target.name, key);
+      return planStep({ ...kind, text: () => textOf(step, action) }, { pins: params }, target.name, key);
     }),
   );
   const firstIrreversible = planned.find(({ risk }) => risk === 'irreversible');
@@ -119,7 +119,7 @@ function buildPlan(
     residualRisk: [
       `The scripts' logs and files stay in /var/lib/cpr-runbooks/${runId} on ${listOf(nodes)} until you delete them.`,
     ],
-    pins,
+    pins: params,
   };
 }
 

@@ -2,7 +2,7 @@ import type { RemediatorActivities } from '../../../activities/runbooks/etcd-rec
 import type { KubeletActivities } from '../../../activities/runbooks/kubelet-auth-recovery/activities.ts';
 import type { RetainedEtcdData, RunOnNode } from '../../cluster/observation.ts';
 import type { Override } from '../../overrides/override.ts';
-import type { LeaseEnd } from '../../overrides/state.ts';
+import type { OverrideEnd } from '../../overrides/state.ts';
 import type { ActivityResult } from '../../run/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
@@ -23,7 +23,7 @@ export interface CleanupPlanInput {
 /** The operations available to Cleanup steps. */
 export interface CleanupContext extends StepContext<CleanupPlan, KubeletActivities & RemediatorActivities> {
   /** Reverts exactly this override. If the setting was modified externally, reports that instead of throwing. */
-  restoreLease(lease: Override): Promise<LeaseEnd>;
+  restoreLease(override: Override): Promise<OverrideEnd>;
   /** Checks that every master is still healthy, immediately before health checks are resumed. */
   verifySafeToResume(): Promise<void>;
   /** Checks that no leftovers remain, other than those the user skipped. */

@@ -12,12 +12,12 @@ import { describePause, findLeftoverPauses, type LeftoverPause } from '../../run
 import { planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
 import type { CleanupPlanInput } from './context.ts';
-import { evidenceOf, judgeNode, type NodeCleanup, type NodeQuestion } from './node.ts';
+import { evaluateNode, evidenceOf, type NodeCleanup, type NodeDecision } from './node.ts';
 import type { CleanupPlan } from './parameters.ts';
 import { refuse } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';
 
-export interface CleanupDecision extends NodeQuestion {
+export interface CleanupDecision extends NodeDecision {
   /** The cluster's override watchdog is running. */
   leaseWatched: boolean;
   /** Limits the decision to one kind of leftover. Used by cleanup steps. */
@@ -29,10 +29,10 @@ export interface CleanupDecision extends NodeQuestion {
  * the API server must respond (`ApiUnreachable`).
  *
  * A leftover override is reverted regardless of node health: the quorum guard it disables matters most when a node is
- * unhealthy, and etcd recovery refuses to start until it is reverted. If a node cannot be cleaned up (`judgeNode`),
+ * unhealthy, and etcd recovery refuses to start until it is reverted. If a node cannot be cleaned up (`evaluateNode`),
  * everything else still is. Only a nonexistent node (`UnknownNode`) is refused before any change.
  *
- * Paused health checks are resumed too, but only while every master is healthy (`judgePauses`).
+ * Paused health checks are resumed too, but only while every master is healthy (`evaluatePauses`).
  *
  * The cluster is never reported clean while a setting is unreadable (`EvidenceIncomplete`), or has an override
  * annotation but was modified afterwards (`LeaseForeign`).
@@ -51,8 +51,8 @@ function findLeftovers(decision: CleanupDecision): FoundLeftovers {
   const nothingPaused = `no finished run left health checks paused on ${observation.cluster}`;
   return {
     leases: findLeftoverOverrides(about ? [] : observation.lentSettings, leaseWatched),
-    pauses: about === 'node' ? { resumable: [], evidence: [] } : judgePauses(observation, open),
-    onNode: about === 'pauses' ? refuse('NothingLeft', nothingPaused, []) : judgeNode(decision),
+    pauses: about === 'node' ? { resumable: [], evidence: [] } : evaluatePauses(observation, open),
+    onNode: about === 'pauses' ? refuse('NothingLeft', nothingPaused, []) : evaluateNode(decision),
   };
 }
 
@@ -152,7 +152,7 @@ interface PausesFound {
  * Finds health checks that finished runs left paused. They are resumed only while every master is healthy, because they
  * could immediately replace or reboot the master that needs recovery.
  */
-function judgePauses(observation: Observation, open: readonly string[]): PausesFound {
+function evaluatePauses(observation: Observation, open: readonly string[]): PausesFound {
   const { remediators } = observation.platform;
   const { source } = remediators;
   if (!remediators.known) {

@@ -9,7 +9,7 @@ import { type Refuse, wait, type Wait } from '../../run/verdict.ts';
 import type { LeftoverBootstrap } from './parameters.ts';
 import { refuse, refuseFor } from './refusals.ts';
 
-export interface NodeQuestion extends DecisionInput {
+export interface NodeDecision extends DecisionInput {
   /** IDs of the recoveries that are running in Temporal, possibly including this one. */
   open: string[];
 }
@@ -34,7 +34,7 @@ export interface NodeCleanup extends Candidate {
  * 4. For a long-lived bootstrap kubeconfig: the server and CA are unambiguous (`EndpointMismatch`) and the secret
  *    exists (`BootstrapSecretMissing`).
  */
-export function judgeNode(decision: NodeQuestion): NodeCleanup | Refuse | Wait {
+export function evaluateNode(decision: NodeDecision): NodeCleanup | Refuse | Wait {
   const { observation } = decision;
   const chosen = chooseNode(decision);
   if ('kind' in chosen) return chosen;
@@ -47,7 +47,7 @@ export function judgeNode(decision: NodeQuestion): NodeCleanup | Refuse | Wait {
   );
 }
 
-function chooseNode({ observation, request, open, runId }: NodeQuestion): Candidate | Refuse {
+function chooseNode({ observation, request, open, runId }: NodeDecision): Candidate | Refuse {
   const { cluster, masters } = observation;
   const others = open.filter((id) => id !== runId);
   const candidates = masters.flatMap((master): Candidate[] => {
@@ -88,7 +88,7 @@ export function evidenceOf({ master, left }: Candidate): Evidence[] {
   return evidenceFrom(master.kubelet.source, facts);
 }
 
-function noLeftoversRefusal({ master, left }: Candidate, { open, runId }: NodeQuestion): Refuse | undefined {
+function noLeftoversRefusal({ master, left }: Candidate, { open, runId }: NodeDecision): Refuse | undefined {
   if (hasLeftovers(left)) return undefined;
   const traces = valueOf(master.kubelet)?.traces.runs ?? [];
   const openRun = traces.find((run) => run.runId !== runId && open.includes(run.runId));
@@ -110,7 +110,7 @@ function healthRefusal({ master }: Candidate, observation: Observation): Refuse 
 
 function planNodeCleanup(
   chosen: Candidate,
-  { observation, scripts, runId }: NodeQuestion,
+  { observation, scripts, runId }: NodeDecision,
 ): NodeCleanup | Refuse {
   const bootstrap = credentialParameters(chosen, observation);
   if (bootstrap && 'kind' in bootstrap) return bootstrap;

@@ -30,8 +30,8 @@ export interface RenewalDecision extends DecisionInput {
  *    its etcd would not start empty (`EtcdWouldStartEmpty`), and a kubelet that restarts would not replace a static
  *    pod (`ManifestChanged`). Its containers are known (`EvidenceIncomplete`).
  */
-export function decideRenewal(question: RenewalDecision): Decision<RenewalPlan> {
-  const { observation, closer, now } = question;
+export function decideRenewal(input: RenewalDecision): Decision<RenewalPlan> {
+  const { observation, closer, now } = input;
   const { title, credentials } = platformOf(observation);
   if (credentials.controlPlaneRenewedBy === 'operator')
     return refuse('RenewedByOperators', `on ${title}, operators renew the control plane certificates`, []);
@@ -47,9 +47,9 @@ export function decideRenewal(question: RenewalDecision): Decision<RenewalPlan> 
   if (unhealthy && urgent.length === 0) return refuseFor(unhealthy);
   // Masters that can wait are left for a later run, which restarts them while all others are healthy.
   if (unhealthy || urgent.some((master) => isExpired(master, nowMs)))
-    return proposeRenewal(question, { reached, chosen: urgent, mode: 'urgent' });
+    return proposeRenewal(input, { reached, chosen: urgent, mode: 'urgent' });
   const mode = toleranceOf(reached.length, reached.length) > 0 ? 'rolling' : 'downtime';
-  return proposeRenewal(question, { reached, chosen: reached, mode });
+  return proposeRenewal(input, { reached, chosen: reached, mode });
 }
 
 /** An upgrade renews the certificates too, but cannot continue once they have expired. */
@@ -69,11 +69,8 @@ interface Selection {
   mode: RenewalParameters['mode'];
 }
 
-function proposeRenewal(
-  question: RenewalDecision,
-  { reached, chosen, mode }: Selection,
-): Decision<RenewalPlan> {
-  const { observation, runId, scripts, now } = question;
+function proposeRenewal(input: RenewalDecision, { reached, chosen, mode }: Selection): Decision<RenewalPlan> {
+  const { observation, runId, scripts, now } = input;
   const nowMs = Date.parse(now);
   const planned = chosen.flatMap((master) => {
     const renewal = renewalOf(master, nowMs);
@@ -81,12 +78,11 @@ function proposeRenewal(
   });
   const failure = firstOf(
     planned,
-    ({ master, renewal }) =>
-      checkTools(master, renewal) ?? checkPods(question, renewal) ?? checkRuntime(master),
+    ({ master, renewal }) => checkTools(master, renewal) ?? checkPods(input, renewal) ?? checkRuntime(master),
   );
   if (failure) return refuseFor(failure);
   const { cluster, ownToken, masters } = observation;
-  const pins: RenewalParameters = {
+  const params: RenewalParameters = {
     runId,
     scripts,
     ...onPlatform(observation),
@@ -94,7 +90,10 @@ function proposeRenewal(
     mode,
     ownTokenExpired: ownToken !== undefined && isTokenExpired(ownToken, now),
   };
-  const plan = planRenewal({ cluster, pins }, { all: masters.map(({ name }) => name), reached, nowMs });
+  const plan = planRenewal(
+    { cluster, pins: params },
+    { all: masters.map(({ name }) => name), reached, nowMs },
+  );
   const evidence = reached.flatMap(evidenceOf);
   return propose(plan, evidence);
 }

@@ -38,12 +38,12 @@ export const renewalRefusals = {
   OtherMasterUnhealthy: {
     handOver:
       'Repair that master first (`cpr diagnose`): a restart now would risk the control plane. In the last 24 hours before expiry, the renewal proceeds regardless.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   OtherMasterUnknown: {
     handOver:
       'Make sure that clusters.yaml lists every master, and that each is reachable over SSH. In the last 24 hours before expiry, the renewal proceeds regardless.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
 } satisfies Record<string, Refusal>;
 

@@ -60,15 +60,15 @@ export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPl
     );
 
   const { because, ...way } = chosen;
-  const pins = parametersFor(decision, way);
-  const unnamed = inspection.masters.find(({ name }) => pins.hosts[name] === undefined);
+  const params = parametersFor(decision, way);
+  const unnamed = inspection.masters.find(({ name }) => params.hosts[name] === undefined);
   if (unnamed)
     return refuse(
       'EvidenceIncomplete',
-      `the etcd manifest on ${pins.first} does not list ${unnamed.name}`,
+      `the etcd manifest on ${params.first} does not list ${unnamed.name}`,
       evidence,
     );
-  const plan = planQuorumRestore({ cluster: inspection.cluster, pins }, because);
+  const plan = planQuorumRestore({ cluster: inspection.cluster, pins: params }, because);
   return propose(plan, evidence);
 }
 

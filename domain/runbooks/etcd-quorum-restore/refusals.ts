@@ -17,12 +17,12 @@ export const quorumRefusals = {
   QuorumElsewhere: {
     handOver:
       'Do not restore. Fix the network between the masters; the partitioned member then catches up automatically.',
-    lookAgain: 'always',
+    reobserve: 'always',
   },
   MastersSilent: {
     handOver:
       'Restore SSH access to one of these masters. If they are gone, power them off at the BMC or provider, and start again with `--off <master>` for each. That requires signed approvals.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
   SignaturesNeeded: {
     handOver:
@@ -31,7 +31,7 @@ export const quorumRefusals = {
   MasterUnfit: {
     handOver:
       'Fix that first: quorum may then return without data loss. Power off any master that cannot be fixed. Then start again.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
   NothingNeedsLosing: {
     handOver:
@@ -51,7 +51,7 @@ export const quorumRefusals = {
       'The cluster was restored before. Find out which cluster has the writes that matter, move /var/lib/etcd/member of the other cluster to /root, and start again.',
   },
   BackupsUnreadable: {
-    lookAgain: 'always',
+    reobserve: 'always',
     handOver:
       'Run `cpr snapshots list <cluster>` to check the backups. To plan from the data on the masters without them, pass `--way`.',
   },

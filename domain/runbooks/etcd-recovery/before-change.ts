@@ -21,16 +21,16 @@ export interface MembersSeen {
   view: Pick<MemberView, 'self' | 'members'>;
 }
 
-export function membershipOf(masters: MembersSeen[], pins: EtcdParameters): Membership {
-  if (!pins.target.member) return 'removed';
-  const results = new Set(pins.survivors.map((survivor) => membershipBy(survivor, masters, pins)));
+export function membershipOf(masters: MembersSeen[], params: EtcdParameters): Membership {
+  if (!params.target.member) return 'removed';
+  const results = new Set(params.survivors.map((survivor) => membershipBy(survivor, masters, params)));
   const [only] = results;
   return only !== undefined && results.size === 1 ? only : 'unclear';
 }
 
-function membershipBy(survivor: MemberRef, masters: MembersSeen[], pins: EtcdParameters): Membership {
-  const members = trustedMemberList(survivor, masters, pins.clusterId);
-  const { member: planned, newPeerUrl = '' } = pins.target;
+function membershipBy(survivor: MemberRef, masters: MembersSeen[], params: EtcdParameters): Membership {
+  const members = trustedMemberList(survivor, masters, params.clusterId);
+  const { member: planned, newPeerUrl = '' } = params.target;
   if (!members || !planned) return 'unclear';
   const member = members.find(({ id }) => id === planned.id);
   if (!member) return 'removed';
@@ -83,13 +83,13 @@ export function checkBeforeChange(
 }
 
 /** An etcd that can still start would lead a cluster of its own once its member is removed. */
-function checkStopped({ masters }: EtcdObservation, pins: EtcdParameters): string | undefined {
-  const target = masters.find(({ name }) => name === pins.target.node);
+function checkStopped({ masters }: EtcdObservation, params: EtcdParameters): string | undefined {
+  const target = masters.find(({ name }) => name === params.target.node);
   const isStopped =
     valueOf(target?.host)?.manifest.state === 'quarantined' && valueOf(target?.pod)?.state === 'absent';
-  return isStopped || !platformOf(pins).members.startsWithoutData
+  return isStopped || !platformOf(params).members.startsWithoutData
     ? undefined
-    : `etcd on ${pins.target.node} is not known to be stopped, and could start a second cluster`;
+    : `etcd on ${params.target.node} is not known to be stopped, and could start a second cluster`;
 }
 
 function checkMembership(membership: Membership, { target }: EtcdParameters): string | undefined {
@@ -100,18 +100,22 @@ function checkMembership(membership: Membership, { target }: EtcdParameters): st
 
 function checkClusterAndParameters(
   observation: EtcdObservation,
-  pins: EtcdParameters,
+  params: EtcdParameters,
   options: PreflightOptions,
   membership: Membership,
 ): string | undefined {
   const assessment = assess(observation);
-  const failure = checkEtcdCluster(assessment, pins.target.node, options) ?? checkRemediation(observation);
-  return failure?.because ?? checkParameters(assessment, pins, membership === 'removed');
+  const failure = checkEtcdCluster(assessment, params.target.node, options) ?? checkRemediation(observation);
+  return failure?.because ?? checkParameters(assessment, params, membership === 'removed');
 }
 
 /** Checks that the cluster still matches the approved plan parameters. */
-function checkParameters(assessment: Assessment, pins: EtcdParameters, isGone: boolean): string | undefined {
-  const { target, survivors, clusterId, executor } = pins;
+function checkParameters(
+  assessment: Assessment,
+  params: EtcdParameters,
+  isGone: boolean,
+): string | undefined {
+  const { target, survivors, clusterId, executor } = params;
   const { clusterView } = assessment;
   if (clusterView.clusterId !== clusterId)
     return `this is cluster ${clusterView.clusterId}, not ${clusterId}`;

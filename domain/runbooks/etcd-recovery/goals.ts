@@ -64,8 +64,8 @@ export function missingForRollout(
 type QueriedMaster = Pick<EtcdMaster, 'name' | 'view'>;
 
 /** Requires one voter at the target's addresses that every survivor in the plan lists and can reach. */
-export function missingForVoter(masters: QueriedMaster[], pins: GoalParameters): string[] {
-  const reports = pins.survivors.map(({ node }) => reportOf(node, masters, pins));
+export function missingForVoter(masters: QueriedMaster[], params: GoalParameters): string[] {
+  const reports = params.survivors.map(({ node }) => reportOf(node, masters, params));
   const ids = new Set(reports.flatMap(({ id }) => id ?? []));
   const faults = reports.flatMap(({ missing }) => missing ?? []);
   return ids.size > 1
@@ -78,20 +78,20 @@ interface Report {
   missing?: string;
 }
 
-function reportOf(name: string, masters: QueriedMaster[], pins: GoalParameters): Report {
+function reportOf(name: string, masters: QueriedMaster[], params: GoalParameters): Report {
   const survivor = masters.find((master) => master.name === name);
-  const { addresses } = pins.target;
+  const { addresses } = params.target;
   const where = addresses.join(' or ');
   if (!survivor) return { missing: `${name} was not checked` };
   const { self, members } = survivor.view;
   if (!members.known) return { missing: `${name} did not return a member list (${members.why})` };
-  if (valueOf(self)?.clusterId !== pins.clusterId)
-    return { missing: `${name} is not in cluster ${pins.clusterId}` };
+  if (valueOf(self)?.clusterId !== params.clusterId)
+    return { missing: `${name} is not in cluster ${params.clusterId}` };
   const there = members.value.filter(({ peerUrls }) =>
     hostsOf(peerUrls).some((host) => includesHost(addresses, host)),
   );
   const [member, ...more] = there;
-  if (member && more.length === 0) return reportOn(member, survivor, pins);
+  if (member && more.length === 0) return reportOn(member, survivor, params);
   return { missing: `${name} lists ${member ? `${there.length} members` : 'no member'} at ${where}` };
 }
 

@@ -13,8 +13,8 @@ interface PlatformRecovery {
   joinObstacle: (host: EtcdHost) => string | undefined;
   /** How long the platform gets to repair the member itself, if it can. */
   graceMs: (policy: EtcdPolicy) => number | undefined;
-  describe: (pins: EtcdParameters) => Record<'because' | 'plan' | 'done', string>;
-  successCriteria: (pins: EtcdParameters) => string[];
+  describe: (params: EtcdParameters) => Record<'because' | 'plan' | 'done', string>;
+  successCriteria: (params: EtcdParameters) => string[];
   /** What happens to the manifest when the data is quarantined. */
   quarantine: Record<'manifest' | 'undo' | 'proof', string>;
   /** The effect of an abort after the member was removed. */

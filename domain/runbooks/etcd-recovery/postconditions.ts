@@ -58,7 +58,7 @@ export function verifyEtcdRecovered(
 
 const platformPostconditions = perPlatform({
   openshift: ofOperator,
-  kubeadm: ({ observation }: Assessment, pins: GoalParameters) => [nodeIsReady(observation, pins)],
+  kubeadm: ({ observation }: Assessment, params: GoalParameters) => [nodeIsReady(observation, params)],
 });
 
 /** The kubelet may use only the local API server, which uses only this member. */
@@ -74,16 +74,16 @@ function nodeIsReady({ masters }: EtcdObservation, { target }: GoalParameters) {
   };
 }
 
-function ofOperator(assessment: Assessment, pins: GoalParameters) {
+function ofOperator(assessment: Assessment, params: GoalParameters) {
   const { observation } = assessment;
   return [
     {
-      claim: `the certificates of ${pins.target.node} cover its addresses`,
-      fault: certificateFault(observation, pins),
+      claim: `the certificates of ${params.target.node} cover its addresses`,
+      fault: certificateFault(observation, params),
     },
     { claim: 'the operator has settled', fault: operatorFault(assessment) },
     { claim: 'every etcd pod lists every voter as an endpoint', fault: endpointsFault(assessment) },
-    { claim: 'no override remains', fault: overrideFault(valueOf(observation.operator), pins) },
+    { claim: 'no override remains', fault: overrideFault(valueOf(observation.operator), params) },
   ];
 }
 

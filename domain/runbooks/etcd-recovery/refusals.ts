@@ -22,7 +22,7 @@ export const etcdRefusals = {
   SurvivorsDisagree: {
     handOver:
       'Wait for any membership change to finish. If the members still disagree, run `cpr diagnose`: there is a network partition, or one member has formed its own cluster.',
-    lookAgain: 'always',
+    reobserve: 'always',
   },
   NoMemberMatches: {
     handOver:
@@ -45,11 +45,11 @@ export const etcdRefusals = {
   },
   LeaderUnclear: {
     handOver: 'Check the network and disks of the surviving members: they do not agree on a leader.',
-    lookAgain: 'always',
+    reobserve: 'always',
   },
   SurvivorLagging: {
     handOver: 'Wait for the member to catch up. If it does not, its disk or network is too slow.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   OperatorUnmanaged: {
     handOver: 'Set `managementState: Managed` on etcds/cluster, or find out why the operator was disabled.',

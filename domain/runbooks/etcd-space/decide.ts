@@ -63,9 +63,9 @@ export function decideEtcdSpace(decision: SpaceDecision): Decision<EtcdSpacePlan
       `etcd on ${busy.join(', ')} is already being defragmented`,
       evidence,
     );
-  const pins = parametersFor(decision, closer);
-  if ('reason' in pins) return refuseFor(pins);
-  const plan = planEtcdSpace({ cluster: observation.cluster, pins });
+  const params = parametersFor(decision, closer);
+  if ('reason' in params) return refuseFor(params);
+  const plan = planEtcdSpace({ cluster: observation.cluster, pins: params });
   return propose(plan, evidence);
 }
 
@@ -77,10 +77,10 @@ function checkSnapshotTool(measured: SpaceMeasured): SpacePreflightFailure | und
 /** When reporting that etcd accepts writes, also report how full it is. */
 function withSizeEvidence(
   found: SpacePreflightFailure | undefined,
-  closer?: SpaceMeasured,
+  details?: SpaceMeasured,
 ): SpacePreflightFailure | undefined {
-  if (found?.reason !== 'EtcdHasRoom' || !closer) return found;
-  return { ...found, evidence: [...found.evidence, ...spaceFacts(closer)] };
+  if (found?.reason !== 'EtcdHasRoom' || !details) return found;
+  return { ...found, evidence: [...found.evidence, ...spaceFacts(details)] };
 }
 
 /**
@@ -89,7 +89,7 @@ function withSizeEvidence(
  */
 function parametersFor(
   { observation, runId, scripts }: SpaceDecision,
-  closer: SpaceMeasured,
+  details: SpaceMeasured,
 ): EtcdSpaceParameters | SpacePreflightFailure {
   const needed = Object.values(spaceScripts);
   const members = observation.masters.map(({ name, member }) => ({
@@ -98,14 +98,14 @@ function parametersFor(
   }));
   const [first] = observation.masters;
   const clusterId = (first?.member && valueOf(first.member.self)?.clusterId) ?? '';
-  const withSpace = afterCompaction(closer)
+  const withSpace = afterCompaction(details)
     .filter((member) => hasSnapshotSpace(member) && !snapshotToolProblem(valueOf(member.space)?.image))
     .map(({ node }) => node);
   const executor = members.find(({ node }) => withSpace.includes(node));
   if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))
     return missingMemberIds(observation);
   const named = Object.fromEntries(needed.map((name) => [name, scripts[name] ?? '']));
-  const custom = closer.members.flatMap(({ node, space }) => {
+  const custom = details.members.flatMap(({ node, space }) => {
     const directory = valueOf(space)?.directory;
     return directory === undefined ? [] : [[node, directory] as const];
   });

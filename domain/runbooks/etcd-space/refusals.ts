@@ -12,7 +12,7 @@ export const spaceRefusals = {
   EtcdMemberSilent: {
     handOver:
       'Recover that member first: find out why etcd is not running there. If its data is lost, see `cpr explain EtcdSpace` for how to free space without it.',
-    lookAgain: 'always',
+    reobserve: 'always',
   },
   SurvivorsDisagree: etcdRefusals.SurvivorsDisagree,
   UnexpectedMemberCount: etcdRefusals.UnexpectedMemberCount,

@@ -12,7 +12,7 @@ import { type KubeletStrategy, nextCredentials } from './strategies/strategy.ts'
 export function checkBeforeRestart(
   observation: Observation,
   node: string,
-  rung: KubeletStrategy = 'R2b',
+  strategy: KubeletStrategy = 'R2b',
 ): string | undefined {
   const target = findInspectedMaster(observation, node);
   if (typeof target === 'string') return target;
@@ -20,7 +20,7 @@ export function checkBeforeRestart(
   const failure =
     checkOtherMasters({ observation, target, classes }) ??
     // With a bootstrap credential, the kubelet gets its certificate only after the restart.
-    (nextCredentials[rung] === 'bootstrap' ? checkSigner({ observation }) : undefined) ??
+    (nextCredentials[strategy] === 'bootstrap' ? checkSigner({ observation }) : undefined) ??
     checkManifests({ target });
   return failure && [failure.because, ...failure.evidence.map(({ fact }) => fact)].join('; ');
 }
@@ -32,17 +32,17 @@ export function checkBeforeRestart(
 export function checkBeforeBreakGlass(
   observation: Observation,
   node: string,
-  rung: KubeletStrategy,
+  strategy: KubeletStrategy,
 ): string | undefined {
   const target = findInspectedMaster(observation, node);
   if (typeof target === 'string') return target;
   const { standing, sentence } = classify(target, observation);
   if (standing !== 'lost') return `cluster-admin is no longer needed: ${sentence}`;
   const signer = valueOf(observation.signer);
-  if (rung === 'R4b' && !signer) return 'could not determine whether the certificate signer is running';
-  if (rung === 'R4b' && signer?.alive)
+  if (strategy === 'R4b' && !signer) return 'could not determine whether the certificate signer is running';
+  if (strategy === 'R4b' && signer?.alive)
     return 'the certificate signer is running again, so the kubelet does not need to run as cluster-admin';
-  return checkBeforeRestart(observation, node, rung);
+  return checkBeforeRestart(observation, node, strategy);
 }
 
 /** The master, or the reason it cannot be assessed. */

@@ -60,11 +60,11 @@ export function decideKubeletAuthRecovery(decision: KubeletDecision): Decision<K
   const classes = observation.masters.map((master) => classify(master, observation));
   const targets = chooseTargets(observation, request, classes);
   if ('kind' in targets) return targets;
-  const verdicts = targets.map((chosen) => judgeTarget(chosen, classes, decision));
+  const verdicts = targets.map((chosen) => evaluateTarget(chosen, classes, decision));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
 }
 
-function judgeTarget(
+function evaluateTarget(
   { target, seen }: ChosenTarget,
   classes: Classification[],
   decision: KubeletDecision,
@@ -78,10 +78,10 @@ function judgeTarget(
 
   if (seen.class === 'C2' && isBeingIssued(decision))
     return wait('CsrBeingIssued', seen.sentence, seen.evidence);
-  return judgeStrategy({ ...situation, seen, kubelet: valueOf(target.kubelet)!, request }, decision);
+  return evaluateStrategy({ ...situation, seen, kubelet: valueOf(target.kubelet)!, request }, decision);
 }
 
-function judgeStrategy(input: StrategyInput, decision: KubeletDecision): Decision<KubeletPlan> {
+function evaluateStrategy(input: StrategyInput, decision: KubeletDecision): Decision<KubeletPlan> {
   const { seen } = input;
   const { rung, failures, evidence: passedOver } = chooseStrategy(input);
   const evidence = [...seen.evidence, ...passedOver];
@@ -135,44 +135,45 @@ function adminRefusal(input: StrategyInput): Refuse | undefined {
 
 function planFor(
   input: StrategyInput,
-  rung: KubeletStrategy,
+  strategy: KubeletStrategy,
   { runId, scripts }: KubeletDecision,
 ): KubeletPlan | Refuse {
   const { observation, target, seen, kubelet } = input;
   const endpoint = endpointFor(input);
   if ('reason' in endpoint) return refuseFor(endpoint);
-  const secretRefusal = bootstrapSecretRefusal(input, rung, endpoint);
+  const secretRefusal = bootstrapSecretRefusal(input, strategy, endpoint);
   if (secretRefusal) return secretRefusal;
-  const pins = buildParameters(input, rung, endpoint, { runId, scripts });
-  if (!pins)
+  const params = buildParameters(input, strategy, endpoint, { runId, scripts });
+  if (!params)
     return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);
-  const because = planRationale(input, rung);
-  return planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins });
+  const because = planRationale(input, strategy);
+  return planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins: params });
 }
 
 /** A kubelet's credentials must not be removed or elevated unless it can end up with a long-lived bootstrap file. */
 function bootstrapSecretRefusal(
   input: StrategyInput,
-  rung: KubeletStrategy,
+  strategy: KubeletStrategy,
   { server, source }: Endpoint,
 ): Refuse | undefined {
   if (!lacksDurableBootstrap(input.kubelet, server, input.observation)) return undefined;
   // A bootstrap kubeconfig with cluster-admin must be replaced before the run can finish.
   const bootstrapHasAdmin = input.kubelet.adminCredentials.includes(bootstrapPath);
-  const mayDefer = (rung === 'R1' || rung === 'R3') && source === kubeconfigPath && !bootstrapHasAdmin;
+  const mayDefer =
+    (strategy === 'R1' || strategy === 'R3') && source === kubeconfigPath && !bootstrapHasAdmin;
   const failure = checkBootstrapSecret(input);
   // If the secret was only unreadable, the run rechecks instead of leaving the node without the file.
   return failure && !(mayDefer && failure.reason !== 'EvidenceIncomplete') ? refuseFor(failure) : undefined;
 }
 
-function planRationale(input: StrategyInput, rung: KubeletStrategy): string {
+function planRationale(input: StrategyInput, strategy: KubeletStrategy): string {
   const { target, classes } = input;
   const others = classes.filter(({ node, standing }) => standing === 'lost' && node !== target.name);
   const several =
     others.length === 0
       ? ''
       : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} cannot authenticate either. This run recovers only ${target.name}; each master needs its own run.`;
-  const { name, description } = kubeletStrategies[rung];
+  const { name, description } = kubeletStrategies[strategy];
   return `${sentenceCase(withFaultClass(input))}. Strategy "${name}": ${description}.${several}`;
 }
 

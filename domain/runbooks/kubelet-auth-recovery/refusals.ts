@@ -16,7 +16,7 @@ export const kubeletRefusals = {
     handOver:
       "Do not change the kubelet's certificates. `cpr diagnose` identifies the fault; if the kubelet is hung, `cpr recover` restarts it.",
     // After a manual repair, the mirror pods appear a few seconds after the certificate.
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   CannotSignOnNode: {
     handOver:

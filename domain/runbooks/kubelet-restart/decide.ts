@@ -46,12 +46,12 @@ export interface KubeletRestartDecision extends DecisionInput {
  *    that is starting), etcd would not start empty (`EtcdWouldStartEmpty`), and its static pods match their manifests
  *    (`ManifestChanged`).
  */
-export function decideKubeletRestart(question: KubeletRestartDecision): Decision<KubeletRestartPlan> {
-  const { closer, request } = question;
+export function decideKubeletRestart(input: KubeletRestartDecision): Decision<KubeletRestartPlan> {
+  const { closer, request } = input;
   if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
   if ('kind' in chosen) return chosen;
-  const verdicts = chosen.map((node) => judgeNode(node, question));
+  const verdicts = chosen.map((node) => evaluateNode(node, input));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
 }
 
@@ -67,7 +67,7 @@ export function checkApi(observation: Observation): KubeletRestartPreflightFailu
   return { ...failure, because: `${failure.because}. ${advice}` };
 }
 
-function judgeNode(node: InspectedNode, question: KubeletRestartDecision): Decision<KubeletRestartPlan> {
+function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decision<KubeletRestartPlan> {
   const { kubelet, name, isMaster } = node;
   if (!kubelet.known) return notInspectedRefusal(node, kubelet);
   const seen = kubelet.value;
@@ -79,13 +79,13 @@ function judgeNode(node: InspectedNode, question: KubeletRestartDecision): Decis
       evidenceOf(node),
     );
   const found: StalledNode = { node, seen, stall };
-  const failure = checkNode(found) ?? (isMaster ? checkMaster(found, question) : undefined);
-  const { observation, runId, scripts } = question;
+  const failure = checkNode(found) ?? (isMaster ? checkMaster(found, input) : undefined);
+  const { observation, runId, scripts } = input;
   if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
     return wait('ApiServerStarting', failure.because, failure.evidence);
   if (failure) return refuseFor(failure);
   const because = `${sentenceCase(describeStall(name, stall))}.`;
-  const pins = {
+  const params = {
     runId,
     scripts,
     isMaster,
@@ -97,7 +97,7 @@ function judgeNode(node: InspectedNode, question: KubeletRestartDecision): Decis
       observation,
     ),
   };
-  const plan = planRestart({ cluster: observation.cluster, node: name, because, pins });
+  const plan = planRestart({ cluster: observation.cluster, node: name, because, pins: params });
   const evidence = [...evidenceOf(node), ...evidenceFrom(kubelet.source, seen.traces)];
   return propose(plan, evidence);
 }

@@ -9,7 +9,7 @@ export const kubeletRestartRefusals = {
   NodeUnreachable: {
     handOver:
       'Restore SSH access to the node (console, BMC or jump host). If only the host key is unknown, compare it with the key on the node and add it. Then try again.',
-    lookAgain: 'was-seen',
+    reobserve: 'was-seen',
   },
   NodeCordoned: {
     handOver:
@@ -25,7 +25,7 @@ export const kubeletRestartRefusals = {
   KubeletStarting: {
     handOver:
       'Check `journalctl -u kubelet` on the node. A crash-looping kubelet logs the cause there; another restart would not help.',
-    lookAgain: 'always',
+    reobserve: 'always',
   },
   CertificateUnusable: {
     handOver:
@@ -33,7 +33,7 @@ export const kubeletRestartRefusals = {
   },
   NodeCutOff: {
     handOver: 'Restore connectivity to the API server, then try again. Until then, a restart would not help.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   DiskReadOnly: {
     handOver:

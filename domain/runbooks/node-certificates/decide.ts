@@ -14,7 +14,7 @@ import { checkEtcdMajority } from './quorum.ts';
 import { type CertificateRefusal, refuse, refuseFor } from './refusals.ts';
 import { certificateSteps } from './steps/index.ts';
 
-export interface CertificateQuestion extends DecisionInput {
+export interface CertificateDecision extends DecisionInput {
   closer: PendingCertificates;
 }
 
@@ -28,8 +28,8 @@ export interface CertificateQuestion extends DecisionInput {
  * 3. The signer is running (`SignerDown`), and cpr has permission to approve CSRs (`PowersMissing`).
  * 4. A majority of etcd members is known to be healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`).
  */
-export function decideNodeCertificates(question: CertificateQuestion): Decision<NodeCertificatePlan> {
-  const { observation, closer, request, runId, scripts } = question;
+export function decideNodeCertificates(input: CertificateDecision): Decision<NodeCertificatePlan> {
+  const { observation, closer, request, runId, scripts } = input;
   if (!closer.nodes.known)
     return refuse('EvidenceIncomplete', 'could not determine which nodes are waiting for certificates', [
       factOf(closer.nodes, 'Nodes and CSRs', () => ''),
@@ -40,7 +40,7 @@ export function decideNodeCertificates(question: CertificateQuestion): Decision<
   if (request.node !== undefined && nodes.length === 0)
     return refuse('UnknownNode', `${cluster} has no Node ${request.node}`, []);
   const evidence = evidenceOf(closer, nodes);
-  const late = notWaitingVerdict(question, nodes, evidence) ?? runPreflightChecks(question, all);
+  const late = notWaitingVerdict(input, nodes, evidence) ?? runPreflightChecks(input, all);
   if (late) return late;
   const namesOf = (isMaster: boolean) =>
     nodes.filter((node) => node.isMaster === isMaster).map(({ name }) => name);
@@ -59,17 +59,17 @@ export function decideNodeCertificates(question: CertificateQuestion): Decision<
   return propose(plan, evidence);
 }
 
-function workerParameters(workers: string[], closer: PendingCertificates) {
-  const withoutHostKey = workers.filter((name) => closer.withoutHostKey?.includes(name));
+function workerParameters(workers: string[], details: PendingCertificates) {
+  const withoutHostKey = workers.filter((name) => details.withoutHostKey?.includes(name));
   return { workers, ...(withoutHostKey.length > 0 && { withoutHostKey }) };
 }
 
 function notWaitingVerdict(
-  question: CertificateQuestion,
+  input: CertificateDecision,
   nodes: NodeCsrStatus[],
   evidence: Evidence[],
 ): Decision<NodeCertificatePlan> | undefined {
-  const { observation, request } = question;
+  const { observation, request } = input;
   if (nodes.some(isWaiting)) return undefined;
   // A bootstrap CSR is trusted only once the kubelet stops posting status, and the Node lags by a minute or more.
   const lagging = observation.masters
@@ -80,7 +80,7 @@ function notWaitingVerdict(
   // Without a controller manager the status never changes.
   if (lagging.length > 0)
     return (
-      runPreflightChecks(question, nodes) ??
+      runPreflightChecks(input, nodes) ??
       wait(
         'NodeStatusStale',
         `the kubelet on ${listOf(lagging)} has no valid certificate, but its CSR is trusted only once the Node's status is Unknown, which takes about a minute`,
@@ -92,7 +92,7 @@ function notWaitingVerdict(
 }
 
 function runPreflightChecks(
-  { observation, closer }: CertificateQuestion,
+  { observation, closer }: CertificateDecision,
   all: NodeCsrStatus[],
 ): Refuse | undefined {
   const masters = all.filter(({ isMaster }) => isMaster).map(({ name }) => name);

@@ -15,12 +15,12 @@ export function summarizePendingCsrs(
   requests: readonly KubeletCsr[],
   now: number,
 ): { nodes: NodeCsrStatus[]; strangers: UnmatchedCsrs[] } {
-  const judge = createCsrMatcher(nodes);
+  const matchCsr = createCsrMatcher(nodes);
   const matching = new Map<string, KubeletCsr[]>();
   const unmatched: [because: string, name: string][] = [];
   for (const request of requests) {
     if (!isRecent(request, now)) continue;
-    const result = judge(request);
+    const result = matchCsr(request);
     if (result.fits) {
       const key = `${result.kind} ${result.node}`;
       const others = matching.get(key);

@@ -8,7 +8,7 @@ export const certificateRefusals = {
   },
   SignerDown: {
     handOver: 'Restore the kube-controller-manager first: certificates cannot be issued without it.',
-    lookAgain: 'was-shown',
+    reobserve: 'was-shown',
   },
   PowersMissing: {
     handOver:

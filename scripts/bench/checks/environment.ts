@@ -33,7 +33,7 @@ export async function openEnvironment(binary: string) {
   opened.defer(() => killChild(worker));
   await nextMessage(worker);
   const client = new Client({ connection });
-  const look = (number: number): Promise<HealthCheckResult> => {
+  const runCheck = (number: number): Promise<HealthCheckResult> => {
     const cluster = clusterNamed(number % CLUSTERS);
     return client.workflow.execute('HealthCheck', {
       workflowId: `${healthCheckScheduleId(cluster)}-${crypto.randomUUID()}`,
@@ -42,7 +42,7 @@ export async function openEnvironment(binary: string) {
     });
   };
   const kept = opened.move();
-  return { api, worker, look, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return { api, worker, look: runCheck, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 function clusterNamed(number: number): string {

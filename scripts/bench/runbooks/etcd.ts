@@ -45,9 +45,9 @@ export async function measureEtcd(lab: Lab, say: (text: string) => void): Promis
   await stage.startWorker();
   await requireSteady(lab);
   say('one observation of healthy members');
-  const look = await measureObservation(stage);
+  const observation = await measureObservation(stage);
   say('the runbook replaces a member that has lost its data');
-  return { look, ...(await measureRun(stage, bare)) };
+  return { look: observation, ...(await measureRun(stage, bare)) };
 }
 
 /** A recovery of a healthy cluster only observes it, and refuses. */

@@ -73,11 +73,11 @@ async function recoverWithKills(
   const times = await activityTimes(recovery);
   const backup = retriedActivity(times, 'backUpKubelet');
   const credential = retriedActivity(times, 'installBootstrapCredential');
-  const look = times.findLast(
+  const observation = times.findLast(
     (each) => each.name === 'observeControlPlane' && each.endedAt < backup.scheduledAt,
   );
   return {
-    look: look ? look.endedAt - look.startedAt : NaN,
+    look: observation ? observation.endedAt - observation.startedAt : NaN,
     voteToAct: backup.scheduledAt - (await approvedAt(recovery)),
     sameHost: backup.startedAt - firstDied,
     // If the held attempt timed out before the kill, nothing was measured.

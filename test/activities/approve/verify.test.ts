@@ -13,8 +13,8 @@ describe('a valid signature', () => {
       const approvers = allow('# approvers', '', `someone,${name}@example.com ${keys.publicKey(name)}`);
       const statement = approval(`${name}@example.com`);
       const verdict = await verify(approvers, statement, keys.sign(name, statement));
-      const proof = { principal: `${name}@example.com`, key: keys.fingerprint(name) };
-      assert.deepEqual(verdict, { valid: true, proof });
+      const signer = { principal: `${name}@example.com`, key: keys.fingerprint(name) };
+      assert.deepEqual(verdict, { valid: true, proof: signer });
     });
   }
 

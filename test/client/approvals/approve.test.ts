@@ -39,16 +39,16 @@ describe('cpr approve', () => {
   });
 
   it('says that recoveries are paused, and `cpr status` then exits with 6', async () => {
-    const brake = {
-      ...unusedGateway().brake,
+    const pause = {
+      ...unusedGateway().pauses,
       read: async () => ({ state: 'on', brake: activePause }) as const,
     };
     const { out } = await cpr(`approve lab --digest ${digest}`, {
       ...acceptingRun(waiting()).gateway,
-      brake,
+      pauses: pause,
     });
     assert.match(out, /Approved[^]*Paused by [^]*cpr resume lab/);
-    assert.equal((await cpr('status lab', { ...acceptingRun(acting()).gateway, brake })).code, 6);
+    assert.equal((await cpr('status lab', { ...acceptingRun(acting()).gateway, pauses: pause })).code, 6);
   });
 
   for (const answer of ['', 'y', 'yes', 'prod-eu-1', 'LAB']) {

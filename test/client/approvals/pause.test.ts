@@ -127,7 +127,7 @@ function fakePauseGateway(given: Partial<PauseGateway>) {
   const { pause } = given;
   const gateway: Partial<Gateway> = {
     newestRun: async () => undefined,
-    brake: {
+    pauses: {
       read: async () => off,
       state: async () => state,
       resume: async (_cluster, release) => {

@@ -56,9 +56,10 @@ describe('signed approvals', () => {
       answers: ['lab'],
     });
     assert.equal(code, 0, err);
-    const [vote] = sent;
-    await assertSignedBy(vote);
-    for (const value of Object.values({ ...vote, signature: anna })) assert.ok(err.includes(value), value);
+    const [response] = sent;
+    await assertSignedBy(response);
+    for (const value of Object.values({ ...response, signature: anna }))
+      assert.ok(err.includes(value), value);
   });
 
   it('signs nothing until the plan is confirmed', async () => {
@@ -220,9 +221,9 @@ describe('cpr approve --print', () => {
 
   it('--from signs a rejection too', async () => {
     const { out } = await fromPage(copied(), {}, 'reject lab --reason no --print');
-    const vote = JSON.parse(out) as ApprovalResponse;
-    assert.equal(vote.decision, 'reject');
-    await assertSignedBy(vote);
+    const response = JSON.parse(out) as ApprovalResponse;
+    assert.equal(response.decision, 'reject');
+    await assertSignedBy(response);
   });
 
   it('--from signs nothing when the wrong cluster name is typed', async () => {

@@ -43,10 +43,10 @@ describe('A decision on the approval page', () => {
     const session = await signIn(anna);
     const body = await signed(anna, runPath, approval, session);
     await post(runPath, body, session);
-    const vote = { ...sentStatement(sent[0]!).statement, at: 'earlier' } as unknown as RecordedResponse;
-    state.gate!.votes.push(vote);
+    const response = { ...sentStatement(sent[0]!).statement, at: 'earlier' } as unknown as RecordedResponse;
+    state.gate!.votes.push(response);
     assert.match((await post(runPath, body, session)).body, /has already approved/);
-    vote.withdrawnAt = 'later';
+    response.withdrawnAt = 'later';
     assert.match((await post(runPath, body, session)).body, /no longer in effect/);
     state.gate!.votes = [];
     clock.now += 10 * 60_000;
@@ -111,7 +111,9 @@ describe('A decision on the approval page', () => {
   });
 
   it("shows the run's refusal", async (t) => {
-    const gateway = { vote: () => Promise.reject(failure('RefusedByRun', { what: 'The key is revoked.' })) };
+    const gateway = {
+      respond: () => Promise.reject(failure('RefusedByRun', { what: 'The key is revoked.' })),
+    };
     const { post } = await servePage(t, { localUser: 'oncall', gateway });
     const { status, body } = await post(runPath, { ...approval, by: 'oncall' });
     assert.deepEqual([status, body], [409, 'The key is revoked.']);

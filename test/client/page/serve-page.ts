@@ -105,8 +105,8 @@ function fakeGateway(state: RunState, sent: object[]): Partial<Gateway> {
     openRuns: async () => (outcome ? [] : [run]),
     checks: async () => new Map(),
     state: async () => state,
-    brake: { read: async () => ({ state: 'off' }) } as unknown as Gateway['brake'],
-    vote: record,
+    pauses: { read: async () => ({ state: 'off' }) } as unknown as Gateway['pauses'],
+    respond: record,
     resolve: record,
     abort: record,
   };

@@ -57,8 +57,8 @@ describe('The view of a run', () => {
   });
 
   it('tells an approver that recoveries are paused', async (t) => {
-    const brake = { read: async () => ({ state: 'on', brake: activePause }) } as never;
-    const { get } = await servePage(t, { localUser: 'oncall', gateway: { brake } });
+    const pause = { read: async () => ({ state: 'on', brake: activePause }) } as never;
+    const { get } = await servePage(t, { localUser: 'oncall', gateway: { pauses: pause } });
     assert.match(textOf((await get(runPath)).body), /Paused by olga.*No change starts.*Approve/);
   });
 
@@ -76,8 +76,8 @@ describe('The view of a run', () => {
     const hostile = '"><img src=x> [a](https://example.org) ![b](x) <https://example.org> \u202E';
     const free =
       /^(sentence|because|what|from|to|undo|error|errorType|advice|note|by|reason|fact|source|text|node|target)$/;
-    const vote = { gate: 'plan-1', nonce: '', decision: 'approve', by: '', reason: '', at: '' };
-    const voted = { ...waiting(), gate: { ...waiting().gate, votes: [vote] }, paused: activePause };
+    const response = { gate: 'plan-1', nonce: '', decision: 'approve', by: '', reason: '', at: '' };
+    const voted = { ...waiting(), gate: { ...waiting().gate, votes: [response] }, paused: activePause };
     for (const state of [voted, acting(), blocked(), ended('aborted')]) {
       const text = JSON.stringify(state, (key, value: unknown) => (free.test(key) ? hostile : value));
       const page = render(JSON.parse(text) as RunState, hostile);

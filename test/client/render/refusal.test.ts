@@ -8,9 +8,9 @@ import { acting, ended } from '../support/states.ts';
 const view = { wide: false, style: plain };
 
 /** A run that was refused before it had a plan. */
-function refusal(handOver = 'Restore kube-controller-manager, then run `cpr recover lab` again.'): RunState {
+function refusal(nextStep = 'Restore kube-controller-manager, then run `cpr recover lab` again.'): RunState {
   const sentence = 'No kube-controller-manager holds the leader Lease, so certificates cannot be signed.';
-  return { ...ended('refused', { reason: 'SignerDown', sentence, handOver }), steps: [] };
+  return { ...ended('refused', { reason: 'SignerDown', sentence, handOver: nextStep }), steps: [] };
 }
 
 test('a refusal shows the reason, the next step and the explain command', () => {

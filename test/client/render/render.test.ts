@@ -19,7 +19,7 @@ import {
 
 const view: View = { now, wide: false, style: plain, page: 'http://ui.test/run' };
 const wide: View = { ...view, wide: true };
-const owed = { what: 'finalize the credentials of master-1', keptBy: 'workflow follow-up/lab/master-1' };
+const followUp = { what: 'finalize the credentials of master-1', keptBy: 'workflow follow-up/lab/master-1' };
 
 describe('screens', () => {
   const pages: Record<string, () => string> = {
@@ -30,7 +30,7 @@ describe('screens', () => {
     'a running recovery, wide': () => renderRun(acting(), wide),
     'a blocked recovery': () => renderRun(blocked(), view),
     'a recovery that requires follow-up': () =>
-      renderRun(ended('owed', { owed, sentence: 'master-1 is Ready.' }), view),
+      renderRun(ended('owed', { owed: followUp, sentence: 'master-1 is Ready.' }), view),
     'a paused recovery': () => renderRun({ ...acting(), paused: activePause }, view),
     'a recovery whose plan has changed': () => renderRun(withChangedPlan(), view),
     'a step that can be skipped': () => renderRun(skippable(), view),
@@ -122,9 +122,13 @@ const faults = [
 
 function withChangedPlan(): RunState {
   const state = waiting();
-  const proof = { principal: 'anna', key: 'SHA256:anna' };
-  const vote = { gate: 'plan-2', nonce: 'n', decision: 'approve', by: 'anna', reason: 'seen' } as const;
-  Object.assign(state.gate!, { id: 'plan-2', mode: 'signed', votes: [{ ...vote, at: startedAt, proof }] });
+  const signer = { principal: 'anna', key: 'SHA256:anna' };
+  const response = { gate: 'plan-2', nonce: 'n', decision: 'approve', by: 'anna', reason: 'seen' } as const;
+  Object.assign(state.gate!, {
+    id: 'plan-2',
+    mode: 'signed',
+    votes: [{ ...response, at: startedAt, proof: signer }],
+  });
   const lines = ['  … 3 unchanged lines', '- bootstrap: old', '+ bootstrap: new'];
   const plans = { before: 'a', after: 'b', lines };
   state.gate!.votesNeeded = 2;

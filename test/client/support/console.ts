@@ -113,14 +113,14 @@ export function unusedGateway(): Gateway {
     state: unexpected('state'),
     result: unexpected('result'),
     report: unexpected('report'),
-    vote: unexpected('vote'),
+    respond: unexpected('respond'),
     resolve: unexpected('resolve'),
     abort: unexpected('abort'),
     supersede: unexpected('supersede'),
     customRunbooks: async () => ({ names: [], errors: [] }),
     testNotifiers: unexpected('testNotifiers'),
     undelivered: async () => [],
-    brake: {
+    pauses: {
       read: async () => ({ state: 'off' }),
       state: unexpected('brake.state'),
       pause: unexpected('brake.pause'),

@@ -35,16 +35,20 @@ type Sent = ApprovalResponse | AbortRequest | ResolveStep;
 
 /** A run in the given state that accepts and records every message. */
 export function acceptingRun(state: RunState) {
-  const votes: ApprovalResponse[] = [];
+  const responses: ApprovalResponse[] = [];
   const sent: Sent[] = [];
   const accept = async (_run: unknown, message: Sent) => {
     sent.push(message);
     return 'Accepted.';
   };
-  const vote: Gateway['vote'] = async (_run, response) => {
-    votes.push(response);
+  const respond: Gateway['respond'] = async (_run, response) => {
+    responses.push(response);
     sent.push(response);
     return { have: 1, need: 1, sentence: 'Approved: 1 of 1.' };
   };
-  return { gateway: { ...runThrough(state), vote, abort: accept, resolve: accept }, votes, sent };
+  return {
+    gateway: { ...runThrough(state), respond, abort: accept, resolve: accept },
+    votes: responses,
+    sent,
+  };
 }

@@ -14,7 +14,7 @@ const request: RecoveryRequest = {
   requester: 'anna@bastion',
   origin: 'cli',
 };
-const vote = { gate: 'plan-1', nonce: 'n', decision: 'approve', by: 'anna', reason: 'read it' } as const;
+const response = { gate: 'plan-1', nonce: 'n', decision: 'approve', by: 'anna', reason: 'read it' } as const;
 
 function refusalText(message: string) {
   const attempt = { place: { address: '', namespace: '' }, cluster: 'lab', doing: '' };
@@ -89,7 +89,7 @@ describe('the Temporal gateway', () => {
     const failures = await Promise.all([
       failureOf(fakeTemporal({ describeQueue: grpc(4) }).gateway.diagnose('lab', { timeoutMs: 1000 })),
       failureOf(fakeTemporal({ describeQueue: grpc(8) }).gateway.diagnose('lab', { timeoutMs: 1000 })),
-      failureOf(fakeTemporal({ update: throttled }).gateway.vote(run, vote)),
+      failureOf(fakeTemporal({ update: throttled }).gateway.respond(run, response)),
     ]);
     for (const { text } of failures) {
       assert.match(text.what, /^Temporal at temporal\.test:7233 is overloaded/);
@@ -148,9 +148,9 @@ describe('the Temporal gateway', () => {
 
   it('reuses the update ID only for an identical approval', async () => {
     const temporal = fakeTemporal();
-    await temporal.gateway.vote(run, vote);
-    await temporal.gateway.vote(run, vote);
-    await temporal.gateway.vote(run, { ...vote, decision: 'reject' });
+    await temporal.gateway.respond(run, response);
+    await temporal.gateway.respond(run, response);
+    await temporal.gateway.respond(run, { ...response, decision: 'reject' });
     const ids = temporal.calls['update']!.map(([, options]) => (options as { updateId: string }).updateId);
     assert.equal(ids[0], ids[1]);
     assert.notEqual(ids[0], ids[2]);
@@ -194,7 +194,7 @@ describe('the Temporal gateway', () => {
   ];
   for (const [what, error, code, exitCode] of errors) {
     it(`reports ${what} as ${code}`, async () => {
-      const failed = await failureOf(fakeTemporal({ update: error }).gateway.vote(run, vote));
+      const failed = await failureOf(fakeTemporal({ update: error }).gateway.respond(run, response));
       assert.equal(failed.code, code);
       assert.equal(failed.exitCode, exitCode);
       assert.notEqual(failed.text.what, '');
@@ -203,7 +203,7 @@ describe('the Temporal gateway', () => {
 
   it('passes on the reason and message of a refusal', async () => {
     const error = updateFailed('The nonce does not match this approval request.', 'WrongNonce');
-    const failed = await failureOf(fakeTemporal({ update: error }).gateway.vote(run, vote));
+    const failed = await failureOf(fakeTemporal({ update: error }).gateway.respond(run, response));
     assert.equal(failed.text.reason, 'WrongNonce');
     assert.equal(failed.text.what, 'The nonce does not match this approval request.');
   });

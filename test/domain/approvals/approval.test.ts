@@ -107,10 +107,10 @@ function withdrawnApprovals(count: number): RecordedResponse[] {
   }));
 }
 
-function refusal(decision: string, votes: RecordedResponse[], by = 'Ben'): string {
+function refusal(decision: string, responses: RecordedResponse[], by = 'Ben'): string {
   const result = validateResponse(
     { ...approval, by, decision },
-    approvalRequest({ votesNeeded: 2, votes }),
+    approvalRequest({ votesNeeded: 2, votes: responses }),
     now,
   );
   return 'refused' in result ? result.refused : 'counts';
@@ -125,10 +125,10 @@ test('a request with too many responses refuses approvals but accepts a withdraw
 });
 
 test('the report keeps a limited number of responses and drops withdrawn approvals first', () => {
-  const votes: RecordedResponse[] = [];
-  remember(votes, recorded);
-  for (const each of withdrawnApprovals(1_000)) remember(votes, each);
-  assert.equal(votes.length, 200);
-  assert.equal(votes[0], recorded);
-  assert.equal(votes.at(-1)?.reason, 'seen 999');
+  const responses: RecordedResponse[] = [];
+  remember(responses, recorded);
+  for (const each of withdrawnApprovals(1_000)) remember(responses, each);
+  assert.equal(responses.length, 200);
+  assert.equal(responses[0], recorded);
+  assert.equal(responses.at(-1)?.reason, 'seen 999');
 });

@@ -18,11 +18,11 @@ const seed = 20_261_122;
 
 const now = '2026-11-22T12:00:10.000Z';
 const state = waitingRun();
-const gate = state.gate!;
+const request = state.gate!;
 const blocked = blockedRun();
 const validApproval: Record<string, unknown> = {
-  gate: gate.id,
-  nonce: gate.nonce,
+  gate: request.id,
+  nonce: request.nonce,
   decision: 'approve',
   by: 'Anna',
   reason: 'go',
@@ -102,7 +102,7 @@ test('any input is validated without throwing, and only fully valid input is acc
   let accepted = 0;
   await fc.assert(
     fc.property(anyInput, (sent) => {
-      accepted += checkResponse(sent, gate);
+      accepted += checkResponse(sent, request);
       checkCommands(sent);
     }),
     { seed, numRuns: 2_000 },
@@ -111,7 +111,7 @@ test('any input is validated without throwing, and only fully valid input is acc
 });
 
 test('in signed mode, input without a signature is always refused', async () => {
-  const signed: ApprovalRequest = { ...gate, mode: 'signed' };
+  const signed: ApprovalRequest = { ...request, mode: 'signed' };
   const acting: RunState = { ...state, approvals: 'signed' };
   const unsigned = anyInput.filter(
     (sent) => !(typeof sent === 'object' && sent !== null && 'signature' in sent),

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { findPause, type PauseSource } from '../../../domain/approvals/pause-reading.ts';
 import type { PauseDescription } from '../../../domain/approvals/pause.ts';
 
-const brake = { by: 'olga', reason: 'the switch', since: '2026-11-22T03:01:00.000Z' };
+const pause = { by: 'olga', reason: 'the switch', since: '2026-11-22T03:01:00.000Z' };
 
 /** Runs of the pause workflow, oldest first. `unverified`: never accepted. `foreign`: another workflow type. */
 function temporal(statuses: readonly string[], listed = statuses.length): PauseSource {
@@ -11,7 +11,7 @@ function temporal(statuses: readonly string[], listed = statuses.length): PauseS
     const [status = '', flaw] = name.split(' ');
     const type = flaw === 'foreign' ? 'HealthCheck' : 'Brake';
     const run = { runId: `run-${index}`, type, status: { name: status }, startTime: new Date(index * 1000) };
-    return status === 'FAILED' || flaw === 'unverified' ? run : { ...run, memo: { brake } };
+    return status === 'FAILED' || flaw === 'unverified' ? run : { ...run, memo: { brake: pause } };
   });
   return {
     getHandle: (_workflowId, runId) => ({

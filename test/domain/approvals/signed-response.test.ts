@@ -50,16 +50,16 @@ test('in signed mode a complete response reaches the signature check, and the pa
 });
 
 test('two names with one key count as one person, who can still reject and withdraw', () => {
-  const proof = { principal: 'ben', key: 'SHA256:same' };
+  const signer = { principal: 'ben', key: 'SHA256:same' };
   const at = approvalRequest({
     mode: 'signed',
     votesNeeded: 2,
     votes: [{ ...recorded, proof: { principal: 'anna', key: 'SHA256:same' } }],
   });
-  assert.equal(validateApprover({ ...approval, by: 'Ben' }, proof, at)?.[0], 'DuplicateVote');
+  assert.equal(validateApprover({ ...approval, by: 'Ben' }, signer, at)?.[0], 'DuplicateVote');
   assert.equal(
-    validateApprover({ ...approval, by: 'Ben' }, { ...proof, key: 'SHA256:other' }, at),
+    validateApprover({ ...approval, by: 'Ben' }, { ...signer, key: 'SHA256:other' }, at),
     undefined,
   );
-  assert.equal(validateApprover({ ...approval, by: 'Ben', decision: 'reject' }, proof, at), undefined);
+  assert.equal(validateApprover({ ...approval, by: 'Ben', decision: 'reject' }, signer, at), undefined);
 });

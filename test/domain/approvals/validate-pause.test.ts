@@ -58,8 +58,15 @@ test('a resume is bound to an active pause, and to its own time', () => {
     [{ expires: 'never' }, 'on', 'MalformedCommand'],
     [{ issued: '2026-12-18T01:00:00Z', expires: '2026-12-18T01:05:00Z' }, 'on', 'CommandExpired'],
   ] as const) {
-    const brake = { by: pause.by, reason: pause.reason, since: pause.issued };
-    const state: PauseState = { ...resume, mode: 'signed', phase, brake, refused: [], refusedCount: 0 };
+    const currentPause = { by: pause.by, reason: pause.reason, since: pause.issued };
+    const state: PauseState = {
+      ...resume,
+      mode: 'signed',
+      phase,
+      brake: currentPause,
+      refused: [],
+      refusedCount: 0,
+    };
     const result = validateResume({ ...resume, ...change }, state, pause.issued);
     assert.equal('refused' in result ? result.refused : undefined, expected, JSON.stringify(change));
   }

@@ -10,7 +10,7 @@ import { crash, forDiagnosis, hostOf, logError, programsOf } from '../../support
 import { healthyObservation, masterOf, masters } from '../../support/observations.ts';
 
 /** The verdict, the checks that did not pass, and the findings. */
-function judge(change: (observation: Observation) => unknown) {
+function evaluate(change: (observation: Observation) => unknown) {
   const observation = forDiagnosis(healthyObservation());
   change(observation);
   const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
@@ -25,25 +25,25 @@ function judge(change: (observation: Observation) => unknown) {
 
 test('a healthy cluster passes every check', () => {
   assert.deepEqual(
-    judge(() => {}),
+    evaluate(() => {}),
     { verdict: 'healthy', checks: [], findings: [] },
   );
 });
 
 test('a fault fails its own check only', () => {
-  const { verdict, checks } = judge((observation) => (hostOf(observation).fileSystems[0]!.freeBytes = 0));
+  const { verdict, checks } = evaluate((observation) => (hostOf(observation).fileSystems[0]!.freeBytes = 0));
   assert.deepEqual([verdict, checks], ['unhealthy', ['disks: fail']]);
 });
 
 test('a component that is down on every master also fails the static pods check', () => {
-  const { checks } = judge((observation) => {
+  const { checks } = evaluate((observation) => {
     for (const node of masters) crash(observation, 'kube-scheduler', 'bad config', node);
   });
   assert.deepEqual(checks, ['static pods: fail', 'scheduler: fail']);
 });
 
 test('a cluster without findings is inconclusive if the host of a master could not be inspected', () => {
-  const { verdict, checks, findings } = judge((observation) => {
+  const { verdict, checks, findings } = evaluate((observation) => {
     const failed = unknown('jq: command not found', 'ssh');
     Object.assign(masterOf(observation, 'master-2'), { host: failed, programs: failed });
   });
@@ -52,7 +52,7 @@ test('a cluster without findings is inconclusive if the host of a master could n
 });
 
 test('checks that lack permission are listed with the file to apply, and the cluster is healthy', () => {
-  const { verdict, checks, findings } = judge(({ functions }) => {
+  const { verdict, checks, findings } = evaluate(({ functions }) => {
     const forbidden = unknown('403', 'GET', 'ApiForbidden');
     Object.assign(functions!, { scheduler: forbidden, unavailableApis: forbidden });
   });
@@ -64,7 +64,7 @@ test('checks that lack permission are listed with the file to apply, and the clu
 });
 
 test('a check neither passes nor fails while a rollout restarts its component', () => {
-  const { verdict, checks } = judge((observation) => {
+  const { verdict, checks } = evaluate((observation) => {
     rollOutRevision(observation);
     masterOf(observation, 'master-1').apiServer = known(
       { healthy: false, detail: 'connection refused' },
@@ -87,12 +87,12 @@ function timeOut(observation: Observation): void {
 }
 
 test('a timeout is inconclusive, and does not blame the master that had not responded yet', () => {
-  const { verdict, findings } = judge(timeOut);
+  const { verdict, findings } = evaluate(timeOut);
   assert.deepEqual([verdict, findings], ['inconclusive', []]);
 });
 
 test('a timeout keeps the faults that were found before it', () => {
-  const { verdict, findings } = judge((observation) => {
+  const { verdict, findings } = evaluate((observation) => {
     timeOut(observation);
     hostOf(observation).fileSystems[0]!.freeBytes = 0;
   });
@@ -128,7 +128,7 @@ const gaps: [check: string, change: (observation: Observation) => unknown][] = [
 ];
 for (const [check, change] of gaps)
   test(`a check does not pass without its evidence (${check})`, () =>
-    assert.deepEqual(judge(change).checks, [check]));
+    assert.deepEqual(evaluate(change).checks, [check]));
 
 for (const [program, operation, verdict] of [
   ['kubelet', 'CreateContainer in sandbox from runtime service failed', 'healthy'],
@@ -137,7 +137,7 @@ for (const [program, operation, verdict] of [
 ] as const)
   test(`a read-only path in "${operation}" leaves the cluster ${verdict}`, () => {
     assert.equal(
-      judge((seen) => logError(seen, program, `${operation}: read-only file system`)).verdict,
+      evaluate((seen) => logError(seen, program, `${operation}: read-only file system`)).verdict,
       verdict,
     );
   });
@@ -147,7 +147,7 @@ for (const [platformName, severity] of [
   ['kubeadm', 'warning'],
 ] as const)
   test(`a denial in kube-system has the severity ${severity} on ${platformName}`, () => {
-    const { findings } = judge((seen) => {
+    const { findings } = evaluate((seen) => {
       seen.platformName = platformName;
       hostOf(seen).admission[1]!.outcome = 'denied';
     });
@@ -159,7 +159,7 @@ for (const [failing, severity] of [
   ['informer-sync', 'warning'],
 ] as const)
   test(`an API server that fails its ${failing} check is ${severity}, and precedes an expiring certificate`, () => {
-    const { findings } = judge((seen) => {
+    const { findings } = evaluate((seen) => {
       const master = masterOf(seen, 'master-1');
       master.apiServer = known({ healthy: false, detail: '500' }, 'ssh');
       for (const pod of knownValue(master.mirrorPods)) pod.statusTime = seen.at;
@@ -181,7 +181,7 @@ for (const [failing, severity] of [
   });
 
 test('a failed connection to a custom port is attributed to the API server', () => {
-  const { findings } = judge((seen) => {
+  const { findings } = evaluate((seen) => {
     Object.assign(hostOf(seen, 'master-0'), { ports: { 443: 'API server' }, listening: [443] });
     hostOf(seen).connections = [
       { to: 'master-0', port: 443, failure: { kind: 'refused', error: 'refused' } },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
   checkNewOverride,
-  type LeaseEnd,
+  type OverrideEnd,
   type OverrideState,
   parseOverrideRequest,
   renderOverride,
@@ -19,7 +19,7 @@ const state: OverrideState = {
   deadline,
   phase: 'watching',
 };
-const foreign: LeaseEnd = {
+const foreign: OverrideEnd = {
   outcome: 'foreign',
   changed: false,
   keyRemains: true,
@@ -45,7 +45,7 @@ describe('The override page', () => {
       renderOverride(reverting),
       /reverting\*\* because its deadline passed[\s\S]*retried[\s\S]*forbidden/,
     );
-    const end: LeaseEnd = {
+    const end: OverrideEnd = {
       ...foreign,
       outcome: 'restored',
       keyRemains: false,

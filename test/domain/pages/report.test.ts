@@ -65,8 +65,8 @@ test('the report omits an empty section on residual risks', () => {
 test('a run that leaves a kubelet with cluster-admin reports the required follow-up and its owner', () => {
   const state = recoveredRun();
   const keptBy = 'workflow follow-up/lab/master-1';
-  const owed = { what: 'finalize the credentials of master-1', keptBy };
-  state.outcome = { ...state.outcome!, status: 'owed', owed };
+  const followUp = { what: 'finalize the credentials of master-1', keptBy };
+  state.outcome = { ...state.outcome!, status: 'owed', owed: followUp };
   const report = renderReport(state);
   assert.match(report, /^Recovered with follow-up required on /m);
   const left = `**Left to do:** finalize the credentials of master-1. Owner: ${keptBy}.`;
@@ -97,10 +97,10 @@ test('refused messages are listed with their reason, and older ones are counted'
 
 test('with signed approvals, the report shows the key for each name', () => {
   const state = recoveredRun();
-  const [vote] = state.outcome!.votes;
+  const [response] = state.outcome!.votes;
   state.approvals = 'signed';
   Object.assign(state.gate!, { mode: 'signed' });
-  Object.assign(vote!, { proof: { principal: 'Anna', key: 'SHA256:anna' } });
+  Object.assign(response!, { proof: { principal: 'Anna', key: 'SHA256:anna' } });
   const report = renderReport(state);
   assert.ok(report.includes('| `plan-1` | approve | Anna | key `SHA256:anna` | go |'), report);
   assert.ok(report.includes('This cluster uses signed approvals') && !report.includes('unverified'));

@@ -200,12 +200,18 @@ test('a blocked step explains what skipping means and which decisions must be si
 
 function signedRun(): RunState {
   const state = waitingRun({ approvals: 'signed' });
-  const vote = { gate: 'plan-1', nonce: 'n', decision: 'approve' as const, reason: 'seen', at: observedAt };
+  const response = {
+    gate: 'plan-1',
+    nonce: 'n',
+    decision: 'approve' as const,
+    reason: 'seen',
+    at: observedAt,
+  };
   Object.assign(state.gate!, { mode: 'signed', votesNeeded: 2 });
   state.gate!.votes = [
-    { ...vote, by: 'Anna', proof: { principal: 'Anna', key: 'SHA256:anna' } },
+    { ...response, by: 'Anna', proof: { principal: 'Anna', key: 'SHA256:anna' } },
     {
-      ...vote,
+      ...response,
       by: 'Bo',
       proof: { principal: 'Bo', key: 'SHA256:bo' },
       withdrawnAt: secondsAfter(observedAt, 60),

@@ -12,7 +12,7 @@ import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recov
 import { healthyObservation } from '../../../simulator/observations/control-plane.ts';
 import { decisionOn } from '../../support/decisions.ts';
 
-const pins = { runId: 'r1', scripts: { 'restore-etcd.sh': 'abc'.padEnd(64, '0') } };
+const params = { runId: 'r1', scripts: { 'restore-etcd.sh': 'abc'.padEnd(64, '0') } };
 const plan: Plan = {
   runbook: 'Any',
   cluster: 'prod',
@@ -21,7 +21,7 @@ const plan: Plan = {
   steps: [],
   proof: [],
   residualRisk: [],
-  pins,
+  pins: params,
 };
 const proposal: Proceed = { kind: 'proceed', plan, digest: digestOf(plan), because: '', evidence: [] };
 

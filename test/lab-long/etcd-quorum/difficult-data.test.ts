@@ -68,9 +68,9 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
 
   await setEncryptionKey(lab, '1');
   await restore.recover();
-  const pins = await restore.approve(t);
+  const params = await restore.approve(t);
   assert.deepEqual(
-    [pins.restore?.source.path, pins.alarms, pins.restore?.unchecked],
+    [params.restore?.source.path, params.alarms, params.restore?.unchecked],
     [backup, ['NOSPACE'], []],
   );
   await until('cpr status shows what the step is waiting for', 10, async () => {
@@ -118,11 +118,11 @@ test('every WAL is damaged: the newest database is restored, not the older backu
     return counts.every((count) => Number(count) > 0) || 'not yet';
   });
   await restore.recover();
-  const pins = await restore.approve(t);
-  assert.equal(pins.restore?.source.way, 'database');
+  const params = await restore.approve(t);
+  assert.equal(params.restore?.source.way, 'database');
   await restore.expectOutcome(t, 'healed');
   await lab.kubectl(['get', 'configmap', 'after-the-backup']);
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   await assertEtcdHealthy(lab);
   await assertHealthyAndClean(fixture);
 });

@@ -14,7 +14,7 @@ after(close);
 const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
 const hosts = Object.fromEntries(lab.masters.map((node) => [node, lab.address(node)]));
 /** No expected revision is set, so verification must detect the problem from the API servers alone. */
-const pins = {
+const params = {
   runId: 'false',
   hosts,
   first: 'master-0',
@@ -28,7 +28,7 @@ const pins = {
 };
 const verify = (timeoutMs: number) =>
   verifyQuorumServes(
-    { cluster, transport: transportTo(cluster), signal: new AbortController().signal, pins },
+    { cluster, transport: transportTo(cluster), signal: new AbortController().signal, pins: params },
     { soakMs: 0, timeoutMs },
   );
 const onAll = (script: string) => Promise.all(lab.masters.map((node) => on(lab, node, 'sh', '-ec', script)));

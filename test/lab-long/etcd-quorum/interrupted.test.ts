@@ -72,7 +72,7 @@ test('killing the worker, SSH or Temporal at each step up to the first write sti
   await on(lab, 'master-0', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
   await restore.recover();
   arm(0);
-  const pins = await restore.approve(t);
+  const params = await restore.approve(t);
   for (const [at, [how]] of interruptions.entries()) {
     await untilTriggered();
     if (how === 'holdAt') {
@@ -87,11 +87,11 @@ test('killing the worker, SSH or Temporal at each step up to the first write sti
   }
   await restore.expectOutcome(t, 'healed');
   assert.equal((await clusters.finish()).length, 1);
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   await assertEtcdHealthy(lab);
   const journal = await on(lab, 'master-0', 'journalctl', '-t', 'control-plane-recovery');
   for (const change of ['prepared a restore', 'moved /var/lib/etcd/member', 'moved the selected data to'])
-    assert.equal(journal.split(`run ${pins.runId}: ${change}`).length - 1, 1, change);
+    assert.equal(journal.split(`run ${params.runId}: ${change}`).length - 1, 1, change);
   assert.doesNotMatch(await on(lab, 'master-0', 'ls', '-a', '/etc/kubernetes/manifests'), /cpr/);
   await assertHealthyAndClean(fixture);
 });

@@ -127,9 +127,9 @@ test('EtcdQuorumRestore restores more than 2 GiB', async (t) => {
   await restore.break('etcd-quorum-lost', 'master-0');
   reportPeakMemory(t);
   await untilPlanned(t);
-  const pins = await restore.approve(t);
+  const params = await restore.approve(t);
   await restore.expectOutcome(t, 'healed');
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   await assertEtcdHealthy(lab);
   await assertHealthyAndClean(fixture);
 });

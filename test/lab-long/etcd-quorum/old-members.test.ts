@@ -16,15 +16,15 @@ const timeout = 25 * 60_000;
 
 /** Restores without these masters, then powers them on with their old data. */
 async function restoreWithout(t: TestContext, unreachable: string[]): Promise<void> {
-  const pins = await restore.approve(t);
-  assert.deepEqual(pins.silent, unreachable);
+  const params = await restore.approve(t);
+  assert.deepEqual(params.silent, unreachable);
   await restore.expectOutcome(t, 'owed');
   using clusters = watchClusters(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
   await powerOn(lab, unreachable);
   const messages = await fixture.temporal.client.workflow
-    .getHandle(guardWorkflowId(lab.name, pins.runId))
+    .getHandle(guardWorkflowId(lab.name, params.runId))
     .result();
   t.diagnostic(messages.join(' '));
   // The operator restarts the members in the meantime.

@@ -37,16 +37,16 @@ test(
     await restore.break('etcd-quorum-lost', 'master-0');
     await restore.recover('--runbook=EtcdQuorumRestore');
     shim.killAt({ script: 'start-etcd', when: 'ended' });
-    const pins = await restore.approve(t);
+    const params = await restore.approve(t);
     await reached(shim, restore.current());
     await old.kill();
 
     await fixture.startWorker();
     await restore.expectOutcome(t, 'healed');
-    await assertDataLossMatchesPlan(t, writer, pins);
+    await assertDataLossMatchesPlan(t, writer, params);
     await assertEtcdHealthy(lab);
     const { stdout } = await runCpr(fixture, ['diagnose', lab.name, '-o', 'json']);
-    assert.ok(stdout.includes(`/var/lib/etcd/quarantine-${pins.runId}`), 'the old quarantine is found');
+    assert.ok(stdout.includes(`/var/lib/etcd/quarantine-${params.runId}`), 'the old quarantine is found');
     await removeRetained(lab);
     await assertHealthyAndClean(fixture);
   },

@@ -91,7 +91,7 @@ test('a healthy cluster passes verification, with identical data on all members 
   }));
   const [executor] = all;
   assert.ok(executor);
-  const pins: EtcdParameters = {
+  const params: EtcdParameters = {
     runId: 'run-1',
     scripts: {},
     clusterId,
@@ -106,7 +106,7 @@ test('a healthy cluster passes verification, with identical data on all members 
     remediators: [],
     recipient: '',
   };
-  const input = { cluster: lab.name, pins, soakMs: 5_000, timeoutMs: 5 * 60_000 };
+  const input = { cluster: lab.name, pins: params, soakMs: 5_000, timeoutMs: 5 * 60_000 };
   for (const goal of ['rolled-out', 'voter', 'recovered'] as const)
     await awaitEtcd({ cluster, transport, signal }, { ...input, goal });
 });

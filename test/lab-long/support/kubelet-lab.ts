@@ -4,7 +4,7 @@ import { planOf } from '../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import type { Platform } from '../../../lib/lab-variants.ts';
-import { voteUpdate } from '../../../workflows/messages.ts';
+import { approvalUpdate } from '../../../workflows/messages.ts';
 import { whileBroken, withFault } from '../../lab/support/faults/broken.ts';
 import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
 import { type Recovery, untilApprovalRequest } from '../../temporal/support/recoveries.ts';
@@ -59,7 +59,7 @@ export async function approveAll(
       reason: 'as planned',
       cluster: subject.cluster,
     } as const;
-    await recovery.executeUpdate(voteUpdate, { args: [approval] });
+    await recovery.executeUpdate(approvalUpdate, { args: [approval] });
   }
   return { plan: planOf<KubeletPlan>('KubeletAuthRecovery', plan), at, voters };
 }

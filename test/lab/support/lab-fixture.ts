@@ -127,16 +127,16 @@ export async function approve(recovery: Recovery): Promise<number> {
 /** Approves a request that is known to be open. */
 export async function approveRequest(
   recovery: Recovery,
-  gate: NonNullable<RunState['gate']>,
+  request: NonNullable<RunState['gate']>,
 ): Promise<number> {
   const at = Date.now() / 1000;
   const approval = {
-    gate: gate.id,
-    nonce: gate.nonce,
+    gate: request.id,
+    nonce: request.nonce,
     decision: 'approve',
     by: 'grace',
     reason: 'as planned',
-    cluster: gate.subject.cluster,
+    cluster: request.subject.cluster,
   } as const;
   await sendResponse(recovery, approval);
   return at;

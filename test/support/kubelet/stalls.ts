@@ -56,23 +56,23 @@ export async function restartVerdict(
   const cluster = clusterWithWorkers();
   for (const [name, faults] of Object.entries(broken)) Object.assign(nodeIn(cluster, name), faults);
   const request = { cluster: 'lab', ...(named === undefined ? {} : { node: named }) };
-  const closer = await simulatedKubeletRestart(cluster, clock).examineKubelets(request);
+  const details = await simulatedKubeletRestart(cluster, clock).examineKubelets(request);
   const observation = observationOf(cluster, clock());
   const decision: KubeletRestartDecision = {
     observation,
-    closer,
+    closer: details,
     request: { ...request, requester: 'anna', origin: 'cli' },
     policy: defaultPolicy,
     runId: 'a1b2c3d4e5f6',
     scripts: cluster.scripts,
     now: observedAt,
   };
-  const node = (name: string) => closer.nodes.find((one) => one.name === name) ?? assert.fail(`no ${name}`);
+  const node = (name: string) => details.nodes.find((one) => one.name === name) ?? assert.fail(`no ${name}`);
   const on = (name: string) => {
     const { kubelet } = node(name);
     return kubelet.known ? kubelet.value : assert.fail(`${name} was not inspected`);
   };
-  change({ observation, closer, decision, on, node });
+  change({ observation, closer: details, decision, on, node });
   return decideRunbook(kubeletRestart, decision, digestOf);
 }
 

@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import {
-  brakeStateQuery,
-  brakeWorkflowId,
+  pauseStateQuery,
+  pauseWorkflowId,
   releaseSignal,
   releaseUpdate,
 } from '../../../workflows/messages.ts';
@@ -89,7 +89,7 @@ describe('Pausing and resuming recoveries', { concurrency: 4, timeout: 540_000 }
     await assert.rejects(long.result());
 
     const pauseHandle = await pause(recoveries, 'signed', signedRequest('pause', { nonce: 'n-1' }));
-    const { brake: shown, nonce, firstRun } = await pauseHandle.query(brakeStateQuery);
+    const { brake: shown, nonce, firstRun } = await pauseHandle.query(pauseStateQuery);
     assert.equal(shown.proof?.key, 'SHA256:key-of-olga');
     const release = async (input: object) =>
       await refusalOf(pauseHandle.executeUpdate(releaseUpdate, { args: [input as never] }));
@@ -135,7 +135,7 @@ function signedRequest(kind: string, about: object, issued = 0): Record<string, 
   const subject = {
     kind,
     cluster: 'signed',
-    workflow: brakeWorkflowId('signed'),
+    workflow: pauseWorkflowId('signed'),
     firstRun: '',
     plan: '',
     ...about,

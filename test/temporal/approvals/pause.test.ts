@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
-import { readBrake as readRealBrake } from '../../../activities/temporal/pause.ts';
+import { readBrake as readRealPause } from '../../../activities/temporal/pause.ts';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
 import { abort, approve } from '../support/approvals/commands.ts';
@@ -200,5 +200,5 @@ describe('Pausing the recoveries of a cluster', { concurrency: 4, timeout: 540_0
 async function reading(workflowId: string): Promise<PauseReading> {
   if (unreadable.has(workflowId.replace('brake/', '')))
     return { state: 'unknown', because: 'permission denied' };
-  return await readRealBrake({ workflowId });
+  return await readRealPause({ workflowId });
 }

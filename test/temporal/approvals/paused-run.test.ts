@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { WorkflowHandle } from '@temporalio/client';
-import { awaitBrake, readBrake as readRealBrake } from '../../../activities/temporal/pause.ts';
+import { awaitBrake, readBrake as readRealPause } from '../../../activities/temporal/pause.ts';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster, nodeIn } from '../../simulator/state.ts';
@@ -48,11 +48,11 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
     await untilState(recovery, ({ paused }) => paused !== undefined);
-    return { simulator, recovery, brake: pauseHandle! };
+    return { simulator, recovery, pauseHandle: pauseHandle! };
   }
 
   it('after a reset just before the restart, nothing is restarted without new approvals', async () => {
-    const { simulator, recovery, brake: pauseHandle } = await pausedBeforeRestart('reset');
+    const { simulator, recovery, pauseHandle } = await pausedBeforeRestart('reset');
     const again = await reset(recoveries, recovery, lastTask);
     await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('was reset')));
     await resume(pauseHandle);
@@ -64,7 +64,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   it('an abort just before the restart is honored, and the restart is shown as never started', async () => {
-    const { simulator, recovery, brake: pauseHandle } = await pausedBeforeRestart('aborted');
+    const { simulator, recovery, pauseHandle } = await pausedBeforeRestart('aborted');
     await abort(recovery);
     await resume(pauseHandle);
     const { outcome, state } = await untilFinished(recovery);
@@ -77,7 +77,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
 
   it('a rejection ends the run before its first action', async () => {
     const { cluster } = recoveries.host(brokenCluster('rejected'));
-    const { recovery, brake: pauseHandle } = await approvedWhilePaused(recoveries, cluster);
+    const { recovery, pauseHandle } = await approvedWhilePaused(recoveries, cluster);
     assert.deepEqual((await recovery.describe()).searchAttributes['IncidentState'], ['paused']);
     await respond(recovery, 'reject', 'ben');
     assert.equal((await untilFinished(recovery)).outcome.status, 'rejected');
@@ -87,7 +87,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
 
   it('a withdrawn approval returns the run to the same approval request', async () => {
     const { cluster } = recoveries.host(brokenCluster('withdrawn'));
-    const { recovery, brake: pauseHandle } = await approvedWhilePaused(recoveries, cluster);
+    const { recovery, pauseHandle } = await approvedWhilePaused(recoveries, cluster);
     await respond(recovery, 'withdraw', 'grace');
     await untilApprovalRequest(recovery);
     await resume(pauseHandle);
@@ -103,7 +103,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     it(`a plan that changes during a pause ${place} needs new approvals`, async () => {
       const { cluster } = recoveries.host(brokenCluster(place.replaceAll(' ', '-')));
       misreadsLeft.set(cluster.name, misread);
-      const { recovery, brake: pauseHandle } = await approvedWhilePaused(recoveries, cluster);
+      const { recovery, pauseHandle } = await approvedWhilePaused(recoveries, cluster);
       nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
       await resume(pauseHandle);
       await untilApprovalRequest(recovery, 'plan-2');
@@ -114,7 +114,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
   }
 
   it('an abort is still possible when the worker did not start the restart', async () => {
-    const { simulator, recovery, brake: pauseHandle } = await pausedAtRestart('not-started', 0);
+    const { simulator, recovery, pauseHandle } = await pausedAtRestart('not-started', 0);
     await abort(recovery);
     await resume(pauseHandle);
     assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
@@ -122,7 +122,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   it('no abort is possible when the restart may have happened and its reply was lost', async () => {
-    const { recovery, brake: pauseHandle } = await pausedAtRestart('in-doubt', 1);
+    const { recovery, pauseHandle } = await pausedAtRestart('in-doubt', 1);
     const refusal = await refusalOf(abort(recovery));
     assert.equal(refusal.type, 'PastPointOfNoReturn');
     const { steps } = await untilState(recovery, ({ paused }) => paused !== undefined);
@@ -153,7 +153,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
     await untilState(recovery, ({ paused }) => paused !== undefined);
-    return { simulator, recovery, brake: pauseHandle! };
+    return { simulator, recovery, pauseHandle: pauseHandle! };
   }
 });
 
@@ -166,7 +166,7 @@ async function approvedWhilePaused(recoveries: Recoveries, cluster: Simulator['c
   const recovery = await recoveries.start(cluster);
   await approve(recovery);
   await untilState(recovery, ({ paused }) => paused !== undefined);
-  return { recovery, brake: pauseHandle };
+  return { recovery, pauseHandle };
 }
 
 async function respond(recovery: Recovery, decision: 'reject' | 'withdraw', by: string): Promise<void> {
@@ -177,7 +177,7 @@ async function respond(recovery: Recovery, decision: 'reject' | 'withdraw', by: 
 async function reading(workflowId: string): Promise<PauseReading> {
   const name = workflowId.replace('brake/', '');
   const left = misreadsLeft.get(name) ?? 0;
-  if (left === 0) return await readRealBrake({ workflowId });
+  if (left === 0) return await readRealPause({ workflowId });
   misreadsLeft.set(name, left - 1);
   return { state: 'off' };
 }

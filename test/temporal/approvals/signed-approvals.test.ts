@@ -4,7 +4,7 @@ import { describe, it } from 'node:test';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import type { AbortRequest } from '../../../domain/run/run.ts';
-import { voteSignal } from '../../../workflows/messages.ts';
+import { approvalSignal } from '../../../workflows/messages.ts';
 import { abort, approvalsRequired, sendResponse } from '../support/approvals/commands.ts';
 import {
   hostSigned,
@@ -30,7 +30,7 @@ describe('Signed approvals', { concurrency: 4, timeout: 540_000 }, () => {
     const state = await untilApprovalRequest(recovery);
     const answer = await sendResponse(recovery, signedResponse(state, as('anna', { ahead: 100_000 })));
     assert.deepEqual([answer.have, answer.need], [1, 2]);
-    await recovery.signal(voteSignal, signedResponse(state, as('ben', { ahead: -620_000 })));
+    await recovery.signal(approvalSignal, signedResponse(state, as('ben', { ahead: -620_000 })));
     const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.deepEqual(
@@ -73,9 +73,9 @@ describe('Signed approvals', { concurrency: 4, timeout: 540_000 }, () => {
       ['UnknownKey', signedResponse(state, as('ben', { key: 'mallory' }))],
       ['RevokedKey', signedResponse(state, as('eve'))],
     ];
-    for (const [type, vote] of bad) {
-      await refusedAs(recovery, vote, type);
-      await recovery.signal(voteSignal, vote);
+    for (const [type, response] of bad) {
+      await refusedAs(recovery, response, type);
+      await recovery.signal(approvalSignal, response);
     }
     // Responses that reached signature verification are recorded even when they were sent as updates.
     const recorded = await untilState(recovery, ({ refusedCount }) => refusedCount === bad.length + 5);
@@ -167,18 +167,18 @@ describe('Signed approvals', { concurrency: 4, timeout: 540_000 }, () => {
     const { cluster } = hostSigned(recoveries, 'signers', written);
     const recovery = await recoveries.start(cluster);
     const state = await untilApprovalRequest(recovery);
-    const vote = signedResponse(state, as('anna'));
-    await refusedAs(recovery, vote, 'SignersUnusable');
+    const response = signedResponse(state, as('anna'));
+    await refusedAs(recovery, response, 'SignersUnusable');
     rmSync(file);
-    const message = await refusedAs(recovery, vote, 'SignersUnusable');
+    const message = await refusedAs(recovery, response, 'SignersUnusable');
     assert.match(message, /no such file.*No signature is accepted/s);
     keys.write('signers-of-a-test', `ben ${keys.publicKey('ben')}\n`);
-    await refusedAs(recovery, vote, 'UnknownKey');
+    await refusedAs(recovery, response, 'UnknownKey');
     const shown = await untilState(recovery, ({ refusedCount }) => refusedCount === 3);
     assert.match(shown.refused[0]?.why ?? '', /lists no approvers/);
 
     keys.write('signers-of-a-test', `anna ${keys.publicKey('anna')}\nben ${keys.publicKey('ben')}\n`);
-    await sendResponse(recovery, vote);
+    await sendResponse(recovery, response);
     await sendResponse(recovery, signedResponse(state, as('ben')));
     assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
@@ -187,16 +187,16 @@ describe('Signed approvals', { concurrency: 4, timeout: 540_000 }, () => {
     const { cluster } = hostSigned(recoveries, 'flood', approvers, { approvals: 'signed' });
     const recovery = await recoveries.start(cluster);
     const state = await untilApprovalRequest(recovery);
-    const vote = signedResponse(state, as('anna'));
+    const response = signedResponse(state, as('anna'));
     for (let count = 0; count < 40; count++)
-      await recovery.signal(voteSignal, { ...vote, reason: `forged ${count}` });
+      await recovery.signal(approvalSignal, { ...response, reason: `forged ${count}` });
     const flooded = await untilState(recovery, ({ refusedCount }) => refusedCount === 40);
     const reasons = flooded.refused.map(({ why }) => why.split(':')[0]);
     assert.deepEqual(
       ['BadSignature', 'TooManyAttempts'].map((name) => reasons.filter((why) => why === name).length),
       [20, 20],
     );
-    await refusedAs(recovery, vote, 'TooManyAttempts');
+    await refusedAs(recovery, response, 'TooManyAttempts');
     const request = signed(state, { kind: 'abort' }, as('anna')) as Statement & AbortRequest;
     await abort(recovery, request);
     assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');

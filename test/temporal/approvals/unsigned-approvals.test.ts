@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, it } from 'node:test';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
-import { voteSignal } from '../../../workflows/messages.ts';
+import { approvalSignal } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { abort, approvalsRequired, approve, sendResponse } from '../support/approvals/commands.ts';
 import { refusalOf, untilApprovalRequest, untilFinished, untilState } from '../support/recoveries.ts';
@@ -34,11 +34,11 @@ describe('Unsigned approvals', { concurrency: 2, timeout: 540_000 }, () => {
       ['IssuedInFuture', { ...good, issued: '2101-01-01T00:00:00Z' }],
       ['VoteExpired', { ...good, expires: '2001-01-01T00:00:00Z' }],
     ];
-    for (const [type, vote] of wrong) {
-      const refusal = await refusalOf(sendResponse(recovery, vote as ApprovalResponse));
+    for (const [type, response] of wrong) {
+      const refusal = await refusalOf(sendResponse(recovery, response as ApprovalResponse));
       assert.equal(refusal.type, type, refusal.message);
       assert.ok(refusal.message.startsWith('Expected {"gate":"plan-1"'), `${type}: ${refusal.message}`);
-      await recovery.signal(voteSignal, vote as ApprovalResponse);
+      await recovery.signal(approvalSignal, response as ApprovalResponse);
     }
     const state = await untilState(recovery, ({ refusedCount }) => refusedCount === wrong.length);
     assert.deepEqual(
@@ -48,7 +48,7 @@ describe('Unsigned approvals', { concurrency: 2, timeout: 540_000 }, () => {
     assert.deepEqual(state.gate?.votes, []);
     assert.deepEqual(cluster.effects, []);
 
-    await recovery.signal(voteSignal, good as ApprovalResponse);
+    await recovery.signal(approvalSignal, good as ApprovalResponse);
     assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });
 

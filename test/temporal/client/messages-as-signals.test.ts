@@ -31,8 +31,8 @@ describe('When updates are disabled, as by default before server 1.25', { timeou
     const { cluster } = recoveries.host(brokenCluster('no-updates'));
     const recovery = await recoveries.start(cluster);
     const { gate } = await untilApprovalRequest(recovery);
-    const vote = unsignedResponse(gate!, 'grace');
-    const answer = await gatewayTo(recoveries).vote(refOf('no-updates', recovery), vote);
+    const response = unsignedResponse(gate!, 'grace');
+    const answer = await gatewayTo(recoveries).respond(refOf('no-updates', recovery), response);
     assert.match(answer as string, /because updates are disabled in Temporal/);
     assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
   });

@@ -51,7 +51,7 @@ describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, (
     const { outcome } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed');
     assert.deepEqual(
-      outcome.votes.map((vote) => `${vote.gate} ${vote.by}`),
+      outcome.votes.map((response) => `${response.gate} ${response.by}`),
       ['plan-1 grace', 'plan-2 edsger'],
     );
   });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { CompleteAsyncError, Context } from '@temporalio/activity';
 import type { Activities } from '../../../activities/contract.ts';
 import { withResend } from '../../../client/temporal/runs/messaging.ts';
-import { voteUpdate } from '../../../workflows/messages.ts';
+import { approvalUpdate } from '../../../workflows/messages.ts';
 import { simulate } from '../../simulator/simulator.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { refusalOf, startRecovery } from '../support/recoveries.ts';
@@ -28,7 +28,7 @@ test('an approval that joins the workflow task which opens its request is resent
   await temporal.client.activity.complete(token, verdict);
 
   const refusals: string[] = [];
-  const vote = {
+  const response = {
     gate: 'plan-1',
     nonce: 'unknown',
     decision: 'approve',
@@ -37,7 +37,7 @@ test('an approval that joins the workflow task which opens its request is resent
     cluster: 'lab',
   } as const;
   const sent = withResend(async () => {
-    const update = recovery.executeUpdate(voteUpdate, { args: [vote] });
+    const update = recovery.executeUpdate(approvalUpdate, { args: [response] });
     refusals.push((await refusalOf(update)).type);
     return await update;
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { statementFor } from '../../../domain/approvals/statement.ts';
-import { stateQuery, voteSignal } from '../../../workflows/messages.ts';
+import { approvalSignal, stateQuery } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
@@ -39,14 +39,14 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
       const { cluster } = recoveries.host(brokenCluster(name, policy));
       const recovery = await recoveries.start(cluster);
       const target = { recoveries, recovery };
-      const vote = validApproval(await untilApprovalRequest(recovery));
+      const response = validApproval(await untilApprovalRequest(recovery));
       // The simulator accepts only the signature `good`; any other is checked and refused.
-      const invalid: Record<string, string> = { ...vote, signature: 'of a stranger' };
+      const invalid: Record<string, string> = { ...response, signature: 'of a stranger' };
       if (approvals === 'open') delete invalid['cluster'];
       const messages = await randomMessages(invalid, 20_261_122 + seed, rounds * roundSize);
       while (messages.length > 0) await sendRound(target, messages.splice(0, roundSize));
       await sendOversizedSignal(target);
-      await Promise.all(Array.from({ length: 60 }, () => recovery.signal(voteSignal, 7 as never)));
+      await Promise.all(Array.from({ length: 60 }, () => recovery.signal(approvalSignal, 7 as never)));
 
       const state = await recovery.query(stateQuery);
       assert.equal(state.phase, 'waiting-for-approval');
@@ -56,7 +56,7 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
       assert.ok(JSON.stringify(state).length < 60_000, 'the state stays small');
       assert.deepEqual(cluster.effects, []);
 
-      await recovery.signal(voteSignal, { ...vote, signature: 'good' });
+      await recovery.signal(approvalSignal, { ...response, signature: 'good' });
       const { outcome } = await untilFinished(recovery);
       assert.equal(outcome.status, 'healed');
       assert.deepEqual(

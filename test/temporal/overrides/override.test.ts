@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { leaseStateQuery } from '../../../workflows/messages.ts';
+import { overrideStateQuery } from '../../../workflows/messages.ts';
 import { until } from '../support/processes.ts';
 import { recordHistory } from '../support/record-history.ts';
 import type { TestTemporal } from '../support/temporal.ts';
@@ -39,7 +39,7 @@ describe('A temporary override', { concurrency: 4, timeout: 540_000 }, () => {
     const run = await startOverride(temporal.client, 'released', 'until-told');
     await until(() => isHeld(object));
     const watchdog = watchdogOf(temporal.client, 'released');
-    assert.equal((await watchdog.query(leaseStateQuery)).phase, 'watching');
+    assert.equal((await watchdog.query(overrideStateQuery)).phase, 'watching');
     await run.signal(workDone);
     const { done, end } = await run.result();
     assert.deepEqual(done, { value: 'worked' });

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { onCluster } from '../../../simulator/file.ts';
 import { failStep } from '../../../simulator/practice.ts';
-import { stateQuery, voteUpdate } from '../../../workflows/messages.ts';
+import { approvalUpdate, stateQuery } from '../../../workflows/messages.ts';
 import { withoutChromium } from '../../lab/support/browser.ts';
 import { nodeIn } from '../../simulator/state.ts';
 import { startAlertmanager, withoutAlertmanager } from '../../support/alertmanager.ts';
@@ -28,7 +28,7 @@ describe('From a phone', { concurrency: true, timeout: 400_000, skip: withoutChr
   });
   after(() => site[Symbol.asyncDispose]());
 
-  const votesOf = async (cluster: string) =>
+  const responsesOf = async (cluster: string) =>
     (await site.recoveryOf(cluster).query(stateQuery)).gate?.votes ?? [];
 
   it(
@@ -96,12 +96,12 @@ describe('From a phone', { concurrency: true, timeout: 400_000, skip: withoutChr
       again,
     ] as const);
     assert.match(replayed, /has already approved/);
-    const { at: _at, proof: _proof, ...vote } = (await votesOf(cluster))[0]!;
+    const { at: _at, proof: _proof, ...response } = (await responsesOf(cluster))[0]!;
     const direct = site
       .recoveryOf(cluster)
-      .executeUpdate(voteUpdate, { args: [{ ...vote, signature: 'copied' }] });
+      .executeUpdate(approvalUpdate, { args: [{ ...response, signature: 'copied' }] });
     assert.equal((await refusalOf(direct)).type, 'DuplicateVote');
-    assert.equal((await votesOf(cluster)).length, 1);
+    assert.equal((await responsesOf(cluster)).length, 1);
 
     // Carla uses the keyboard. What she typed has survived the updates, and Enter in a field decides nothing.
     await carla.see('Waiting for 1 more signed approval');
@@ -114,7 +114,7 @@ describe('From a phone', { concurrency: true, timeout: 400_000, skip: withoutChr
     await keyboard.press('Enter');
     await carla.see('A step failed');
     await carla.screenshot('7-failed-step');
-    const approvals = (await votesOf(cluster)).map(({ by, reason }) => `${by}: ${reason}`);
+    const approvals = (await responsesOf(cluster)).map(({ by, reason }) => `${by}: ${reason}`);
     assert.match(
       approvals.join('\n'),
       /^bob@example.com: read and approved plan \w+\ncarla@example.com: read it twice$/,
@@ -162,7 +162,7 @@ describe('From a phone', { concurrency: true, timeout: 400_000, skip: withoutChr
     await appendFile(site.file('revoked'), `${dana.line.split(' ').slice(2).join(' ')}\n`);
     await approve(dana, cluster);
     await dana.see(/Your passkey has no access .* revoked/);
-    assert.deepEqual(await votesOf(cluster), []);
+    assert.deepEqual(await responsesOf(cluster), []);
   });
 
   it('a plan that has changed cannot be approved until it is shown, and can then be rejected', async () => {
@@ -177,7 +177,7 @@ describe('From a phone', { concurrency: true, timeout: 400_000, skip: withoutChr
     await untilApprovalRequest(site.recoveryOf(cluster), 'plan-2');
     await approve(erik, cluster);
     await erik.see('The plan has changed since this page showed it');
-    assert.deepEqual(await votesOf(cluster), []);
+    assert.deepEqual(await responsesOf(cluster), []);
 
     await erik.page.unrouteAll();
     await erik.see('Reload the page to review it');

@@ -48,11 +48,11 @@ describe('A practice cluster of the inventory', { timeout: 300_000 }, () => {
     const first = await startWorker();
     const recovery = await startRecovery(temporal, { cluster });
     const state = await untilApprovalRequest(recovery);
-    const vote = signedResponse(state, { keys: approvers.keys, by: 'anna' });
-    const { signature: _, ...unsigned } = vote;
+    const response = signedResponse(state, { keys: approvers.keys, by: 'anna' });
+    const { signature: _, ...unsigned } = response;
     await refusedAs(recovery, unsigned, 'NoSignature');
     await refusedAs(recovery, signedResponse(state, { keys: approvers.keys, by: 'mallory' }), 'UnknownKey');
-    await sendResponse(recovery, vote);
+    await sendResponse(recovery, response);
 
     await untilState(recovery, ({ steps }) =>
       steps.some(({ id, state: is }) => id === 'restart' && is === 'running'),

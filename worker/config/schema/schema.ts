@@ -39,7 +39,7 @@ const approverCount = z
   .min(1, 'expected at least 1: every plan needs an approval')
   .max(9, 'expected at most 9');
 
-const votes = z.strictObject({
+const requiredApprovals = z.strictObject({
   reversible: approverCount.default(defaultPolicy.votes.reversible),
   irreversible: approverCount.default(defaultPolicy.votes.irreversible),
   breakGlass: approverCount.default(defaultPolicy.votes.breakGlass),
@@ -68,7 +68,7 @@ const policy = z.strictObject({
   reobserveEvery: duration({ min: '5s', max: '1d' }).default(defaultPolicy.reobserveEveryMs),
   soak: duration({ min: '0s', max: '1d' }).default(defaultPolicy.soakMs),
   damping: duration({ min: '0s', max: '30d' }).default(defaultPolicy.dampingMs),
-  votes: votes.prefault({}),
+  votes: requiredApprovals.prefault({}),
   etcd: etcd.prefault({}),
 });
 

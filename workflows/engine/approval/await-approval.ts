@@ -28,7 +28,7 @@ export async function awaitApproval(
   planner: Planner,
   run: Run,
   proposal: Proceed,
-  gate: ApprovalRequest,
+  request: ApprovalRequest,
 ): Promise<Next> {
   for (;;) {
     if (run.state.phase !== 'waiting-for-approval') {
@@ -36,23 +36,24 @@ export async function awaitApproval(
       enterPhase(
         run,
         'waiting-for-approval',
-        `Approval request ${gate.id} reopened: ${isApproved ? 'the first action was delayed' : 'its approvals are no longer valid'}`,
+        `Approval request ${request.id} reopened: ${isApproved ? 'the first action was delayed' : 'its approvals are no longer valid'}`,
       );
       if (!isApproved) sendNotification(run, 'approval-needed', true);
     }
-    const answer = await awaitResponse(planner, run, proposal, gate);
+    const answer = await awaitResponse(planner, run, proposal, request);
     if (answer.next === 'end') return answer;
-    if (answer.next === 'ask') return invalidateApprovals(run, gate, proposal, answer.proposal);
+    if (answer.next === 'ask') return invalidateApprovals(run, request, proposal, answer.proposal);
     notifyWaitOver(run);
     // The plan may be hours old, so confirm that it still applies.
     enterPhase(run, 'deciding', 'Approved: rechecking the cluster before the first action');
     const seen = await evaluateUnpaused(planner, run);
     handleReset(run);
     if (seen.next === 'end') return seen;
-    const changed = rulesChanged(run.policy, seen.proposal.plan, gate);
+    const changed = rulesChanged(run.policy, seen.proposal.plan, request);
     if (seen.proposal.digest !== proposal.digest || changed !== undefined)
-      return invalidateApprovals(run, gate, proposal, seen.proposal);
-    if (approvalRequestStateAt(gate, now()) === 'approved') return { next: 'act', proposal: seen.proposal };
+      return invalidateApprovals(run, request, proposal, seen.proposal);
+    if (approvalRequestStateAt(request, now()) === 'approved')
+      return { next: 'act', proposal: seen.proposal };
   }
 }
 
@@ -64,28 +65,28 @@ async function awaitResponse(
   planner: Planner,
   run: Run,
   proposal: Proceed,
-  gate: ApprovalRequest,
+  request: ApprovalRequest,
 ): Promise<Next> {
-  const deadline = Date.parse(gate.deadline);
-  const summary = `Waiting for approval of ${gate.id}: ${proposal.plan.target}`;
-  const monitor = monitorCluster(planner, run, proposal, gate);
+  const deadline = Date.parse(request.deadline);
+  const summary = `Waiting for approval of ${request.id}: ${proposal.plan.target}`;
+  const monitor = monitorCluster(planner, run, proposal, request);
   let remindAt = Date.now() + throttledInterval(run.policy.remindEveryMs);
   for (;;) {
     const wakeIn = Math.min(deadline, remindAt, monitor.dueAt()) - Date.now();
-    const shouldWake = () => isDecided(run, gate) || monitor.hasUpdate() || wasReset(run);
+    const shouldWake = () => isDecided(run, request) || monitor.hasUpdate() || wasReset(run);
     await condition(shouldWake, Math.max(1, wakeIn), { summary });
 
     handleReset(run);
-    if (isDecided(run, gate)) {
+    if (isDecided(run, request)) {
       monitor.stop();
-      return nextAfterDecision(run, gate, proposal);
+      return nextAfterDecision(run, request, proposal);
     }
     const answer = monitor.poll();
     if (answer) return answer;
     if (Date.now() >= remindAt) {
       logEvent(
         run,
-        `Still waiting for approval of ${gate.id}; if not approved, the run ends at ${gate.deadline} without making changes`,
+        `Still waiting for approval of ${request.id}; if not approved, the run ends at ${request.deadline} without making changes`,
       );
       sendNotification(run, 'approval-needed', true);
       remindAt = Date.now() + throttledInterval(run.policy.remindEveryMs);
@@ -98,7 +99,7 @@ export function openApprovalRequest(run: Run, { digest, plan }: Proceed, number:
   const { cluster, workflow, firstRun } = run.state;
   // A reset also changes the nonce, so that a redelivered approval does not count.
   const nonce = uuid4();
-  const gate: ApprovalRequest = {
+  const request: ApprovalRequest = {
     id: `plan-${number}`,
     nonce,
     digest,
@@ -111,42 +112,42 @@ export function openApprovalRequest(run: Run, { digest, plan }: Proceed, number:
     deadline: new Date(Date.now() + policy.gateDeadlineMs).toISOString(),
     votes: [],
   };
-  run.state.gate = gate;
+  run.state.gate = request;
   enterPhase(
     run,
     'waiting-for-approval',
-    `Approval request ${gate.id} opened: ${approvals(missingApprovals(gate))} needed by ${gate.deadline}`,
+    `Approval request ${request.id} opened: ${approvals(missingApprovals(request))} needed by ${request.deadline}`,
   );
   sendNotification(run, 'approval-needed');
-  return gate;
+  return request;
 }
 
 function approvals(count: number): string {
   return count === 1 ? '1 approval' : `${count} approvals`;
 }
 
-function isDecided(run: Run, gate: ApprovalRequest): boolean {
-  return run.stop !== undefined || approvalRequestStateAt(gate, now()) !== 'open';
+function isDecided(run: Run, request: ApprovalRequest): boolean {
+  return run.stop !== undefined || approvalRequestStateAt(request, now()) !== 'open';
 }
 
 /** If several responses arrive together, the safest wins: abort, then rejection, then approval. */
-function nextAfterDecision(run: Run, gate: ApprovalRequest, proposal: Proceed): Next {
-  const stop = stopAt(run, gate);
+function nextAfterDecision(run: Run, request: ApprovalRequest, proposal: Proceed): Next {
+  const stop = stopAt(run, request);
   if (stop) return end(stopped(run.state, stop));
-  if (approvalRequestStateAt(gate, now()) === 'approved') return { next: 'act', proposal };
-  return end(expired(run.state, gate));
+  if (approvalRequestStateAt(request, now()) === 'approved') return { next: 'act', proposal };
+  return end(expired(run.state, request));
 }
 
 /** The approvals were given for another plan or under another policy. */
-function invalidateApprovals(run: Run, gate: ApprovalRequest, before: Proceed, after: Proceed): Next {
-  const changed = rulesChanged(run.policy, after.plan, gate);
+function invalidateApprovals(run: Run, request: ApprovalRequest, before: Proceed, after: Proceed): Next {
+  const changed = rulesChanged(run.policy, after.plan, request);
   const why = [
     ...(changed === undefined ? [] : [changed]),
     ...(before.digest === after.digest ? [] : whatChanged(before.plan, after.plan)),
   ].join('; ');
-  gate.closed = 'its plan was replaced';
-  if (before.digest !== after.digest) (run.state.drifts ??= []).push(driftOf(gate, before, after, why));
-  logEvent(run, `Approval request ${gate.id} is outdated and its approvals no longer count: ${why}`);
+  request.closed = 'its plan was replaced';
+  if (before.digest !== after.digest) (run.state.drifts ??= []).push(driftOf(request, before, after, why));
+  logEvent(run, `Approval request ${request.id} is outdated and its approvals no longer count: ${why}`);
   return { next: 'ask', proposal: after };
 }
 

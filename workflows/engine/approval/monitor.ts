@@ -31,13 +31,13 @@ export function monitorCluster(
   planner: Planner,
   run: Run,
   { digest }: Proceed,
-  gate: ApprovalRequest,
+  request: ApprovalRequest,
 ): ClusterMonitor {
   let dueAt = nextCheckAt(run.policy);
   let observation: BackgroundTask<Verdict> | undefined;
   let lastLogged = '';
   const isPlanCurrent = (seen: Proceed) =>
-    seen.digest === digest && rulesChanged(run.policy, seen.plan, gate) === undefined;
+    seen.digest === digest && rulesChanged(run.policy, seen.plan, request) === undefined;
   const isRecheckRequested = () => run.recheckNow === true && dueAt !== Infinity;
   return {
     dueAt: () => (observation ? Infinity : dueAt),

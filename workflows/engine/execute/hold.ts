@@ -1,6 +1,6 @@
 import { pausedBy, type PauseReading } from '../../../domain/approvals/pause.ts';
-import { brakeWorkflowId } from '../../messages.ts';
-import { labelled, pauseWatch, readBrakeOf } from '../../temporal/activities.ts';
+import { pauseWorkflowId } from '../../messages.ts';
+import { labelled, pauseWatch, readPauseOf } from '../../temporal/activities.ts';
 import { unless } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
@@ -47,9 +47,9 @@ interface Shown {
 }
 
 function show(run: Run, reading: Exclude<PauseReading, { state: 'off' }>, before?: Shown): Shown {
-  const brake = pausedBy(reading, run.state.paused?.since ?? now());
-  const text = `Paused by ${brake.by}: ${brake.reason}. No action starts until recoveries are resumed`;
-  run.state.paused = brake;
+  const pause = pausedBy(reading, run.state.paused?.since ?? now());
+  const text = `Paused by ${pause.by}: ${pause.reason}. No action starts until recoveries are resumed`;
+  run.state.paused = pause;
   if (text !== before?.text) {
     logEvent(run, text);
     // The person who paused already knows. Notify others only if the pause is still active at the next reading.
@@ -64,9 +64,9 @@ function show(run: Run, reading: Exclude<PauseReading, { state: 'off' }>, before
 }
 
 export async function readBrake(cluster: string): Promise<PauseReading> {
-  const workflowId = brakeWorkflowId(cluster);
+  const workflowId = pauseWorkflowId(cluster);
   try {
-    return await readBrakeOf(workflowId);
+    return await readPauseOf(workflowId);
   } catch (error) {
     return { state: 'unknown', because: describeFailure(error).message };
   }
@@ -78,7 +78,7 @@ async function nextReading(
   unlike: PauseReading,
   isNotNeeded: () => boolean,
 ): Promise<PauseReading | undefined> {
-  const workflowId = brakeWorkflowId(run.state.cluster);
+  const workflowId = pauseWorkflowId(run.state.cluster);
   const forMs = Math.min(throttledInterval(run.policy.remindEveryMs), 30 * 60_000);
   const watch = () =>
     pauseWatch.awaitBrake.executeWithOptions(labelled('Paused: wait for resume'), [

@@ -82,10 +82,10 @@ async function observeOnce(planner: Planner, run: Run): Promise<{ verdict: Verdi
 /** Observes again after a pause, because the last observation may be hours old. */
 export async function evaluateUnpaused(planner: Planner, run: Run): Promise<AskOrEnd> {
   for (;;) {
-    const judged = await evaluate(planner, run);
-    if (judged.next === 'end') return judged;
+    const evaluation = await evaluate(planner, run);
+    if (evaluation.next === 'end') return evaluation;
     const held = await holdWhilePaused(run);
-    if (held === 'not' || (held === 'not-needed' && !isAborted(run))) return judged;
+    if (held === 'not' || (held === 'not-needed' && !isAborted(run))) return evaluation;
   }
 }
 
@@ -99,10 +99,10 @@ function mayBeTransient(
   { reason }: Refuse,
   { hasSeenFault, transientRefusals }: Waiting,
 ): boolean {
-  const { lookAgain } = runbook.refusals[reason] ?? {};
-  if (transientRefusals >= 2 || lookAgain === undefined) return false;
-  if (run.state.gate !== undefined || lookAgain === 'always') return true;
-  return lookAgain === 'was-seen' && hasSeenFault;
+  const { reobserve } = runbook.refusals[reason] ?? {};
+  if (transientRefusals >= 2 || reobserve === undefined) return false;
+  if (run.state.gate !== undefined || reobserve === 'always') return true;
+  return reobserve === 'was-seen' && hasSeenFault;
 }
 
 /** If the run observed the fault earlier, a "healthy" refusal means that the fault has cleared. */

@@ -20,8 +20,10 @@ export function cleanupContext(
 ): (label: ActivityOptions) => RunbookContext<CleanupContext> {
   const { cluster } = plan;
   return (label) => ({
-    restoreLease: (lease) =>
-      overrideActivities(cluster).brief.restoreLease.executeWithOptions(label, [{ cluster, lease }]),
+    restoreLease: (override) =>
+      overrideActivities(cluster).brief.restoreLease.executeWithOptions(label, [
+        { cluster, lease: override },
+      ]),
     verifySafeToResume: () => recheckSafeToResume(run, label),
     verifyClean: async () => {
       const report = await verifyClean(run, plan, label);
@@ -46,14 +48,14 @@ async function verifyClean(run: Run, plan: CleanupPlan, label: ActivityOptions):
   const skipped = run.state.steps.filter(({ state }) => state === 'skipped').map(({ id }) => id);
   const isDone = (id: string) => plan.steps.some((step) => step.id === id) && !skipped.includes(id);
   const targets = plan.pins.leases.map(({ lease }) => lease.target);
-  const proofs = await Promise.all(
+  const postconditions = await Promise.all(
     targets
       .filter((target) => isDone(`${revertOverride.id}-${target}`))
       .map((target) => verifyOverrideReverted(plan.cluster, target, label)),
   );
-  if (isDone(resumeRemediators.id)) proofs.push(await verifyResumed(run, plan, label));
-  if (plan.target !== plan.cluster) proofs.push(await verifyNodeClean(run, plan, label, skipped));
-  const verified = proofs.join('; ');
+  if (isDone(resumeRemediators.id)) postconditions.push(await verifyResumed(run, plan, label));
+  if (plan.target !== plan.cluster) postconditions.push(await verifyNodeClean(run, plan, label, skipped));
+  const verified = postconditions.join('; ');
   return {
     changed: false,
     sentence: verified === '' ? 'All steps were skipped: nothing to verify' : `Verified: ${verified}`,

@@ -48,15 +48,15 @@ async function ensureNewRevision(run: Run, { cluster, pins }: QuorumPlan, line: 
   const { latestAvailableRevision: before, because } = await read();
   if (before === 0)
     throw ApplicationFailure.nonRetryable(`could not read etcds/cluster: ${because}`, 'PreconditionFailed');
-  const leased = await withOverride(run, { target: 'etcd-unsafe-override', holdMs }, async () => {
+  const overridden = await withOverride(run, { target: 'etcd-unsafe-override', holdMs }, async () => {
     await change.forceRedeployment.executeWithOptions(labelled(`${line}: request a new revision`), [
       { cluster, pins },
     ]);
     while ((await read()).latestAvailableRevision <= before) await sleep('3s');
   });
-  if (!leased.done) throw postpone('stopped while waiting for a revision');
+  if (!overridden.done) throw postpone('stopped while waiting for a revision');
   logEvent(
     run,
-    `A revision newer than ${before} was created while the quorum guard was disabled. ${leased.end.sentence}.`,
+    `A revision newer than ${before} was created while the quorum guard was disabled. ${overridden.end.sentence}.`,
   );
 }

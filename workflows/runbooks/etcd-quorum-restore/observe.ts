@@ -23,7 +23,7 @@ export function createQuorumObserver(): (run: Run) => Promise<Verdict> {
     const revision = highestRevision(observation);
     // A write since the first observation means that there was quorum in between.
     if (!first || revision > first.revision || observation.apiReads) first = { at: observation.at, revision };
-    const question: QuorumDecision = {
+    const input: QuorumDecision = {
       observation,
       request,
       policy,
@@ -33,6 +33,6 @@ export function createQuorumObserver(): (run: Run) => Promise<Verdict> {
       firstSeen: first.at,
       now: now(),
     };
-    return await decisionOf(etcdQuorumRestore, labelled('Decide'), question);
+    return await decisionOf(etcdQuorumRestore, labelled('Decide'), input);
   };
 }

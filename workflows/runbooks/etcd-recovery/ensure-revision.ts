@@ -23,31 +23,34 @@ const maxReadAttempts = 6;
  */
 export async function ensureNewRevision(etcdRun: EtcdRun, line: string): Promise<ActivityResult> {
   const { run, memory, plan } = etcdRun;
-  const gate = await readQuorumGuard(etcdRun, line);
-  const after = (memory.revision ??= gate.latestAvailableRevision);
+  const quorumGuard = await readQuorumGuard(etcdRun, line);
+  const after = (memory.revision ??= quorumGuard.latestAvailableRevision);
   const early =
-    (await resultIfSatisfied(etcdRun, gate, after, line)) ??
-    (gate.gate === 'open' ? await requestWithoutOverride(etcdRun, after, line) : undefined);
+    (await resultIfSatisfied(etcdRun, quorumGuard, after, line)) ??
+    (quorumGuard.gate === 'open' ? await requestWithoutOverride(etcdRun, after, line) : undefined);
   if (early) return early;
-  logEvent(run, `The operator’s quorum guard is active, so it is disabled for one revision: ${gate.because}`);
-  const leased = await withOverride(run, { target: 'etcd-unsafe-override', holdMs }, () =>
+  logEvent(
+    run,
+    `The operator’s quorum guard is active, so it is disabled for one revision: ${quorumGuard.because}`,
+  );
+  const overridden = await withOverride(run, { target: 'etcd-unsafe-override', holdMs }, () =>
     requestRevision(etcdRun, after, line),
   );
-  if (!leased.done) throw postpone(`stopped while waiting for the revision for ${plan.target}`);
-  const sentence = `A revision newer than ${after} was created while the quorum guard was disabled. ${leased.end.sentence}.`;
+  if (!overridden.done) throw postpone(`stopped while waiting for the revision for ${plan.target}`);
+  const sentence = `A revision newer than ${after} was created while the quorum guard was disabled. ${overridden.end.sentence}.`;
   return { changed: true, sentence };
 }
 
 async function readQuorumGuard({ run, plan }: EtcdRun, line: string): Promise<QuorumGuardStatus> {
   for (let tries = 1; ; tries++) {
-    const gate = await clusterActivities(plan.cluster).observe.readEtcdGate.executeWithOptions(
+    const quorumGuard = await clusterActivities(plan.cluster).observe.readEtcdGate.executeWithOptions(
       labelled(`${line}: check the operator’s quorum guard`),
       [{ cluster: plan.cluster }],
     );
-    if (gate.gate !== 'unknown') return gate;
+    if (quorumGuard.gate !== 'unknown') return quorumGuard;
     if (isAborted(run) || tries >= maxReadAttempts)
       throw ApplicationFailure.nonRetryable(
-        `could not determine whether the operator’s quorum guard is active: ${gate.because}`,
+        `could not determine whether the operator’s quorum guard is active: ${quorumGuard.because}`,
         'PreconditionFailed',
       );
     await condition(() => isAborted(run), 10_000, { summary: 'Waiting to recheck the quorum guard' });

@@ -64,8 +64,8 @@ export async function observeAndDecide(run: Run, memory: Memory): Promise<Verdic
   setPolicy(run, policy);
   Object.assign(memory, { scripts, policy: etcd });
   if (observation.operator.known) memory.revision = observation.operator.value.latestAvailableRevision;
-  const question = buildDecisionInput(run, observation, memory);
-  const verdict = await decisionOf(etcdRecovery, labelled('Decide'), question);
+  const input = buildDecisionInput(run, observation, memory);
+  const verdict = await decisionOf(etcdRecovery, labelled('Decide'), input);
   if (verdict.kind === 'wait') memory.waitsFor = verdict.reason;
   return verdict;
 }

@@ -64,8 +64,8 @@ async function withdrawOrBlock(
   observation: EtcdObservation,
   because: string,
 ): Promise<never> {
-  const question = buildDecisionInput(run, observation, memory);
-  const verdict = await decisionOf(etcdRecovery, labelled('Re-evaluate the plan'), question);
+  const input = buildDecisionInput(run, observation, memory);
+  const verdict = await decisionOf(etcdRecovery, labelled('Re-evaluate the plan'), input);
   if (verdict.kind !== 'refuse' || run.state.pastPointOfNoReturn)
     throw ApplicationFailure.nonRetryable(
       `not changing the etcd member on ${plan.target} now: ${because}`,

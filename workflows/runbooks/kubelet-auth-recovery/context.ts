@@ -43,8 +43,8 @@ export function kubeletContext(
       const timeoutMs = recoveryTimeMs + soakMs;
       const { server, bootstrapOwed, etcdWasUnhealthy } = pins;
       const since = memory.since ?? run.state.startedAt;
-      const owed = bootstrapOwed && stage === 'graduated' ? { bootstrapOwed } : {};
-      const expected = { server, ...owed, etcdWasUnhealthy, stage, since };
+      const followUp = bootstrapOwed && stage === 'graduated' ? { bootstrapOwed } : {};
+      const expected = { server, ...followUp, etcdWasUnhealthy, stage, since };
       const input: VerifyInput = { cluster, node, runId: pins.runId, ...expected, soakMs, timeoutMs };
       const timeouts = {
         startToCloseTimeout: timeoutMs + 30_000,
@@ -77,6 +77,6 @@ export function kubeletContext(
   });
 }
 
-function verifiedResult(proofs: string[]): ActivityResult {
-  return { changed: false, sentence: `Verified: ${proofs.join('; ')}` };
+function verifiedResult(postconditions: string[]): ActivityResult {
+  return { changed: false, sentence: `Verified: ${postconditions.join('; ')}` };
 }

@@ -12,15 +12,20 @@ export async function openFollowUp(
   { cluster, target, pins }: KubeletPlan,
 ): Promise<ActivityResult & { workflowId: string }> {
   const workflowId = followUpWorkflowId(cluster, target);
-  const lent = pins.rung === 'R4b';
-  const input: FollowUpInput = { cluster, node: target, requester: request.requester, lent };
+  const usesTemporaryAdmin = pins.rung === 'R4b';
+  const input: FollowUpInput = {
+    cluster,
+    node: target,
+    requester: request.requester,
+    lent: usesTemporaryAdmin,
+  };
   const started = await startDetached('KubeletFollowUp', workflowId, input, [
     `KubeletFollowUp ${cluster}: ${target}`,
     `Monitors ${target} until its kubelet uses its own identity and has rotated its certificate. Does not hold the lock on ${cluster}.`,
   ]);
   if (started) return { workflowId, changed: true, sentence: `${workflowId} is monitoring ${target}` };
   // If the follow-up closes right now, the step fails and a retry starts a new one.
-  await getExternalWorkflowHandle(workflowId).signal(recoveredSignal, { lent });
+  await getExternalWorkflowHandle(workflowId).signal(recoveredSignal, { lent: usesTemporaryAdmin });
   const sentence = `${workflowId} was already running and has restarted monitoring`;
   return { workflowId, changed: true, sentence };
 }

@@ -49,12 +49,14 @@ export interface Source extends Progress {
 }
 
 /** The masters that have a member when the run ends. */
-export function membersAtEnd(pins: QuorumParameters): string[] {
-  return (pins.restore ? [pins.first, ...joining(pins)] : pins.asTheyAre.map(({ node }) => node)).toSorted();
+export function membersAtEnd(params: QuorumParameters): string[] {
+  return (
+    params.restore ? [params.first, ...joining(params)] : params.asTheyAre.map(({ node }) => node)
+  ).toSorted();
 }
 
-export function withoutMember(pins: QuorumParameters): string[] {
-  return Object.keys(pins.hosts).filter((node) => !membersAtEnd(pins).includes(node));
+export function withoutMember(params: QuorumParameters): string[] {
+  return Object.keys(params.hosts).filter((node) => !membersAtEnd(params).includes(node));
 }
 
 export function masterCount({ hosts }: QuorumParameters): number {
@@ -62,23 +64,23 @@ export function masterCount({ hosts }: QuorumParameters): number {
 }
 
 /** The API servers whose cache comes from other data. */
-export function restartedApiServers(pins: QuorumParameters): string[] {
-  const { restore, first, empty = [] } = pins;
-  return restore && platformOf(pins).members.apiServerUsesLocalMember
+export function restartedApiServers(params: QuorumParameters): string[] {
+  const { restore, first, empty = [] } = params;
+  return restore && platformOf(params).members.apiServerUsesLocalMember
     ? [first]
-    : membersAtEnd(pins).filter((node) => empty.includes(node));
+    : membersAtEnd(params).filter((node) => empty.includes(node));
 }
 
 /** Masters that are added during the run. */
-export function joining(pins: QuorumParameters): string[] {
-  const { restore, fenced, first } = pins;
-  return restore ? fenced.filter((node) => node !== first && !joiningLater(pins).includes(node)) : [];
+export function joining(params: QuorumParameters): string[] {
+  const { restore, fenced, first } = params;
+  return restore ? fenced.filter((node) => node !== first && !joiningLater(params).includes(node)) : [];
 }
 
 /** Left to OldMemberGuard. */
-export function joiningLater(pins: QuorumParameters): string[] {
-  const { restore, silent, first, unauthenticated = [] } = pins;
-  const unreported = restoreOn(pins)
+export function joiningLater(params: QuorumParameters): string[] {
+  const { restore, silent, first, unauthenticated = [] } = params;
+  const unreported = restoreOn(params)
     .cannotJoin(unauthenticated)
     .filter((node) => node !== first);
   return restore ? [...silent, ...unreported] : [];
@@ -90,8 +92,10 @@ export function remainingAlarms({ restore, alarms = [] }: QuorumParameters): Ala
 }
 
 /** Whether no other known fault keeps the operators from settling. */
-export function endsHealthy(pins: QuorumParameters): boolean {
-  return [...withoutMember(pins), ...remainingAlarms(pins), ...(pins.unauthenticated ?? [])].length === 0;
+export function endsHealthy(params: QuorumParameters): boolean {
+  return (
+    [...withoutMember(params), ...remainingAlarms(params), ...(params.unauthenticated ?? [])].length === 0
+  );
 }
 
 export function peerUrlOf({ hosts, peerUrls }: QuorumParameters, node: string): string {

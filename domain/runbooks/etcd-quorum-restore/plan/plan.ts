@@ -32,25 +32,25 @@ export function planQuorumRestore(input: QuorumActivityInput, because: string): 
   };
 }
 
-function successCriteria(pins: QuorumParameters): string[] {
-  if (remainingAlarms(pins).length > 0) return ['etcd has a leader'];
-  const { verifyMembers, verifyPlatform } = restoreOn(pins);
+function successCriteria(params: QuorumParameters): string[] {
+  if (remainingAlarms(params).length > 0) return ['etcd has a leader'];
+  const { verifyMembers, verifyPlatform } = restoreOn(params);
   return applicable([
     [true, 'every API server lists the same objects as etcd'],
     [true, 'controllers react to changes, and the kubelets renew their leases'],
     [true, 'all members have the same cluster ID and data hash'],
-    [endsHealthy(pins) && masterCount(pins) > 1, verifyMembers.criterion(inWords(pins))],
+    [endsHealthy(params) && masterCount(params) > 1, verifyMembers.criterion(inWords(params))],
     [
-      endsHealthy(pins) && pins.restore,
+      endsHealthy(params) && params.restore,
       `${verifyPlatform.criterion}; any Nodes that are not Ready are reported`,
     ],
   ]);
 }
 
-function otherRisks(pins: QuorumParameters): string[] {
-  const { restore } = pins;
-  const hasPeers = masterCount(pins) > 1;
-  const { restarts, remediation } = restoreOn(pins).risks(hasPeers, restore !== undefined);
+function otherRisks(params: QuorumParameters): string[] {
+  const { restore } = params;
+  const hasPeers = masterCount(params) > 1;
+  const { restarts, remediation } = restoreOn(params).risks(hasPeers, restore !== undefined);
   return applicable([
     [
       restore,

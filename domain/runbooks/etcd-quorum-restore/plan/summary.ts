@@ -58,7 +58,7 @@ export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
       ? 'tolerates fewer failures'
       : 'cannot tolerate any failure';
   const what = `A member on ${listOf(missing)}: until it joins, etcd ${tolerates}`;
-  const [keptBy, handOver] = pins.restore
+  const [keptBy, nextStep] = pins.restore
     ? [
         `workflow ${guardWorkflowId(cluster, pins.runId)}`,
         pins.silent.length === 0
@@ -66,5 +66,5 @@ export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
           : 'Replace each unreachable master, or power it on while a cpr worker is running, one at a time. The fencing workflow quarantines its old data and lets it rejoin.',
       ]
     : ['the health check', `"cpr recover ${cluster}" replaces that member once its master is reachable.`];
-  return { sentence, serving: true, owed: { what, keptBy }, handOver };
+  return { sentence, serving: true, owed: { what, keptBy }, handOver: nextStep };
 }

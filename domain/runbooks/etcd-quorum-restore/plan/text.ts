@@ -53,8 +53,8 @@ function knownLossText(source: Source, lastSeen: QuorumParameters['lastSeen']): 
   return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The reachable masters report ${end}.${precision}`;
 }
 
-export function downtime(pins: QuorumParameters): string[] {
-  return masterCount(pins) > 1
+export function downtime(params: QuorumParameters): string[] {
+  return masterCount(params) > 1
     ? []
     : [
         'Downtime: this is the only master, so the API stays down until etcd and the API server have started, typically one to three minutes plus a minute or two per GiB of data. Running containers continue.',
@@ -62,8 +62,8 @@ export function downtime(pins: QuorumParameters): string[] {
 }
 
 /** The number of masters, if there are several. */
-export function inWords(pins: QuorumParameters): string {
-  return masterCount(pins) === 5 ? 'five' : 'three';
+export function inWords(params: QuorumParameters): string {
+  return masterCount(params) === 5 ? 'five' : 'three';
 }
 
 /** Facts that cpr cannot verify, which approvers confirm by approving. */
@@ -84,8 +84,8 @@ export function confirmations({ silent, off, intact, restore, alarms }: QuorumPa
 }
 
 /** Other faults and unknowns that approvers need to know about. */
-export function warnings(pins: QuorumParameters): string[] {
-  const { restore, alarms = [], unauthenticated = [], arbiters = [], empty = [] } = pins;
+export function warnings(params: QuorumParameters): string[] {
+  const { restore, alarms = [], unauthenticated = [], arbiters = [], empty = [] } = params;
   const cases: [subjects: string[], sentence: (list: string) => string][] = [
     [
       alarms.filter((alarm) => restore && alarm === 'NOSPACE'),
@@ -93,7 +93,7 @@ export function warnings(pins: QuorumParameters): string[] {
         'The data has the NOSPACE alarm. Before etcd starts, the data is compacted and defragmented, and the alarm is disarmed.',
     ],
     [
-      remainingAlarms(pins),
+      remainingAlarms(params),
       (list) => `The data has the ${list} alarm, so etcd will still reject writes after this run.`,
     ],
     [
@@ -112,7 +112,7 @@ export function warnings(pins: QuorumParameters): string[] {
         `etcd on ${list} has started an empty cluster. Whatever was written to that cluster is quarantined, not kept.`,
     ],
     [
-      pins.mixedImages && restore ? [pins.first] : [],
+      params.mixedImages && restore ? [params.first] : [],
       (first) =>
         `The masters run different images, as during an upgrade. An etcd older than the one on ${first} cannot join; that step then blocks.`,
     ],

@@ -30,13 +30,13 @@ function checkReachability(
 }
 
 /** The same check immediately before etcd is started. Also verifies that every fenced master is still fenced. */
-export function checkBeforeStart(inspection: Inspection, pins: QuorumParameters): string | undefined {
+export function checkBeforeStart(inspection: Inspection, params: QuorumParameters): string | undefined {
   const open = mastersWhere(
     inspection,
-    (master) => pins.fenced.includes(master.name) && (master.listening || ownDirectory(master)),
+    (master) => params.fenced.includes(master.name) && (master.listening || ownDirectory(master)),
   );
   return (
-    checkBeforeFence(inspection, pins) ??
+    checkBeforeFence(inspection, params) ??
     (open.length > 0 ? `etcd is running or has data again on ${listOf(open)}` : undefined)
   );
 }

@@ -30,8 +30,8 @@ export const verifyServing: QuorumStep = {
 };
 
 /** The previous step says all there is to say about a single member. */
-function verifiesMembers(pins: QuorumParameters): boolean {
-  return endsHealthy(pins) && masterCount(pins) > 1;
+function verifiesMembers(params: QuorumParameters): boolean {
+  return endsHealthy(params) && masterCount(params) > 1;
 }
 
 export const verifyMembers: QuorumStep = {
@@ -45,8 +45,8 @@ export const verifyMembers: QuorumStep = {
   alsoRuns: ['observe-etcd.sh'],
   verifies: true,
   run: async (context) => {
-    const proofs = await verifyForSoakTime(context, 'proveEtcdWhole', 30, context.soakMs);
-    return withEarlier(context, proofs);
+    const postconditions = await verifyForSoakTime(context, 'proveEtcdWhole', 30, context.soakMs);
+    return withEarlier(context, postconditions);
   },
   advice: ({ pins }) => restoreOn(pins).verifyMembers.advice,
 };
@@ -70,9 +70,9 @@ export const verifyPlatform: QuorumStep = {
     `etcd and the API work. ${restoreOn(pins).afterwards} Then retry, or skip this step if ${restoreOn(pins).verifyPlatform.skipIf}.`,
 };
 
-function withEarlier({ memory }: QuorumContext, proofs: string[]): ActivityResult {
-  memory.proofs = [...(memory.proofs ?? []), ...proofs];
-  return { ...verifiedResult(proofs), proofs: memory.proofs };
+function withEarlier({ memory }: QuorumContext, postconditions: string[]): ActivityResult {
+  memory.proofs = [...(memory.proofs ?? []), ...postconditions];
+  return { ...verifiedResult(postconditions), proofs: memory.proofs };
 }
 
 async function verifyForSoakTime(
@@ -89,6 +89,6 @@ async function verifyForSoakTime(
   return proofs;
 }
 
-function verifiedResult(proofs: string[]): ActivityResult {
-  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
+function verifiedResult(postconditions: string[]): ActivityResult {
+  return { changed: false, sentence: `Verified: ${postconditions.join('; ')}`, proofs: postconditions };
 }

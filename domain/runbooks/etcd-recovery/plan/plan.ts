@@ -12,23 +12,23 @@ import { parametersFor, type PlanInput } from './build-parameters.ts';
 import type { EtcdParameters, EtcdPlan } from './parameters.ts';
 
 export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFailure {
-  const pins = parametersFor(input);
-  if ('reason' in pins) return pins;
+  const params = parametersFor(input);
+  if ('reason' in params) return params;
   const { fault, assessment } = input;
   return {
     runbook: 'EtcdRecovery',
     cluster: assessment.observation.cluster,
     target: fault.node,
-    because: `${fault.sentence}. ${recoveryOn(pins).describe(pins).because}`,
-    steps: planSteps(etcdSteps, { ...input, pins }, fault.node),
-    proof: successCriteriaFor(pins),
-    residualRisk: residualRisk(pins, assessment),
-    pins,
+    because: `${fault.sentence}. ${recoveryOn(params).describe(params).because}`,
+    steps: planSteps(etcdSteps, { ...input, pins: params }, fault.node),
+    proof: successCriteriaFor(params),
+    residualRisk: residualRisk(params, assessment),
+    pins: params,
   };
 }
 
-function successCriteriaFor(pins: EtcdParameters): string[] {
-  const { target, survivors, strategy } = pins;
+function successCriteriaFor(params: EtcdParameters): string[] {
+  const { target, survivors, strategy } = params;
   const voters = survivors.length + 1;
   return [
     `${voters} voters and no other members, one of them at ${target.addresses.join(' or ')}, each healthy and reachable from all the others`,
@@ -37,13 +37,13 @@ function successCriteriaFor(pins: EtcdParameters): string[] {
       : []),
     'one leader, one term, little replication lag, and no alarms',
     'the same data hash on every member at the same revision',
-    ...recoveryOn(pins).successCriteria(pins),
+    ...recoveryOn(params).successCriteria(params),
   ];
 }
 
-function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assessment): string[] {
-  const { target, executor, runId, strategy } = pins;
-  const quarantine = quarantineDirectory(pins, target.node);
+function residualRisk(params: EtcdParameters, { clusterView, observation }: Assessment): string[] {
+  const { target, executor, runId, strategy } = params;
+  const quarantine = quarantineDirectory(params, target.node);
   const voters = observation.masters.length;
   const left = strategy === 'replace' ? voters - 1 : voters;
   const tolerance = toleranceOf(left, voters - 1);
@@ -53,12 +53,12 @@ function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assess
       ? `Until ${target.node} is a healthy voter again, one more failure causes an outage.`
       : `Until ${target.node} is a healthy voter again, ${tolerance} more can fail.`,
     `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it. Its encrypted copy follows the retention setting in the inventory.`,
-    ...(etcdScripts.quarantine in pins.scripts
+    ...(etcdScripts.quarantine in params.scripts
       ? [
-          `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine, pins)}`,
+          `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine, params)}`,
         ]
       : []),
-    rootCauseRisk(pins),
+    rootCauseRisk(params),
     ...releaseRisks(valueOf(observation.version)?.version ?? ''),
     ...versionRisks([...new Set(versions)], strategy === 'replace'),
   ];

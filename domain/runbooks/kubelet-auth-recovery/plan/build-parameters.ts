@@ -17,7 +17,7 @@ import type { KubeletParameters } from './parameters.ts';
 /** Undefined if the evidence lacks something that the activities need. */
 export function buildParameters(
   input: StrategyInput,
-  rung: KubeletStrategy,
+  strategy: KubeletStrategy,
   { server, caSha256, source }: Endpoint,
   run: Pick<KubeletParameters, 'runId' | 'scripts'>,
 ): KubeletParameters | undefined {
@@ -26,12 +26,12 @@ export function buildParameters(
   // An unparsable file has no hash in the evidence, so the plan cannot be bound to it.
   if (file.state === 'unreadable' && platformOf(observation).credentials.keepsBootstrapKubeconfig)
     return undefined;
-  const requester = rung === 'R3' ? valueOf(observation.powers)?.username : undefined;
+  const requester = strategy === 'R3' ? valueOf(observation.powers)?.username : undefined;
   const isBootstrapDeferred =
-    (rung === 'R1' || rung === 'R3') &&
+    (strategy === 'R1' || strategy === 'R3') &&
     lacksDurableBootstrap(kubelet, server, observation) &&
     checkBootstrapSecret(input);
-  const pins: KubeletParameters = {
+  const params: KubeletParameters = {
     ...run,
     ...onPlatform(observation),
     ...onSingleNode(observation, target.name),
@@ -39,13 +39,13 @@ export function buildParameters(
     caSha256,
     bootstrapSha256: file.state === 'present' ? file.sha256 : 'missing',
     csr: { ...csrPredicate(target.name), ...(requester === undefined ? {} : { requester }) },
-    rung,
+    rung: strategy,
     ...(source === pathsOf(kubelet).kubeconfig ? {} : { source }),
     ...platformParameters(input),
     ...priorFaultsOf(target, observation),
     ...(isBootstrapDeferred ? { bootstrapOwed: true as const } : {}),
   };
-  return withCredentialParameters(input, pins);
+  return withCredentialParameters(input, params);
 }
 
 /** While another master or an etcd member is unhealthy, operators stay degraded regardless of this recovery. */
@@ -69,33 +69,33 @@ function platformParameters({
 
 function withCredentialParameters(
   input: StrategyInput,
-  pins: KubeletParameters,
+  params: KubeletParameters,
 ): KubeletParameters | undefined {
-  const { rung } = pins;
+  const { rung } = params;
   if (rung === 'R1') {
     const [kept] = reusableFiles(input.kubelet, input.target.name);
-    return kept && { ...pins, kept: { path: kept.path, sha256: kept.sha256 } };
+    return kept && { ...params, kept: { path: kept.path, sha256: kept.sha256 } };
   }
-  if (rung === 'CA') return withSigningParameters(input, pins);
-  if (rung === 'R2a' || rung === 'R2b') return { ...pins, ...unusableFile(input) };
-  if (rung !== 'R4a' && rung !== 'R4b') return pins;
+  if (rung === 'CA') return withSigningParameters(input, params);
+  if (rung === 'R2a' || rung === 'R2b') return { ...params, ...unusableFile(input) };
+  if (rung !== 'R4a' && rung !== 'R4b') return params;
   const admin = findAdminKubeconfig(input);
   if (!admin) return undefined;
-  const withAdmin = { ...pins, ...unusableFile(input), admin: { path: admin.path, sha256: admin.sha256 } };
+  const withAdmin = { ...params, ...unusableFile(input), admin: { path: admin.path, sha256: admin.sha256 } };
   // The admin copy replaces the bootstrap kubeconfig, so finalizing must read the CA from the admin kubeconfig.
-  return rung === 'R4a' && pins.source === bootstrapPath
+  return rung === 'R4a' && params.source === bootstrapPath
     ? { ...withAdmin, source: admin.path, caSha256: admin.caSha256 }
     : withAdmin;
 }
 
 function withSigningParameters(
   { kubelet: { issuer }, seen }: StrategyInput,
-  pins: KubeletParameters,
+  params: KubeletParameters,
 ): KubeletParameters | undefined {
   if (issuer?.state !== 'usable') return undefined;
   const { path, sha256, kubeconfigSha256 } = issuer;
   const signing = { issuer: { path, sha256 }, kubeconfigSha256 };
-  return { ...pins, signing, ...(seen.standing === 'lost' && { wasDown: true }) };
+  return { ...params, signing, ...(seen.standing === 'lost' && { wasDown: true }) };
 }
 
 /** A readable certificate that must not be used: another node's, from an unknown CA, or not a symlink. */

@@ -32,9 +32,9 @@ export function removesAdmin(input: KubeletPlanInput): boolean {
 
 /** No restart is needed if nothing the running kubelet reads changes and it need not write a kubeconfig. */
 export function restarts(input: KubeletPlanInput): boolean {
-  const rung = strategyOf(input);
-  if (rung === 'R0') return false;
-  return rung !== 'G' || isReadByKubelet(input) || finalizesCredentialsFirst(input);
+  const strategy = strategyOf(input);
+  if (strategy === 'R0') return false;
+  return strategy !== 'G' || isReadByKubelet(input) || finalizesCredentialsFirst(input);
 }
 
 /** A running kubelet reads its kubeconfig and certificates, and the bootstrap kubeconfig only if it has neither. */

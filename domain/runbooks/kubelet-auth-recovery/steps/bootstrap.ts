@@ -74,9 +74,9 @@ export function describeBootstrap(sha256: string): string {
 }
 
 function describeReplacedBootstrap(input: KubeletPlanInput): string {
-  const rung = strategyOf(input);
-  if (rung === 'R2b') return `one-hour token for ${bootstrapRequester}`;
-  return rung === 'R4a' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
+  const strategy = strategyOf(input);
+  if (strategy === 'R2b') return `one-hour token for ${bootstrapRequester}`;
+  return strategy === 'R4a' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
 }
 
 function bootstrapInput(context: KubeletContext) {

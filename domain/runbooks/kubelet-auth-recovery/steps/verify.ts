@@ -58,7 +58,7 @@ export const verifyCredentialsFinalized: KubeletStep = {
       pins,
       '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
     ),
-    proof: `the node passes verification again; ${bootstrapProof(pins)}no other credential is in the kubelet’s directories or in cpr’s backups`,
+    proof: `the node passes verification again; ${bootstrapCriterion(pins)}no other credential is in the kubelet’s directories or in cpr’s backups`,
   }),
   script: 'conclude-run.sh',
   verifies: true,
@@ -69,9 +69,9 @@ export const verifyCredentialsFinalized: KubeletStep = {
   },
 };
 
-function bootstrapProof(pins: KubeletParameters): string {
-  if (!platformOf(pins).credentials.keepsBootstrapKubeconfig) return '';
-  return `the bootstrap kubeconfig ${pins.bootstrapOwed ? 'needs follow-up and is not checked' : 'is long-lived'}; `;
+function bootstrapCriterion(params: KubeletParameters): string {
+  if (!platformOf(params).credentials.keepsBootstrapKubeconfig) return '';
+  return `the bootstrap kubeconfig ${params.bootstrapOwed ? 'needs follow-up and is not checked' : 'is long-lived'}; `;
 }
 
 export const verifyPlatform: KubeletStep = {

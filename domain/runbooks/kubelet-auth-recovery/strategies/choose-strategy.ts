@@ -42,10 +42,10 @@ function order({ seen, observation, request }: StrategyInput): KubeletStrategy[]
  */
 export function chooseStrategy(found: StrategyInput): StrategyChoice {
   const passedOver: StrategyChoice = { failures: [], evidence: [] };
-  for (const rung of order(found)) {
-    const failure = rules[rung](found);
-    if (!failure) return { ...passedOver, rung };
-    const fact = `"${kubeletStrategies[rung].name}" does not apply: ${failure.because}`;
+  for (const strategy of order(found)) {
+    const failure = rules[strategy](found);
+    if (!failure) return { ...passedOver, rung: strategy };
+    const fact = `"${kubeletStrategies[strategy].name}" does not apply: ${failure.because}`;
     passedOver.failures.push(failure);
     passedOver.evidence.push({ fact, source: 'strategy selection' });
     if (failure.reason === 'EvidenceIncomplete') break;

@@ -33,8 +33,8 @@ export const csrStrategies = {
   R3: (input) => {
     const unfit = checkNotDenied(input) ?? checkKubeconfigLinked(input) ?? checkLeaderSigns(input);
     if (unfit) return unfit;
-    const powers = valueOf(input.observation.powers);
-    if (!powers?.fileRequests)
+    const permissions = valueOf(input.observation.powers);
+    if (!permissions?.fileRequests)
       return inapplicable('could not confirm that cpr has permission to create CSRs');
     if (input.kubelet.bootstrap.file.state === 'unreadable')
       return inapplicable('the bootstrap kubeconfig cannot be parsed, so the plan cannot be bound to it');

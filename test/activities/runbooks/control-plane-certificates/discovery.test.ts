@@ -72,8 +72,8 @@ describe('a renewal', { concurrency: 4 }, () => {
     assert.equal((await runOn(on, `restart-control-plane down ${vip}`))['waiting'], 'down');
     assert.equal(await faults(vip), `${vip} has not restarted\n`);
     const masters = [{ node, certificates: [], kubelet: false, containers: [vip] }];
-    const pins = { runId: 'r1', scripts: {}, masters, mode: 'rolling' as const, ownTokenExpired: false };
-    await restartControlPlane(on.access, { cluster: 'fake', pins, node, timeoutMs: 0 });
+    const params = { runId: 'r1', scripts: {}, masters, mode: 'rolling' as const, ownTokenExpired: false };
+    await restartControlPlane(on.access, { cluster: 'fake', pins: params, node, timeoutMs: 0 });
     assert.deepEqual(
       on.calls().filter((call) => call.startsWith('stop ')),
       ['stop old-vip'],

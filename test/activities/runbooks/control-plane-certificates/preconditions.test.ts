@@ -122,9 +122,9 @@ describe('renewKubeletCertificates', () => {
       return { externalEtcd: '', 'health.kubelet': 'down' };
     });
     const masters = [{ node, certificates: [], kubelet: true }];
-    const pins = { runId: 'r1', scripts: {}, masters, mode: 'rolling' as const, ownTokenExpired: false };
+    const params = { runId: 'r1', scripts: {}, masters, mode: 'rolling' as const, ownTokenExpired: false };
     await assert.rejects(
-      renewKubeletCertificates(access, { cluster: 'fake', pins }),
+      renewKubeletCertificates(access, { cluster: 'fake', pins: params }),
       /was not changed: waiting for master-2, where kubelet/,
     );
     assert.ok(!scripts.includes('renew-kubelet.sh'));

@@ -14,8 +14,8 @@ function renewed(t: TestContext, outdated: readonly string[] = components): Kube
 }
 
 function restart({ access }: KubeadmMaster, mode: RenewalParameters['mode'] = 'rolling') {
-  const pins = { runId: 'r1', scripts: {}, masters: [], mode, ownTokenExpired: false };
-  return restartControlPlane(access, { cluster: 'fake', pins, node, timeoutMs: 0 });
+  const params = { runId: 'r1', scripts: {}, masters: [], mode, ownTokenExpired: false };
+  return restartControlPlane(access, { cluster: 'fake', pins: params, node, timeoutMs: 0 });
 }
 
 const stopped = (on: KubeadmMaster) => on.calls().flatMap((call) => /^stop old-(.*)/.exec(call)?.[1] ?? []);

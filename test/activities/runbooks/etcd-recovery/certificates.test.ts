@@ -8,7 +8,7 @@ import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import type { CertificateRenewal } from '../../../../domain/runbooks/etcd-recovery/plan/strategy.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
-import { etcdParameters as pinsWith } from '../../support/fakes/masters.ts';
+import { etcdParameters as paramsWith } from '../../support/fakes/masters.ts';
 import { fakeObjects } from '../../support/fakes/objects.ts';
 import { noTransport } from '../../support/stub-transport.ts';
 
@@ -29,7 +29,7 @@ async function pemFor(address: string): Promise<string> {
 }
 
 function parametersFor(cure: CertificateRenewal['cure'], secrets = certificateSecrets(node)) {
-  return pinsWith({ certificates: { cure, secrets } });
+  return paramsWith({ certificates: { cure, secrets } });
 }
 
 async function setUp(t: TestContext, ages: { secrets?: Age[]; inAll?: Age } = {}) {
@@ -137,12 +137,12 @@ describe('forcing a redeployment', { concurrency: 4 }, () => {
   it('sets a reason that names the run, once, and nothing else', async (t) => {
     const { api, access } = await setUp(t);
     api.put(etcd, { spec: { managementState: 'Managed', unsupportedConfigOverrides: { theirs: 1 } } });
-    assert.equal((await forceRedeployment(access, pinsWith())).changed, true);
-    assert.equal((await forceRedeployment(access, pinsWith())).changed, false);
+    assert.equal((await forceRedeployment(access, paramsWith())).changed, true);
+    assert.equal((await forceRedeployment(access, paramsWith())).changed, false);
     assert.deepEqual(api.objects.get(etcd)?.['spec'], {
       managementState: 'Managed',
       unsupportedConfigOverrides: { theirs: 1 },
-      forceRedeploymentReason: `control-plane-recovery run ${pinsWith().runId}`,
+      forceRedeploymentReason: `control-plane-recovery run ${paramsWith().runId}`,
     });
   });
 });

@@ -12,7 +12,7 @@ import { fullEtcd, mebibyte, names, setInUse, spaceParameters } from '../../supp
 import type { FakeMasters } from '../../support/fakes/masters.ts';
 
 const concurrency = 2;
-const pins = spaceParameters();
+const params = spaceParameters();
 const copy = 'var/lib/etcd/member/snap/db.tmp.1';
 
 /** The masters on which etcd received this command. */
@@ -30,11 +30,11 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
   describe('compaction', { concurrency }, () => {
     it('runs once, on the executor, at the current revision', async (t) => {
       const { masters, access } = fullEtcd(t);
-      const first = await compactEtcd(access, pins);
+      const first = await compactEtcd(access, params);
       assert.equal(first.changed, true);
       assert.match(first.sentence, /up to revision 4711 was compacted/);
       assert.deepEqual(mastersThatRan(masters, 'compaction 4711 --physical'), ['master-0']);
-      const second = await compactEtcd(access, pins);
+      const second = await compactEtcd(access, params);
       assert.equal(second.changed, false);
     });
 
@@ -52,7 +52,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       it(what, async (t) => {
         const { masters, access } = fullEtcd(t);
         masters.of('master-0').write(`fake/${file}`, text);
-        await compactEtcd(access, pins);
+        await compactEtcd(access, params);
         const measurements =
           masters
             .of('master-1')
@@ -74,11 +74,11 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       masters.of('master-0').remove('fake/etcd/alarm');
       setInUse(masters, 300);
       for (const name of names) masters.of(name).write('fake/space/file', String(310 * mebibyte));
-      const { changed, sentence } = await compactEtcd(access, pins);
+      const { changed, sentence } = await compactEtcd(access, params);
       assert.deepEqual([changed, mastersThatRan(masters, 'compaction')], [false, []]);
       assert.match(sentence, /accepts writes again/);
       masters.of('master-2').write('fake/space/file', String(2040 * mebibyte));
-      assert.equal((await compactEtcd(access, pins)).changed, true);
+      assert.equal((await compactEtcd(access, params)).changed, true);
     });
   });
 
@@ -86,7 +86,10 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
     it('fits if it is far enough below the quota', async (t) => {
       const { masters, access } = fullEtcd(t);
       setInUse(masters, 900);
-      assert.match((await verifyObjectsFit(access, pins)).sentence, /900 MiB of the 2.0 GiB quota is in use/);
+      assert.match(
+        (await verifyObjectsFit(access, params)).sentence,
+        /900 MiB of the 2.0 GiB quota is in use/,
+      );
     });
 
     it('does not fit if it fills the quota, and the largest resource types are reported', async (t) => {
@@ -108,7 +111,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
         for (const [key, page] of Object.entries(pages))
           masters.of(name).write(`fake/space/pages/${key}`, JSON.stringify(page));
       await assert.rejects(
-        verifyObjectsFit(access, pins),
+        verifyObjectsFit(access, params),
         fails('LiveObjectsFill', /configmaps \(2 objects, 6 KiB\) and apps.example.org\/widgets \(1 object/),
       );
     });
@@ -121,7 +124,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
         call.args?.includes('objects')
           ? Promise.reject(failure('OutcomeUnknown', 'the local member could not list its objects'))
           : access.transport.run(call);
-      const verifying = verifyObjectsFit({ ...access, transport: { ...access.transport, run } }, pins);
+      const verifying = verifyObjectsFit({ ...access, transport: { ...access.transport, run } }, params);
       await assert.rejects(
         verifying,
         fails(
@@ -138,19 +141,19 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       setInUse(masters, 300);
       const order: string[][] = [];
       for (let round = 0; round < 3; round++) {
-        const { done, changed } = await defragmentNext(access, pins);
+        const { done, changed } = await defragmentNext(access, params);
         assert.deepEqual({ done, changed }, { done: false, changed: true });
         order.push(mastersThatRan(masters, ' defrag'));
       }
       assert.deepEqual(order, [['master-0'], ['master-0', 'master-2'], names]);
-      assert.equal((await defragmentNext(access, pins)).done, true);
+      assert.equal((await defragmentNext(access, params)).done, true);
     });
 
     it('waits for a member that is still defragmenting after etcdctl timed out', async (t) => {
       const { masters, access } = fullEtcd(t);
       setInUse(masters, 300);
       masters.of('master-0').write('fake/space/slow', '');
-      assert.equal((await defragmentNext(access, pins)).changed, true);
+      assert.equal((await defragmentNext(access, params)).changed, true);
       assert.equal(masters.of('master-0').read('fake/space/file'), String(300 * mebibyte));
     });
 
@@ -159,11 +162,11 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       setInUse(masters, 300);
       masters.of('master-0').write('fake/space/killed', '');
       await assert.rejects(
-        defragmentNext(access, pins),
+        defragmentNext(access, params),
         fails('NodeScriptFailed', /restarted during defragmentation/),
       );
       masters.of('master-0').remove('fake/space/killed');
-      assert.equal((await defragmentNext(access, pins)).changed, true, 'a manual retry still works');
+      assert.equal((await defragmentNext(access, params)).changed, true, 'a manual retry still works');
     });
 
     it('checks free space on every disk after compaction', async (t) => {
@@ -171,7 +174,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       setInUse(masters, 300);
       masters.of('master-2').write('fake/full', '');
       await assert.rejects(
-        verifyObjectsFit(access, pins),
+        verifyObjectsFit(access, params),
         fails('PreconditionFailed', /master-2 has .* free/),
       );
     });
@@ -181,7 +184,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       setInUse(masters, 300);
       masters.of('master-2').write('fake/member-silent', '');
       await assert.rejects(
-        defragmentNext(access, pins),
+        defragmentNext(access, params),
         fails('OutcomeUnknown', /master-2 does not respond to a linearizable read/),
       );
       assert.deepEqual(mastersThatRan(masters, ' defrag'), []);
@@ -192,7 +195,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       setInUse(masters, 300);
       masters.of('master-0').write('fake/full', '');
       await assert.rejects(
-        defragmentNext(access, pins),
+        defragmentNext(access, params),
         fails('PreconditionFailed', /only 0 bytes are free/),
       );
       assert.deepEqual(mastersThatRan(masters, ' defrag'), []);
@@ -204,16 +207,16 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       const on = masters.of('master-0');
       on.write('fake/space/fails', '');
       await assert.rejects(
-        defragmentNext(access, pins),
+        defragmentNext(access, params),
         fails('NodeScriptFailed', /failed on this member: restart it before/),
       );
       on.remove('fake/space/fails');
       const message = /3.5.16 on master-0 failed.*restart that member before anything else is written/;
       for (const action of [defragmentNext, disarmNoSpace, compactEtcd])
-        await assert.rejects(action(access, pins), fails('PreconditionFailed', message));
+        await assert.rejects(action(access, params), fails('PreconditionFailed', message));
       // etcd deletes this file at startup.
       on.remove(copy);
-      assert.equal((await defragmentNext(access, pins)).changed, true);
+      assert.equal((await defragmentNext(access, params)).changed, true);
     });
   });
 
@@ -221,24 +224,27 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
     it('is refused while a database is over its quota', async (t) => {
       const { masters, access } = fullEtcd(t);
       setInUse(masters, 300);
-      await defragmentNext(access, pins);
-      await assert.rejects(disarmNoSpace(access, pins), fails('PreconditionFailed', /soon be raised again/));
+      await defragmentNext(access, params);
+      await assert.rejects(
+        disarmNoSpace(access, params),
+        fails('PreconditionFailed', /soon be raised again/),
+      );
       assert.ok(masters.of('master-0').has('fake/etcd/alarm'));
     });
 
     it('disarms once, and changes nothing if the alarm is already cleared', async (t) => {
       const { masters, access } = fullEtcd(t);
       for (const name of names) masters.of(name).write('fake/space/file', String(300 * mebibyte));
-      assert.equal((await disarmNoSpace(access, pins)).changed, true);
+      assert.equal((await disarmNoSpace(access, params)).changed, true);
       assert.equal(masters.of('master-0').has('fake/etcd/alarm'), false);
-      assert.equal((await disarmNoSpace(access, pins)).changed, false);
+      assert.equal((await disarmNoSpace(access, params)).changed, false);
     });
 
     it('fails when the alarm is raised again immediately', async (t) => {
       const { masters, access } = fullEtcd(t);
       for (const name of names) masters.of(name).write('fake/space/file', String(300 * mebibyte));
       masters.writeShared('alarm-stays');
-      await assert.rejects(disarmNoSpace(access, pins), fails('PreconditionFailed', /still active/));
+      await assert.rejects(disarmNoSpace(access, params), fails('PreconditionFailed', /still active/));
     });
   });
 });

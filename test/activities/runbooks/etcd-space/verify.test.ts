@@ -8,7 +8,7 @@ import { hashOutput } from '../../support/fakes/etcd.ts';
 import { fullEtcd, mebibyte, names, spaceParameters } from '../../support/fakes/full-etcd.ts';
 import { memberIds } from '../../support/fakes/masters.ts';
 
-const pins = spaceParameters();
+const params = spaceParameters();
 const times = { soakMs: 0, timeoutMs: 0 };
 
 /** Members with free space and no alarm, which commit writes although no kubelet renews its Lease. */
@@ -36,7 +36,7 @@ async function etcdWithSpace(
 describe('verifySpace', { concurrency: 2 }, () => {
   it('requires a committed write, databases below quota, no alarm and identical data', async (t) => {
     const { access } = await etcdWithSpace(t);
-    const { proofs, outlook } = await verifySpace(access, pins, times);
+    const { proofs, outlook } = await verifySpace(access, params, times);
     assert.equal(proofs.length, 4);
     assert.match(proofs.join('\n'), /from 4711 to 4712/);
     assert.match(proofs.join('\n'), /hash 77 at revision 4712/);
@@ -46,7 +46,7 @@ describe('verifySpace', { concurrency: 2 }, () => {
   it('fails while no write is committed', async (t) => {
     const { access } = await etcdWithSpace(t, { writes: false });
     await assert.rejects(
-      verifySpace(access, pins, times),
+      verifySpace(access, params, times),
       fails('NotYetHealthy', /has not committed a write since revision 4711/),
     );
   });
@@ -56,7 +56,7 @@ describe('verifySpace', { concurrency: 2 }, () => {
     masters.writeShared('alarm', decimalId(memberIds['master-2'] ?? ''));
     masters.of('master-2').write('fake/space/file', String(3000 * mebibyte));
     await assert.rejects(
-      verifySpace(access, pins, times),
+      verifySpace(access, params, times),
       fails('NotYetHealthy', /reports the NOSPACE alarm.*master-2 is over its quota/),
     );
   });
@@ -64,7 +64,7 @@ describe('verifySpace', { concurrency: 2 }, () => {
   it('fails when a member has different data', async (t) => {
     const { access } = await etcdWithSpace(t, { hashOf: (node) => (node === 'master-2' ? '78' : '77') });
     await assert.rejects(
-      verifySpace(access, pins, times),
+      verifySpace(access, params, times),
       fails('NotYetHealthy', /data differs at revision 4712/),
     );
   });

@@ -153,13 +153,16 @@ describe('installBootstrapCredential, depending on the node state', { concurrenc
     },
     {
       name: 'refuses a server whose certificate is not signed by that CA',
-      output: { proved: 'no', proofDetail: 'tls: failed to verify certificate: x509: unknown authority' },
+      output: {
+        proved: 'no',
+        postconditionDetail: 'tls: failed to verify certificate: x509: unknown authority',
+      },
       type: 'PreconditionFailed',
       minted: 0,
     },
     {
       name: 'reports an unknown outcome if the server is unreachable',
-      output: { proved: 'no', proofDetail: 'connection refused' },
+      output: { proved: 'no', postconditionDetail: 'connection refused' },
       type: 'OutcomeUnknown',
       minted: 0,
     },

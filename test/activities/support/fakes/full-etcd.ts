@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdSpaceParameters } from '../../../../domain/runbooks/etcd-space/parameters.ts';
-import { etcdParameters as etcdPins, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';
+import { etcdParameters as etcdParams, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';
 import { clusterWith } from './node.ts';
 
 export const mebibyte = 1024 ** 2;
@@ -32,5 +32,5 @@ export function setInUse(masters: FakeMasters, mebibytes: number): void {
 export function spaceParameters(): EtcdSpaceParameters {
   const members = names.map((node) => ({ node, memberId: memberIds[node] ?? '' }));
   const [executor = { node: '', memberId: '' }] = members;
-  return { runId, scripts: scriptHashes(), clusterId: etcdPins().clusterId, members, executor };
+  return { runId, scripts: scriptHashes(), clusterId: etcdParams().clusterId, members, executor };
 }

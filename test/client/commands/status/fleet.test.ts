@@ -40,8 +40,8 @@ describe('cpr status of a fleet', () => {
     openRuns: async () => [],
     retainedWorkflowIds: async () => new Set(['brake/prod-0500', 'recovery/prod-0600']),
     newestRun: async (cluster) => void calls.push(`run ${cluster}`),
-    brake: {
-      ...unusedGateway().brake,
+    pauses: {
+      ...unusedGateway().pauses,
       read: async (cluster) => {
         calls.push(`pause ${cluster}`);
         return cluster === 'prod-0500' ? { state: 'on', brake: activePause } : { state: 'off' };

@@ -57,7 +57,7 @@ function fleet(clusters: Record<string, Known>): Partial<Gateway> {
       const state = of(cluster).state!;
       return { state, outcome: state.outcome!, report: '' };
     },
-    brake: {
+    pauses: {
       read: async (cluster) => of(cluster).brake ?? { state: 'off' },
       state: down,
       pause: down,
@@ -170,7 +170,7 @@ describe('cpr status of all clusters', () => {
 
   it('treats a cluster as paused if its pause state cannot be read', async () => {
     const gateway = fleet({ lab: { look: healthyResult() } });
-    gateway.brake!.read = () => Promise.reject(failure('NoWorker', { what: 'No response.' }));
+    gateway.pauses!.read = () => Promise.reject(failure('NoWorker', { what: 'No response.' }));
     assert.match((await cpr('status', gateway)).out, /Treated as paused/);
   });
 
@@ -178,7 +178,7 @@ describe('cpr status of all clusters', () => {
     const gateway = { openRuns: down, checks: down, newestRun: down, latestCheckResult: down };
     const { code, err } = await cpr('status', {
       ...gateway,
-      brake: { read: down, state: down, pause: down, resume: down },
+      pauses: { read: down, state: down, pause: down, resume: down },
     });
     assert.equal(code, 4);
     assert.match(err, /Temporal denied the request/);
@@ -192,7 +192,7 @@ describe('cpr status of all clusters', () => {
       (_, number) => [`prod-${number}`, { look: healthyResult() }] as const,
     );
     const gateway = fleet(Object.fromEntries(names));
-    gateway.brake!.read = async () => {
+    gateway.pauses!.read = async () => {
       peak = Math.max(peak, ++inFlight);
       await new Promise(setImmediate);
       inFlight -= 1;
@@ -231,7 +231,7 @@ describe('cpr status shows the age of the last tested backup', () => {
 });
 
 it('cpr status names who approved a terminated run', async () => {
-  const vote = {
+  const response = {
     gate: 'plan-1',
     nonce: '',
     decision: 'approve',
@@ -239,6 +239,6 @@ it('cpr status names who approved a terminated run', async () => {
     reason: '',
     at: ago(1),
   } as const;
-  const { out } = await cpr('status lab', fleet({ lab: open(ended('terminated', { votes: [vote] })) }));
+  const { out } = await cpr('status lab', fleet({ lab: open(ended('terminated', { votes: [response] })) }));
   assert.match(out, /^Approvers +grace at 03:04:00 UTC\.$/m);
 });

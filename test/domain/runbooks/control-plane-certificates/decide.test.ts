@@ -32,9 +32,9 @@ async function decide(days: number, change: (fixture: Fixture) => unknown = () =
   const cluster = withKubeadmPki(healthyCluster('prod'), inDays(days), inDays(200));
   const activities = activitiesOn(cluster, () => new Date(observedAt));
   const observation = await activities.observeControlPlane({ cluster: 'prod' });
-  const closer = await activities.inspectCertificates({ cluster: 'prod' });
+  const details = await activities.inspectCertificates({ cluster: 'prod' });
   const on = (index: number) => {
-    const { seen } = closer.masters[index]!;
+    const { seen } = details.masters[index]!;
     assert.ok(seen.known);
     return seen.value;
   };
@@ -49,9 +49,9 @@ async function decide(days: number, change: (fixture: Fixture) => unknown = () =
         Object.assign(one, fields);
       }
     },
-    cutOff: (index) => (closer.masters[index]!.seen = unknown('timed out', 'ssh', 'NodeUnreachable')),
+    cutOff: (index) => (details.masters[index]!.seen = unknown('timed out', 'ssh', 'NodeUnreachable')),
     keepMasters(count) {
-      closer.masters.length = count;
+      details.masters.length = count;
       observation.masters.length = count;
       for (const { member } of observation.masters)
         if (member?.members.known) member.members.value.length = count;
@@ -59,7 +59,7 @@ async function decide(days: number, change: (fixture: Fixture) => unknown = () =
   });
   const input = {
     observation,
-    closer,
+    closer: details,
     request: { cluster: 'prod' },
     policy,
     scripts,

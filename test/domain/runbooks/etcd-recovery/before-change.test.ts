@@ -191,7 +191,7 @@ test('the cluster, the executor and the survivors are rechecked even if the plan
     [/through the target member itself/, { executor: { ...plan.pins.executor, node: target.node } }],
     [/no longer responds as member b2/, { survivors: [{ ...plan.pins.executor, memberId: 'b2' }] }],
   ] satisfies [RegExp, Partial<typeof plan.pins>][]) {
-    const pins = { ...plan.pins, target, ...change };
-    assert.match(checkBeforeChange(addressChanged(), { ...plan, pins }, { policy }) ?? '', because);
+    const params = { ...plan.pins, target, ...change };
+    assert.match(checkBeforeChange(addressChanged(), { ...plan, pins: params }, { policy }) ?? '', because);
   }
 });

@@ -119,14 +119,14 @@ test('the "new bootstrap token" plan has one irreversible step and its point of 
       ['follow-up', 'reversible', false],
     ],
   );
-  const pins = planOf<KubeletPlan>('KubeletAuthRecovery', plan).pins;
-  assert.deepEqual(pins.csr, {
+  const params = planOf<KubeletPlan>('KubeletAuthRecovery', plan).pins;
+  assert.deepEqual(params.csr, {
     requester: 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper',
     commonName: 'system:node:master-1',
     organizations: ['system:nodes'],
     usages: ['digital signature', 'client auth', 'key encipherment'],
   });
-  assert.equal(pins.bootstrapSha256, 'b0'.repeat(32));
+  assert.equal(params.bootstrapSha256, 'b0'.repeat(32));
 });
 
 test('a plan without a bootstrap kubeconfig is bound to its absence', () => {

@@ -5,7 +5,7 @@ import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
-import type { CertificateQuestion } from '../../../../domain/runbooks/node-certificates/decide.ts';
+import type { CertificateDecision } from '../../../../domain/runbooks/node-certificates/decide.ts';
 import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificates/observation.ts';
 import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
 import { nodeCertificates } from '../../../../domain/runbooks/node-certificates/runbook.ts';
@@ -17,22 +17,22 @@ import { ownRefusals } from '../../../support/refusals.ts';
 
 /** Decides for a cluster that was off for weeks, in which every kubelet is waiting, after one change. */
 async function decideWith(
-  change: (input: CertificateQuestion, nodes: NodeCsrStatus[]) => unknown = () => {},
+  change: (input: CertificateDecision, nodes: NodeCsrStatus[]) => unknown = () => {},
 ) {
   const cluster = afterLongShutdown('lab');
   const activities = activitiesOn(cluster);
   const observation = await activities.observeControlPlane({ cluster: 'lab' });
-  const closer = await activities.readAwaitedCertificates({ cluster: 'lab' });
-  const input: CertificateQuestion = {
+  const details = await activities.readAwaitedCertificates({ cluster: 'lab' });
+  const input: CertificateDecision = {
     observation,
-    closer,
+    closer: details,
     request: { cluster: 'lab', requester: 'anna', origin: 'cli' },
     policy: defaultPolicy,
     runId: 'r1',
     scripts: cluster.scripts,
     now: observation.at,
   };
-  change(input, closer.nodes.known ? closer.nodes.value : []);
+  change(input, details.nodes.known ? details.nodes.value : []);
   return decideRunbook(nodeCertificates, input, digestOf);
 }
 
@@ -159,8 +159,8 @@ test('CSRs that no kubelet submitted are reported but do not lead to a plan', as
   const cluster = afterLongShutdown('lab');
   for (const node of Object.values({ ...cluster.nodes, ...cluster.workers })) node.certificate = 'present';
   cluster.csrs.push(kubeletCsr('worker-9', { name: 'csr-strange', createdAt: new Date().toISOString() }));
-  const closer = await activitiesOn(cluster).readAwaitedCertificates({ cluster: 'lab' });
-  const verdict = await decideWith((input) => (input.closer = closer));
+  const details = await activitiesOn(cluster).readAwaitedCertificates({ cluster: 'lab' });
+  const verdict = await decideWith((input) => (input.closer = details));
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NothingAwaited');
   assert.match(
     JSON.stringify(verdict.evidence),

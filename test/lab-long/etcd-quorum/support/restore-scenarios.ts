@@ -29,10 +29,10 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
   test('two masters lose their data while the third keeps running: restores from the survivor', async (t) => {
     await restore.break('etcd-quorum-lost', 'master-1');
     await restore.recover();
-    const pins = await restore.approve(t);
-    assert.deepEqual([pins.restore?.source.way, pins.first], ['survivor', 'master-1']);
+    const params = await restore.approve(t);
+    assert.deepEqual([params.restore?.source.way, params.first], ['survivor', 'master-1']);
     await restore.expectOutcome(t, 'healed');
-    await assertDataLossMatchesPlan(t, writer, pins);
+    await assertDataLossMatchesPlan(t, writer, params);
     await assertEtcdHealthy(lab);
     await assertHealthyAndClean(fixture);
   });
@@ -41,10 +41,10 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
     await on(lab, 'master-1', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
     await restore.break('power-cut-two-disks', 'master-2');
     await restore.recover();
-    const pins = await restore.approve(t);
-    assert.deepEqual([pins.restore?.source.way, pins.first], ['copy', 'master-2']);
+    const params = await restore.approve(t);
+    assert.deepEqual([params.restore?.source.way, params.first], ['copy', 'master-2']);
     await restore.expectOutcome(t, 'healed');
-    await assertDataLossMatchesPlan(t, writer, pins);
+    await assertDataLossMatchesPlan(t, writer, params);
     await assertEtcdHealthy(lab);
     await assertHealthyAndClean(fixture);
   });
@@ -56,12 +56,12 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
     await lab.kubectl(['create', 'configmap', 'after-the-backup']);
     await restore.break('etcd-all-corrupt', 'master-0');
     await restore.recover();
-    const pins = await restore.approve(t);
-    assert.equal(pins.restore?.source.path, path);
+    const params = await restore.approve(t);
+    assert.equal(params.restore?.source.path, path);
     const { report } = await restore.expectOutcome(t, 'healed');
     assert.match(report, /## Data loss[^#]*configmaps\/default\/after-the-backup: create by system:admin/);
     assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
-    await assertDataLossMatchesPlan(t, writer, pins);
+    await assertDataLossMatchesPlan(t, writer, params);
     await assertEtcdHealthy(lab);
     await assertHealthyAndClean(fixture);
   });
@@ -74,10 +74,10 @@ export function testRestoreScenarios(restore: RestoreFixture): void {
     await restore.recover();
     await restore.expectOutcome(t, 'DataMayBeSetBack');
     await restore.recover('--intact=master-0,master-1');
-    const pins = await restore.approve(t);
-    assert.equal(pins.restore, undefined);
+    const params = await restore.approve(t);
+    assert.equal(params.restore, undefined);
     await restore.expectOutcome(t, 'owed');
-    await assertDataLossMatchesPlan(t, writer, pins);
+    await assertDataLossMatchesPlan(t, writer, params);
 
     const { runbook } = await untilEtcdApprovalRequest(await restore.recover());
     assert.equal(runbook, 'EtcdRecovery');

@@ -55,7 +55,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
       state.steps.map(() => 'done'),
     );
     assert.deepEqual(
-      outcome.votes.map((vote) => vote.by),
+      outcome.votes.map((response) => response.by),
       ['grace'],
     );
     assert.match(report, /\| outcome \| recovered\b/);

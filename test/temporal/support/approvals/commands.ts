@@ -5,17 +5,17 @@ import type { ApprovalRequest, ApprovalResponse } from '../../../../domain/appro
 import type { AbortRequest, ResolveStep } from '../../../../domain/run/run.ts';
 import {
   abortUpdate,
+  approvalUpdate,
   resolveStepUpdate,
   supersedeUpdate,
-  voteUpdate,
 } from '../../../../workflows/messages.ts';
 import { type Recovery, untilApprovalRequest } from '../recoveries.ts';
 
 /** The helpers below send updates: each resolves when the run accepts the update and rejects when it refuses. */
 type Run = Pick<WorkflowHandle, 'executeUpdate'>;
 
-export function sendResponse(run: Run, vote: ApprovalResponse) {
-  return withResend(() => run.executeUpdate(voteUpdate, { args: [vote] }));
+export function sendResponse(run: Run, response: ApprovalResponse) {
+  return withResend(() => run.executeUpdate(approvalUpdate, { args: [response] }));
 }
 
 /** An unsigned response to this approval request. */

@@ -4,8 +4,8 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { findPause } from '../../../../domain/approvals/pause-reading.ts';
 import type { PauseReading, PauseState } from '../../../../domain/approvals/pause.ts';
 import {
-  brakeStateQuery,
-  brakeWorkflowId,
+  pauseStateQuery,
+  pauseWorkflowId,
   releaseUpdate,
   runbookQueue,
 } from '../../../../workflows/messages.ts';
@@ -33,7 +33,7 @@ export function startPause(
   overrides: object = {},
 ): Promise<WorkflowHandle> {
   return temporal.client.workflow.start('Brake', {
-    workflowId: brakeWorkflowId(cluster),
+    workflowId: pauseWorkflowId(cluster),
     taskQueue: runbookQueue,
     args: [{ cluster, by: 'olga', reason: 'the switch is being replaced', ...overrides }],
   });
@@ -50,7 +50,7 @@ export async function untilPauseState(
   const until = Date.now() + TIMEOUT_MS;
   while (Date.now() < until) {
     // On a busy machine, a newly started workflow may not respond in time.
-    const state = await handle.query(brakeStateQuery).catch(() => undefined);
+    const state = await handle.query(pauseStateQuery).catch(() => undefined);
     if (state && holds(state)) return;
     await sleep(25);
   }
@@ -63,5 +63,5 @@ export function untilPaused(handle: WorkflowHandle): Promise<void> {
 
 /** Reads the pause state from the workflow description. */
 export async function readPauseState({ temporal }: Recoveries, cluster: string): Promise<PauseReading> {
-  return await findPause(temporal.client.workflow, brakeWorkflowId(cluster));
+  return await findPause(temporal.client.workflow, pauseWorkflowId(cluster));
 }

@@ -85,8 +85,12 @@ export function signedResponse(
   return signed(state, { kind: 'vote', decision }, signing) as Statement & ApprovalResponse;
 }
 
-export async function refusedAs(recovery: Recovery, vote: ApprovalResponse, type: string): Promise<string> {
-  const refusal = await refusalOf(sendResponse(recovery, vote));
+export async function refusedAs(
+  recovery: Recovery,
+  response: ApprovalResponse,
+  type: string,
+): Promise<string> {
+  const refusal = await refusalOf(sendResponse(recovery, response));
   assert.equal(refusal.type, type, refusal.message);
   return refusal.message;
 }

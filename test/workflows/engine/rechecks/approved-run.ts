@@ -55,13 +55,13 @@ export function approvedRun(t: TestContext, activities: Activities = {}) {
   t.after(() => setActivator(undefined));
   t.mock.method(log, 'info', () => {});
   const run = openRun('EtcdRecovery', { cluster: 'lab', requester: 'Ada' } as never);
-  const gate = approvalRequest({ votes: [{ ...recorded }] });
-  run.state.gate = gate;
+  const request = approvalRequest({ votes: [{ ...recorded }] });
+  run.state.gate = request;
   const interrupt = {
     abort: () => void (run.stop = { how: 'abort', by: 'Anna', reason: 'wrong node' }),
     reset: () => void (activator.randomnessSeed = [2]),
-    withdrawal: () => void (gate.votes[0]!.withdrawnAt = recorded.at),
-    rejection: () => void gate.votes.push({ ...recorded, by: 'Ben', decision: 'reject' }),
+    withdrawal: () => void (request.votes[0]!.withdrawnAt = recorded.at),
+    rejection: () => void request.votes.push({ ...recorded, by: 'Ben', decision: 'reject' }),
   };
-  return { run, gate, interrupt };
+  return { run, gate: request, interrupt };
 }
