@@ -5,7 +5,7 @@ import { sources } from '../activities/node-scripts/released.ts';
 import { filesOf, nodeScripts, readScript } from '../activities/node-scripts/scripts.ts';
 import { platformNames } from '../domain/platform/platform.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
-import { cacheDirectory, cacheDirectory, exists } from '../lib/files.ts';
+import { cacheDirectory, exists } from '../lib/files.ts';
 import { forEachConcurrently } from '../lib/for-each-concurrently.ts';
 import { keyOf } from '../lib/install/cache.ts';
 import { mustRun, run } from '../lib/process.ts';

@@ -2,7 +2,7 @@ import type { VerifyStatementInput } from '../../activities/approve/verify.ts';
 import type { Activities } from '../../activities/contract.ts';
 import { createDecideActivities } from '../../activities/decide/index.ts';
 import { failure } from '../../activities/failure.ts';
-import { runHistoryActivities } from '../../activities/temporal/activities.ts';
+import type { runHistoryActivities } from '../../activities/temporal/activities.ts';
 import type { SignatureVerdict } from '../../domain/approvals/signed-fields.ts';
 import type { ActivityErrorType } from '../../domain/run/error-types.ts';
 import { activitiesOn } from '../../simulator/activities.ts';

@@ -8,9 +8,11 @@ import { planRunbook, simulateCluster } from '../../sdk/testing.ts';
 import { loadRunbooks } from '../../worker/load-runbooks.ts';
 import { writeRunbook } from '../support/custom-runbook.ts';
 
+const withStep = (more: string) => writeRunbook(`steps: [step('tune', { ${more} }), verify]`);
+const withModule = (text: string) => writeRunbook('', { 'runbook.ts': text });
+const checking = (check: string) => `preflight: [{ description: 'it is quiet', check: ${check} }]`;
+
 describe('loading custom runbooks', () => {
-  const withStep = (more: string) => writeRunbook(`steps: [step('tune', { ${more} }), verify]`);
-  const withModule = (text: string) => writeRunbook('', { 'runbook.ts': text });
   const other = writeRunbook("name: 'Other'");
   for (const [what, file, expected] of [
     ['a missing file', '/nowhere/runbook.ts', /no such file/],
@@ -86,7 +88,6 @@ describe('the plan of a custom runbook', () => {
     assert.deepEqual([riskOf(plan), marked], ['irreversible', ['run-b-master-0']]);
   });
 
-  const checking = (check: string) => `preflight: [{ description: 'it is quiet', check: ${check} }]`;
   for (const [reason, members, node, faults] of [
     ['RunbookNotApplicable', "platforms: ['kubeadm']"],
     ['NoNodeSelected', 'select: () => false'],

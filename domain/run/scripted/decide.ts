@@ -24,7 +24,7 @@ export const scriptedRefusals = {
   },
 } satisfies Record<string, Refusal>;
 
-export const { refuse, refuseFor } = createRefusers(scriptedRefusals);
+export const { refuse } = createRefusers(scriptedRefusals);
 
 export interface ScriptedDecision extends DecisionInput {
   version: string;
@@ -46,7 +46,7 @@ export function decideScripted(
     return refuse('PreflightCheckFailed', `${name} ${missing[0]}`, evidenceFrom(source, missing));
   for (const target of targets) {
     const failure = checkMayChange(target, observation) ?? checkEtcdData({ target });
-    if (failure) return refuseFor(failure);
+    if (failure) return refuse(failure.reason, failure.because, failure.evidence);
   }
   const passed = results.flatMap(({ proofs }) => proofs);
   return propose(buildPlan(definition, input, targets), evidenceFrom(source, passed));

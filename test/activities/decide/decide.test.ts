@@ -21,7 +21,7 @@ test('the digest ignores key order but not step order', () => {
 
 test('a verdict and its findings survive JSON serialization', async () => {
   const observation = incidentOn('master-1');
-  const verdict = await decisions.decideKubeletAuthRecovery!(decisionOn(observation) as never);
+  const verdict = await decisions.decideKubeletAuthRecovery(decisionOn(observation) as never);
   assert.ok(verdict.kind === 'proceed', verdict.because);
   const restored = JSON.parse(JSON.stringify(verdict)) as typeof verdict;
   assert.deepEqual(restored, verdict);

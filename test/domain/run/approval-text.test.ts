@@ -6,7 +6,6 @@ import { summaryOf } from '../../../domain/pages/summaries.ts';
 import { managerOf } from '../../../domain/platform/cluster-api.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
-import type { Runbook } from '../../../domain/run/runbook.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
 import { healthyObservation } from '../../../simulator/observations/control-plane.ts';
@@ -32,7 +31,7 @@ function decideWith(...keys: string[]) {
     {
       ...kubeletAuthRecovery,
       decide: () => proposal,
-    } as Runbook,
+    },
     { ...input, policy } as never,
     digestOf,
   ) as Proceed;

@@ -25,6 +25,6 @@ test('certificates are not renewed without an inspection', async () => {
     ...decisionOn({ ...healthyObservation(), platformName: 'kubeadm' }),
     scripts: scriptHashes(),
   };
-  const { because } = await createDecideActivities().decideControlPlaneCertificates!(input as never);
+  const { because } = await createDecideActivities().decideControlPlaneCertificates(input as never);
   assert.match(because, /certificates were not inspected/);
 });

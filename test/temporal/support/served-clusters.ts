@@ -78,7 +78,7 @@ export function simulated(simulators: Map<string, Simulator>): Simulator['activi
       const cluster = input.cluster ?? input.observation?.cluster ?? '';
       const simulator = simulators.get(cluster);
       if (!simulator) throw new Error(`no simulated cluster ${cluster}`);
-      return simulator.activities[name]!(input as never);
+      return simulator.activities[name](input as never);
     };
     return [name, call];
   });

@@ -30,7 +30,7 @@ export interface PlanInput {
 }
 
 /** Scripts make every change on a master, including rollbacks, and the approval covers their contents. */
-export function scriptsNeeded({ fault, state, assessment: { observation } }: PlanInput): string[] {
+function scriptsNeeded({ fault, state, assessment: { observation } }: PlanInput): string[] {
   return [
     ...Object.values(etcdScripts.always),
     ...(fault.member === undefined ? [] : [etcdScripts.changeMember]),

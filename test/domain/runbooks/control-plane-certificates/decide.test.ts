@@ -66,7 +66,7 @@ async function decide(days: number, change: (fixture: Fixture) => unknown = () =
     runId: 'r1',
     now: observedAt,
   };
-  return createDecideActivities().decideControlPlaneCertificates!(input as never);
+  return createDecideActivities().decideControlPlaneCertificates(input as never);
 }
 
 async function planFor(...args: Parameters<typeof decide>): Promise<RenewalPlan> {

@@ -30,6 +30,13 @@ describe('a custom runbook', () => {
   let onCall: (call: string) => void;
   let faults: () => Parameters<typeof simulateCluster>[1];
 
+  const observe = async () => simulateCluster('openshift', faults());
+  async function run({ args = [] as string[] }) {
+    calls.push(args.slice(0, 3).join(' '));
+    onCall(calls.at(-1)!);
+    return {};
+  }
+
   before(async () => {
     temporal = await startTestTemporal();
     const entry = { simulated: './unused.db', approvals: 'open', policy: { soak: '1s' } };
@@ -38,12 +45,6 @@ describe('a custom runbook', () => {
       file,
       ...parseInventory(JSON.stringify({ clusters: { [cluster]: entry } }), { file, baseDir: '/nowhere' }),
     };
-    const observe = async () => simulateCluster('openshift', faults());
-    async function run({ args = [] as string[] }) {
-      calls.push(args.slice(0, 3).join(' '));
-      onCall(calls.at(-1)!);
-      return {};
-    }
     const scripted = createScriptedActivities({ catalog, observe, transportOf: () => ({ run }) });
     workers = await startWorkers({
       inventory,
