@@ -28,3 +28,15 @@ export function withCluster<T>(
   const transport = approvedOnly(transportOf(cluster), scripts);
   return heartbeating((signal) => work({ cluster, transport, signal }));
 }
+
+/** Makes activities from functions that need access to a cluster. An activity's input type is that of its function. */
+export function bindTo<Common>(registry: ClusterRegistry, targetOf: (input: Common) => Target) {
+  return <Result, Input = Common>(work: (access: ClusterAccess, input: Input) => Promise<Result>) =>
+    (input: Common & Input) =>
+      withCluster(registry, targetOf(input), (access) => work(access, input));
+}
+
+/** For activities that only observe, or run no script. */
+export function bindToCluster(registry: ClusterRegistry) {
+  return bindTo(registry, ({ cluster }: { cluster: string }) => ({ cluster }));
+}

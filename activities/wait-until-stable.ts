@@ -1,9 +1,12 @@
 import { poll } from '../lib/wait.ts';
 import { reportWaiting } from './heartbeat.ts';
 
-interface WaitOptions {
+export interface SoakTimes {
   soakMs: number;
   timeoutMs: number;
+}
+
+interface WaitOptions extends SoakTimes {
   pollMs: number;
   signal: AbortSignal;
 }

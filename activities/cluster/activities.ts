@@ -1,6 +1,6 @@
 import type { NodeRef } from '../../domain/run/activities.ts';
 import { readBackupStatus } from '../backups/storage.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
+import { bindTo, type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { observeBeforeRestart } from '../kubelet/observe-before-restart.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';
 import { type VerifyInput, verifyKubeletRecovery } from '../kubelet/verify-recovery.ts';
@@ -9,6 +9,8 @@ import { observeControlPlane } from './observe-control-plane.ts';
 import { createPolicyActivities } from './read-policy.ts';
 
 export function createObserveActivities(registry: ClusterRegistry) {
+  // Observations can run any of cpr's scripts; only mutating activities are bound to the approved ones.
+  const onNode = bindTo(registry, ({ cluster, node }: NodeRef) => ({ cluster, nodes: [node] }));
   return {
     ...createPolicyActivities(registry.inventory),
     /**
@@ -35,20 +37,12 @@ export function createObserveActivities(registry: ClusterRegistry) {
         return { ...observation, ...(backups && { backups }) };
       }),
     /** Reads only the node's local state, over SSH. */
-    observeKubelet: ({ cluster: name, node }: NodeRef) =>
-      withCluster(registry, { cluster: name, nodes: [node] }, async ({ transport, signal }) => {
-        return (await observeNode(transport, node, { signal })).kubelet;
-      }),
-    // Observations can run any of cpr's scripts; only mutating activities are bound to the approved ones.
-    verifyKubeletRecovery: (input: VerifyInput) =>
-      withCluster(
-        registry,
-        { cluster: input.cluster, nodes: [input.node] },
-        ({ cluster, transport, signal }) => verifyKubeletRecovery(cluster, transport, input, signal),
-      ),
-    verifyPlatform: (input: NodeRef & { soakMs: number; timeoutMs: number; unwellBefore?: string[] }) =>
-      withCluster(registry, { cluster: input.cluster, nodes: [input.node] }, (access) =>
-        verifyPlatform(access, input),
-      ),
+    observeKubelet: onNode(
+      async ({ transport, signal }, { node }) => (await observeNode(transport, node, { signal })).kubelet,
+    ),
+    verifyKubeletRecovery: onNode(({ cluster, transport, signal }, input: VerifyInput) =>
+      verifyKubeletRecovery(cluster, transport, input, signal),
+    ),
+    verifyPlatform: onNode(verifyPlatform),
   };
 }

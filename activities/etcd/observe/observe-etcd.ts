@@ -32,10 +32,13 @@ import { readCopyDestination } from './read-copy-destination.ts';
 /** Three masters need about thirty calls and half a megabyte. */
 const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
 
-interface ObserveOptions {
+export interface ObserveOptions {
+  /** From the previous observation, because a fault counts only if it is seen twice. */
   before?: Sighting | undefined;
+  /** Endpoints that were just found unreachable and are skipped. */
   silent?: UnreachableEndpoints | undefined;
-  forDiagnosis?: boolean;
+  /** Wait less for an API server that holds requests, and for the members on `silent` masters. */
+  forDiagnosis?: boolean | undefined;
 }
 
 /** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */

@@ -1,22 +1,18 @@
 import type { RenewalPlanInput } from '../../../domain/runbooks/control-plane-certificates/parameters.ts';
-import { type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
-import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import { bindTo, bindToCluster, type ClusterRegistry } from '../../cluster-registry.ts';
 import { inspectCertificates } from './inspect.ts';
 import { backUpCertificates, renewKubeletCertificates, renewWithKubeadm } from './renew.ts';
 import { restartControlPlane } from './restart.ts';
 import { proveCertificatesInUse } from './verify.ts';
 
 export function createRenewalActivities(registry: ClusterRegistry) {
-  const on =
-    <Input extends RenewalPlanInput, T>(work: (access: ClusterAccess, input: Input) => Promise<T>) =>
-    (input: Input) => {
-      const { masters, scripts } = input.pins;
-      const target = { cluster: input.cluster, nodes: masters.map(({ node }) => node), scripts };
-      return withCluster(registry, target, (access) => work(access, input));
-    };
+  const on = bindTo(registry, ({ cluster, pins: { masters, scripts } }: RenewalPlanInput) => ({
+    cluster,
+    nodes: masters.map(({ node }) => node),
+    scripts,
+  }));
   return {
-    inspectCertificates: ({ cluster }: { cluster: string }) =>
-      withCluster(registry, { cluster }, inspectCertificates),
+    inspectCertificates: bindToCluster(registry)(inspectCertificates),
     backUpCertificates: on(backUpCertificates),
     renewWithKubeadm: on(renewWithKubeadm),
     renewKubeletCertificates: on(renewKubeletCertificates),

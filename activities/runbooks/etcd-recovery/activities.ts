@@ -1,15 +1,13 @@
-import type { UnreachableEndpoints } from '../../../domain/cluster/etcd/observation.ts';
-import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type {
   EtcdActivityInput,
   EtcdParameters,
   SnapshotTaken,
 } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
+import { bindToCluster, type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { joinMember } from '../../etcd/join-member.ts';
 import { awaitEtcd, type AwaitEtcdInput } from '../../etcd/observe/await-etcd.ts';
-import { observeEtcd } from '../../etcd/observe/observe-etcd.ts';
+import { observeEtcd, type ObserveOptions } from '../../etcd/observe/observe-etcd.ts';
 import { takeSnapshot } from '../../etcd/snapshot.ts';
 import { inspectInstallation } from '../../platform/read-installation.ts';
 import { type PauseInput, pauseRemediators, resumeRemediators } from '../../platform/remediators.ts';
@@ -29,37 +27,19 @@ export function createEtcdActivities(access: ClusterRegistry) {
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
     return withCluster(access, { cluster, nodes, scripts }, (session) => work(session, pins));
   }
-  /** For activities that run no script, or only observe. */
-  function onCluster<T>(
-    { cluster }: { cluster: string },
-    work: (session: ClusterAccess) => Promise<T>,
-  ): Promise<T> {
-    return withCluster(access, { cluster }, work);
-  }
+  const onCluster = bindToCluster(access);
   return {
-    /**
-     * Reads the state of etcd, its operator and the masters. Unreadable values are `unknown`, not errors.
-     * `before`: the result of the previous observation, because a fault counts only if it is seen twice.
-     * `silent`: endpoints that were just found unreachable and are skipped.
-     */
-    observeEtcd: (input: {
-      cluster: string;
-      before?: Sighting;
-      silent?: UnreachableEndpoints;
-      /** Wait less for an API server that holds requests, and for the members on `silent` masters. */
-      forDiagnosis?: boolean;
-    }) =>
-      onCluster(input, async (session) => {
-        const observation = await observeEtcd(session, input);
-        const seen = observation.masters.map(({ name, host }) => ({ name, reading: host }));
-        return { ...observation, ...(await inspectInstallation(session, seen, observation.api.known)) };
-      }),
+    observeEtcd: onCluster(async (session, input: ObserveOptions) => {
+      const observation = await observeEtcd(session, input);
+      const seen = observation.masters.map(({ name, host }) => ({ name, reading: host }));
+      return { ...observation, ...(await inspectInstallation(session, seen, observation.api.known)) };
+    }),
     awaitEtcd: (input: AwaitEtcdInput) =>
       withCluster(access, { cluster: input.cluster, nodes: [input.pins.target.node] }, (session) =>
         awaitEtcd(session, input),
       ),
     /** The latest revision, and whether the operator's quorum guard blocks the next one. */
-    readEtcdGate: (input: { cluster: string }) => onCluster(input, readQuorumGuard),
+    readEtcdGate: onCluster(readQuorumGuard),
     takeSnapshot: (input: EtcdActivityInput) => onMasters(input, takeSnapshot),
     copySnapshot: (input: EtcdActivityInput & { snapshot: SnapshotTaken }) =>
       onMasters(input, (session, params) => copySnapshot(session, params, input.snapshot)),
@@ -73,16 +53,14 @@ export function createEtcdActivities(access: ClusterRegistry) {
       ),
     updateMember: (input: EtcdActivityInput & { to: string[] }) =>
       onMasters(input, (session, params) => updateMember(session, params, input.to)),
-    renewCertificates: (input: EtcdActivityInput) =>
-      onCluster(input, (session) => renewCertificates(session, input.pins)),
-    forceRedeployment: (input: { cluster: string; pins: Pick<EtcdParameters, 'runId'> }) =>
-      onCluster(input, (session) => forceRedeployment(session, input.pins)),
-    pauseRemediators: (input: PauseInput) =>
-      onCluster(input, (session) =>
-        pauseRemediators(session, input.pins, (run) => isRecoveryOver(input.cluster, run)),
-      ),
-    resumeRemediators: (input: PauseInput) =>
-      onCluster(input, (session) => resumeRemediators(session, input.pins)),
+    renewCertificates: onCluster((session, { pins }: EtcdActivityInput) => renewCertificates(session, pins)),
+    forceRedeployment: onCluster((session, { pins }: { pins: Pick<EtcdParameters, 'runId'> }) =>
+      forceRedeployment(session, pins),
+    ),
+    pauseRemediators: onCluster((session, { cluster, pins }: PauseInput) =>
+      pauseRemediators(session, pins, (run) => isRecoveryOver(cluster, run)),
+    ),
+    resumeRemediators: onCluster((session, { pins }: PauseInput) => resumeRemediators(session, pins)),
   };
 }
 

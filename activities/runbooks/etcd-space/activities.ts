@@ -1,38 +1,31 @@
 import type { ActivityResult } from '../../../domain/run/activities.ts';
-import type {
-  EtcdSpaceParameters,
-  SpaceActivityInput,
-} from '../../../domain/runbooks/etcd-space/parameters.ts';
-import { type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
-import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import type { SpaceActivityInput } from '../../../domain/runbooks/etcd-space/parameters.ts';
+import { bindTo, bindToCluster, type ClusterRegistry } from '../../cluster-registry.ts';
 import { takeSnapshot } from '../../etcd/snapshot.ts';
+import type { SoakTimes } from '../../wait-until-stable.ts';
 import { measureEtcdSpace, type ObjectSizeCache } from './measure.ts';
 import { compactEtcd, defragmentNext, disarmNoSpace, verifyObjectsFit } from './space.ts';
 import { verifySpace } from './verify.ts';
 
 export function createEtcdSpaceActivities(access: ClusterRegistry) {
   const sizeCache: ObjectSizeCache = new Map();
-  /** Runs only the approved scripts, on the masters in the plan. */
-  function onMasters<T>(
-    { cluster, pins }: SpaceActivityInput,
-    work: (session: ClusterAccess, params: EtcdSpaceParameters) => Promise<T>,
-  ): Promise<T> {
-    const nodes = [pins.executor, ...pins.members].map(({ node }) => node);
-    return withCluster(access, { cluster, nodes, scripts: pins.scripts }, (session) => work(session, pins));
-  }
+  const on = bindTo(access, ({ cluster, pins: { executor, members, scripts } }: SpaceActivityInput) => ({
+    cluster,
+    nodes: [executor, ...members].map(({ node }) => node),
+    scripts,
+  }));
   return {
-    measureEtcdSpace: ({ cluster }: { cluster: string }) =>
-      withCluster(access, { cluster }, (session) => measureEtcdSpace(session, sizeCache)),
-    saveEtcdSnapshot: (
-      input: SpaceActivityInput,
-    ): Promise<ActivityResult & { path: string; revision: number }> =>
-      onMasters(input, (session, params) => takeSnapshot(session, { ...params, survivors: params.members })),
-    compactEtcd: (input: SpaceActivityInput) => onMasters(input, compactEtcd),
-    proveObjectsFit: (input: SpaceActivityInput) => onMasters(input, verifyObjectsFit),
-    defragmentNext: (input: SpaceActivityInput) => onMasters(input, defragmentNext),
-    disarmNoSpace: (input: SpaceActivityInput) => onMasters(input, disarmNoSpace),
-    proveSpace: (input: SpaceActivityInput & { soakMs: number; timeoutMs: number }) =>
-      onMasters(input, (session) => verifySpace(session, input.pins, input)),
+    measureEtcdSpace: bindToCluster(access)((session) => measureEtcdSpace(session, sizeCache)),
+    saveEtcdSnapshot: on<ActivityResult & { path: string; revision: number }>((session, { pins }) =>
+      takeSnapshot(session, { ...pins, survivors: pins.members }),
+    ),
+    compactEtcd: on((session, { pins }) => compactEtcd(session, pins)),
+    proveObjectsFit: on((session, { pins }) => verifyObjectsFit(session, pins)),
+    defragmentNext: on((session, { pins }) => defragmentNext(session, pins)),
+    disarmNoSpace: on((session, { pins }) => disarmNoSpace(session, pins)),
+    proveSpace: on((session, input: SpaceActivityInput & SoakTimes) =>
+      verifySpace(session, input.pins, input),
+    ),
   };
 }
 

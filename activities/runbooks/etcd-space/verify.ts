@@ -7,7 +7,7 @@ import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { readHash } from '../../etcd/observe/read-members.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
-import { waitUntilStable } from '../../wait-until-stable.ts';
+import { type SoakTimes, waitUntilStable } from '../../wait-until-stable.ts';
 import { maxInUseBytes, measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
 import { measureIdleMembers } from './members.ts';
 import { isOverQuota } from './space.ts';
@@ -29,7 +29,7 @@ interface Sample {
 export async function verifySpace(
   access: ClusterAccess,
   params: EtcdSpaceParameters,
-  { soakMs, timeoutMs }: { soakMs: number; timeoutMs: number },
+  { soakMs, timeoutMs }: SoakTimes,
 ): Promise<ActivityResult & { proofs: string[]; outlook: string }> {
   const startRevision = revisionOf(await measureIdleMembers(access, params));
   let first: Sample | undefined;

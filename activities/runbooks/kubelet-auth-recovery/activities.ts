@@ -1,6 +1,5 @@
 import type { Conclusion, NodeRef, RunRef } from '../../../domain/run/activities.ts';
-import { type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
-import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import { bindTo, type ClusterRegistry } from '../../cluster-registry.ts';
 import {
   type ApproveCsrInput,
   approveKubeletCsr,
@@ -27,10 +26,7 @@ type OnNode = NodeRef & Partial<Pick<RunRef, 'scripts'>>;
 
 /** Each activity makes one change and checks the current state first, so it is safe to retry. */
 export function createKubeletActivities(registry: ClusterRegistry) {
-  const on =
-    <Input extends OnNode, T>(work: (access: ClusterAccess, input: Input) => Promise<T>) =>
-    (input: Input) =>
-      withCluster(registry, { ...input, nodes: [input.node] }, (access) => work(access, input));
+  const on = bindTo(registry, ({ cluster, node, scripts }: OnNode) => ({ cluster, nodes: [node], scripts }));
   return {
     backUpKubelet: on(backUpKubelet),
     installBootstrapCredential: on(installBootstrapCredential),

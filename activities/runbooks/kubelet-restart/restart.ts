@@ -9,6 +9,7 @@ import { observeNodeHealth } from '../../kubelet/observe-kubelet.ts';
 import { startTimeIn } from '../../kubelet/restart.ts';
 import { runScript } from '../../kubelet/run-script.ts';
 import { type Criteria, waitUntilVerified } from '../../kubelet/verify-recovery.ts';
+import { type SoakTimes } from '../../wait-until-stable.ts';
 
 interface RestartInput extends RunRef {
   /** The step's start time in milliseconds. A new value means that a user requested another restart. */
@@ -102,7 +103,7 @@ async function checkOtherMasters(
 /** Also marks the run as finished on the node, so that its directory is not mistaken for a killed run's leftovers. */
 export async function proveKubeletServes(
   access: ClusterAccess,
-  input: RunRef & PriorFaults & { soakMs: number; timeoutMs: number },
+  input: RunRef & PriorFaults & SoakTimes,
 ): Promise<ActivityResult & { proofs: string[] }> {
   const { node, etcdWasUnhealthy } = input;
   const isMaster = Object.hasOwn(access.cluster.masters, node);

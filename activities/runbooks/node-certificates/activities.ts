@@ -1,19 +1,19 @@
-import type { RunRef } from '../../../domain/run/activities.ts';
-import { type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
+import { bindToCluster, type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
 import { ourName } from '../../our-name.ts';
 import { approveNodes } from './approve-nodes.ts';
 import { proveNodesServe, readAwaitedCertificates } from './nodes.ts';
 
 export function createNodeCertificateActivities(registry: ClusterRegistry) {
+  const onCluster = bindToCluster(registry);
   return {
-    readAwaitedCertificates: ({ cluster }: { cluster: string }) =>
-      withCluster(registry, { cluster }, readAwaitedCertificates),
-    approveNodes: (input: Omit<RunRef, 'node'> & { nodes: string[]; atOnce: number; attempt: number }) =>
+    readAwaitedCertificates: onCluster(readAwaitedCertificates),
+    approveNodes: (input: Parameters<typeof approveNodes>[2]) =>
       withCluster(registry, { cluster: input.cluster, scripts: input.scripts }, (access) =>
         approveNodes(registry, access, input, ourName()),
       ),
-    proveNodesServe: (input: { cluster: string; nodes: string[]; soakMs: number; timeoutMs: number }) =>
-      withCluster(registry, { cluster: input.cluster }, (access) => proveNodesServe(registry, access, input)),
+    proveNodesServe: onCluster((access, input: Parameters<typeof proveNodesServe>[2]) =>
+      proveNodesServe(registry, access, input),
+    ),
   };
 }
 

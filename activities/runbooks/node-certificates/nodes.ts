@@ -19,7 +19,7 @@ import type { NodeObject } from '../../connections/objects/objects.ts';
 import { listFullNodes, listNodeLeases, listNodes } from '../../connections/objects/reads.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { verbatim } from '../../redact.ts';
-import { waitUntilStable } from '../../wait-until-stable.ts';
+import { type SoakTimes, waitUntilStable } from '../../wait-until-stable.ts';
 import { withWorkers, workerAddress, type WorkerAddresses } from '../../worker-access.ts';
 import { kubeletCsrs } from './csrs.ts';
 import { apiNow, queryKubelet, retryWithBackoff } from './query-node.ts';
@@ -121,16 +121,7 @@ async function readApprovalPermissions(api: Kubernetes) {
 export async function proveNodesServe(
   registry: ClusterRegistry,
   clusterAccess: ClusterAccess,
-  {
-    nodes,
-    soakMs,
-    timeoutMs,
-  }: {
-    cluster: string;
-    nodes: string[];
-    soakMs: number;
-    timeoutMs: number;
-  },
+  { nodes, soakMs, timeoutMs }: SoakTimes & { nodes: string[] },
 ): Promise<ActivityResult & { proofs: string[] }> {
   const { signal } = clusterAccess;
   return withApi(clusterAccess, async (api) => {

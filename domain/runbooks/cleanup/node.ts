@@ -108,10 +108,7 @@ function healthRefusal({ master }: Candidate, observation: Observation): Refuse 
   return refuse('RecoveryNeededFirst', because, evidence);
 }
 
-function planNodeCleanup(
-  chosen: Candidate,
-  { observation, scripts, runId }: NodeDecision,
-): NodeCleanup | Refuse {
+function planNodeCleanup(chosen: Candidate, { observation }: NodeDecision): NodeCleanup | Refuse {
   const bootstrap = credentialParameters(chosen, observation);
   if (bootstrap && 'kind' in bootstrap) return bootstrap;
   return { kind: 'tidying', ...chosen, ...(bootstrap ? { bootstrap } : {}) };
