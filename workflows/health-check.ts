@@ -1,4 +1,12 @@
-import { isCancellation, patched, upsertMemo, workflowInfo } from '@temporalio/workflow';
+import {
+  continueAsNew,
+  isCancellation,
+  patched,
+  setHandler,
+  sleep,
+  upsertMemo,
+  workflowInfo,
+} from '@temporalio/workflow';
 import type { RecoveryHistory } from '../activities/temporal/recovery-history.ts';
 import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
@@ -15,8 +23,8 @@ import { readBrake } from './engine/execute/hold.ts';
 import { observeMembers, sightingToStore } from './health-check/observe-members.ts';
 import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
 import { reportToIncident } from './health-check/report.ts';
-import { listenForTriggers, recheckAfterDebounce } from './health-check/triggers.ts';
 import {
+  calledAgainSignal,
   clusterQueue,
   type HealthCheckInput,
   type HealthCheckResult,
@@ -27,6 +35,9 @@ import {
 import { decisions, labelled, observeBriefly, runHistory } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';
 import { countHealthCheck } from './temporal/metrics.ts';
+
+/** Alerts for one incident arrive close together, and one check covers them all. */
+const debounceMs = 10_000;
 
 /**
  * Checks a cluster once and returns the findings. With `propose`, starts the runbook for a finding, which then waits
@@ -195,4 +206,20 @@ function markIfHealthy(result: HealthCheckResult): void {
   const isScheduled = workflowInfo().workflowId.startsWith(healthCheckScheduleId(cluster));
   if (!isScheduled || !result.healthy || severityOf(result) !== 'healthy' || !patched('healthy-memo')) return;
   upsertMemo({ [healthyMemo]: { cluster, at, cost, ...(backups && { backups }) } satisfies HealthyCheck });
+}
+
+/** `again`: another trigger arrived after this check started, so the check may have missed its cause. */
+function listenForTriggers({ calledBy }: HealthCheckInput): { again: boolean } {
+  const triggers = { again: false };
+  if (calledBy !== undefined)
+    setHandler(calledAgainSignal, () => void (triggers.again = true), {
+      description: 'Trigger this check again. Unless it starts a recovery, it rechecks the cluster.',
+    });
+  return triggers;
+}
+
+/** Continues as new, so that repeated triggers cannot fill the history. */
+async function recheckAfterDebounce(input: HealthCheckInput): Promise<never> {
+  await sleep(debounceMs, { summary: 'Waiting for more alerts' });
+  return continueAsNew<(input: HealthCheckInput) => Promise<unknown>>(input);
 }

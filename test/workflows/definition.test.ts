@@ -8,8 +8,7 @@ import { nodeCertificates } from '../../domain/runbooks/node-certificates/runboo
 import { runRunbook } from '../../workflows/engine/run-runbook.ts';
 import * as workflows from '../../workflows/index.ts';
 import type { RecoveryInput } from '../../workflows/messages.ts';
-import { quorumContext } from '../../workflows/runbooks/etcd-quorum-restore/context.ts';
-import { createQuorumObserver } from '../../workflows/runbooks/etcd-quorum-restore/observe.ts';
+import { createQuorumObserver, quorumContext } from '../../workflows/runbooks/etcd-quorum-restore.ts';
 
 const root = join(import.meta.dirname, '../..');
 

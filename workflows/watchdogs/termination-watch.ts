@@ -1,9 +1,9 @@
 import { CancellationScope, condition, continueAsNew, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { RunNotification } from '../../domain/notifications/notification.ts';
-import { startReportCopy } from '../engine/copy-report.ts';
 import { startNotification } from '../engine/notify.ts';
 import type { TerminationWatchInput } from '../messages.ts';
+import { startReportCopy } from '../report-copy.ts';
 import { incidents, labelled } from '../temporal/activities.ts';
 import { badRequest } from '../temporal/failures.ts';
 import { shortHistoryLength } from '../temporal/history-limits.ts';

@@ -10,7 +10,7 @@ import {
   type RenewalPlan,
   type RenewalPlanInput,
 } from './parameters.ts';
-import { renewalSteps } from './steps/index.ts';
+import { renewalSteps } from './steps.ts';
 
 interface Surroundings {
   /** The names of all masters in the inventory. */

@@ -2,7 +2,7 @@ import { defineRunbook } from '../../run/define-runbook.ts';
 import { canWaitForUpgrade, decideRenewal } from './decide.ts';
 import { resultOfRenewal, summaryOfRenewal } from './plan.ts';
 import { renewalRefusals } from './refusals.ts';
-import { renewalSteps } from './steps/index.ts';
+import { renewalSteps } from './steps.ts';
 
 /** Renews the certificates of a kubeadm control plane, before or after they expire. Needs no API server. */
 export const controlPlaneCertificates = defineRunbook({

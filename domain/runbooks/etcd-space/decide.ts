@@ -28,7 +28,7 @@ import {
 } from './preflight/disk-space.ts';
 import { checkAlarms, checkMembers } from './preflight/members.ts';
 import { refuseFor, type SpacePreflightFailure } from './refusals.ts';
-import { spaceSteps } from './steps/index.ts';
+import { spaceSteps } from './steps.ts';
 
 export interface SpaceDecision extends DecisionInput {
   closer?: SpaceMeasured;

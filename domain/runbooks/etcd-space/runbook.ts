@@ -3,7 +3,7 @@ import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { decideEtcdSpace } from './decide.ts';
 import { hasOneMember, singleNodeDowntime } from './parameters.ts';
 import { spaceRefusals } from './refusals.ts';
-import { spaceSteps } from './steps/index.ts';
+import { spaceSteps } from './steps.ts';
 
 /**
  * Frees space in etcd after a NOSPACE alarm, which never clears on its own. Takes a snapshot, compacts, defragments the

@@ -24,7 +24,7 @@ import { evidenceOf, type InspectedNode, type KubeletsInspection } from './obser
 import { checkNode, checkStaticPods, type StalledNode } from './preflight.ts';
 import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
 import { describeStall, stallOf } from './stall.ts';
-import { kubeletRestartSteps } from './steps/index.ts';
+import { kubeletRestartSteps } from './steps.ts';
 
 export interface KubeletRestartDecision extends DecisionInput {
   closer?: KubeletsInspection;

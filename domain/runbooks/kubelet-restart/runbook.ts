@@ -1,7 +1,7 @@
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkApi, decideKubeletRestart, summaryOfRestart } from './decide.ts';
 import { kubeletRestartRefusals } from './refusals.ts';
-import { kubeletRestartSteps } from './steps/index.ts';
+import { kubeletRestartSteps } from './steps.ts';
 
 /** Restarts a stopped or hung kubelet whose certificate is valid, or a hung container runtime, on any node. */
 export const kubeletRestart = defineRunbook({

@@ -7,10 +7,10 @@ import { pastPointOfNoReturn, postpone } from '../../../../workflows/engine/exec
 import { commonContext } from '../../../../workflows/engine/execute/step-executor.ts';
 import { handleReset } from '../../../../workflows/engine/reset.ts';
 import { verifySignature } from '../../../../workflows/handlers/verify-signature.ts';
-import { cleanupContext } from '../../../../workflows/runbooks/cleanup/context.ts';
-import { quorumContext } from '../../../../workflows/runbooks/etcd-quorum-restore/context.ts';
+import { cleanupContext } from '../../../../workflows/runbooks/cleanup.ts';
+import { quorumContext } from '../../../../workflows/runbooks/etcd-quorum-restore.ts';
 import { etcdContext } from '../../../../workflows/runbooks/etcd-recovery/context.ts';
-import { kubeletContext } from '../../../../workflows/runbooks/kubelet-auth-recovery/context.ts';
+import { kubeletContext } from '../../../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { blocked } from '../../../client/support/states.ts';
 import { healthyCluster } from '../../../support/etcd/observations.ts';
 import { healthyObservation } from '../../../support/observations.ts';

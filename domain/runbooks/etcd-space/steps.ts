@@ -1,8 +1,37 @@
-import { dataDirectory } from '../../../cluster/etcd/quarantine.ts';
-import type { ActivityResult } from '../../../run/activities.ts';
-import type { StepTimeouts } from '../../../run/context.ts';
-import type { SpaceContext, SpaceStep } from '../context.ts';
-import { hasOneMember, spaceScripts } from '../parameters.ts';
+import type { EtcdSpaceActivities } from '../../../activities/runbooks/etcd-space/activities.ts';
+import { dataDirectory } from '../../cluster/etcd/quarantine.ts';
+import type { ActivityResult } from '../../run/activities.ts';
+import type { StepContext, StepTimeouts } from '../../run/context.ts';
+import type { Step } from '../../run/step.ts';
+import {
+  partialSnapshotNote,
+  snapshotNote,
+  snapshotText,
+  snapshotTimeouts,
+} from '../etcd-recovery/steps/snapshot.ts';
+import { type EtcdSpacePlan, hasOneMember, type SpaceActivityInput, spaceScripts } from './parameters.ts';
+
+type SpaceContext = StepContext<EtcdSpacePlan, EtcdSpaceActivities>;
+
+type SpaceStep = Step<SpaceActivityInput, SpaceContext>;
+
+export const snapshot: SpaceStep = {
+  id: 'snapshot',
+  title: 'Take an etcd snapshot',
+  text: ({ pins }) => snapshotText(pins, 'the whole cluster, history included', 'before the snapshot'),
+  script: spaceScripts.snapshot,
+  alsoRuns: [spaceScripts.read],
+  run: async (context) => {
+    const { cluster, pins } = context.plan;
+    context.keep('snapshot', partialSnapshotNote(pins, dataDirectory(pins, pins.executor.node)));
+    const taken = await context.activities.saveEtcdSnapshot({ cluster, pins }, snapshotTimeouts);
+    const { changed, sentence, path, revision } = taken;
+    context.keep('snapshot', snapshotNote(pins, path, `revision ${revision}, taken before compaction`));
+    return { changed, sentence };
+  },
+  advice: ({ pins: { executor } }) =>
+    `Check that etcd on ${executor.node} responds and that /var/lib has enough space there, then retry. Only the snapshot directory has been changed.`,
+};
 
 /** Each activity first waits for any running defragmentation. Compacting 8 GB then takes minutes on each member. */
 const compactTimeouts: StepTimeouts = { startToCloseTimeout: '40m', scheduleToCloseTimeout: '2h' };
@@ -10,7 +39,7 @@ const measureTimeouts: StepTimeouts = { startToCloseTimeout: '20m' };
 
 const abortMeans = 'the run stops: no objects are lost, but etcd rejects writes until the alarm is disarmed';
 
-export const compact: SpaceStep = {
+const compact: SpaceStep = {
   id: 'compact',
   title: 'Compact etcd',
   text: ({ cluster }) => ({
@@ -34,7 +63,7 @@ export const compact: SpaceStep = {
   },
 };
 
-export const objectsFit: SpaceStep = {
+const objectsFit: SpaceStep = {
   id: 'objects-fit',
   title: 'Verify that live objects fit in the quota',
   text: () => ({
@@ -60,7 +89,7 @@ const settleMs = 5 * 60_000;
 /** The final hash comparison makes every member read all of its data. */
 const compareMinutes = 15;
 
-export const defragment: SpaceStep = {
+const defragment: SpaceStep = {
   id: 'defragment',
   title: ({ pins }) => `Defragment the ${hasOneMember(pins) ? 'only member' : 'members'}`,
   text: ({ pins }) => ({
@@ -109,7 +138,7 @@ async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
   throw context.fail('every member was defragmented, but one database file is still too large');
 }
 
-export const disarm: SpaceStep = {
+const disarm: SpaceStep = {
   id: 'disarm',
   title: 'Disarm the NOSPACE alarm',
   text: ({ cluster }) => ({
@@ -124,7 +153,7 @@ export const disarm: SpaceStep = {
   retryFrom: { from: ['compact'], after: ['PreconditionFailed'] },
 };
 
-export const verify: SpaceStep = {
+const verify: SpaceStep = {
   id: 'verify',
   title: 'Verify that etcd accepts writes',
   text: () => ({
@@ -150,3 +179,6 @@ export const verify: SpaceStep = {
   // If the alarm returns, etcd has filled up again and needs another compaction.
   retryFrom: { from: ['compact'] },
 };
+
+/** The steps in order. Only object history is ever lost, and the snapshot contains it. */
+export const spaceSteps: readonly SpaceStep[] = [snapshot, compact, objectsFit, defragment, disarm, verify];
