@@ -21,23 +21,18 @@ import { readHash } from '../../etcd/observe/read-members.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { redact } from '../../redact.ts';
-import { waitUntilStable } from '../../wait-until-stable.ts';
+import { type SoakTimes, waitUntilStable } from '../../wait-until-stable.ts';
 import { inspectMember, reachableMasters, type RestoreContext, runOn } from './context.ts';
 
 /** Matches the kubelet's lease renewal interval. */
 const POLL_MS = 10_000;
-
-interface WaitOptions {
-  soakMs: number;
-  timeoutMs: number;
-}
 
 const notYetHealthy = (missing: string) => failure('NotYetHealthy', missing);
 
 /** Throws `NotYetHealthy` unless every `verifyServingState` postcondition holds for `soakMs`. */
 export async function verifyQuorumServes(
   context: RestoreContext,
-  { soakMs, timeoutMs }: WaitOptions,
+  { soakMs, timeoutMs }: SoakTimes,
 ): Promise<{ proofs: string[] }> {
   const { pins, signal } = context;
   const leases = new Map<string, number>();
@@ -122,7 +117,7 @@ async function hashMembers(context: RestoreContext) {
 /** Applies EtcdRecovery's success criteria, with the master that was started first as the target. */
 export async function verifyEtcdRecovered(
   context: RestoreContext,
-  { soakMs, timeoutMs }: WaitOptions,
+  { soakMs, timeoutMs }: SoakTimes,
 ): Promise<{ proofs: string[] }> {
   const { first, hosts } = context.pins;
   const member = await inspectMember(context, first);
@@ -147,7 +142,7 @@ export async function verifyEtcdRecovered(
 /** Throws `NotYetHealthy` unless the operators settle. `notReady`: worker nodes, left to other runbooks. */
 export async function verifyPlatformRestored(
   { cluster, transport, signal }: RestoreContext,
-  { soakMs, timeoutMs }: WaitOptions,
+  { soakMs, timeoutMs }: SoakTimes,
 ): Promise<{ proofs: string[]; notReady: string[] }> {
   const { proofs, notReady } = await waitUntilStable(
     async () => verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal)),

@@ -11,7 +11,7 @@ import { runScript } from '../../kubelet/run-script.ts';
 import { type Criteria, waitUntilVerified } from '../../kubelet/verify-recovery.ts';
 import { type SoakTimes } from '../../wait-until-stable.ts';
 
-interface RestartInput extends RunRef {
+export interface RestartInput extends RunRef {
   /** The step's start time in milliseconds. A new value means that a user requested another restart. */
   attempt: number;
   /** From the latest observation of the node. */
