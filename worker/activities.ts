@@ -25,6 +25,7 @@ export function createActivities(inventory: Inventory): Activities {
     ...createScriptedActivities({
       catalog,
       observe: routed.observeControlPlane,
+      usesPods: (name) => lookup(name)?.nodeAccess === 'pod',
       transportOf(name) {
         const cluster = clusterOf(lookup, name);
         return cluster.simulated === undefined ? transportTo(cluster) : simulatedTransport;

@@ -10,18 +10,20 @@ import type { NodeTransport } from '../connections/node/transport.ts';
 import { failure, messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 import { redact } from '../redact.ts';
-import { waitUntilStable } from '../wait-until-stable.ts';
+import { type SoakTimes, waitUntilStable } from '../wait-until-stable.ts';
 import { type Catalog, decideLoaded, describeMissing } from './catalog.ts';
 
 interface Dependencies {
   catalog: Catalog;
   observe: (input: { cluster: string }) => Promise<Observation>;
+  usesPods: (cluster: string) => boolean;
   transportOf: (cluster: string) => Pick<NodeTransport, 'run'>;
 }
 
 interface ActionInput extends Omit<RunRef, 'node'> {
   runbook: string;
   version: string;
+  masters: number;
   action: Action;
 }
 
@@ -30,8 +32,6 @@ type ScriptInput = ActionInput & { mode: 'run' | 'rollback' };
 export type ScriptedActivities = ReturnType<typeof createScriptedActivities>;
 
 const POLL_MS = 3000;
-/** Long enough for the control plane to start on the master that was changed last. */
-const OTHER_MASTERS_TIMEOUT_MS = 180_000;
 
 /** The activities of all scripted runbooks. A runbook's own code runs only here, so editing it cannot break a replay. */
 export function createScriptedActivities(dependencies: Dependencies) {
@@ -43,12 +43,13 @@ export function createScriptedActivities(dependencies: Dependencies) {
     }),
     async decideScripted(input: DecisionInput & { cluster: string; runbook: string }) {
       const runbook = catalog.runbooks.find(({ name }) => name === input.runbook);
-      return runbook
-        ? decideLoaded(runbook, input)
-        : refuse('RunbookUnavailable', describeMissing(catalog, input.runbook), []);
+      if (!runbook) return refuse('RunbookUnavailable', describeMissing(catalog, input.runbook), []);
+      if (!dependencies.usesPods(input.cluster)) return decideLoaded(runbook, input);
+      const because = `${input.cluster} is reached through pods, so a script that stops the kubelet or the API server could not be rolled back`;
+      return refuse('RunbookNotApplicable', because, []);
     },
-    awaitOtherMasters: (input: ActionInput) =>
-      waitFor(() => checkOtherMasters(dependencies, input), 0, OTHER_MASTERS_TIMEOUT_MS),
+    awaitOtherMasters: (input: ActionInput & SoakTimes) =>
+      waitFor(() => checkOtherMasters(dependencies, input), input.soakMs, input.timeoutMs),
     runStepScript: (input: ScriptInput) =>
       heartbeating((signal) => runStepScript(dependencies, input, signal)),
     verifyConditions: (input: ActionInput & { soakMs: number }) => verifyConditions(dependencies, input),
@@ -106,7 +107,7 @@ async function verifyConditions(
 async function checkOtherMasters(dependencies: Dependencies, input: ActionInput) {
   const { master, observation } = await observeTarget(dependencies, input);
   // The plan confirmed that this is the only master, which may not be possible while a step has stopped it.
-  const found = observation.masters.length === 1 ? undefined : checkMayChange(master, observation);
+  const found = input.masters === 1 ? undefined : checkMayChange(master, observation);
   return { missing: found ? [found.because] : [] };
 }
 

@@ -1,8 +1,10 @@
 import { workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { scriptedRunbook } from '../../domain/run/scripted/runbook.ts';
+import { requireApproval } from '../engine/execute/point-of-no-return.ts';
 import { observeMasters } from '../engine/observe/observe-masters.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
+import type { Run } from '../engine/run.ts';
 import {
   type RecoveryInput,
   type RecoveryResult,
@@ -21,9 +23,9 @@ export function ScriptedRunbook(input: RecoveryInput): Promise<RecoveryResult> {
   return runRunbook(input, {
     runbook,
     observe: observeMasters(runbook),
-    context: () => {
+    context: (run: Run) => {
       const started: string[] = [];
-      return () => ({ started });
+      return () => ({ started, requireApproval: () => requireApproval(run) });
     },
   });
 }

@@ -22,10 +22,16 @@ systemd::is_stopped() {
     esac
 }
 
+# Ends the script if the last probe got no response. The activity is then retried.
+systemd::require_state() {
+    [ -n "${UNIT_STATE[ActiveState]:-}" ] || cpr::abort unknown 'systemd does not respond'
+}
+
 # Writes the InvocationID from the last probe to a file. If this script is killed, the file identifies the old process
 # to the next attempt.
 # Arguments: FILE
 systemd::record_invocation() {
+    systemd::require_state
     printf '%s\n' "${UNIT_STATE[InvocationID]}" >"$1.new"
     sync "$1.new"
     mv "$1.new" "$1"
@@ -36,6 +42,7 @@ systemd::record_invocation() {
 # Arguments: UNIT STATE FILE
 systemd::has_restarted() {
     systemd::probe "$1"
+    systemd::require_state
     [ "${UNIT_STATE[ActiveState]}" = "$2" ] && [ "${UNIT_STATE[InvocationID]}" != "$(<"$3")" ]
 }
 
@@ -69,5 +76,5 @@ systemd::await_start() {
 # Fails the script with the state from the last probe.
 # Arguments: MESSAGE
 systemd::fail_with_state() {
-    cpr::fail "$1: it is ${UNIT_STATE[ActiveState]}, ${UNIT_STATE[SubState]}, result ${UNIT_STATE[Result]}"
+    cpr::fail "$1: it is ${UNIT_STATE[ActiveState]:-unknown}, ${UNIT_STATE[SubState]:-}, result ${UNIT_STATE[Result]:-}"
 }

@@ -16,7 +16,9 @@ export const scriptedRefusals = {
   RunbookUnavailable: {
     handOver: 'Correct the runbook or `runbooks` in the inventory, then restart the worker.',
   },
-  RunbookNotApplicable: { handOver: 'Use a runbook that was written for this platform.' },
+  RunbookNotApplicable: {
+    handOver: 'A custom runbook needs one of its `platforms`, and SSH access to the masters.',
+  },
   NoNodeSelected: { handOver: 'No action needed.' },
   PreflightCheckFailed: {
     handOver: 'Fix what the check reports, then try again.',
@@ -92,6 +94,7 @@ function buildPlan(
     scripts,
     ...onPlatform(observation),
     version,
+    masters: observation.masters.length,
     summary: { title, problem, plan, impact },
     actions,
   };

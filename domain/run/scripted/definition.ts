@@ -79,6 +79,8 @@ export type ScriptedPlan = Plan<string, ScriptedParameters>;
 export interface ScriptedParameters extends RunParameters {
   /** A hash of the runbook's module and scripts. */
   version: string;
+  /** How many masters the cluster has. */
+  masters: number;
   summary: ScriptedSummary & { title: string };
   /** By `<step>-<node>`. */
   actions: Record<string, Action>;

@@ -10,6 +10,8 @@ import { type ScriptedPlan, scriptRunner } from './definition.ts';
 interface ScriptedContext extends StepContext<ScriptedPlan, ScriptedActivities> {
   /** The actions whose script may have started, in order. */
   started: string[];
+  /** Postpones the step if the run was aborted or reset in the meantime. */
+  requireApproval(): void;
 }
 
 type PlannedStep = ExecutableStep<ScriptedPlan, ScriptedContext>;
@@ -29,7 +31,8 @@ const script: PlannedStep = {
   alsoRuns: [scriptRunner],
   async run(context, name) {
     const { plan, started } = context;
-    await awaitOtherMasters(context, name);
+    await awaitOtherMasters(context, name, 0);
+    context.requireApproval();
     const isFirst = !started.includes(name);
     if (isFirst) started.push(name);
     const run = () => runScript(context, name, 'run');
@@ -47,8 +50,9 @@ const script: PlannedStep = {
   async rollback(context, name) {
     if (!context.started.includes(name))
       return { changed: false, sentence: 'The script had not started, so there is nothing to roll back' };
-    // A rollback can be as disruptive as its step, and the previous master may still be starting.
-    await awaitOtherMasters(context, name);
+    // A rollback can be as disruptive as its step, and the previous master may not have reacted to its own yet.
+    const isLastMaster = nodeOf(context, context.started.at(-1)!) === nodeOf(context, name);
+    await awaitOtherMasters(context, name, isLastMaster ? 0 : context.soakMs);
     return await runScript(context, name, 'rollback');
   },
   // An irreversible step on one master must not keep the next master from being rolled back.
@@ -75,14 +79,21 @@ const verification: PlannedStep = {
 const steps = [script, verification];
 
 function inputOf(
-  { cluster, runbook, pins: { runId, scripts, version, actions } }: ScriptedPlan,
+  { cluster, runbook, pins: { runId, scripts, version, masters, actions } }: ScriptedPlan,
   name: string,
 ) {
-  return { cluster, runbook, runId, scripts, version, action: actions[name]! };
+  return { cluster, runbook, runId, scripts, version, masters, action: actions[name]! };
 }
 
-function awaitOtherMasters({ plan, activities }: ScriptedContext, name: string) {
-  return activities.awaitOtherMasters(inputOf(plan, name), { ...upTo(5), note: 'check the other masters' });
+function nodeOf({ plan }: ScriptedContext, name: string): string {
+  return plan.pins.actions[name]!.node;
+}
+
+function awaitOtherMasters({ plan, activities }: ScriptedContext, name: string, soakMs: number) {
+  // Long enough for the control plane to start on the master that was changed last.
+  const timeoutMs = 180_000 + soakMs;
+  const options = { ...upTo(minutesFor(timeoutMs / 1000)), note: 'check the other masters' };
+  return activities.awaitOtherMasters({ ...inputOf(plan, name), soakMs, timeoutMs }, options);
 }
 
 function runScript({ plan, activities }: ScriptedContext, name: string, mode: 'run' | 'rollback') {

@@ -39,7 +39,7 @@ describe("running a custom runbook's script", { concurrency: 4 }, () => {
 
   it('rolls back a step that failed halfway', async (t) => {
     const node = fakeNode(t);
-    await assert.rejects(run(node, 'touch half; exit 1'));
+    await assert.rejects(run(node, 'touch half; exit 1'), { details: undefined });
     await run(node, 'rm half', { mode: 'rollback' });
     assert.equal(node.has(`${files}/half`), false);
   });
@@ -53,8 +53,24 @@ describe("running a custom runbook's script", { concurrency: 4 }, () => {
   it('runs nothing on another machine, or of a script with a syntax error', async (t) => {
     const node = fakeNode(t);
     await assert.rejects(run(node, 'touch ran', { node: 'master-2' }), { type: 'PreconditionFailed' });
-    await assert.rejects(run(node, 'touch ran\nfi'), { type: 'NodeScriptFailed' });
+    await assert.rejects(run(node, 'touch ran\nfi'), {
+      type: 'NodeScriptFailed',
+      details: [{ unbegun: true }],
+    });
     assert.equal(node.has(`${files}/ran`), false);
+  });
+
+  it('does not report another script or other arguments as done', async (t) => {
+    const node = fakeNode(t);
+    await run(node, 'true');
+    await assert.rejects(run(node, 'false'), /another script/);
+    await assert.rejects(run(node, 'true', { args: ['x'] }), /other arguments/);
+  });
+
+  it('ends the processes that a failed script leaves behind', async (t) => {
+    const node = fakeNode(t);
+    await assert.rejects(run(node, "exec 8>held; flock 8; trap '' TERM; /bin/sleep 100 & exit 1"));
+    assert.equal(await run(node, 'flock -w 30 held echo free'), 'free');
   });
 
   it('stops a script at its timeout', async (t) => {

@@ -14,7 +14,7 @@ export async function pastPointOfNoReturn<T>(
   act: () => Promise<T>,
   abortMeans?: string,
 ): Promise<T> {
-  if (mustStop(run) || !mayAct(run)) throw postpone('stopped immediately before the action', 'notStarted');
+  requireApproval(run);
   const isFirst = run.state.pastPointOfNoReturn === undefined;
   const means = abortMeans === undefined ? {} : { abortMeans };
   run.state.pastPointOfNoReturn ??= { stepId, at: now(), ...means };
@@ -26,6 +26,11 @@ export async function pastPointOfNoReturn<T>(
     if (isFirst && describeFailure(error).notStarted) delete run.state.pastPointOfNoReturn;
     throw error;
   }
+}
+
+/** Postpones a step that has not made its change yet, if the run was aborted or reset while the step waited. */
+export function requireApproval(run: Run): void {
+  if (mustStop(run) || !mayAct(run)) throw postpone('stopped immediately before the action', 'notStarted');
 }
 
 const postponedType = 'StepPostponed';

@@ -2,11 +2,10 @@ import { ApplicationFailure } from '@temporalio/workflow';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import type { Touches } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
-import { mayAct } from '../../engine/approval/approval.ts';
 import { ensureFreshObservation, retryPreflight } from '../../engine/execute/fresh-observation.ts';
 import { holdWhilePaused } from '../../engine/execute/hold.ts';
-import { postpone } from '../../engine/execute/point-of-no-return.ts';
-import { logEvent, mustStop } from '../../engine/run.ts';
+import { postpone, requireApproval } from '../../engine/execute/point-of-no-return.ts';
+import { logEvent } from '../../engine/run.ts';
 import { decisionOf, decisions, labelled } from '../../temporal/activities.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
 import { buildDecisionInput, type EtcdRun, observeEtcd } from './observe.ts';
@@ -28,7 +27,7 @@ export async function recheckPreconditions(
     hold: async () => (await holdWhilePaused(run)) === 'released',
     now: () => Date.now(),
   });
-  if (mustStop(run) || !mayAct(run)) throw postpone('stopped immediately before the action', 'notStarted');
+  requireApproval(run);
 }
 
 /** Returns the start time of the observation that passed, in ms. */

@@ -27,6 +27,7 @@ describe('a custom runbook', () => {
   let workers: RunningWorkers;
   /** `master-0 run tune`, for each script that reached a node. */
   let calls: string[];
+  let usesPods = false;
   let onCall: (call: string) => void;
   let faults: () => Parameters<typeof simulateCluster>[1];
 
@@ -45,7 +46,12 @@ describe('a custom runbook', () => {
       file,
       ...parseInventory(JSON.stringify({ clusters: { [cluster]: entry } }), { file, baseDir: '/nowhere' }),
     };
-    const scripted = createScriptedActivities({ catalog, observe, transportOf: () => ({ run }) });
+    const scripted = createScriptedActivities({
+      catalog,
+      observe,
+      usesPods: () => usesPods,
+      transportOf: () => ({ run }),
+    });
     workers = await startWorkers({
       inventory,
       activities: { ...createActivities(inventory), ...scripted, observeControlPlane: observe },
@@ -124,7 +130,7 @@ describe('a custom runbook', () => {
     await approve();
     await blockedWith(/disk full/);
     let checks = 0;
-    onCall = () => (faults = () => (checks++, { 'master-1': 'etcd-data-lost' }));
+    onCall = () => (faults = () => (checks++ === 0 ? {} : { 'master-1': 'etcd-data-lost' }));
     await resolve('abort');
     await until(() => checks >= 3);
     assert.equal(calls.at(-1), 'master-1 rollback tune');
@@ -139,6 +145,24 @@ describe('a custom runbook', () => {
     await approve();
     assert.equal((await blockedWith(/etcd member on master-2/)).errorType, 'PreconditionFailed');
     assert.deepEqual(calls, ['master-0 run a']);
+  });
+
+  it('does not start a script after an abort during the wait for the other masters', async () => {
+    await start("steps: [step('a'), step('b'), verify]");
+    let checks = 0;
+    onCall = () => (faults = () => (checks++, { 'master-2': 'etcd-data-lost' }));
+    await approve();
+    await until(() => checks > 0);
+    await cpr('abort', '--reason test');
+    [onCall, faults] = [() => {}, () => ({})];
+    assert.deepEqual([await status(), calls], ['aborted', ['master-0 run a', 'master-0 rollback a']]);
+  });
+
+  it('is refused on a cluster that is reached through pods', async (t) => {
+    load(writeRunbook());
+    usesPods = true;
+    t.after(() => (usesPods = false));
+    assert.match(await cpr('recover', '--runbook Tune', exitCodes.refused), /reached through pods/);
   });
 
   it('does not go on to the next master if a verification fails', async () => {
