@@ -161,7 +161,8 @@ reclaim_space() {
     isolated_etcd::query 10 put /cpr-restore-probe "$CPR_RUN"
     sleep 1
     isolated_etcd::query 10 endpoint status -w json
-    used=$(jq -ner 'input[0].Status.dbSizeInUse' "$WORK_DIR/answer") || :
+    used=$(jq -ner 'input[0].Status.dbSizeInUse' "$WORK_DIR/answer") ||
+        cpr::fail 'the temporary etcd did not report its database size'
     free=$(file::free_bytes "$ETCD_DATA_DIR")
     if ! [ "$free" -gt $((used + used / 5)) ]; then
         cpr::fail "the restored data must be defragmented, which needs $((used + used / 5)) bytes; ${ETCD_DATA_DIR#"$ROOT"} has $free free"
