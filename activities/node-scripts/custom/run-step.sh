@@ -34,8 +34,9 @@ fi
 # Arguments: ARGUMENT...
 run_script() {
     local status=0
+    export CPR_PLATFORM
     # timeout keeps the lock (descriptor 9) even if this shell is killed. A daemon that the script starts must not.
-    CPR_NODE=$NODE CPR_PLATFORM=$CPR_PLATFORM CPR_RUN_DIR=$RUN_DIR/files \
+    CPR_NODE=$NODE CPR_RUN_DIR=$RUN_DIR/files \
         timeout --kill-after=10 "$TIMEOUT_SECONDS" \
         bash -c 'exec bash -euo pipefail "$@" 9>&-' bash "$SCRIPT" "$@" \
         >"$RECORD.stdout" 2>"$RECORD.stderr" 3>&- 4>&- &

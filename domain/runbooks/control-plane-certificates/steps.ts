@@ -77,7 +77,7 @@ const renewKubelets: RenewalStep = {
 };
 
 /** kubeadm's startup probes allow a component this long. */
-const timeoutMs = 4 * 60_000;
+const restartTimeoutMs = 4 * 60_000;
 
 const restart: RenewalStep = {
   id: 'restart',
@@ -105,7 +105,7 @@ const restart: RenewalStep = {
   script: 'restart-control-plane.sh',
   alsoRuns: ['inspect-certificates.sh'],
   async run(context, node) {
-    const input = { ...inputOf(context), node, timeoutMs };
+    const input = { ...inputOf(context), node, timeoutMs: restartTimeoutMs };
     const result = await context.activities.restartControlPlane(input, { startToCloseTimeout: '6m' });
     context.restarted.add(node);
     return result;
