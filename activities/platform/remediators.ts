@@ -7,9 +7,11 @@ import {
   pausesIn,
   remediatorName,
 } from '../../domain/run/remediators/pausing.ts';
+import { bindToCluster, type ClusterRegistry } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { readUnlessGone } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
+import { isRecoveryOver } from '../temporal/run-over.ts';
 import { patchOnce, retryOnConflict } from './update-object.ts';
 
 export interface PauseInput {
@@ -111,3 +113,15 @@ function pathOf({ kind, namespace, name }: RemediatorRef): string {
   if (namespace === '') throw failure('PreconditionFailed', `${kind} ${name} has no namespace`);
   return `/apis/machine.openshift.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/machinehealthchecks/${object}`;
 }
+
+export function createRemediatorActivities(registry: ClusterRegistry) {
+  const onCluster = bindToCluster(registry);
+  return {
+    pauseRemediators: onCluster((session, { cluster, pins }: PauseInput) =>
+      pauseRemediators(session, pins, (run) => isRecoveryOver(cluster, run)),
+    ),
+    resumeRemediators: onCluster((session, { pins }: PauseInput) => resumeRemediators(session, pins)),
+  };
+}
+
+export type RemediatorActivities = ReturnType<typeof createRemediatorActivities>;

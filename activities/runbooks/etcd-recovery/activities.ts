@@ -10,8 +10,7 @@ import { awaitEtcd, type AwaitEtcdInput } from '../../etcd/observe/await-etcd.ts
 import { observeEtcd, type ObserveOptions } from '../../etcd/observe/observe-etcd.ts';
 import { takeSnapshot } from '../../etcd/snapshot.ts';
 import { inspectInstallation } from '../../platform/read-installation.ts';
-import { type PauseInput, pauseRemediators, resumeRemediators } from '../../platform/remediators.ts';
-import { isRecoveryOver } from '../../temporal/run-over.ts';
+import { createRemediatorActivities } from '../../platform/remediators.ts';
 import { renewCertificates } from './certificates.ts';
 import { quarantineEtcd, removeMember, restoreEtcd, updateMember } from './change-member.ts';
 import { copySnapshot } from './copy.ts';
@@ -57,12 +56,8 @@ export function createEtcdActivities(access: ClusterRegistry) {
     forceRedeployment: onCluster((session, { pins }: { pins: Pick<EtcdParameters, 'runId'> }) =>
       forceRedeployment(session, pins),
     ),
-    pauseRemediators: onCluster((session, { cluster, pins }: PauseInput) =>
-      pauseRemediators(session, pins, (run) => isRecoveryOver(cluster, run)),
-    ),
-    resumeRemediators: onCluster((session, { pins }: PauseInput) => resumeRemediators(session, pins)),
+    ...createRemediatorActivities(access),
   };
 }
 
 export type EtcdActivities = ReturnType<typeof createEtcdActivities>;
-export type RemediatorActivities = Pick<EtcdActivities, 'pauseRemediators' | 'resumeRemediators'>;

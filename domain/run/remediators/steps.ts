@@ -1,4 +1,4 @@
-import type { RemediatorActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
+import type { RemediatorActivities } from '../../../activities/platform/remediators.ts';
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { RunParameters } from '../plan.ts';
 import type { Step, StepText } from '../step.ts';

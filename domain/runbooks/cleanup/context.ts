@@ -1,4 +1,4 @@
-import type { RemediatorActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
+import type { RemediatorActivities } from '../../../activities/platform/remediators.ts';
 import type { KubeletActivities } from '../../../activities/runbooks/kubelet-auth-recovery/activities.ts';
 import type { RetainedEtcdData, RunOnNode } from '../../cluster/observation.ts';
 import type { Override } from '../../overrides/override.ts';

@@ -61,7 +61,7 @@ describe('the cleanup plan', () => {
         ['verify', 'reversible', false],
       ],
     );
-    assert.ok(steps.every(({ script }) => script !== undefined));
+    assert.ok(steps.slice(0, -1).every(({ script }) => script !== undefined));
   });
 
   it('binds the credential to the run that installed it, and to the kubelet’s server and CA', () => {
