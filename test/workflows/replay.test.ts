@@ -59,7 +59,7 @@ describe('workflow changes do not break open runs', () => {
     yield parse(read(recorded[0]!).replaceAll('"observeControlPlane"', '"observeSomethingElse"'));
     for (const file of recorded) {
       const parsed = parse(read(file));
-      types.add(file.includes('/custom-') ? 'default' : parsed.type);
+      types.add(parsed.type === 'RollingRestart' ? 'default' : parsed.type);
       yield parsed;
     }
   }
