@@ -77,6 +77,8 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
         !events.some((event) => event.workflowTaskFailedEventAttributes),
         'no task went to the second',
       );
+      // Otherwise its first observation could be scheduled by either version.
+      await temporal.client.workflow.getHandle('follow-up/left/master-1').terminate();
       await first.stop();
       await startRecovery(temporal, { cluster: 'next' });
       await until(async () => (await second.logged()).includes('worker now also serves runs'));
@@ -114,9 +116,8 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     const long = await replay(60_000, 10);
     assert.equal(long.fine, 0);
     assert.match(long.unknown[0] ?? '', /^recovery\/\w+: its history of \d+ (B|KiB) is too large/);
-    // The second run is the follow-up for the kubelet that was recovered above.
     const late = await replay(0, 1e9);
-    assert.deepEqual(late.unknown, ['2 more runs: the replay time limit was reached.']);
-    assert.deepEqual(await replay(60_000, 1e9), { fine: 2, stuck: [], unknown: [] });
+    assert.deepEqual(late.unknown, ['1 more runs: the replay time limit was reached.']);
+    assert.deepEqual(await replay(60_000, 1e9), { fine: 1, stuck: [], unknown: [] });
   });
 });
