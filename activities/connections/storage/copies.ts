@@ -49,15 +49,18 @@ export async function* eachCopy(
   const sizes = new Map(listings.flatMap((listing) => Array.from(listing)));
   const keys = keysIn(sizes).toSorted((a, b) => b.time.localeCompare(a.time));
   for (let batch = 1; keys.length > 0; batch = Math.min(2 * batch, MAX_BATCH)) {
-    const reads = keys.splice(0, batch).map((key) => readCopy(store, key, sizes));
-    yield* (await Promise.all(reads)).filter((copy) => copy !== undefined);
+    // Only their records can order the copies of one second, so those are read together.
+    const { time } = keys[Math.min(batch, keys.length) - 1]!;
+    const count = keys.findLastIndex((key) => key.time === time) + 1;
+    const reads = keys.splice(0, count).map((key) => readCopy(store, key, sizes));
+    yield* (await Promise.all(reads)).filter((copy) => copy !== undefined).toSorted(newestFirst);
   }
 }
 
 /** Only the usable copies. To choose one for a restore, use `eachCopy`: a newer one may be unusable. */
 export async function listCopies(...query: Parameters<typeof eachCopy>): Promise<StoredCopy[]> {
   const listed = await Array.fromAsync(eachCopy(...query));
-  return listed.filter((copy) => copy.fault === undefined).toSorted(newestFirst);
+  return listed.filter((copy) => copy.fault === undefined);
 }
 
 export async function newestCopy(store: ObjectStore, cluster: string): Promise<StoredCopy | undefined> {
