@@ -33,6 +33,13 @@ export function testStore(open: (t: TestContext) => ObjectStore): void {
     assert.deepEqual(await runsIn(store), ['eb-3', 'eb-2', 'eb-1']);
   });
 
+  it('orders the copies of one second by their records', async (t) => {
+    const store = open(t);
+    for (const [run, ms] of Object.entries({ 'eb-a': 500, 'eb-b': 900, 'eb-c': 100 }))
+      await storeSample(store, { run, time: `2026-11-28T06:00:00.${ms}Z` }, { backup });
+    assert.deepEqual(await runsIn(store), ['eb-b', 'eb-a', 'eb-c']);
+  });
+
   it('leaves nothing if the content fails halfway', async (t) => {
     const store = open(t);
     const storing = storeCopy(store, { ...key, recipient }, async (write) => {
