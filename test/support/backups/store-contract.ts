@@ -125,7 +125,7 @@ export function testStore(open: (t: TestContext) => ObjectStore): void {
     for (const name of [foreign, `${foreign}.json`]) await writeText(store, name, '{}');
     assert.deepEqual(await prune(store, 9), { deleted: 0 });
     assert.deepEqual(await prune(store, 4), { deleted: 1 });
-    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-2', 'eb-1', 'eb-1 damaged']);
+    assert.deepEqual(await runsIn(store), ['eb-4', 'eb-2', 'eb-1 damaged', 'eb-1']);
     assert.equal((await namesIn(store)).length, 8);
   });
 }
