@@ -26,5 +26,5 @@ export interface ActivityResult {
   lost?: string[];
 }
 
-/** A run's outcome, as recorded on the node. */
+/** A run's outcome, as recorded on the node. Releases have stored these values; `labelOf` has the text for users. */
 export type Conclusion = 'healed' | 'left owing' | 'put back' | 'cleaned up';

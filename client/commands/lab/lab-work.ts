@@ -7,7 +7,7 @@ import { cancelled } from '../../terminal/interruptible.ts';
 
 /** The only way into lab/, so that commands that use no lab do not load it. */
 export function loadLab() {
-  // oxlint-disable-next-line no-restricted-imports
+  // oxlint-disable-next-line no-restricted-imports -- every other file must come through here.
   return import('../../../lab/cli.ts');
 }
 

@@ -43,6 +43,7 @@ describe('A decision on the approval page', () => {
     const session = await signIn(anna);
     const body = await signed(anna, runPath, approval, session);
     await post(runPath, body, session);
+    // A signed statement has the fields that the page reads from a recorded response.
     const response = { ...sentStatement(sent[0]!).statement, at: 'earlier' } as unknown as RecordedResponse;
     state.gate!.votes.push(response);
     assert.match((await post(runPath, body, session)).body, /has already approved/);

@@ -105,6 +105,7 @@ function fakeGateway(state: RunState, sent: object[]): Partial<Gateway> {
     openRuns: async () => (outcome ? [] : [run]),
     checks: async () => new Map(),
     state: async () => state,
+    // The page only reads the pause state.
     pauses: { read: async () => ({ state: 'off' }) } as unknown as Gateway['pauses'],
     respond: record,
     resolve: record,
