@@ -5,6 +5,7 @@ import { epochMs, linesOf, numbered, requireValue, type Values } from '../connec
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { redact } from '../redact.ts';
 import { parseCertificateFiles } from './parse-certificate-files.ts';
+import { parseConfiguration } from './parse-configuration.ts';
 import { parseProbes } from './parse-probes.ts';
 import { parseHostUnit, parsePrograms } from './parse-programs.ts';
 
@@ -36,6 +37,7 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
   const endedMs = epochMs(values, 'endedAt');
   const runtime = redact(requireValue(values, 'runtimeName'), 40);
   const ports = parsePorts(values['ports']);
+  const configuration = parseConfiguration(values);
   return {
     clockAheadMs: { min: endedMs - call.receivedMs, max: epochMs(values, 'startedAt') - call.sentMs },
     fileSystems: parseFileSystems(values),
@@ -51,6 +53,8 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
       .map(Number)
       .filter((port) => values['listening']?.includes(`:${port} `)),
     ...parseProbes(values),
+    ...(values['peerUrls'] && { peerUrls: redact(values['peerUrls']).split(',') }),
+    ...(configuration && { configuration }),
     certificates: parseCertificateFiles(values['certificates'] ?? ''),
   };
 }

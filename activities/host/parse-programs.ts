@@ -1,6 +1,8 @@
 import { z } from 'zod';
+import { errorClassOf } from '../../domain/cluster/error-classes.ts';
 import type { HostState, HostUnit } from '../../domain/cluster/host.ts';
 import {
+  components,
   type ContainerState,
   type Exit,
   isComponent,
@@ -11,11 +13,17 @@ import { timeOf } from '../cluster/parse/objects.ts';
 import { epochMs, linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 import { createErrorLog, type ErrorLog, recentErrors, recordError } from '../logs/error-log.ts';
-import { exitErrorIn } from '../logs/exit-error.ts';
+import { exitErrorIn, fatalErrorIn } from '../logs/exit-error.ts';
 import { splitTimestamp } from '../logs/log-line.ts';
 import { redact, verbatim } from '../redact.ts';
 
 const WINDOW_MS = 2 * 60_000;
+/** A crash-looping API server connects to etcd at least this often. */
+const BACKOFF_MS = 6 * 60_000;
+
+function isRejection(error: LoggedError): boolean {
+  return errorClassOf(error) === 'rejectedClient';
+}
 
 /** Parses the results of `lib/control-plane/host-logs.sh`. */
 export function parsePrograms(values: Values, units: HostState['units']): Programs {
@@ -26,18 +34,29 @@ export function parsePrograms(values: Values, units: HostState['units']): Progra
     // The journal also has the errors of earlier processes, which a restart may have fixed.
     const startedAt = isComponent(log.program) ? undefined : units[log.program].startedAt;
     const fromMs = Math.max(untilMs - WINDOW_MS, startedAt === undefined ? 0 : Date.parse(startedAt));
-    return recentErrors(log, { fromMs, untilMs });
+    const recent = recentErrors(log, { fromMs, untilMs });
+    if (log.program !== 'etcd' || recent.some(isRejection)) return recent;
+    return [...recent, ...recentErrors(log, { fromMs: untilMs - BACKOFF_MS, untilMs }).filter(isRejection)];
   };
   return {
     at: new Date(untilMs).toISOString(),
     ...(values['unreadLogs'] !== undefined && { hasUnreadLogs: true }),
     ...(listed === undefined
-      ? {}
+      ? { fatalErrors: parseFatalErrors(values) }
       : { containers: linesOf(listed).map((line) => parseContainer(line, exits)) }),
     errors: [...containerLogsIn(values['logs'] ?? ''), ...unitLogsIn(values['journal'] ?? '')].flatMap(
       errorsIn,
     ),
   };
+}
+
+function parseFatalErrors(values: Values): NonNullable<Programs['fatalErrors']> {
+  const found = components.flatMap((component) => {
+    const lines = linesOf(values[`logEnd.${component.replaceAll('-', '')}`] ?? '');
+    const error = fatalErrorIn(lines.map((line) => splitTimestamp(line).text));
+    return error === undefined ? [] : [[component, error] as const];
+  });
+  return Object.fromEntries(found);
 }
 
 const containerSchema = z.object({

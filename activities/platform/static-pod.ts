@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { type Document, isScalar, isSeq, parseAllDocuments } from 'yaml';
 import { z } from 'zod';
+import type { PodSettings } from '../../domain/cluster/configuration.ts';
 
 /** What node scripts need to know about a control plane component on kubeadm. */
 export interface StaticPod {
@@ -60,12 +61,67 @@ export function parseStaticPod(component: string, manifest: string): StaticPod {
   return { ...pod, joinTemplate };
 }
 
+/** Throws like `parseStaticPod` if the file is not a pod. */
+export function parsePodName(manifest: string): string {
+  const name = parseDocument(manifest).getIn(['metadata', 'name']);
+  if (typeof name !== 'string') throw new Error('has no metadata.name');
+  return name;
+}
+
+const probeSchema = z.object({ httpGet: z.object({ port: z.number().or(text) }).optional() }).optional();
+const limitsAndProbesSchema = z.object({
+  ports: listOf(z.object({ name: text.optional(), containerPort: z.number() })),
+  resources: z
+    .object({
+      limits: z
+        .object({
+          memory: z.coerce
+            .string()
+            .regex(/^[\w.]+$/)
+            .optional(),
+        })
+        .nullish(),
+    })
+    .nullish(),
+  startupProbe: probeSchema,
+  livenessProbe: probeSchema,
+  readinessProbe: probeSchema,
+});
+
+/** What can make the kubelet or the kernel stop a working container. Throws if it is not understood. */
+export function parseLimitsAndProbes(
+  component: string,
+  manifest: string,
+): Pick<PodSettings, 'probes' | 'memoryLimit'> {
+  const { document, spec } = parsePod(manifest);
+  const index = spec.containers.indexOf(findContainer(component, spec));
+  const pod = z
+    .object({ spec: z.object({ containers: z.array(limitsAndProbesSchema) }) })
+    .parse(document.toJS());
+  const { ports, resources, ...probes } = pod.spec.containers[index]!;
+  const memoryLimit = resources?.limits?.memory;
+  return {
+    probes: Object.entries(probes).flatMap(([probe, settings]) => {
+      const written = settings?.httpGet?.port;
+      const port =
+        typeof written === 'string' ? ports.find(({ name }) => name === written)?.containerPort : written;
+      return port === undefined ? [] : { probe, port };
+    }),
+    ...(memoryLimit && { memoryLimit }),
+  };
+}
+
 /** Like the kubelet, reads only the first document, as YAML 1.1. Errors never quote the file, which may hold secrets. */
-function parsePod(manifest: string): { document: Document; spec: Spec } {
+function parseDocument(manifest: string): Document {
   const [document] = parseAllDocuments(manifest, { version: '1.1' });
   if (!document) throw new Error('is empty');
   const [error] = document.errors;
   if (error) throw new Error(`is not valid YAML or JSON (line ${error.linePos?.[0].line ?? 1})`);
+  return document;
+}
+
+function parsePod(manifest: string): { document: Document; spec: Spec } {
+  const document = parseDocument(manifest);
   const pod = podSchema.safeParse(document.toJS());
   if (pod.success) return { document, spec: pod.data.spec };
   throw new Error(`has an invalid or unsupported ${pod.error.issues[0]?.path.join('.') || 'pod'}`);

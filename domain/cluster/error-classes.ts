@@ -60,6 +60,15 @@ const errorClasses = {
     pattern:
       /Failed to create sandbox for pod.* pod="[\w-]+\/(openshift-)?(etcd|kube-(apiserver|controller-manager|scheduler))-(?!guard|operator)/,
   },
+  image: {
+    programs: ['kubelet'],
+    pattern:
+      /"StartContainer" for "(etcd|kube-(apiserver|controller-manager|scheduler))" with (ErrImage|ImagePull|InvalidImage)/,
+  },
+  rejectedClient: {
+    programs: ['etcd'],
+    pattern: /rejected connection(?! on peer).*(x509: |client didn't provide a certificate)/,
+  },
   manifest: { programs: ['kubelet'], pattern: /Could not process manifest file/ },
   mirrorPod: { programs: ['kubelet'], pattern: /Failed creating a mirror pod/ },
   authentication: { programs: ['kube-apiserver'], pattern: /Unable to authenticate the request/ },

@@ -1,3 +1,4 @@
+import type { HostConfiguration } from './configuration.ts';
 import type { Health } from './health.ts';
 import type { KubeletUnit } from './kubelet/evidence.ts';
 import type { Component } from './programs.ts';
@@ -30,6 +31,10 @@ export interface HostState {
   /** Dry-run pod creations through the local API server. Empty if the kubelet has no usable certificate. */
   admission: AdmissionProbe[];
   certificates: ControlPlaneCertificate[];
+  /** etcd's `--initial-advertise-peer-urls`, where the manifest has that flag. */
+  peerUrls?: string[];
+  /** Only read if a unit, a container or a probe has failed. */
+  configuration?: HostConfiguration;
 }
 
 export interface FileSystem {

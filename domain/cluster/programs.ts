@@ -20,6 +20,8 @@ export interface Programs {
   at: string;
   /** The newest instance of each static pod container. Absent if the container runtime or the archive lists none. */
   containers?: ContainerState[];
+  /** The error that ends each component's newest log. Only read if the containers could not be listed. */
+  fatalErrors?: Partial<Record<Component, string>>;
   /** Recent warnings and errors, with repetitions merged. */
   errors: LoggedError[];
   /** Reading a log failed or timed out, so `errors` may be incomplete. */

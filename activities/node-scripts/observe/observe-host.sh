@@ -1,6 +1,6 @@
 # observe-host.sh NODE: reports this master's resources, units, static pod containers and recent errors, and probes its
 # connections. Read-only, takes no lock. Returns certificates and log lines, which the worker redacts, but never a key.
-# uses: host-probes host-logs kubeadm-pki
+# uses: host-probes host-logs host-configuration kubeadm-pki
 
 NODE=$1
 
@@ -22,14 +22,15 @@ probing=$!
 runtime=$(node::runtime_unit || platform::guess_runtime_unit)
 cpr::report runtimeName "$runtime"
 host::report_unit kubelet kubelet "$KUBELET_PROPERTIES"
-host::report_unit runtime "$runtime" \
-    "$(exec systemctl show "$runtime" \
-        -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)"
+runtime_properties=$(exec systemctl show "$runtime" \
+    -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null) || :
+host::report_unit runtime "$runtime" "$runtime_properties"
 cpr::report_output journal host::recent_journal "$runtime"
 if [ -r "$ROOT/proc/meminfo" ]; then
     cpr::report_file memory "$ROOT/proc/meminfo"
 fi
 cpr::report ports "${ETCD_URL##*:} $ETCD_PEER_PORT ${LOCAL_API_URL##*:}"
+cpr::report peerUrls "${ETCD_FLAGS["initial-advertise-peer-urls"]:-}"
 cpr::report listening "$(exec ss -Hltn 2>/dev/null)"
 
 # Reports the usage of each disk that the control plane writes to, and what fills a nearly full one.
@@ -101,5 +102,8 @@ if [ -e "$WORK_DIR/unread-logs" ]; then
 fi
 wait
 host::report_containers
+if ! configuration::is_working "$runtime_properties"; then
+    configuration::report "$runtime"
+fi
 report_time endedAt
 cpr::finish ok

@@ -60,6 +60,55 @@ describe('observing a host', { concurrency: 4 }, () => {
     assert.deepEqual([ports?.[8443], hasUnmeasuredDisk], ['API server', undefined]);
   });
 
+  it('reads the configuration of a broken master, and passes on no secret', async (t) => {
+    const node = fakeNode(t, 'master-1', { platformName: 'kubeadm' });
+    const pod = podOf(
+      'kube-apiserver',
+      '--a-file=/data/a',
+      '--b-file=/data/b',
+      '--c-file=/etc/c',
+      '--other=hunter2',
+    );
+    const manifest = stringify({ ...pod, metadata: { name: 'kube-apiserver' } });
+    for (const name of ['kube-apiserver.yaml', 'old copy', '.hidden'])
+      node.write(`etc/kubernetes/manifests/${name}`, manifest);
+    for (const file of ['mnt/fast disk/a', 'etc/c']) node.write(file, '');
+    node.write(
+      'etc/default/kubelet',
+      '# --old\nKUBELET_EXTRA_ARGS="--container-runtime-endpoint=/run/containerd.sock --v 2"\nPROXY=a--hunter2\n',
+    );
+    node.write(
+      'etc/containerd/config.toml',
+      'disabled_plugins = [\n  "cri",\n]\npassword = "hunter2"\n# SystemdCgroup = true\n',
+    );
+    node.unit({
+      SubState: 'dead',
+      UnitFileState: 'disabled',
+      EnvironmentFiles: '/etc/default/kubelet (ignore_errors=yes)',
+    });
+    node.write(
+      'var/log/pods/kube-system_etcd-master-1_0/etcd/0.log',
+      '2026-11-22T20:00:00Z stderr F flag provided but not defined: -x\nUsage:\n',
+    );
+    node.write('fake/die', '[[ $0 != */crictl ]] || exit 127');
+    const { host, programs } = await observe(node, t.signal);
+    const { kubelet, runtime, manifests } = host.configuration!;
+    assert.equal(kubelet.unitFile, 'disabled');
+    assert.deepEqual(
+      kubelet.flags,
+      ['--container-runtime-endpoint', '--v'].map((flag) => ({ flag, file: '/etc/default/kubelet' })),
+    );
+    assert.deepEqual([runtime.isCriDisabled, runtime.cgroupDriver], [true, 'cgroupfs']);
+    const own = manifests.filter(({ component }) => component === 'kube-apiserver');
+    assert.equal(own.length, 2);
+    assert.deepEqual(
+      own[0]?.settings?.paths.map(({ isMounted, exists }) => `${isMounted} ${exists}`),
+      ['true true', 'true false', 'false true'],
+    );
+    assert.deepEqual(programs.fatalErrors, { etcd: 'flag provided but not defined: -x' });
+    assert.doesNotMatch(JSON.stringify(host), /hunter2/);
+  });
+
   for (const [format, write] of Object.entries({ JSON: JSON.stringify, YAML: stringify }))
     it(`probes admission with the image of a ${format} manifest`, async (t) => {
       const node = fakeNode(t);

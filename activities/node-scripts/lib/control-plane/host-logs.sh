@@ -41,7 +41,10 @@ host::list_containers() {
 # Reports what host::list_containers found.
 host::report_containers() {
     local file number=0
-    [ -e "$WORK_DIR/containers" ] || return 0
+    if [ ! -e "$WORK_DIR/containers" ]; then
+        host::report_log_ends
+        return 0
+    fi
     cpr::report_file containers "$WORK_DIR/containers"
     for file in "$WORK_DIR"/exit.*; do
         [ -s "$file" ] || continue
@@ -53,17 +56,35 @@ host::report_containers() {
     done
 }
 
+# Sets VARIABLE to the newest log file of a component, or to empty.
+# Arguments: VARIABLE COMPONENT
+host::find_newest_log() {
+    local file found=''
+    for file in "$ROOT"/var/log/pods/*"$2-$NODE"_*/"$2"/*.log; do
+        if [ -f "$file" ] && { [ -z "$found" ] || [ "$file" -nt "$found" ]; }; then
+            found=$file
+        fi
+    done
+    printf -v "$1" %s "$found"
+}
+
+# Reports the end of each component's log, which shows a crash even if the containers cannot be listed.
+host::report_log_ends() {
+    local name log
+    for name in $COMPONENTS; do
+        host::find_newest_log log "$name"
+        if [ -n "$log" ]; then
+            cpr::report "logEnd.${name//-/}" "$(tail -n 300 -- "$log" | cut -c 1-4000 | tail -c 131072)"
+        fi
+    done
+}
+
 # Prints each component's recent warnings and errors.
 # Reads the log files directly, which also works while the container runtime is down.
 host::container_errors() {
-    local name file newest files=()
+    local name newest files=()
     for name in $COMPONENTS; do
-        newest=''
-        for file in "$ROOT"/var/log/pods/*"$name-$NODE"_*/"$name"/*.log; do
-            if [ -f "$file" ] && { [ -z "$newest" ] || [ "$file" -nt "$newest" ]; }; then
-                newest=$file
-            fi
-        done
+        host::find_newest_log newest "$name"
         if [ -n "$newest" ]; then
             files+=("$newest")
         fi
