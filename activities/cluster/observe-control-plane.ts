@@ -4,6 +4,7 @@ import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
 import { known, notOnPlatform, timedOut, valueOf } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
+import { hasRestartedAgain } from '../../domain/diagnosis/programs.ts';
 import { onPlatform, platformOf } from '../../domain/platform/index.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
@@ -215,6 +216,9 @@ async function readSecret(api: Kubernetes) {
  */
 function isHealthy(observation: Observation): boolean {
   if (observation.cost.cutShort !== undefined) return false;
+  const containers = observation.masters.flatMap(({ programs }) => valueOf(programs)?.containers ?? []);
+  // Only the events show whether the kubelet keeps stopping a container.
+  if (containers.some(hasRestartedAgain)) return false;
   const nothingOpen = known({ runs: [], leaseWatched: false }, 'not checked');
   return diagnose(observation, nothingOpen).every(
     ({ severity, code }) => severity === 'info' || code === 'OwnTokenEnding',

@@ -6,7 +6,7 @@ import { type Finding, findings, headlineOf } from './finding.ts';
  */
 export function causesFirst(found: Finding[]): Finding[] {
   const linked = found.map((one) => {
-    const { doesNotExplain: _, ...finding } = withCause(one, found);
+    const { doesNotExplain: _, failedOn: __, ...finding } = withCause(one, found);
     return finding;
   });
   const [causes, effects] = [linked.filter(isCause), linked.filter((one) => !isCause(one))];
@@ -35,7 +35,8 @@ export function isFixedBy(runbook: string, finding: Finding): boolean {
 
 function withCause(finding: Finding, found: Finding[]): Finding {
   const root = rootCauseOf(finding, found);
-  if (root === finding) return finding;
+  // Findings that explain each other both remain causes.
+  if (root === finding || rootCauseOf(root, found) !== root) return finding;
   const { code, node, severity } = root;
   return {
     ...finding,
@@ -47,15 +48,30 @@ function withCause(finding: Finding, found: Finding[]): Finding {
 
 /** Follows the first matching cause recursively. Returns the finding itself if it has no cause. */
 function rootCauseOf(finding: Finding, found: Finding[]): Finding {
-  const possible = findings[finding.code].causedBy ?? [];
-  const cause = found.find(
-    (one) =>
-      possible.includes(one.code) &&
-      isInScope(one, finding) &&
-      !isUnconfirmed(one) &&
-      !one.doesNotExplain?.includes(finding.code),
+  const { code } = finding;
+  const { causedBy = [], causedOnMastersBy } = findings[code];
+  // A master's fault and a cluster-wide outage can each list the other, so no finding is visited twice.
+  const others = found.filter((one) => one !== finding);
+  const candidates = others.filter((one) => !isUnconfirmed(one) && !one.doesNotExplain?.includes(code));
+  const cause =
+    candidates.find(
+      (one) => findings[one.code].explainsAll && causedBy.length > 0 && isInScope(one, finding),
+    ) ??
+    candidates.find((one) => causedBy.includes(one.code) && isInScope(one, finding)) ??
+    causeOnMasters(
+      finding,
+      candidates.filter((one) => causedOnMastersBy?.includes(one.code)),
+    );
+  return cause ? rootCauseOf(cause, others) : finding;
+}
+
+/** Faults of single masters explain an outage only if repairing them would end it. */
+function causeOnMasters({ failedOn }: Finding, candidates: Finding[]): Finding | undefined {
+  if (!failedOn) return undefined;
+  const causes = candidates.filter(
+    ({ node = '', severity }) => severity !== 'info' && failedOn.nodes.includes(node),
   );
-  return cause ? rootCauseOf(cause, found) : finding;
+  return new Set(causes.map(({ node }) => node)).size >= failedOn.needed ? causes[0] : undefined;
 }
 
 /** With two headlines, a warning means unconfirmed or not yet an outage, so it cannot explain other findings. */
@@ -63,7 +79,7 @@ function isUnconfirmed({ code, severity }: Finding): boolean {
   return severity === 'warning' && typeof findings[code].headline !== 'string';
 }
 
-/** A fault on one node explains neither another node's findings nor cluster-wide findings. */
+/** A fault on one node does not explain another node's findings. For cluster-wide ones, see `causeOnMasters`. */
 function isInScope(cause: Finding, { node }: Finding): boolean {
   return cause.node === undefined || cause.node === node;
 }
@@ -75,6 +91,7 @@ const failingNow = [
   'SignerDown',
   'SchedulerDown',
   'StaticPodFailing',
+  'StaticPodMisconfigured',
   'AdmissionFailing',
   'ComponentErrors',
 ];

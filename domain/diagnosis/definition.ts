@@ -1,3 +1,4 @@
+import type { Misconfiguration } from '../cluster/configuration.ts';
 import type { Assessment } from '../cluster/etcd/assessment/assess.ts';
 import type { EtcdMaster, MemberView } from '../cluster/etcd/observation.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
@@ -19,6 +20,10 @@ export interface FindingDefinition {
    * (see `causes.ts`). Causes must not form a cycle.
    */
   causedBy?: readonly string[];
+  /** Possible causes of a cluster-wide finding on each of the masters in its `failedOn`. */
+  causedOnMastersBy?: readonly string[];
+  /** Explains every finding on its node that can have a cause, or every such finding if it is cluster-wide. */
+  explainsAll?: true;
   /** The program that fails on the finding's node. Supplies the defaults for `errors` and `commands`. */
   program?: Program;
   /** The default for `commands`. */
@@ -38,7 +43,11 @@ export interface Occurrence {
   evidence: Evidence[];
   /** The failing component's own errors, most relevant first. A finding's evidence includes them. */
   errors?: Evidence[];
-  /** What to do, if that is not a repair of the cluster. */
+  /** The setting that explains the failure. */
+  misconfiguration?: Misconfiguration;
+  /** For a cluster-wide outage: the masters where it failed, and how many of them must recover to end it. */
+  failedOn?: { nodes: string[]; needed: number };
+  /** What to do if no runbook applies. */
   fix?: string;
   /** What to run next if no runbook applies. */
   commands?: string[];
@@ -57,6 +66,11 @@ export interface Occurrence {
   /** No other runbook can work until this is repaired. */
   repairFirst?: true;
 }
+
+/** What a comparison with the configuration adds to a finding. */
+export type Explanation = Required<
+  Pick<Occurrence, 'misconfiguration' | 'headline' | 'sentence' | 'fix' | 'commands'>
+>;
 
 /** All observations, with each component classified once. */
 export interface DiagnosisContext {

@@ -12,6 +12,7 @@ import { etcdClusterFindings } from './findings/etcd/cluster.ts';
 import { etcdMemberFindings } from './findings/etcd/member.ts';
 import { observedMembers } from './findings/etcd/members.ts';
 import { mismatchFindings } from './findings/installation.ts';
+import { mergeAcrossMasters } from './merge.ts';
 import { commandsFor, ownErrorsOf } from './own-errors.ts';
 
 /**
@@ -38,7 +39,7 @@ export function diagnose(
     etcd: canAssess(etcd) ? assess(etcd) : undefined,
     open,
   };
-  return causesFirst(
+  const found = causesFirst(
     findingCodes
       .filter((code) => applies(code, observation))
       .flatMap((code) =>
@@ -47,6 +48,7 @@ export function diagnose(
           .map((one) => toFinding(code, one, observation)),
       ),
   );
+  return mergeAcrossMasters(found, observation.masters.length);
 }
 
 function applies(code: FindingCode, { installation }: Observation): boolean {

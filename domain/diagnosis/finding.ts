@@ -18,6 +18,8 @@ import { etcdSpaceFindings } from './findings/etcd/space.ts';
 import { installationFindings, mismatchFindings } from './findings/installation.ts';
 import { leftoverFindings } from './findings/leftovers.ts';
 import { clockFindings, hostFindings, unitFindings } from './findings/node/host.ts';
+import { machineFindings } from './findings/node/machine.ts';
+import { manifestFindings } from './findings/node/manifests.ts';
 import { nodeFindings } from './findings/node/node.ts';
 import { podFindings, staticPodFindings } from './findings/node/static-pods.ts';
 import { operatorFindings } from './findings/operators.ts';
@@ -34,7 +36,9 @@ const entries = {
   ...unitFindings,
   ...etcdSpaceFindings,
   ...etcdClusterFindings,
+  ...machineFindings,
   ...etcdMemberFindings,
+  ...manifestFindings,
   ...reachabilityFindings,
   ...certificateFindings,
   ...controlPlaneCertificateFindings,

@@ -1,4 +1,4 @@
-import { errorClassOf } from '../cluster/error-classes.ts';
+import { errorClassOf, isAboutConnection } from '../cluster/error-classes.ts';
 import type { WarningEvent } from '../cluster/functions.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type Program,
 } from '../cluster/programs.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../cluster/reading.ts';
-import { failedContainerOf, mainContainerOf } from './programs.ts';
+import { failedContainerOf, hasOwnCrash, isCrash, isUnitStopped, mainContainerOf } from './programs.ts';
 
 /** What a failing program reports about itself, most relevant first. This needs no rule for the specific fault. */
 export function ownErrorsOf(
@@ -18,11 +18,41 @@ export function ownErrorsOf(
   program: Program,
   observation: Observation,
 ): Evidence[] {
-  if (isComponent(program)) return componentErrors(master, program, observation);
+  if (isComponent(program))
+    return isWaitingForUnit(master, program)
+      ? []
+      : withServerSide(
+          master,
+          program,
+          fatalErrorOf(master, program) ?? componentErrors(master, program, observation),
+        );
   const { name, lastExit, error, recentFailures = 0, restarts } = valueOf(master.host)?.units[program] ?? {};
   if (recentFailures === 0 || error === undefined) return loggedBy(master, program);
   const fact = `${name} exited with ${lastExit} (${restartsOf(restarts ?? 0)}): ${error}`;
   return [{ fact, source: `ssh ${master.name}: journalctl -u ${name}` }];
+}
+
+/** How a container ended does not explain why nothing has started it again. */
+function isWaitingForUnit(master: MasterObservation, component: Component): boolean {
+  const main = mainContainerOf(master, component);
+  const hasCrashed = hasOwnCrash(main) && explainsItself(main?.lastExit);
+  return (
+    (isUnitStopped(master, 'kubelet') || isUnitStopped(master, 'runtime')) && !main?.running && !hasCrashed
+  );
+}
+
+/** If etcd rejects a certificate, the API server logs only a timeout. */
+function withServerSide(master: MasterObservation, component: Component, own: Evidence[]): Evidence[] {
+  if (component !== 'kube-apiserver' || !own.some(({ fact }) => isAboutConnection(fact))) return own;
+  const rejected = valueOf(master.programs)?.errors.find((error) => errorClassOf(error) === 'rejectedClient');
+  return rejected ? [loggedFact(master, rejected), ...own] : own;
+}
+
+function fatalErrorOf({ programs }: MasterObservation, component: Component): Evidence[] | undefined {
+  const error = valueOf(programs)?.fatalErrors?.[component];
+  return error === undefined
+    ? undefined
+    : evidenceFrom(programs?.source ?? '', [`the log of ${component} ends with: ${error}`]);
 }
 
 function componentErrors(
@@ -33,7 +63,7 @@ function componentErrors(
   const failed = failedContainerOf(master, component);
   const state = evidenceFrom(
     master.programs?.source ?? '',
-    failed && failed.lastExit?.code !== 0 ? [describeContainer(failed)] : [],
+    failed && (!failed.lastExit || isCrash(failed.lastExit)) ? [describeContainer(failed)] : [],
   );
   if (explainsItself(failed?.lastExit)) return state;
   const pod = `${component}-${master.name}`;
@@ -55,7 +85,8 @@ function componentErrors(
 function explainsItself(exit: Exit | undefined): boolean {
   return (
     exit !== undefined &&
-    (exit.reason === 'OOMKilled' || (exit.error !== undefined && ![0, 137].includes(exit.code)))
+    isCrash(exit) &&
+    (exit.reason === 'OOMKilled' || (exit.error !== undefined && exit.code !== 137))
   );
 }
 

@@ -38,6 +38,15 @@ export const hostFaults = ['DiskFull', 'DiskReadOnly', 'NodeUnderPressure'];
 
 export const runtimeOutages = ['ContainerRuntimeFailing', 'ContainerRuntimeHung'];
 
+/** Faults that keep a static pod from starting. */
+export const startFailures = [
+  ...hostFaults,
+  ...runtimeOutages,
+  'KubeletCrashLooping',
+  'KubeletStopped',
+  'StaticPodMisconfigured',
+];
+
 /** The faults that EtcdRecovery repairs. */
 export const etcdMemberFaults = [
   'EtcdMemberAddressChanged',

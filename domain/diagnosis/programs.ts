@@ -25,6 +25,13 @@ export function mainContainerOf(master: MasterObservation, component: Component)
   return containersOf(master, component).find(({ name }) => name === component);
 }
 
+/** The result of cpr's own probe on the master. Undefined if it is unknown. */
+export function respondsLocally(master: MasterObservation, component: Component): boolean | undefined {
+  if (component === 'etcd') return valueOf(master.etcd)?.healthy;
+  if (component === 'kube-apiserver') return valueOf(master.apiServer)?.healthy;
+  return valueOf(master.host)?.health[component]?.healthy;
+}
+
 /** Seconds since a time on this master's clock. NaN if either is unknown. */
 export function secondsSince(time: string | undefined, { programs }: MasterObservation): number {
   return (Date.parse(valueOf(programs)?.at ?? '') - Date.parse(time ?? '')) / 1000;
@@ -51,8 +58,13 @@ function isBetweenCrashes({ lastExit, startedAt }: ContainerState, master: Maste
 }
 
 /** After a reboot, the runtime or the kubelet invents an exit code for each container, with one of these reasons. */
-function isCrash({ code, reason }: Exit): boolean {
+export function isCrash({ code, reason }: Exit): boolean {
   return code !== 0 && reason !== 'Unknown' && reason !== 'ContainerStatusUnknown';
+}
+
+/** It exited recently, and not for the first time. */
+export function hasRestartedAgain({ lastExit, restarts }: ContainerState): boolean {
+  return lastExit !== undefined && restarts >= 2;
 }
 
 export function isCrashLooping(container: ContainerState | undefined): boolean {
@@ -101,8 +113,17 @@ function stateOf(failed: ContainerState): string {
 
 /** One failure can be a kill signal, and a unit that has stayed up since has recovered. */
 export function isUnitCrashLooping(unit: HostUnit | undefined, master: MasterObservation): boolean {
+  if (unit?.subState === 'auto-restart' && unit.error && unit.lastExit?.endsWith('FAILURE')) return true;
   if (!unit || unit.recentFailures < 2 || unit.activeState === 'inactive') return false;
   return unit.subState !== 'running' || secondsSince(unit.startedAt, master) < 5;
+}
+
+/** Whether systemd reports that the unit is not running, and is not about to restart it. */
+export function isUnitStopped({ host }: MasterObservation, program: 'kubelet' | 'runtime'): boolean {
+  const { units, configuration } = valueOf(host) ?? {};
+  // The name of the runtime's unit may be a wrong guess.
+  if (configuration?.[program].unitFile === 'not-found') return false;
+  return ['inactive', 'failed'].includes(units?.[program].activeState ?? '');
 }
 
 export function persistentErrorsOf(master: MasterObservation, ...classes: ErrorClassName[]): LoggedError[] {

@@ -111,7 +111,9 @@ function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }
   const { remedy } = first;
   return joinNonEmpty([
     'page' in remedy
-      ? labeled('Fix', first.fix ?? 'Manual repair required. For instructions, run:', style, [explain(first)])
+      ? labeled('Fix', `${first.fix ?? 'Manual repair required.'} For instructions, run:`, style, [
+          explain(first),
+        ])
       : labeled(
           'Fix',
           `${remedy.runbook} ${runbookNamed(remedy.runbook)?.purpose ?? 'fixes this'}. The plan requires approval.`,

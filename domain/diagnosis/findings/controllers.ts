@@ -6,7 +6,7 @@ import { checkSigner } from '../../run/preflight/masters.ts';
 import { formatDuration } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { commandsFor, ownErrorsOf } from '../own-errors.ts';
-import { etcdOutages } from '../possible-causes.ts';
+import { etcdOutages, startFailures } from '../possible-causes.ts';
 import { failedContainerOf, faultOf, hasOwnCrash, programNames } from '../programs.ts';
 
 const leaseCauses = [
@@ -25,6 +25,7 @@ export const controllerFindings = {
   SignerDown: {
     headline: ['the controller manager is down', 'the controller manager may be down'],
     causedBy: leaseCauses,
+    causedOnMastersBy: startFailures,
     find: ({ observation }) => {
       const { api, signer, origin, functions } = observation;
       // An unreachable API is a separate finding.
@@ -45,6 +46,7 @@ export const controllerFindings = {
   SchedulerDown: {
     headline: 'the scheduler is down',
     causedBy: leaseCauses,
+    causedOnMastersBy: startFailures,
     find: ({ observation }) => (observation.api.known ? outageOf('kube-scheduler', observation) : undefined),
   },
 } satisfies Record<string, FindingDefinition>;
@@ -70,7 +72,7 @@ export function outageOf(component: Controller, observation: Observation): Occur
   if (!first || (stale ?? shared) === undefined) return undefined;
   return {
     severity: 'critical',
-    sentence: `${shared === undefined ? `${name} has no working leader: ${stale}` : `on every master, ${name} ${shared}`}, so ${controllers[component]}`,
+    sentence: `${shared === undefined ? `${name} has no working leader: ${stale}` : `on ${masters.length === 1 ? first.name : 'every master'}, ${name} ${shared}`}, so ${controllers[component]}`,
     evidence: [
       ...(lease?.known ? [factOf(lease, `Lease ${component}`, describeLease)] : []),
       ...masters.flatMap((master) =>
@@ -80,6 +82,10 @@ export function outageOf(component: Controller, observation: Observation): Occur
       ),
     ],
     errors: masters.flatMap((master) => ownErrorsOf(master, component, observation).slice(0, 2)),
+    failedOn: {
+      nodes: masters.filter((master) => faultOf(master, component)).map((master) => master.name),
+      needed: masters.length,
+    },
     commands: commandsFor(first, component),
     commandsOn: first.name,
   };

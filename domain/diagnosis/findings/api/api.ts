@@ -37,6 +37,7 @@ export const apiFindings = {
       ...runtimeOutages,
       ...hostFaults,
       'ControlPlaneCertificateInvalid',
+      'StaticPodMisconfigured',
       'NodeNotReady',
     ],
     program: 'kube-apiserver',
@@ -56,6 +57,12 @@ export const apiFindings = {
   ApiUnreachable: {
     headline: 'the control plane is unreachable',
     causedBy: [...etcdOutages, 'ClusterUnreachable'],
+    causedOnMastersBy: [
+      'ApiServerUnhealthy',
+      'ContainerRuntimeFailing',
+      'KubeletCrashLooping',
+      'KubeletStopped',
+    ],
     find: ({ observation: { api, at, cluster, masters, ownToken } }) => {
       // An API that responds but rejects the expired token is reported as OwnTokenEnding.
       const isRefused =
@@ -73,6 +80,9 @@ export const apiFindings = {
         severity: 'critical',
         sentence: `The API of ${cluster} is unreachable, both at its endpoint and through the masters: ${api.why}`,
         evidence: [factOf(api, 'API', () => ''), ...apiServerFacts(masters)],
+        ...(!masters.some(({ apiServer }) => valueOf(apiServer)?.healthy) && {
+          failedOn: { nodes: masters.map(({ name }) => name), needed: 1 },
+        }),
       };
     },
   },

@@ -89,12 +89,14 @@ export const reachabilityFindings = {
   /** The worker cannot determine whether anything is wrong inside the cluster. */
   ClusterUnreachable: {
     headline: 'the entire cluster is unreachable',
+    causedOnMastersBy: ['HostKeyRejected'],
     find: ({ observation: { api, cluster, masters, origin } }) => {
       if (api.known || origin === 'must-gather' || masters.length === 0 || masters.some(isReached))
         return undefined;
       return {
         severity: 'critical',
         sentence: `The API of ${cluster} and all of its masters are unreachable: the network from the cpr worker is down, the masters are powered off, or their addresses differ from the inventory`,
+        failedOn: { nodes: masters.map(({ name }) => name), needed: masters.length },
         evidence: [
           factOf(api, 'API', () => ''),
           ...masters.map(({ name, address, kubelet }) => factOf(kubelet, `${name} at ${address}`, () => '')),
@@ -105,7 +107,15 @@ export const reachabilityFindings = {
 
   NodeUnreachable: {
     headline: ['NODE is down or unreachable', 'NODE cannot be inspected over SSH'],
-    causedBy: ['ClusterUnreachable', 'MastersMoved', 'EtcdMemberAddressChanged', 'MasterUpdating'],
+    causedBy: [
+      'ClusterUnreachable',
+      'MastersMoved',
+      'EtcdMemberAddressChanged',
+      'MasterUpdating',
+      'HostKeyRejected',
+      'NodeNameChanged',
+      'ContainerRuntimeFailing',
+    ],
     find: onEachMaster(({ master, kubelet: { sentence, evidence } }, { observation }) => {
       // A must-gather never includes a node inspection.
       if (master.kubelet.known || observation.origin === 'must-gather') return undefined;

@@ -11,6 +11,7 @@ import {
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, valueOf } from '../../../cluster/reading.ts';
 import { formatDuration, listOf } from '../../../text.ts';
+import { isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
 import { breaksQuorum } from '../etcd/members.ts';
 
@@ -177,13 +178,15 @@ function expiredIn(observation: Observation): Found[] {
 /** A lost certificate has the same effect as an expired one, and KubeletAuthRecovery needs the API. */
 function strandedKubelets(context: DiagnosisContext): Occurrence[] {
   const { observation } = context;
-  const stranded = observation.masters.filter(
-    ({ host, kubelet, apiServer }) =>
-      !observation.api.known &&
-      lacksKubeletCertificate(valueOf(host)?.certificates ?? []) &&
-      valueOf(kubelet)?.healthz === 'refused' &&
-      valueOf(apiServer)?.healthy === false,
-  );
+  const stranded = observation.masters
+    .filter((master) => !isReset(master))
+    .filter(
+      ({ host, kubelet, apiServer }) =>
+        !observation.api.known &&
+        lacksKubeletCertificate(valueOf(host)?.certificates ?? []) &&
+        valueOf(kubelet)?.healthz === 'refused' &&
+        valueOf(apiServer)?.healthy === false,
+    );
   const occurrence = (masters: MasterObservation[], node?: string): Occurrence => {
     const names = listOf(masters.map(({ name }) => name));
     return {

@@ -3,9 +3,12 @@ import { valueOf } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
-import type { FindingDefinition, Occurrence } from '../../definition.ts';
+import { explainAddressChange, isReset } from '../../configuration/machine.ts';
+import type { DiagnosisContext, FindingDefinition, ObservedMember, Occurrence } from '../../definition.ts';
 import { healthyComponents } from '../../impact.ts';
 import { ownErrorsOf } from '../../own-errors.ts';
+import { startFailures } from '../../possible-causes.ts';
+import { failedContainerOf, isCrash, mainContainerOf } from '../../programs.ts';
 import {
   alarmsOf,
   breaksQuorum,
@@ -60,9 +63,23 @@ export const etcdClusterFindings = {
   /** etcd and its pods keep the masters' old addresses. A single changed address is `EtcdMemberAddressChanged`. */
   MastersMoved: {
     headline: 'the masters have new addresses, but etcd still uses the old ones',
-    find: ({ members }) => {
-      const moved = members.filter(({ host }) => (valueOf(host)?.log.addressRefused ?? 0) > 0);
+    find: ({ members, observation }) => {
+      const changes = observation.masters.map(explainAddressChange);
+      const moved = members.filter(
+        ({ host }, index) => changes[index] ?? (valueOf(host)?.log.addressRefused ?? 0) > 0,
+      );
       if (!breaksQuorum(members, moved)) return undefined;
+      const [first, ...more] = changes.filter((change) => change !== undefined);
+      if (first)
+        return {
+          severity: 'critical',
+          ...first,
+          ...(more.length === 0 && {
+            headline: 'the master has a new address, but etcd still uses the old one',
+          }),
+          sentence: [first, ...more].map(({ sentence }) => sentence).join('; '),
+          evidence: [first, ...more].flatMap(({ evidence }) => evidence),
+        };
       return {
         severity: 'critical',
         sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so etcd cannot start there: it is configured for the old addresses`,
@@ -125,6 +142,7 @@ export const etcdClusterFindings = {
 
   EtcdDataUnreadable: {
     headline: 'most etcd members cannot read their data',
+    causedBy: ['MasterReset'],
     find: ({ members, observation }) => {
       const broken = members.filter(dataFaultOf);
       // During a restore, masters that have not joined yet have no data, but they are not voting members either.
@@ -148,6 +166,7 @@ export const etcdClusterFindings = {
   EtcdQuorumLost: {
     headline: 'etcd has lost quorum',
     causedBy: ['ControlPlaneCertificatesExpired', 'MastersMoved', 'EtcdDataUnreadable'],
+    causedOnMastersBy: startFailures,
     find: (context) => {
       const down = quorumLoss(context);
       if (!down) return undefined;
@@ -165,13 +184,16 @@ export const etcdClusterFindings = {
           ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
           ...dataFaultEvidence(down),
         ],
+        failedOn: { nodes: startable(down, context), needed: quorumOf(members.length) - left },
         errors: observation.masters.flatMap((master) =>
           down.some(({ name }) => name === master.name)
             ? ownErrorsOf(master, 'etcd', observation).slice(0, 1)
             : [],
         ),
-        remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
-        repairFirst: true,
+        ...(awaitedStart(down, context) ?? {
+          remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+          repairFirst: true,
+        }),
         working: healthyComponents(observation, 'etcd'),
       };
     },
@@ -202,3 +224,37 @@ export const etcdClusterFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** The members that are not running, and have the data to start again. */
+function startable(down: ObservedMember[], { observation }: DiagnosisContext): string[] {
+  return observation.masters
+    .filter((master) => !mainContainerOf(master, 'etcd')?.running || failedContainerOf(master, 'etcd'))
+    .filter((master) => !isReset(master) && !valueOf(master.kubelet)?.etcdWouldStartEmpty)
+    .map(({ name }) => name)
+    .filter((name) => down.some((member) => member.name === name && !dataFaultOf(member)));
+}
+
+/** A restore is no remedy for members that have their data and have not been given the chance to start. */
+function awaitedStart(down: ObservedMember[], context: DiagnosisContext): Partial<Occurrence> | undefined {
+  const { observation } = context;
+  const names = startable(
+    down.filter(({ host }) => valueOf(host)?.manifest.state === 'present'),
+    context,
+  );
+  const waiting = observation.masters.filter((master) => {
+    const exit = mainContainerOf(master, 'etcd')?.lastExit;
+    const hasCrashed = exit && isCrash(exit) && exit.code !== 137;
+    return names.includes(master.name) && valueOf(master.programs)?.containers && !hasCrashed;
+  });
+  if (waiting.length < down.length || !platformOf(observation).members.apiServerUsesLocalMember)
+    return undefined;
+  return {
+    sentence: `on ${listOf(names)}, etcd is not running, but nothing shows that its data is damaged. Do not remove it`,
+    fix: 'A kubelet can wait minutes for an API server that has no etcd. Stop that API server, and restart the kubelet.',
+    commands: [
+      'sudo crictl stop $(sudo crictl ps -q --name kube-apiserver)',
+      'sudo systemctl restart kubelet',
+    ],
+    commandsOn: listOf(names),
+  };
+}

@@ -1,3 +1,4 @@
+import { hostsOf } from '../../../cluster/etcd/addresses.ts';
 import { type Cause, type FaultKind, needsManualRepair } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import type { EtcdMember } from '../../../cluster/etcd/member.ts';
@@ -5,11 +6,13 @@ import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { RunbookName } from '../../../run/plan.ts';
+import { explainAddressChange } from '../../configuration/machine.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
   isUpdating,
   type Occurrence,
+  onEachMaster,
 } from '../../definition.ts';
 import { unhealthy } from '../../health.ts';
 import { hostFaults, kubeletOutages, runtimeOutages } from '../../possible-causes.ts';
@@ -17,10 +20,15 @@ import { dataFaultOf, quorumLoss } from './members.ts';
 
 /** Faults of a single etcd member. If the detailed observation finds the cause, the finding reports that cause. */
 export const etcdMemberFindings = {
-  EtcdMemberAddressChanged: repairableFault(
-    'address-changed',
-    'etcd on NODE is disconnected: the node has a new address',
-  ),
+  EtcdMemberAddressChanged: {
+    headline: 'etcd on NODE is disconnected: the node has a new address',
+    causedBy: ['EtcdSplit', 'MastersMoved'],
+    program: 'etcd',
+    find: (context) => {
+      const changed = context.members.length > 1 ? changedAddresses(context) : [];
+      return changed.length > 0 ? changed : faultsOf('address-changed', context);
+    },
+  },
   EtcdMemberDataLost: repairableFault('data-lost', 'etcd on NODE has lost its data'),
   EtcdMemberDataCorrupt: repairableFault('data-corrupt', 'etcd on NODE cannot read its data'),
   EtcdMemberCertificateBroken: repairableFault('certificate', 'etcd on NODE has broken certificates'),
@@ -42,6 +50,8 @@ export const etcdMemberFindings = {
       ...kubeletOutages,
       ...runtimeOutages,
       ...hostFaults,
+      'StaticPodMisconfigured',
+      'EtcdMemberAddressChanged',
       'ConnectionFailing',
       'NodeNotReady',
     ],
@@ -58,6 +68,30 @@ export const etcdMemberFindings = {
       if (platformOf(context.observation).members.apiServerUsesLocalMember) return found;
       return found.map((one) => Object.assign(one, { doesNotExplain: ['ApiServerUnhealthy'] }));
     },
+  },
+
+  /** etcd reads its peer URL from the manifest only when the member is created. */
+  EtcdPeerUrlStale: {
+    headline: 'etcd lists an outdated peer URL for NODE',
+    find: onEachMaster(({ master: { name, host, member } }) => {
+      const configured = valueOf(host)?.peerUrls;
+      const own = valueOf(member?.members)?.find(({ id }) => id === valueOf(member?.self)?.memberId);
+      if (!member || !configured || !own || !haveOtherAddresses(own.peerUrls, configured)) return undefined;
+      const { id, peerUrls: listed } = own;
+      return {
+        severity: 'warning',
+        misconfiguration: { kind: 'peer-url-stale', memberId: id, listed, configured },
+        sentence: `the etcd member on ${name} is listed at ${listed.join(', ')}, but its manifest says ${configured.join(', ')}. Any other member would connect to the old address`,
+        evidence: [{ fact: `member ${id}: peer URLs ${listed.join(', ')}`, source: member.members.source }],
+        fix: 'Update the member. After an address change, also check the ConfigMap kube-public/cluster-info.',
+        commands: [
+          'P=/etc/kubernetes/pki/etcd',
+          "sudo crictl exec $(sudo crictl ps -q --name '^etcd$') etcdctl \\",
+          '--cacert $P/ca.crt --cert $P/peer.crt --key $P/peer.key \\',
+          `member update ${id} --peer-urls ${configured.join(',')}`,
+        ],
+      };
+    }),
   },
 
   /** Typically left behind when a master is replaced. */
@@ -84,6 +118,13 @@ export const etcdMemberFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
+/** A host name may resolve to either address, so only IP addresses are compared. */
+function haveOtherAddresses(listed: string[], configured: string[]): boolean {
+  const [left, right] = [hostsOf(listed), hostsOf(configured)];
+  const areAddresses = [...left, ...right].every((host) => /^[\d.]+$|:/.test(host));
+  return areAddresses && right.length > 0 && !left.some((host) => right.includes(host));
+}
+
 /** Certain only if every master's own member has identified itself, because names can be empty or reused. */
 function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean {
   const { members, observation } = context;
@@ -96,14 +137,22 @@ function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean
 
 const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
+/** Needs only the master itself, unlike the assessment. */
+const changedAddresses = onEachMaster(({ master }) => {
+  const change = explainAddressChange(master);
+  return change && { severity: 'critical', ...change };
+});
+
+function faultsOf(cause: FaultKind, context: DiagnosisContext): Occurrence[] {
+  const isRepairable = !needsManualRepair(cause, context.observation);
+  return [
+    ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),
+    ...dataFaults(context, cause),
+  ];
+}
+
 function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
-  const find = (context: DiagnosisContext) => {
-    const isRepairable = !needsManualRepair(cause, context.observation);
-    return [
-      ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),
-      ...dataFaults(context, cause),
-    ];
-  };
+  const find = (context: DiagnosisContext) => faultsOf(cause, context);
   const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
   return { headline, causedBy: ['EtcdSplit', ...expiry], program: 'etcd', find };

@@ -3,6 +3,7 @@ import type { FileSystem, HostState, HostUnit } from '../../../cluster/host.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { formatDuration, listOf, sizeOf } from '../../../text.ts';
+import { explainConfigError, explainKubeletExit, explainRunningRuntime } from '../../configuration/units.ts';
 import {
   type FindingDefinition,
   type ObservedMaster,
@@ -10,9 +11,9 @@ import {
   onEachMaster,
 } from '../../definition.ts';
 import { impactSummary } from '../../impact.ts';
-import { eventsIn, loggedBy, loggedFact, loggedRecently } from '../../own-errors.ts';
+import { eventsIn, loggedBy, loggedFact, loggedRecently, ownErrorsOf } from '../../own-errors.ts';
 import { hostFaults } from '../../possible-causes.ts';
-import { isUnitCrashLooping, persistentErrorsOf } from '../../programs.ts';
+import { isUnitCrashLooping, isUnitStopped, persistentErrorsOf } from '../../programs.ts';
 import { alertFacts, clockAlerts } from '../archive.ts';
 
 /** Findings about a master's disks and memory. */
@@ -97,20 +98,16 @@ export const unitFindings = {
     headline: 'the container runtime on NODE is failing',
     causedBy: hostFaults,
     program: 'runtime',
-    find: onEachMaster((observed) => {
+    find: onEachMaster((observed, { observation }) => {
       const { master } = observed;
       const unit = valueOf(master.host)?.units.runtime;
       const hasFailed = unit?.activeState === 'failed' && unit.lastExit?.endsWith('FAILURE') === true;
       if (unit && (hasFailed || isUnitCrashLooping(unit, master)))
-        return crashLoop(`the container runtime on ${master.name}`, unit, observed);
-      const errors = loggedBy(
-        master,
-        'kubelet',
-        (error) => errorClassOf(error) === 'sandbox' && error.count >= 3,
-      );
-      if (errors.length === 0) return undefined;
-      const sentence = `the container runtime on ${master.name} cannot create the control plane pods`;
-      return { severity: 'critical', sentence, evidence: [], errors };
+        return {
+          ...crashLoop(`the container runtime on ${master.name}`, unit, observed),
+          ...explainConfigError(master, 'runtime', unit.error ?? ''),
+        };
+      return cannotRunPods(master, observation);
     }),
   },
 
@@ -129,11 +126,38 @@ export const unitFindings = {
       if (!unit || !isKubeletCrashLooping(observed)) return undefined;
       return {
         ...crashLoop(`the kubelet on ${master.name}`, unit, observed),
+        ...explainKubeletExit(master, unit.error ?? ''),
         ...impactSummary(master, observation),
       };
     }),
   },
 } satisfies Record<string, FindingDefinition>;
+
+function cannotRunPods(master: MasterObservation, observation: Observation): Occurrence | undefined {
+  // The kubelet also logs these errors while the runtime is stopped, which is a finding of its own.
+  if (isUnitStopped(master, 'runtime')) return undefined;
+  const sandboxErrors = loggedBy(
+    master,
+    'kubelet',
+    // A sandbox that exceeds its pod's memory limit is no fault of the runtime.
+    (error) => errorClassOf(error) === 'sandbox' && error.count >= 3 && !error.message.includes('OOM-killed'),
+  );
+  const lacksCri = isUnitCrashLooping(valueOf(master.host)?.units.kubelet, master)
+    ? ownErrorsOf(master, 'kubelet', observation).filter(({ fact }) =>
+        fact.includes('unknown service runtime.'),
+      )
+    : [];
+  // containerd keeps running if its CRI plugin fails to load.
+  const errors =
+    lacksCri.length > 0
+      ? [...loggedRecently(master, /failed to load plugin.*\bcri\b/), ...lacksCri]
+      : sandboxErrors;
+  const explanation = explainRunningRuntime(master);
+  if (errors.length === 0 && !explanation) return undefined;
+  const sentence = `the container runtime on ${master.name} cannot create the control plane pods`;
+  const evidence = evidenceFrom(master.host?.source ?? '', explanation ? [explanation.sentence] : []);
+  return { severity: 'critical', sentence, evidence, errors, ...explanation };
+}
 
 /** Thresholds are both relative and absolute, because 5% of a large disk is plenty. */
 function shortageOf({ totalBytes, freeBytes, totalInodes, freeInodes }: FileSystem) {

@@ -1,13 +1,16 @@
 import { isAboutConnection } from '../../../cluster/error-classes.ts';
 import { isMachineStale } from '../../../cluster/etcd/operator/machines.ts';
-import type { Classification } from '../../../cluster/kubelet/classification/classes.ts';
 import { parseNotReadyNodes } from '../../../cluster/kubelet/classification/from-must-gather.ts';
 import { missingMirrorPods } from '../../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { existing, factOf, valueOf } from '../../../cluster/reading.ts';
+import { isAnotherStarting } from '../../../cluster/starting.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { checkOtherMasters } from '../../../run/preflight/masters.ts';
+import { explainStoppedUnit } from '../../configuration/units.ts';
 import {
   type DiagnosisContext,
+  type Explanation,
   type FindingDefinition,
   isWithinMinutes,
   type ObservedMaster,
@@ -16,8 +19,9 @@ import {
   startupSeverity,
 } from '../../definition.ts';
 import { healthyComponents, impactSummary } from '../../impact.ts';
-import { loggedBy, loggedRecently } from '../../own-errors.ts';
+import { commandsFor, loggedBy, loggedRecently } from '../../own-errors.ts';
 import { apiOutages, deeperFaults, hostFaults, runtimeOutages } from '../../possible-causes.ts';
+import { isUnitStopped } from '../../programs.ts';
 import { isKubeletCrashLooping } from './host.ts';
 
 /** Findings about each master's kubelet and Node status. One kubelet fault yields one finding. */
@@ -30,18 +34,35 @@ export const nodeFindings = {
       'ContainerRuntimeFailing',
       'KubeletCrashLooping',
     ],
-    find: needsRestart(({ standing }) => standing === 'stopped'),
+    find: onEachMaster((observed, context) => {
+      const { master, kubelet } = observed;
+      const isStopped = master.kubelet.known
+        ? kubelet.standing === 'stopped'
+        : isUnitStopped(master, 'kubelet');
+      return isStopped ? needsRestart(observed, context, explainStoppedUnit(master, 'kubelet')) : undefined;
+    }),
   },
 
   KubeletHung: {
     headline: "NODE's kubelet is unresponsive",
-    find: needsRestart(({ fault }) => fault === 'hung'),
+    find: onEachMaster((observed, context) =>
+      observed.kubelet.fault === 'hung'
+        ? needsRestart(observed, context, { commands: commandsFor(observed.master, 'kubelet') })
+        : undefined,
+    ),
   },
 
   ContainerRuntimeHung: {
     headline: 'the container runtime on NODE is unresponsive',
     causedBy: ['ContainerRuntimeFailing'],
-    find: needsRestart(({ fault }) => fault === 'runtime-hung'),
+    find: onEachMaster((observed, context) => {
+      const { master, kubelet } = observed;
+      if (isUnitStopped(master, 'runtime') && !valueOf(master.programs)?.containers)
+        return needsRestart(observed, context, explainStoppedUnit(master, 'runtime'));
+      return kubelet.fault === 'runtime-hung'
+        ? needsRestart(observed, context, { commands: commandsFor(master, 'runtime') })
+        : undefined;
+    }),
   },
 
   /** Has no runbook, because a restart does not help a kubelet that cannot reach the API. */
@@ -120,12 +141,33 @@ export const nodeFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-function needsRestart(hasFault: (kubelet: Classification) => boolean): FindingDefinition['find'] {
-  return onEachMaster((observed, { observation }) => {
-    if (!hasFault(observed.kubelet)) return undefined;
-    const remedy = { runbook: 'KubeletRestart', target: observed.master.name } as const;
-    return { ...kubeletOutage(observed, observation), remedy };
+/** Names KubeletRestart only if nothing shows that it would refuse. */
+function needsRestart(
+  observed: ObservedMaster,
+  context: DiagnosisContext,
+  { fix, ...explanation }: Partial<Explanation>,
+): Occurrence {
+  const { master } = observed;
+  const { observation, masters } = context;
+  const found = { ...kubeletOutage(observed, observation), ...explanation };
+  if (valueOf(master.kubelet)?.etcdWouldStartEmpty)
+    return {
+      ...found,
+      fix: `Do not start it yet: etcd on ${master.name} has no data, and would start a new, empty cluster.`,
+      commands: commandsFor(master, 'kubelet'),
+    };
+  const others = checkOtherMasters({
+    observation,
+    target: master,
+    classes: masters.map(({ kubelet }) => kubelet),
   });
+  const wouldRefuse =
+    !observation.api.known ||
+    explanation.misconfiguration?.kind === 'unit-masked' ||
+    isKubeletCrashLooping(observed) ||
+    (others?.reason === 'OtherMasterUnhealthy' && !isAnotherStarting(observation, master.name));
+  if (wouldRefuse) return { ...found, ...(fix && { fix }) };
+  return { ...found, remedy: { runbook: 'KubeletRestart', target: master.name } };
 }
 
 function kubeletOutage({ master, kubelet }: ObservedMaster, observation: Observation): Occurrence {

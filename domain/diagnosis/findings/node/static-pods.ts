@@ -1,6 +1,12 @@
 import { errorClassOf } from '../../../cluster/error-classes.ts';
 import type { FailingPod, MasterObservation, Observation } from '../../../cluster/observation.ts';
-import { type Component, components, type LoggedError, type Program } from '../../../cluster/programs.ts';
+import {
+  type Component,
+  components,
+  type ContainerState,
+  type LoggedError,
+  type Program,
+} from '../../../cluster/programs.ts';
 import { evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { listOf } from '../../../text.ts';
 import {
@@ -17,12 +23,14 @@ import {
   failedContainerOf,
   faultOf,
   hasOwnCrash,
+  hasRestartedAgain,
   mainContainerOf,
   persistentErrorsOf,
   programNames,
   secondsSince,
 } from '../../programs.ts';
 import { isController, outageOf } from '../controllers.ts';
+import { misconfiguredPod } from './manifests.ts';
 
 /** Findings about components that fail in a way for which there is no more specific finding. */
 export const staticPodFindings = {
@@ -106,8 +114,9 @@ function failingPod(
   component: Component,
   context: DiagnosisContext,
 ): Occurrence | undefined {
-  const fault = faultOf(master, component);
+  const fault = faultOf(master, component) ?? probeFailureOf(master, component, context.observation);
   if (fault === undefined || hasOwnFinding(master, component, context.observation)) return undefined;
+  if (misconfiguredPod(master, component, context)) return undefined;
   const failed = failedContainerOf(master, component);
   const isStarting = !failed && secondsSince(mainContainerOf(master, component)?.startedAt, master) < 20;
   const where = `${programNames[component]} on ${master.name}`;
@@ -120,6 +129,32 @@ function failingPod(
     errors: ownErrorsOf(master, component, context.observation),
     commands: commandsFor(master, component),
   };
+}
+
+/** The kubelet acts on the probes in the manifest, which can fail while cpr's own probe passes. */
+function probeFailureOf(
+  master: MasterObservation,
+  component: Component,
+  { functions }: Observation,
+): string | undefined {
+  const main = mainContainerOf(master, component);
+  if (!main?.running || valueOf(master.node)?.ready !== 'True') return undefined;
+  const events = (valueOf(functions?.events) ?? []).filter(
+    ({ object, reason }) => reason === 'Unhealthy' && object.endsWith(`/${main.pod}`),
+  );
+  // A 5xx status or a timeout comes from a fault that has since ended, and a starting container refuses connections.
+  const killedBy = events.find(({ message }) =>
+    /^(Liveness|Startup) .*(statuscode: 40[014]|HTTP response to HTTPS)/.test(message),
+  );
+  if (killedBy && hasRestartedAgain(main))
+    return `keeps being restarted (${main.restarts} times), because its probe fails`;
+  return staysUnready(master, main) ? 'is running, but its pod stays unready' : undefined;
+}
+
+function staysUnready(master: MasterObservation, main: ContainerState): boolean {
+  const pod = valueOf(master.mirrorPods)?.find(({ name }) => name === main.pod);
+  const isOverdue = [main.startedAt, pod?.statusTime].every((time) => secondsSince(time, master) > 60);
+  return pod?.ready === false && isOverdue;
 }
 
 function loggingErrors(

@@ -1,0 +1,139 @@
+import type { HostConfiguration, UnitMisconfiguration } from '../../cluster/configuration.ts';
+import type { MasterObservation } from '../../cluster/observation.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { listOf } from '../../text.ts';
+import type { Explanation } from '../definition.ts';
+
+/** Compares the state and errors of the kubelet and the container runtime with their configuration. */
+
+export function configurationOf({ host }: MasterObservation): HostConfiguration | undefined {
+  return valueOf(host)?.configuration;
+}
+
+/** Whether an error names this flag, and not one that only starts like it. Go's own parser prints one dash. */
+export function namesFlag(error: string, flag: string): boolean {
+  return (error.match(/(?<![\w-])--?[a-z][\w-]*/gi) ?? []).some(
+    (word) => word.replace(/^--?/, '--').replaceAll('_', '-') === flag,
+  );
+}
+
+export function explainStoppedUnit(master: MasterObservation, program: 'kubelet' | 'runtime'): Explanation {
+  const unit = valueOf(master.host)?.units[program].name ?? program;
+  const state = configurationOf(master)?.[program].unitFile;
+  const isOff = state === 'disabled' || state === 'masked';
+  const misconfiguration: UnitMisconfiguration = { kind: isOff ? `unit-${state}` : 'unit-stopped', unit };
+  const what = `${program === 'kubelet' ? 'the kubelet' : 'the container runtime'} on ${master.name}`;
+  return {
+    misconfiguration,
+    headline: `${master.name}'s ${unit} is stopped${isOff ? ` and ${state}` : ''}`,
+    sentence: `${what} is not running${isOff ? `, and ${unit}.service is ${state}, so it does not start at boot` : ''}`,
+    fix: 'Start it, unless it was stopped on purpose.',
+    commands: [
+      ...(state === 'masked' ? [`sudo systemctl unmask ${unit}`] : []),
+      `sudo systemctl ${isOff ? 'enable --now' : 'start'} ${unit}`,
+    ],
+  };
+}
+
+export function explainKubeletExit(master: MasterObservation, error: string): Explanation | undefined {
+  const { swap = [], kubelet } = configurationOf(master) ?? {};
+  if (swap.length > 0 && /\bswap on\b/.test(error))
+    return {
+      misconfiguration: { kind: 'swap-enabled', devices: swap },
+      headline: `${master.name}'s kubelet cannot start: swap is on`,
+      sentence: `swap is enabled on ${master.name} (${listOf(swap)}), and the kubelet is configured not to run with swap`,
+      fix: 'Turn swap off, and remove it from /etc/fstab so that it stays off after a reboot.',
+      commands: ['sudo swapoff -a', 'sudoedit /etc/fstab'],
+    };
+  const setting = kubelet?.flags?.findLast(({ flag }) => namesFlag(error, flag));
+  if (!setting) return explainConfigError(master, 'kubelet', error);
+  const { flag, file } = setting;
+  return {
+    misconfiguration: { kind: 'unit-flag-rejected', unit: 'kubelet', flag, file },
+    headline: `${master.name}'s kubelet rejects one of its flags`,
+    sentence: `the kubelet on ${master.name} rejects the flag ${flag}, which is set in ${file}`,
+    fix: 'Remove or correct the flag, then restart the kubelet.',
+    commands: [`sudoedit ${file}`, 'sudo systemctl daemon-reload', 'sudo systemctl restart kubelet'],
+  };
+}
+
+export function explainConfigError(
+  master: MasterObservation,
+  program: 'kubelet' | 'runtime',
+  error: string,
+): Explanation | undefined {
+  const unit = valueOf(master.host)?.units[program].name;
+  const file = configurationOf(master)?.[program].configFile;
+  if (!unit || !file) return undefined;
+  if (
+    !error.includes(file) &&
+    !/validate kubelet configuration|invalid plugin config|invalid disabled plugin/.test(error)
+  )
+    return undefined;
+  return {
+    misconfiguration: { kind: 'unit-config-invalid', unit, file },
+    headline: `${master.name}'s ${unit} cannot load its configuration`,
+    sentence: `on ${master.name}, ${unit} exits at every start, because ${file} is ${error.includes('no such file') ? 'missing' : 'invalid'}`,
+    ...editAndRestart('Correct or restore the file', file, unit),
+  };
+}
+
+/** Settings with which the runtime runs, but cannot run pods. */
+export function explainRunningRuntime(master: MasterObservation): Explanation | undefined {
+  const { runtime, kubelet } = configurationOf(master) ?? {};
+  const { configFile: file, cgroupDriver, isCriDisabled } = runtime ?? {};
+  const unit = 'containerd';
+  if (!file || !kubelet) return undefined;
+  // A runtime that lists containers has not read the file yet.
+  if (isCriDisabled && !valueOf(master.programs)?.containers)
+    return {
+      misconfiguration: { kind: 'cri-disabled', unit, file },
+      headline: `containerd on ${master.name} has its CRI plugin disabled`,
+      sentence: `on ${master.name}, disabled_plugins in ${file} lists the CRI plugin, without which the kubelet cannot run pods`,
+      ...editAndRestart('Restore your configuration, or remove the plugin from disabled_plugins', file, unit),
+    };
+  const wanted = kubelet.cgroupDriver;
+  if (!cgroupDriver || !wanted || cgroupDriver === wanted || !showsDriverMismatch(master)) return undefined;
+  return {
+    misconfiguration: { kind: 'cgroup-driver-mismatch', unit, file, kubelet: wanted, runtime: cgroupDriver },
+    headline: `the cgroup drivers on ${master.name} do not match`,
+    sentence: `on ${master.name}, the kubelet is configured with the cgroup driver ${wanted}, but containerd with ${cgroupDriver}, so pods do not start or keep being stopped`,
+    ...editAndRestart(`Set SystemdCgroup = ${wanted === 'systemd'} in runc's options`, file, unit),
+  };
+}
+
+/**
+ * Different files prove nothing, because a recent kubelet takes the driver from the runtime. In a real mismatch, runc
+ * rejects the cgroup path, or the pods keep being stopped, even an etcd that has no error of its own.
+ */
+function showsDriverMismatch({ programs }: MasterObservation): boolean {
+  const { errors = [], containers = [] } = valueOf(programs) ?? {};
+  const isStopped = containers.some(
+    ({ name, running, restarts, lastExit }) =>
+      name === 'etcd' && !running && restarts >= 2 && lastExit?.code === 0,
+  );
+  const isBackingOff = errors.some(({ message, ongoing }) => ongoing && message.includes('CrashLoopBackOff'));
+  return (
+    (isStopped && isBackingOff) ||
+    errors.some(({ message, ongoing }) => ongoing && /cgroupsPath|systemd cgroups/.test(message))
+  );
+}
+
+export function explainStaticPodPath(master: MasterObservation): Explanation | undefined {
+  const { kubelet, manifestDirectory: expected } = configurationOf(master) ?? {};
+  const { configFile: file, staticPodPath: path } = kubelet ?? {};
+  if (!file || !path || !expected || path === expected) return undefined;
+  return {
+    misconfiguration: { kind: 'static-pod-path', file, path, expected },
+    headline: `${master.name}'s kubelet reads the wrong manifest directory`,
+    sentence: `on ${master.name}, staticPodPath in ${file} is ${path} instead of ${expected}`,
+    ...editAndRestart('Correct staticPodPath', file, 'kubelet'),
+  };
+}
+
+function editAndRestart(change: string, file: string, unit: string): Pick<Explanation, 'fix' | 'commands'> {
+  return {
+    fix: `${change}, then restart ${unit}.`,
+    commands: [`sudoedit ${file}`, `sudo systemctl restart ${unit}`],
+  };
+}

@@ -1,0 +1,79 @@
+import type { MasterObservation } from '../../../cluster/observation.ts';
+import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
+import { isReset } from '../../configuration/machine.ts';
+import { configurationOf } from '../../configuration/units.ts';
+import { type FindingDefinition, type Occurrence, onEachMaster } from '../../definition.ts';
+
+/** The machine at a master's address is no longer the master that the inventory describes. */
+export const machineFindings = {
+  MasterReset: {
+    headline: 'NODE was reset or reinstalled',
+    explainsAll: true,
+    find: ({ observation: { masters } }) => {
+      const reset = masters.filter(isReset);
+      const survivor = masters.find(({ apiServer }) => valueOf(apiServer)?.healthy);
+      const state =
+        'was reset or reinstalled: it has no control plane manifests, no kubelet credentials and no etcd data';
+      if (reset.length > 0 && reset.length === masters.length) {
+        const which = reset.length === 1 ? reset[0]?.name : 'every master';
+        return {
+          severity: 'critical',
+          headline: `${which} was reset or reinstalled`,
+          sentence: `${which} ${state}`,
+          evidence: reset.flatMap(missingFiles),
+          fix: 'Restore its files and data from a backup.',
+        };
+      }
+      return reset.map((master): Occurrence => ({
+        severity: 'critical',
+        node: master.name,
+        sentence: `${master.name} ${state}, and must join the cluster again`,
+        evidence: missingFiles(master),
+        fix: `${survivor ? 'Remove' : 'Once the API works, remove'} its old etcd member and Node, then join it as a control plane node.`,
+      }));
+    },
+  },
+
+  HostKeyRejected: {
+    headline: 'the SSH host key of NODE has changed or is unknown',
+    find: onEachMaster(({ master }) => {
+      const { name, address, kubelet } = master;
+      if (kubelet.known || !kubelet.why.includes('Host key verification failed')) return undefined;
+      return {
+        severity: severityOf(master),
+        sentence: `an SSH server responds at ${address}, but not with a host key that is known for ${name}. The machine may have been reinstalled or replaced, or another one may have its address`,
+        evidence: [],
+        errors: evidenceFrom(kubelet.source, [kubelet.why]),
+        fix: "Read the key's fingerprint on the machine's console before you trust the new key.",
+        commands: ['ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub'],
+      };
+    }),
+  },
+
+  NodeNameChanged: {
+    headline: 'the machine of NODE has another hostname',
+    find: onEachMaster(({ master }) => {
+      const { name, address, kubelet } = master;
+      if (kubelet.known) return undefined;
+      const [, actual] = /the machine at this address is named '([^']*)'/.exec(kubelet.why) ?? [];
+      if (actual === undefined) return undefined;
+      return {
+        severity: severityOf(master),
+        sentence: `the machine at ${address} is named ${actual}, not ${name}. A kubelet that starts under another name cannot use the certificate or the Node of ${name}`,
+        evidence: evidenceFrom(kubelet.source, [kubelet.why]),
+        fix: 'If this is another machine, correct the inventory. If its hostname or --hostname-override has changed, change it back.',
+        commands: [`sudo hostnamectl set-hostname ${name}`, 'sudo systemctl restart kubelet'],
+      };
+    }),
+  },
+} satisfies Record<string, FindingDefinition>;
+
+function severityOf({ node }: MasterObservation): Occurrence['severity'] {
+  return valueOf(node)?.ready === 'True' ? 'warning' : 'critical';
+}
+
+function missingFiles(master: MasterObservation): Evidence[] {
+  return evidenceFrom(master.host?.source ?? '', [
+    `missing on ${master.name}: ${configurationOf(master)?.missingState.join(', ')}`,
+  ]);
+}

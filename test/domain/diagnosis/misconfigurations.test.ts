@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Misconfiguration } from '../../../domain/cluster/configuration.ts';
+import { isCause } from '../../../domain/diagnosis/causes.ts';
+import { headlineOf } from '../../../domain/diagnosis/finding.ts';
+import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { knownValue } from '../../support/etcd/observations.ts';
+import { type BreakableMaster, diagnoseOutage } from '../../support/faults/outage.ts';
+
+const api = 'kube-apiserver';
+const timeout = 'Error creating leases: error creating storage factory: context deadline exceeded';
+
+/** The pattern matches the cause's sentence, first error and commands. */
+const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster) => unknown]> = {
+  'unit-stopped': [/systemctl start containerd/, (on) => on.stop('runtime', 'enabled')],
+  'unit-disabled': [/disabled.*enable --now kubelet/, (on) => on.stop('kubelet', 'disabled')],
+  'unit-masked': [/unmask containerd/, (on) => on.stop('runtime', 'masked')],
+  'swap-enabled': [/swap\.img/, (on) => on.fail('kubelet', 'running with swap on is not supported')],
+  'unit-flag-rejected': [/kubeadm-flags/, (on) => on.fail('kubelet', 'unknown flag: --container-runtime')],
+  'unit-config-invalid': [
+    /config\.toml is invalid/,
+    (on) => on.fail('runtime', 'failed to load TOML: /etc/containerd/config.toml: (2, 1): missing comma'),
+  ],
+  'cri-disabled': [
+    /disabled_plugins/,
+    (on) => {
+      on.fail('kubelet', 'unknown service runtime.v1.RuntimeService');
+      on.config.runtime.isCriDisabled = true;
+      delete knownValue(on.master.programs!).containers;
+    },
+  ],
+  'cgroup-driver-mismatch': [
+    /cgroupfs, but containerd with systemd/,
+    (on) => {
+      on.reboot();
+      on.log('kubelet', 'runc create failed: expected cgroupsPath to be of format "slice:prefix:name"');
+    },
+  ],
+  'static-pod-path': [
+    /is \/etc\/pods instead/,
+    (on) => {
+      on.reboot();
+      on.config.kubelet.staticPodPath = '/etc/pods';
+    },
+  ],
+  'manifest-duplicated': [
+    /mv -i '\/m\/old copy'/,
+    (on) => {
+      on.config.manifests.push({ ...on.manifest(api), path: '/m/old copy' });
+      on.exit(api, 'enable-admission-plugins plugin "PodSecurityPolicy" is unknown');
+    },
+  ],
+  'manifest-invalid': [
+    /etcd\.yaml is empty/,
+    (on) => {
+      on.manifest('etcd').error = 'is empty';
+      on.exit('etcd', 'before the reboot', { code: 0 });
+    },
+  ],
+  'manifest-missing': [
+    /kube-apiserver\.yaml is missing/,
+    (on) => {
+      on.config.manifests.splice(1, 1);
+      on.exit(api, '', { code: 0 });
+    },
+  ],
+  'settings-rejected': [/etcd\.yaml/, (on) => on.exit('etcd', 'tls: private key does not match public key')],
+  'flag-rejected': [
+    /--snapshot-cont, /,
+    (on) => on.exit('etcd', 'flag provided but not defined: -snapshot-cont'),
+  ],
+  'path-not-mounted': [/no volume/, (on) => on.exit(api, 'open /etc/audit.yaml: no such file or directory')],
+  'path-missing': [/does not exist/, (on) => on.exit(api, 'open /pki/ca.crt: no such file or directory')],
+  'image-unavailable': [
+    /names etcd:1.*ErrImagePull/,
+    (on) => {
+      on.exit('etcd', '', { code: 137 });
+      on.log('kubelet', 'failed to "StartContainer" for "etcd" with ErrImagePull: failed to pull "etcd:1"');
+    },
+  ],
+  'memory-limit': [
+    /limit of 8Mi/,
+    (on) => {
+      on.manifest('etcd').settings!.memoryLimit = '8Mi';
+      on.exit('etcd', '', { code: 137 });
+    },
+  ],
+  'probe-port': [
+    /restarted.*port 10251/,
+    (on) => (on.manifest('kube-scheduler').settings!.probes[0]!.port = 10251),
+  ],
+  'port-in-use': [/PID 7/, (on) => on.exit(api, 'listen tcp 0.0.0.0:10259: bind: address already in use')],
+  'etcd-endpoint': [
+    /2479, but/,
+    (on) => {
+      on.manifest(api).settings!.etcdServers = ['https://127.0.0.1:2479'];
+      on.exit(api, timeout);
+    },
+  ],
+  'etcd-certificate-rejected': [
+    /client\.crt.*etcd on master-0 logged/,
+    (on) => {
+      on.log('etcd', 'rejected connection on client endpoint: x509: certificate signed by unknown authority');
+      on.exit(api, timeout);
+    },
+  ],
+  'etcd-not-trusted': [
+    /--etcd-cafile/,
+    (on) => on.exit(api, `${timeout}: handshake failed: x509: certificate signed by unknown authority`),
+  ],
+  'address-changed': [
+    /has 10\.0\.0\.21, but .* uses 10\.78\.0\.11/,
+    (on) => {
+      on.config.addresses = ['2001:db8::1', '10.0.0.21'];
+      on.exit('etcd', 'bind: cannot assign requested address');
+    },
+  ],
+  'peer-url-stale': [
+    /--peer-urls https:..10\.0\.0\.21/,
+    (on) => (on.host.peerUrls = ['https://10.0.0.21:2380']),
+  ],
+};
+
+for (const [kind, [pattern, change]] of Object.entries(cases))
+  test(`${kind} on a single master is the only cause, and has advice instead of a runbook`, () => {
+    const found = diagnoseOutage(change);
+    const causes = found.filter(isCause);
+    assert.deepEqual(
+      causes.map(({ code, misconfiguration }) => misconfiguration?.kind ?? code),
+      [kind],
+    );
+    const { sentence, errors, commands, fix } = causes[0]!;
+    assert.match([sentence, errors?.[0]?.fact, commands].join(), pattern);
+    assert.ok(fix && commands);
+    assert.equal(chooseRunbook(found), undefined);
+    const shown = found.map((one) => [headlineOf(one), one.sentence, one.errors?.[0]?.fact]);
+    assert.doesNotMatch(shown.join(), /quorum|most |every master|before the reboot/);
+  });

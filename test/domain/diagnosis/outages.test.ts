@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { known, unknown } from '../../../domain/cluster/reading.ts';
+import { isCause, isCausedBy } from '../../../domain/diagnosis/causes.ts';
+import { headlineOf, nameOf } from '../../../domain/diagnosis/finding.ts';
+import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { knownValue } from '../../support/etcd/observations.ts';
+import { type BreakableMaster, diagnoseOutage } from '../../support/faults/outage.ts';
+import { observedAt, secondsAfter, unreachableBySsh } from '../../support/observations.ts';
+
+type Change = (master: BreakableMaster) => unknown;
+
+const healthy: Change = () => {};
+const rebooted: Change = (on) => on.reboot();
+const stopped: Change = (on) => on.stop('kubelet', 'disabled');
+const masked: Change = (on) => on.stop('kubelet', 'masked');
+const crashing =
+  (error: string): Change =>
+  (on) =>
+    on.exit('kube-apiserver', error);
+const panicking: Change = (on) => on.exit('etcd', 'panic: page 3 already freed');
+const corrupt: Change = (on) => {
+  panicking(on);
+  on.isCorrupt = true;
+};
+const reset: Change = (on) => {
+  stopped(on);
+  Object.assign(on.config, { manifests: [], hasState: false });
+};
+const diskFull: Change = (on) => {
+  on.host.fileSystems[0]!.freeBytes = 0;
+  on.exit('etcd', 'no space left on device');
+};
+const tinyLimit: Change = (on) => {
+  on.reboot();
+  on.manifest('etcd').settings!.memoryLimit = '4Mi';
+  on.log('kubelet', 'Failed to create sandbox for pod: init was OOM-killed pod="kube-system/etcd-master-0"');
+};
+const moved: Change = (on) => {
+  on.config.addresses = ['10.0.0.21'];
+  on.exit('etcd', 'bind: cannot assign requested address');
+};
+const newKey: Change = (on) =>
+  unreachableBySsh(on.observation, on.master.name, 'Host key verification failed.');
+const renamed: Change = ({ master }) =>
+  (master.kubelet = unknown("the machine at this address is named 'a', not 'b'", '', 'PreconditionFailed'));
+const unreadyFor =
+  (seconds: number): Change =>
+  (on) => {
+    const pod = knownValue(on.master.mirrorPods).find(({ name }) => name.startsWith('kube-apiserver'))!;
+    Object.assign(pod, { ready: false, statusTime: secondsAfter(observedAt, -seconds) });
+  };
+const restartedAfter =
+  (status: number): Change =>
+  (on) => {
+    Object.assign(on.container('etcd'), {
+      restarts: 4,
+      lastExit: { code: 0, reason: 'Completed', at: observedAt },
+    });
+    const message = `Liveness probe failed: HTTP probe failed with statuscode: ${status}`;
+    const event = { object: 'Pod kube-system/etcd-master-0', reason: 'Unhealthy', count: 9 };
+    on.observation.functions!.events = known([{ ...event, message, lastAt: observedAt }], '');
+  };
+
+const cases: [when: string, masters: Change[], causes: string, runbook?: string][] = [
+  ['swap, unmounted files and cgroup settings cause no error', [healthy], ''],
+  ['the disk of the only master is full', [diskFull], 'DiskFull on master-0'],
+  ['a sandbox exceeds the memory limit', [tinyLimit], 'StaticPodMisconfigured on master-0'],
+  ['etcd has not been started yet', [rebooted], 'EtcdQuorumLost'],
+  ['etcd crashes for an unknown reason', [panicking], 'EtcdQuorumLost', 'EtcdQuorumRestore'],
+  ['one kubelet is stopped', [stopped, healthy, healthy], 'KubeletStopped on master-0', 'KubeletRestart'],
+  ['one kubelet is masked', [masked, healthy, healthy], 'KubeletStopped on master-0'],
+  ['all kubelets are stopped', [stopped, stopped, stopped], 'KubeletStopped'],
+  ['starting a kubelet would restore quorum', [stopped, corrupt, healthy], 'KubeletStopped on master-0'],
+  [
+    'starting a kubelet would not restore quorum',
+    [stopped, panicking, panicking],
+    'EtcdQuorumLost, KubeletStopped on master-0',
+    'EtcdQuorumRestore',
+  ],
+  ['two members are corrupt', [corrupt, corrupt, healthy], 'EtcdDataUnreadable', 'EtcdQuorumRestore'],
+  ['the only master was reset', [reset], 'MasterReset'],
+  ['one master was reset', [reset, healthy, healthy], 'MasterReset on master-0'],
+  [
+    'two masters were reset',
+    [reset, reset, healthy],
+    'EtcdDataUnreadable, MasterReset on master-0, MasterReset on master-1',
+    'EtcdQuorumRestore',
+  ],
+  ['one master has a new address', [moved, healthy, healthy], 'EtcdMemberAddressChanged on master-0'],
+  ['a host key changed', [newKey, healthy, healthy], 'HostKeyRejected on master-0'],
+  ['a hostname changed', [renamed], 'NodeNameChanged on master-0'],
+  ['a pod stays unready', [unreadyFor(300)], 'StaticPodFailing on master-0'],
+  ['a pod has just become unready', [unreadyFor(10)], ''],
+  ['a liveness probe has a wrong path', [restartedAfter(404)], 'StaticPodFailing on master-0'],
+  ['a liveness probe failed in an earlier outage', [restartedAfter(503)], ''],
+];
+
+for (const [when, masters, causes, runbook] of cases)
+  test(`${causes || 'no fault'} when ${when}`, () => {
+    const found = diagnoseOutage(...masters);
+    assert.equal(found.filter(isCause).map(nameOf).join(', '), causes);
+    assert.equal(chooseRunbook(found)?.runbook.name, runbook);
+  });
+
+test('an unfamiliar error is one finding only if every master has the same one', () => {
+  const [first, ...effects] = diagnoseOutage(crashing('a'), crashing('a'), crashing('a'));
+  assert.equal(headlineOf(first!), 'the API server on every master is crash-looping');
+  assert.deepEqual(
+    effects.map((one) => isCausedBy(one, first!)),
+    [true],
+  );
+  assert.equal(diagnoseOutage(crashing('a'), crashing('a'), crashing('b')).filter(isCause).length, 3);
+});
+
+test('the advice never starts a kubelet that would start an empty etcd', () => {
+  const found = diagnoseOutage((on) => {
+    stopped(on);
+    knownValue(on.master.kubelet).etcdWouldStartEmpty = true;
+  }).find(({ code }) => code === 'KubeletStopped');
+  assert.match(found?.fix ?? '', /^Do not start/);
+  assert.doesNotMatch(String(found?.commands), /start|enable/);
+});
