@@ -14,7 +14,13 @@ import {
   memberRemoved,
 } from '../../support/etcd/faults.ts';
 import { etcdMaster, healthyCluster, knownValue } from '../../support/etcd/observations.ts';
-import { apiUnreachable, healthyObservation, masterOf, masters } from '../../support/observations.ts';
+import {
+  apiUnreachable,
+  healthyObservation,
+  masterOf,
+  masters,
+  unreachableBySsh,
+} from '../../support/observations.ts';
 
 const noOpenRuns = known({ runs: [], leaseWatched: false }, 'Temporal');
 
@@ -195,4 +201,11 @@ test('the findings of a single master do not speak of a majority', () => {
     found.map(({ headline }) => headline),
     ['etcd cannot read its data', 'etcd is down'],
   );
+});
+
+test('EtcdRecovery is not chosen for a removed member whose machine has another host key', () => {
+  const observation = unreachableBySsh(healthyObservation(), 'master-2', 'Host key verification failed.');
+  const found = diagnose(observation, noOpenRuns, memberRemoved(dataLost()));
+  assert.equal(found.find(({ code }) => code === 'EtcdMemberNotRejoined')?.cause?.code, 'HostKeyRejected');
+  assert.equal(chooseRunbook(found), undefined);
 });

@@ -92,7 +92,7 @@ const cases: [when: string, masters: Change[], causes: string, runbook?: string]
   ['a hostname changed', [renamed], 'NodeNameChanged on master-0'],
   ['a pod stays unready', [unreadyFor(300)], 'StaticPodFailing on master-0'],
   ['a pod has just become unready', [unreadyFor(10)], ''],
-  ['a liveness probe has a wrong path', [restartedAfter(404)], 'StaticPodFailing on master-0'],
+  ['a liveness probe has a wrong path', [restartedAfter(403)], 'StaticPodFailing on master-0'],
   ['a liveness probe failed in an earlier outage', [restartedAfter(503)], ''],
 ];
 

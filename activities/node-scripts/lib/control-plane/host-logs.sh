@@ -70,11 +70,11 @@ host::find_newest_log() {
 
 # Reports the end of each component's log, which shows a crash even if the containers cannot be listed.
 host::report_log_ends() {
-    local name log
+    local name newest
     for name in $COMPONENTS; do
-        host::find_newest_log log "$name"
-        if [ -n "$log" ]; then
-            cpr::report "logEnd.${name//-/}" "$(tail -n 300 -- "$log" | cut -c 1-4000 | tail -c 131072)"
+        host::find_newest_log newest "$name"
+        if [ -n "$newest" ]; then
+            cpr::report "logEnd.${name//-/}" "$(tail -n 300 -- "$newest" | cut -c 1-4000 | tail -c 131072)"
         fi
     done
 }

@@ -155,7 +155,9 @@ function repairableFault(cause: FaultKind, headline: string): FindingDefinition 
   const find = (context: DiagnosisContext) => faultsOf(cause, context);
   const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
-  return { headline, causedBy: ['EtcdSplit', ...expiry], program: 'etcd', find };
+  // EtcdRecovery cannot repair a machine that cpr does not recognize.
+  const causedBy = ['EtcdSplit', 'HostKeyRejected', 'NodeNameChanged', ...expiry];
+  return { headline, causedBy, program: 'etcd', find };
 }
 
 /** The assessment names at most one member, and none if it lacks evidence. Each master's files still show data faults. */

@@ -114,11 +114,13 @@ function failingPod(
   component: Component,
   context: DiagnosisContext,
 ): Occurrence | undefined {
-  const fault = faultOf(master, component) ?? probeFailureOf(master, component, context.observation);
+  const probeFailure = probeFailureOf(master, component, context.observation);
+  const fault = faultOf(master, component) ?? probeFailure;
   if (fault === undefined || hasOwnFinding(master, component, context.observation)) return undefined;
   if (misconfiguredPod(master, component, context)) return undefined;
   const failed = failedContainerOf(master, component);
-  const isStarting = !failed && secondsSince(mainContainerOf(master, component)?.startedAt, master) < 20;
+  const isStarting =
+    !failed && !probeFailure && secondsSince(mainContainerOf(master, component)?.startedAt, master) < 20;
   const where = `${programNames[component]} on ${master.name}`;
   return {
     severity: hasOwnCrash(failed) ? 'warning' : startupSeverity(context),
@@ -142,9 +144,12 @@ function probeFailureOf(
   const events = (valueOf(functions?.events) ?? []).filter(
     ({ object, reason }) => reason === 'Unhealthy' && object.endsWith(`/${main.pod}`),
   );
-  // A 5xx status or a timeout comes from a fault that has since ended, and a starting container refuses connections.
+  // A 5xx status or a timeout comes from a fault that has since ended. A starting container refuses connections, and a
+  // starting API server responds with 403.
   const killedBy = events.find(({ message }) =>
-    /^(Liveness|Startup) .*(statuscode: 40[014]|HTTP response to HTTPS)/.test(message),
+    /^Liveness .*statuscode: 403|^(Liveness|Startup) .*(statuscode: 40[014]|HTTP response to HTTPS)/.test(
+      message,
+    ),
   );
   if (killedBy && hasRestartedAgain(main))
     return `keeps being restarted (${main.restarts} times), because its probe fails`;
