@@ -26,7 +26,6 @@ configuration::report() {
     configuration::report_command runtimeUnit systemctl show "$1" -p LoadState,UnitFileState
     configuration::report_kubelet
     if [ "$1" = containerd ]; then
-        # shellcheck disable=SC2016 # awk expands $1.
         configuration::report_command containerd awk '{ sub(/#.*/, "") }
             $1 ~ /^(disabled_plugins|imports)/, /]/
             $1 ~ /^SystemdCgroup/' "$ROOT/etc/containerd/config.toml"
@@ -53,7 +52,6 @@ configuration::report_kubelet() {
             files+=("$ROOT${word#*=}")
         fi
     done
-    # shellcheck disable=SC2016 # awk expands $0.
     configuration::report_command kubeletFlags awk -v root="$ROOT" '!/^[ \t]*[#;]/ {
         while (match($0, /(^|[ \t="\047])--[a-z][a-z0-9-]*/)) {
             flag = substr($0, RSTART, RLENGTH)
