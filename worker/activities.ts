@@ -6,6 +6,7 @@ import { clusterOf } from '../activities/connections/cluster.ts';
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/decide/index.ts';
 import { createClusterActivities, transportTo } from '../activities/index.ts';
+import { lockForRun } from '../activities/lock/run-lock.ts';
 import { createNotifyActivities } from '../activities/notify/notify.ts';
 import { createReportActivities } from '../activities/reports/keep-report.ts';
 import { createScriptedActivities } from '../activities/scripted/activities.ts';
@@ -13,14 +14,15 @@ import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { checkSimulated, createSimulatedActivities, simulatedTransport } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
 import { approvalPageOf, approvalPagesOf } from './config/site.ts';
+import { beforeChanges, type ChangeGuard } from './interceptors/before-changes.ts';
 import { loadRunbooks } from './load-runbooks.ts';
 
 /** Creates all activities for the clusters in this worker's inventory. */
-export function createActivities(inventory: Inventory): Activities {
+export function createActivities(inventory: Inventory, guard = lockMasters(inventory)): Activities {
   const lookup = lookupIn(inventory.clusters);
   const routed = createRoutedActivities(inventory);
   const catalog = loadRunbooks(inventory.runbooks);
-  return {
+  const onClusters = {
     ...routed,
     ...createScriptedActivities({
       catalog,
@@ -31,6 +33,9 @@ export function createActivities(inventory: Inventory): Activities {
         return cluster.simulated === undefined ? transportTo(cluster) : simulatedTransport;
       },
     }),
+  };
+  return {
+    ...beforeChanges(onClusters, guard),
     // Simulated clusters use real policy and approvals.
     ...createPolicyActivities(lookup),
     ...createApproveActivities({ inventory: lookup, pageOrigins: () => approvalPagesOf(inventory) }),
@@ -49,6 +54,14 @@ export function createActivities(inventory: Inventory): Activities {
     ...createDecideActivities(),
     ...createReportActivities(inventory.reports),
     ...runHistoryActivities,
+  };
+}
+
+function lockMasters(inventory: Inventory): ChangeGuard {
+  const lookup = lookupIn(realClusters(inventory));
+  return async (name) => {
+    const cluster = lookup(name);
+    if (cluster) await lockForRun({ cluster, transport: transportTo(cluster) });
   };
 }
 

@@ -61,6 +61,8 @@ export const nodeScripts = [
   'back-up-etcd.sh',
   'stage-snapshot.sh',
   'run-step.sh',
+  'lock-master.sh',
+  'discover-master.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];

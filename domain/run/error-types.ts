@@ -22,6 +22,8 @@ export const activityErrorTypes = {
   NotYetHealthy: { retryable: false },
   /** Recoveries were paused before the activity started. Nothing changed, and the run waits. */
   BrakeOn: { retryable: false },
+  /** A run on another Temporal server holds the lock on the masters, or has taken it over. */
+  ClusterLocked: { retryable: false },
   /** The override's key was set or modified externally, so it is not overwritten. */
   LeaseForeign: { retryable: false },
   /** The override's deadline passed or its watchdog ended. Nothing would revert the setting, so it is not set. */

@@ -8,7 +8,8 @@ const [file = '', codePath = ''] = process.argv.slice(2);
 const inventory = await loadInventory(file);
 await runWorker({
   inventory,
-  activities: createActivities(inventory),
+  // The fake cluster has no masters to lock.
+  activities: createActivities(inventory, async () => {}),
   logger: createLogger(),
   bundle: { codePath },
   signal: new AbortController().signal,

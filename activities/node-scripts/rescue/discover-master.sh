@@ -1,0 +1,27 @@
+# discover-master.sh ADMIN_KUBECONFIG: returns who this machine is, what it knows of the other masters, and that file.
+# Read-only, and works without jq and crictl. The result has a credential, so no activity may return it.
+# uses: etcd-files etcd-quorum
+
+node::read_kubelet_settings
+cpr::report name "$ACTUAL_NODE_NAME"
+if [ -e "$API_MANIFEST" ] || [ -e "$ETCD_MANIFEST" ] || { [ -e "$MEMBER_DIR" ] && [ -e "$ROOT$1" ]; }; then
+    cpr::report role master
+elif [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$BOOTSTRAP_KUBECONFIG" ]; then
+    cpr::report role worker
+fi
+cpr::report addresses "$(ip -o address show scope global | awk '{ sub("/.*", "", $4); print $4 }' || :)"
+cpr::report apiPort "${LOCAL_API_URL##*:}"
+# A cloned cluster has the same CA and node names, but other machines.
+cpr::report machine "$({ cat "$ROOT"/etc/ssh/ssh_host_*_key.pub "$ROOT/sys/class/dmi/id/product_uuid" || :; } |
+    sha256sum | cut -c-64)"
+
+cpr::report admin "$(cat "$ROOT$1" || :)"
+# Without the kubelet's credential.
+cpr::report kubelet "$(grep -hE '^ *(server|certificate-authority-data):' "$KUBELET_KUBECONFIG" || :)"
+
+cpr::report database "$(etcd_files::database_facts "$MEMBER_DIR/snap/db" || :)"
+cpr::report configuredPeers "$(platform::list_etcd_peers '' | cut -d' ' -f2 || :)"
+# A member that lost its data has forgotten its peers, but they keep connecting to it.
+cpr::report connectedPeers "$(ss -Htn state connected "sport = :$ETCD_PEER_PORT" |
+    awk '{ sub(":[0-9]+$", "", $NF); print $NF }' | sort -u || :)"
+cpr::finish ok
