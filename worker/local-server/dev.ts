@@ -4,6 +4,7 @@ import type { Activities } from '../../activities/contract.ts';
 import { cacheDirectory } from '../../lib/files.ts';
 import { withLock } from '../../lib/locks.ts';
 import { during, type Progress, silentProgress } from '../../lib/progress.ts';
+import { untilAborted } from '../../lib/wait.ts';
 import type { Inventory } from '../config/inventory.ts';
 import type { Logger } from '../logger.ts';
 import { runWorker } from '../process.ts';
@@ -20,7 +21,12 @@ export interface DevOptions {
   logger: Logger;
   /** Persists runs across restarts. Default: `temporal/dev.db` in the cache. */
   dbFile?: string;
-  ports?: RequestedPorts;
+  /** `any` avoids the default ports, to which the user's own worker might connect. */
+  ports?: RequestedPorts | 'any';
+  /** Omits the Web UI. */
+  headless?: boolean;
+  /** How long running activities may continue after the signal aborts. */
+  shutdownGraceMs?: number;
   /** Stops the worker, then the server. */
   signal: AbortSignal;
   /** Called once, when runs can be started. */
@@ -44,6 +50,28 @@ export async function runDev(options: DevOptions): Promise<void> {
   await withDatabaseLock(dbFile, () => serve({ ...options, dbFile }));
 }
 
+/** Like `runDev`, but only for the duration of `work`. The signal interrupts the start; after that, it is up to `work`. */
+export async function withLocalServer<T>(
+  { signal, ...options }: Omit<DevOptions, 'onReady' | 'ports'>,
+  work: (server: DevServerInfo) => Promise<T>,
+): Promise<T> {
+  signal.throwIfAborted();
+  const ended = new AbortController();
+  const ready = Promise.withResolvers<DevServerInfo>();
+  const running = runDev({ ...options, ports: 'any', signal: ended.signal, onReady: ready.resolve });
+  const exited = running.then(() => {
+    throw new Error('The worker exited unexpectedly.');
+  });
+  try {
+    const server = await untilAborted(Promise.race([ready.promise, exited]), signal);
+    if (!server) throw signal.reason;
+    return await Promise.race([work(server), exited]);
+  } finally {
+    ended.abort();
+    await running.catch(() => {});
+  }
+}
+
 /** Connection details for use in another terminal. */
 export function describeDev({ address, uiUrl, inventory }: DevServerInfo): string {
   const usual = address.endsWith(`:${defaultPorts.grpc}`) && uiUrl.endsWith(`:${defaultPorts.ui}`);
@@ -59,15 +87,14 @@ export function describeDev({ address, uiUrl, inventory }: DevServerInfo): strin
 }
 
 async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
-  const { inventory, activities, logger, progress, signal, dbFile } = options;
+  const { inventory, progress, signal, dbFile, headless = false } = options;
   const binary = await resolveTemporalBinary({ progress, signal });
-  const ports = await choosePorts(options.ports);
+  const ports = options.ports === 'any' ? undefined : await choosePorts(options.ports);
   const server = await during(progress, 'Starting Temporal', () =>
-    startTemporalServer({ binary, dbFile, durable: true, signal, ...(ports ? { ports } : {}) }),
+    startTemporalServer({ binary, dbFile, durable: true, headless, signal, ...(ports ? { ports } : {}) }),
   );
   // The signal stops only the worker, which needs the server to shut down cleanly.
   const worker = new AbortController();
-  signal.addEventListener('abort', () => worker.abort(signal.reason), { once: true });
   const lost = server.ended.then((how) => {
     worker.abort(new Error('the server exited'));
     throw new Error(`The Temporal server ${how}; its log is ${server.logFile}`);
@@ -77,7 +104,7 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
   const onReady = () => options.onReady?.({ address, uiUrl, inventory });
   const working = withLock(devServerLockName(address), held, async () => {
     await keepClosedRuns(address);
-    await runWorker({ inventory, activities, logger, address, onReady, signal: worker.signal });
+    await runWorker({ ...options, address, onReady, signal: AbortSignal.any([signal, worker.signal]) });
   });
   try {
     await Promise.race([working, lost]);

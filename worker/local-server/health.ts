@@ -19,7 +19,7 @@ export async function untilHealthy(
     signal?.throwIfAborted();
     await listening(server.address);
     await serving(server.address);
-    await checkWebUi(server.uiUrl);
+    if (server.uiUrl !== '') await checkWebUi(server.uiUrl);
   };
   await retry(check, { when: () => true, timeoutMs, everyMs: pollMs, signal }).catch((cause: unknown) => {
     signal?.throwIfAborted();

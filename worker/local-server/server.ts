@@ -1,8 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
+import { isAlive } from '../../lib/process.ts';
+import { poll } from '../../lib/wait.ts';
 import { untilHealthy } from './health.ts';
 import { freePorts, isFree, loopback } from './ports.ts';
 
@@ -21,6 +23,8 @@ export interface TemporalServerOptions {
   ports?: { grpc: number; ui: number };
   /** False only for tests: twice as fast, but a power failure may lose runs. */
   durable: boolean;
+  /** Omits the Web UI. */
+  headless?: boolean;
   /** Additional dynamic configuration, as `name=value`. */
   settings?: readonly string[];
   /** Aborts only the startup. After that, call `stop()` once the server's clients have finished. */
@@ -30,7 +34,7 @@ export interface TemporalServerOptions {
 export interface TemporalServer {
   /** `127.0.0.1:7233` */
   address: string;
-  /** `http://127.0.0.1:8233` */
+  /** `http://127.0.0.1:8233`; empty without a Web UI. */
   uiUrl: string;
   pid: number;
   logFile: string;
@@ -46,6 +50,7 @@ export interface TemporalServer {
  */
 export async function startTemporalServer(options: TemporalServerOptions): Promise<TemporalServer> {
   await mkdir(dirname(options.dbFile), { recursive: true });
+  await outliveLastServer(options);
   if (options.ports !== undefined) await requireFree(options.ports);
   for (let attempt = 1; ; attempt++) {
     const [grpc = 0, ui = 0] = options.ports ? [options.ports.grpc, options.ports.ui] : await freePorts(2);
@@ -60,6 +65,12 @@ export async function startTemporalServer(options: TemporalServerOptions): Promi
       if (!again || !(await portWasTaken(server.logFile))) throw error;
     }
   }
+}
+
+/** The server of a killed process uses the database for up to five more seconds. After that, its PID was reused. */
+async function outliveLastServer({ dbFile, signal }: TemporalServerOptions): Promise<void> {
+  const pid = Number(await readFile(`${dbFile}.pid`, 'utf8').catch(() => ''));
+  if (pid > 0) await poll(() => !isAlive(pid), { everyMs: 100, timeoutMs: 7000, signal });
 }
 
 async function waitUntilReady(server: TemporalServer, signal: AbortSignal | undefined): Promise<void> {
@@ -99,7 +110,9 @@ async function launch(
   // This process may exit without calling `stop()`. The server then exits too.
   child.unref();
   const address = `${loopback}:${ports.grpc}`;
-  return { address, uiUrl: `http://${loopback}:${ports.ui}`, pid, logFile, ended, stop };
+  const uiUrl = options.headless ? '' : `http://${loopback}:${ports.ui}`;
+  if (options.durable) await writeFile(`${options.dbFile}.pid`, String(pid));
+  return { address, uiUrl, pid, logFile, ended, stop };
 }
 
 function command(options: TemporalServerOptions, ports: { grpc: number; ui: number }): string[] {
@@ -124,7 +137,7 @@ function command(options: TemporalServerOptions, ports: { grpc: number; ui: numb
     '--sqlite-pragma': pragmas,
   };
   const args = Object.entries(flags).flatMap(([flag, values]) => values.flatMap((value) => [flag, value]));
-  return [options.binary, 'server', 'start-dev', ...args];
+  return [options.binary, 'server', 'start-dev', ...args, ...(options.headless ? ['--headless'] : [])];
 }
 
 function exitOf(child: ChildProcess): Promise<string> {

@@ -9,8 +9,7 @@ import { injectFault } from '../../../simulator/practice.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
-import { type DevServerInfo, runDev } from '../../../worker/local-server/dev.ts';
-import { freePorts } from '../../../worker/local-server/ports.ts';
+import { type DevServerInfo, withLocalServer } from '../../../worker/local-server/dev.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import { startLocalPage } from '../../page/local-page.ts';
 import { loadLab } from '../lab/lab-work.ts';
@@ -82,37 +81,18 @@ async function withTemporal<T>(
   const workerLog = join(parent, 'worker.log');
   const demoCluster = await prepareCluster(directory);
   const inventory = await loadInventory(demoCluster.inventory);
-  const ended = new AbortController();
   const ready = Promise.withResolvers<DevServerInfo>();
   const logger = createLogger({ destination: workerLog });
   const served = { inventory, temporal: ready.promise, port: 0, env: process.env, log: logger };
   await using page = await startLocalPage(served);
-  const [grpc = 0, ui = 0] = await freePorts(2);
-  const running = runDev({
-    inventory,
-    activities: createActivities(inventory),
-    progress,
-    logger,
-    dbFile: join(directory, 'temporal.db'),
-    // Avoid the default ports: the user's own worker might connect to them.
-    ports: { grpc, ui },
-    signal: AbortSignal.any([signal, ended.signal]),
-    onReady: ready.resolve,
-  });
-  const workerExited = running.then(() => {
-    signal.throwIfAborted();
-    throw new Error(`The worker exited unexpectedly. See ${workerLog}.`);
-  });
-  workerExited.catch(() => {});
+  const dbFile = join(directory, 'temporal.db');
+  const options = { inventory, activities: createActivities(inventory), progress, logger, dbFile, signal };
   try {
-    const temporal = await Promise.race([ready.promise, workerExited]);
-    return await Promise.race([
-      runScenario({ ...demoCluster, temporal, approvalPage: page.url, workerLog }),
-      workerExited,
-    ]);
+    return await withLocalServer(options, (temporal) => {
+      ready.resolve(temporal);
+      return runScenario({ ...demoCluster, temporal, approvalPage: page.url, workerLog });
+    });
   } finally {
-    ended.abort();
-    await running.catch(() => {});
     await rm(directory, { recursive: true, force: true });
   }
 }
