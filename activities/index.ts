@@ -18,6 +18,7 @@ import { createNodeCertificateActivities } from './runbooks/node-certificates/ac
 
 /** Uses SSH unless the inventory sets `nodeAccess: pod`. */
 export function transportTo(cluster: ClusterConnection): NodeTransport {
+  if (cluster.session) return cluster.session.transportTo(cluster);
   if (cluster.nodeAccess === 'pod') return createPodTransport(cluster);
   // Worker node addresses were just read from their Node objects, so there are no others to try.
   if (cluster.ssh.settingsOf !== undefined) return createSshTransport(cluster);

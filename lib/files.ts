@@ -50,3 +50,11 @@ export async function hashFile(path: string, algorithm = 'sha256'): Promise<{ he
 export function cacheDirectory(env: NodeJS.ProcessEnv = process.env): string {
   return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
 }
+
+/** For files that cannot be recreated, such as the state of an interrupted rescue. */
+export function stateDirectory(env: NodeJS.ProcessEnv): string {
+  return join(
+    env['XDG_STATE_HOME'] || join(env['HOME'] || homedir(), '.local', 'state'),
+    'control-plane-recovery',
+  );
+}

@@ -15,3 +15,15 @@ export function removeSecrets(text: string): string {
 function isPrivateKey(base64: string): boolean {
   return Buffer.from(base64.slice(0, 40), 'base64').includes('PRIVATE KEY');
 }
+
+/** Results are JSON by contract, so a JSON round trip is lossless. Copies only if a secret was found. */
+export function withoutSecrets<T>(result: T): T {
+  if (result === undefined) return result;
+  return JSON.stringify(result) === JSON.stringify(result, scrub)
+    ? result
+    : (JSON.parse(JSON.stringify(result, scrub)) as T);
+}
+
+function scrub(_key: string, value: unknown): unknown {
+  return typeof value === 'string' ? removeSecrets(value) : value;
+}

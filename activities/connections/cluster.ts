@@ -2,6 +2,8 @@ import type { BackupPolicy, Retention } from '../../domain/backups/backup.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
 import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { failure } from '../failure.ts';
+import type { ApiTarget } from './api/kubeconfig.ts';
+import type { NodeTransport } from './node/transport.ts';
 import type { Bucket } from './storage/object-store.ts';
 
 /** One cluster in the inventory: its connection settings and policy. */
@@ -28,6 +30,14 @@ export interface ClusterConnection extends OnPlatform {
   backups?: BackupPolicy & { s3?: Bucket };
   /** Set if and only if `policy.approvals` is `signed`. */
   approvers?: Approvers;
+  /** Set by `cpr rescue`, never in the inventory. It replaces `api` and `ssh`. */
+  session?: Session;
+}
+
+/** Access to a cluster through a person's own logins on its masters. */
+export interface Session {
+  transportTo(cluster: ClusterConnection): NodeTransport;
+  apiTarget(): Promise<ApiTarget>;
 }
 
 /** Files on the worker's host with the keys of a cluster's approvers. */
@@ -61,8 +71,10 @@ export function clusterOf<T>(lookup: (cluster: string) => T | undefined, name: s
   return cluster;
 }
 
+export type ClusterNodes = Pick<ClusterConnection, 'name' | 'platformName' | 'masters'>;
+
 /** Throws `UnknownNode`. Only the exact name is accepted: no prefix, no pattern, no default. */
-export function masterOf(cluster: ClusterConnection, node: string): { name: string; address: string } {
+export function masterOf(cluster: ClusterNodes, node: string): { name: string; address: string } {
   const master = Object.hasOwn(cluster.masters, node) ? cluster.masters[node] : undefined;
   if (!master) {
     const known = Object.keys(cluster.masters).join(', ');

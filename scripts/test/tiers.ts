@@ -44,7 +44,7 @@ export const TIERS: readonly Tier[] = [
     name: 'activities',
     description: 'activities on fake APIs and fake nodes',
     suites: [
-      suite('activities/etcd/**/*', 'activities/runbooks/etcd-{quorum-restore,recovery}/*'),
+      suite('activities/etcd/**/*', 'activities/runbooks/etcd-{quorum-restore,recovery}/*', 'rescue/*'),
       suite(
         'activities/*',
         'activities/!(access|etcd|node-scripts|kubelet|runbooks)/**/*',

@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { removeSecrets } from '../secrets.ts';
+import { removeSecrets, withoutSecrets } from '../secrets.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 import { guardPause } from './pause-guard.ts';
 
@@ -29,18 +29,6 @@ export function guardCluster(clusters: readonly string[]): ActivityInterceptorsF
     const message = `this queue serves ${served}, but the activity targets ${requested ?? 'no cluster'}`;
     throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
   });
-}
-
-/** Results are JSON by contract, so a JSON round trip is lossless. Copies only if a secret was found. */
-function withoutSecrets(result: unknown): unknown {
-  if (result === undefined) return result;
-  return JSON.stringify(result) === JSON.stringify(result, scrub)
-    ? result
-    : (JSON.parse(JSON.stringify(result, scrub)) as unknown);
-}
-
-function scrub(_key: string, value: unknown): unknown {
-  return typeof value === 'string' ? removeSecrets(value) : value;
 }
 
 /** Also redacts the causes, because Temporal's failure converter reads them. */

@@ -1,11 +1,11 @@
 import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { canAssess, sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
-import type { EtcdObservation, UnreachableEndpoints } from '../../domain/cluster/etcd/observation.ts';
+import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { isReached } from '../../domain/cluster/kubelet/classification/classify.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
-import { areMembersHealthy, observedMembers } from '../../domain/diagnosis/findings/etcd/members.ts';
+import { hasMemberProblem, unreachableIn } from '../../domain/diagnosis/findings/etcd/member-problems.ts';
 import type { HealthCheckResult } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 
@@ -38,19 +38,6 @@ export async function observeMembers(
     // The first observation is still useful on its own.
     return undefined;
   }
-}
-
-function hasMemberProblem(observation: Observation): boolean {
-  const { mismatch, externalEtcd } = observation.installation ?? {};
-  return !mismatch && !externalEtcd && !areMembersHealthy(observedMembers(observation));
-}
-
-/** Lists what just failed to respond, to avoid waiting for the same timeouts again. */
-function unreachableIn({ api, masters }: Observation): UnreachableEndpoints {
-  const unreached = masters.flatMap((master) =>
-    master.kubelet.known || isReached(master) ? [] : [[master.name, master.kubelet] as const],
-  );
-  return { ...(api.known ? {} : { api }), masters: Object.fromEntries(unreached) };
 }
 
 /**

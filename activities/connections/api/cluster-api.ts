@@ -2,7 +2,8 @@ import { platformOf } from '../../../domain/platform/index.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import type { NodeTransport } from '../node/transport.ts';
 import type { FallbackRoute } from './failover.ts';
-import { connectKubernetes, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
+import { readKubeconfig } from './kubeconfig.ts';
+import { clientFor, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
 
 export function apiPortOf(master: { apiPort?: number } | undefined): number {
   return master?.apiPort ?? 6443;
@@ -38,19 +39,21 @@ export async function withApi<T>(
  * Connects to the cluster's API endpoint. If it does not respond and the transport can dial, falls back to the first
  * master in the inventory whose API server is ready. A route is kept for as long as it works.
  */
-export function connectTo(
+export async function connectTo(
   cluster: ClusterConnection,
   { dial }: Pick<NodeTransport, 'dial'>,
   options: ConnectOptions,
 ): Promise<Kubernetes & Disposable> {
-  if (!dial) return connectKubernetes({ ...cluster.api, ...options });
+  const { api, session } = cluster;
+  const target = await (session?.apiTarget() ?? readKubeconfig(api.kubeconfig, { ...api, ...options }));
+  if (!dial) return clientFor(target, options);
   const serverNames = platformOf(cluster).layout.localServerNames;
   const masters = Object.keys(cluster.masters).map((name) => ({
     name,
     serverNames,
     dial: () => dial(name, apiPortOf(cluster.masters[name])),
   }));
-  return connectKubernetes({ ...cluster.api, ...options, masters, memory: routeCacheFor(cluster) });
+  return clientFor(target, { ...options, masters, memory: routeCacheFor(cluster) });
 }
 
 const fallbackRoutes = new Map<string, { detour: FallbackRoute; until: number }>();

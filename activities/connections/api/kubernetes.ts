@@ -60,8 +60,14 @@ export interface KubernetesOptions {
 const CALL_TIMEOUT_MS = 5000;
 
 export async function connectKubernetes(options: KubernetesOptions): Promise<Kubernetes & Disposable> {
+  return clientFor(await readKubeconfig(options.kubeconfig, options), options);
+}
+
+export function clientFor(
+  target: ApiTarget,
+  options: Omit<KubernetesOptions, 'kubeconfig'>,
+): Kubernetes & Disposable {
   const { budget = createBudget(), signal, timeoutMs = CALL_TIMEOUT_MS, memory } = options;
-  const target = await readKubeconfig(options.kubeconfig, options);
   const limits = { budget, timeoutMs, signal };
   const failover = createFailover(routesTo(target, options.masters), limits, memory?.recall(), memory?.note);
   let offset = 0;

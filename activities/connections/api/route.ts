@@ -1,4 +1,4 @@
-import { Agent, type AgentOptions, type RequestOptions } from 'node:https';
+import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { messageOf } from '../../failure.ts';
@@ -47,7 +47,7 @@ export function masterRoute(
   { name, dial, serverNames }: MasterApi,
   probePath: string,
 ): ApiRoute {
-  const agent = new DialedAgent(dial, { keepAlive: true, maxSockets: MAX_CONNECTIONS });
+  const agent = new DialedAgent(dial);
   const request: RequestOptions = { ...tls, agent, servername: serverNames[0] };
   const address = { url: `https://${serverNames[0]}`, request };
   return {
@@ -90,10 +90,10 @@ function firstLine(text: string): string {
 }
 
 /** TLS over the stream that `dial` opens. */
-class DialedAgent extends Agent {
+export class DialedAgent extends Agent {
   private readonly dial: () => Duplex;
-  constructor(dial: () => Duplex, options: AgentOptions) {
-    super(options);
+  constructor(dial: () => Duplex) {
+    super({ keepAlive: true, maxSockets: MAX_CONNECTIONS });
     this.dial = dial;
   }
 

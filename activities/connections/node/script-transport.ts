@@ -5,7 +5,7 @@ import { failure, failureTypeOf } from '../../failure.ts';
 import { codeOf, codeWithHash, scriptText } from '../../node-scripts/scripts.ts';
 import { redact } from '../../redact.ts';
 import { type CommandLimits, lastLine } from '../bounded-command.ts';
-import { type ClusterConnection, masterOf } from '../cluster.ts';
+import { type ClusterNodes, masterOf } from '../cluster.ts';
 import { type ParsedManifests, parseManifests } from './manifests.ts';
 import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';
@@ -29,14 +29,14 @@ const lastManifests = new Map<string, ParsedManifests>();
  * An error without a cpr failure type counts as an unreachable node.
  */
 export type SendScript = (
-  to: Pick<NodeScriptCall, 'node'>,
+  to: Pick<NodeScriptCall, 'node' | 'approved'>,
   text: string,
   limits: CommandLimits,
 ) => Promise<CommandResult>;
 
 /** Script, marker and error handling shared by all transports. `by` appears in errors: `ssh` or `a pod`. */
 export function createScriptTransport(
-  cluster: ClusterConnection,
+  cluster: ClusterNodes,
   by: string,
   sendScript: SendScript,
 ): Pick<NodeTransport, 'run' | 'stream'> {
@@ -113,7 +113,7 @@ export function createScriptTransport(
 }
 
 /** Validates the call and creates the marker that identifies its output. */
-function markerFor(cluster: ClusterConnection, call: NodeScriptCall): Marker {
+function markerFor(cluster: ClusterNodes, call: NodeScriptCall): Marker {
   masterOf(cluster, call.node);
   if (!runIdPattern.test(call.runId)) {
     throw failure('PreconditionFailed', `'${call.runId}' is not a valid directory name on a node`);

@@ -72,29 +72,16 @@ export function sshArguments(
   what: { command: string } | { port: number },
 ): string[] {
   const options = {
-    BatchMode: 'yes',
-    StrictHostKeyChecking: 'yes',
     HostName: address,
     // A worker node has no entry in the SSH configuration. Like a master's, its host key is stored under its name.
     ...(cluster.ssh.settingsOf === undefined ? {} : { HostKeyAlias: name }),
-    ConnectTimeout: String(CONNECT_TIMEOUT_S),
-    // A node that dies during a connection is detected after about six seconds.
-    ServerAliveInterval: '2',
-    ServerAliveCountMax: '3',
     // A forwarded port may use a shared connection, but does not open one.
     ControlMaster: 'command' in what ? 'auto' : 'no',
     ControlPath: controlPath,
-    // A rollout can leave minutes between two scripts of one run.
-    ControlPersist: '300',
-    ForwardAgent: 'no',
-    ClearAllForwardings: 'yes',
-    PermitLocalCommand: 'no',
-    RequestTTY: 'no',
-    LogLevel: 'ERROR',
   };
   return [
     ...(cluster.ssh.config === undefined ? [] : ['-F', cluster.ssh.config]),
-    ...Object.entries(options).flatMap(([key, value]) => ['-o', `${key}=${value}`]),
+    ...sshOptions(options),
     ...('port' in what ? ['-W', `127.0.0.1:${what.port}`] : []),
     '-l',
     cluster.ssh.user,
@@ -102,4 +89,25 @@ export function sshArguments(
     cluster.ssh.settingsOf ?? name,
     ...('command' in what ? [what.command] : []),
   ];
+}
+
+/** The `-o` flags of every connection to a node, with `overrides`. */
+export function sshOptions(overrides: Record<string, string>): string[] {
+  const options = {
+    BatchMode: 'yes',
+    StrictHostKeyChecking: 'yes',
+    ConnectTimeout: String(CONNECT_TIMEOUT_S),
+    // A node that dies during a connection is detected after about six seconds.
+    ServerAliveInterval: '2',
+    ServerAliveCountMax: '3',
+    // A rollout can leave minutes between two scripts of one run.
+    ControlPersist: '300',
+    ForwardAgent: 'no',
+    ClearAllForwardings: 'yes',
+    PermitLocalCommand: 'no',
+    RequestTTY: 'no',
+    LogLevel: 'ERROR',
+    ...overrides,
+  };
+  return Object.entries(options).flatMap(([key, value]) => ['-o', `${key}=${value}`]);
 }

@@ -1,0 +1,123 @@
+import { clientFor } from '../../activities/connections/api/kubernetes.ts';
+import type { NodeObject } from '../../activities/connections/objects/objects.ts';
+import { messageOf } from '../../activities/failure.ts';
+import { internalAddress } from '../../activities/worker-access.ts';
+import { type Managed, managerOf } from '../../domain/platform/cluster-api.ts';
+import { RescueError } from '../error.ts';
+import { logIn, type LoginContext } from '../ssh/login.ts';
+import { isHostName, type Route } from '../ssh/routes.ts';
+import { targetThrough } from './credential.ts';
+import { bestCredential, inspectMachine, isNode, type Machine, type NodeAddress } from './machine.ts';
+import { listedMasters, type Master, mastersOf, requireOneCluster } from './masters.ts';
+import { reachNode } from './reach-node.ts';
+
+export interface Discovery extends Managed {
+  /** The first master on the command line that responded. */
+  first: Machine;
+  reached: Machine[];
+  masters: Record<string, Master>;
+  /** Why, by node name. */
+  unreachable: Map<string, string>;
+  /** What the person should know about this list. */
+  warnings: string[];
+}
+
+const API_TIMEOUT_MS = 2000;
+const roles = ['control-plane', 'master', 'arbiter'];
+
+/**
+ * Finds the masters from one or more of them. `recall` returns those of an interrupted repair, which may have removed
+ * them from etcd and stopped the API.
+ */
+export async function discover(
+  routes: Route[],
+  context: LoginContext,
+  recall: (named: Machine[]) => Promise<NodeAddress[] | undefined> = async () => undefined,
+): Promise<Discovery> {
+  const { named, first, warnings } = await inspectNamed(routes, context);
+  const [nodes, recalled] = await Promise.all([listMasterNodes(named, context.signal), recall(named)]);
+  const registered = [...nodes.flatMap(addressOfNode), ...(recalled ?? [])];
+  const reached = [...named];
+  const failures = new Map<NodeAddress, unknown>();
+  const tried = new Set<string>();
+  requireOneCluster(first, named, registered);
+  // Each master that is found may know of more.
+  for (;;) {
+    const untried = candidates(reached, registered).filter(
+      ({ address }) => !tried.has(address) && tried.add(address),
+    );
+    if (untried.length === 0) break;
+    const reach = async (node: NodeAddress) => {
+      const machine = await reachNode(first, node, context);
+      const isMaster = machine.role === 'master' || machine.name === node.name;
+      if (isMaster && reached.every(({ name }) => name !== machine.name)) reached.push(machine);
+    };
+    await Promise.all(
+      untried.map((node) => reach(node).catch((error: unknown) => failures.set(node, error))),
+    );
+    context.signal.throwIfAborted();
+  }
+  const listed = listedMasters(reached, registered);
+  for (const [node, error] of failures)
+    if (!reached.some((machine) => isNode(machine, node)))
+      warnings.push(`${node.name ?? 'A possible master'}: ${describe(error)}`);
+  if (listed.length === 0)
+    warnings.push(
+      "Neither the API nor etcd's data lists the masters. If the cluster has others, name all of them on the command line.",
+    );
+  const unreachable = new Map([...failures].map(([{ name = '' }, error]) => [name, messageOf(error)]));
+  return { first, reached, unreachable, masters: mastersOf(reached, listed), warnings, ...managerOf(nodes) };
+}
+
+async function inspectNamed(routes: Route[], context: LoginContext) {
+  const results = await Promise.allSettled(
+    routes.map(async (route) => inspectMachine(await logIn(route, context), context.signal)),
+  );
+  context.signal.throwIfAborted();
+  const machines = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  const errors = results.flatMap((result): unknown[] =>
+    result.status === 'rejected' ? [result.reason] : [],
+  );
+  // A master that is down is a fault to diagnose. Anything else is for the person to correct first.
+  const fatal = errors.find((error) => !(error instanceof RescueError && error.code === 'RescueFailed'));
+  if (fatal !== undefined || !machines[0]) throw fatal ?? errors[0];
+  const first = machines.find(({ role }) => role === 'master') ?? machines[0];
+  const named = machines.filter(
+    (one) => one === machines.find(({ id, name }) => id === one.id && name === one.name),
+  );
+  return { named, first, warnings: errors.map(describe) };
+}
+
+function describe(error: unknown): string {
+  const isCorrectable = error instanceof RescueError && error.code !== 'RescueFailed';
+  return isCorrectable ? `${error.message} ${error.next}` : messageOf(error);
+}
+
+/** Possible peers are tried only if the list is suspiciously short, because their addresses may have new owners. */
+function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[] {
+  const listed = listedMasters(reached, registered);
+  const possible = reached.flatMap(({ possiblePeers }) => possiblePeers).map((address) => ({ address }));
+  return [...listed, ...(listed.length < 3 ? possible : [])].filter(
+    (node) => !reached.some((machine) => isNode(machine, node)),
+  );
+}
+
+/** Empty if the API is down, as it usually is. Its cache responds even without etcd. */
+async function listMasterNodes(machines: Machine[], signal: AbortSignal): Promise<NodeObject[]> {
+  const best = bestCredential(machines);
+  if (!best) return [];
+  const target = targetThrough(best.login, best.credential);
+  // The three calls are faster on one connection than with an ssh process each.
+  target.agent.maxSockets = 1;
+  using api = clientFor(target, { signal, timeoutMs: API_TIMEOUT_MS });
+  const list = async (role: string) => {
+    const query = { labelSelector: `node-role.kubernetes.io/${role}`, resourceVersion: '0' };
+    return (await api.get<{ items: NodeObject[] }>('/api/v1/nodes', query)).items;
+  };
+  return (await Promise.all(roles.map(list)).catch(() => [])).flat();
+}
+
+function addressOfNode(node: NodeObject): NodeAddress[] {
+  const [name = '', address] = [node.metadata?.name, internalAddress(node)];
+  return address !== undefined && isHostName(name) ? [{ name, address }] : [];
+}

@@ -1,0 +1,107 @@
+import { PassThrough } from 'node:stream';
+import { type ClusterConnection, masterOf, type Session } from '../activities/connections/cluster.ts';
+import { createScriptTransport } from '../activities/connections/node/script-transport.ts';
+import { failure, messageOf } from '../activities/failure.ts';
+import { defaultEtcdPolicy, defaultPolicy } from '../domain/run/policy/policy.ts';
+import { adminKubeconfigOn, type Credential, hostOf, targetThrough } from './discovery/credential.ts';
+import type { Discovery } from './discovery/discover.ts';
+import { bestCredential, inspectMachine, type Machine } from './discovery/machine.ts';
+import { reachNode } from './discovery/reach-node.ts';
+import type { Login } from './ssh/login.ts';
+
+export interface RescueSession extends Session {
+  credential(): Promise<{ login: Login; credential: Credential }>;
+  /** The nodes whose last script ran. */
+  responding(): string[];
+  /** Runs before each script of an approved plan, and throws to prevent it. */
+  beforeChange?: () => Promise<void>;
+}
+
+export type DiscoveredCluster = ClusterConnection & { session: RescueSession };
+
+/** A diagnosis should not wait again for a master that has just timed out. */
+const UNREACHABLE_MS = 5000;
+
+/** The inventory entry of a discovered cluster. It has no approval mode, so nothing can be changed yet. */
+export function clusterFrom(discovery: Discovery, name: string): DiscoveredCluster & Disposable {
+  const closed = new AbortController();
+  const { first, masters, managedBy } = discovery;
+  return {
+    name,
+    platformName: first.platformName,
+    masters,
+    api: { kubeconfig: '' },
+    ssh: { user: '' },
+    policy: { ...defaultPolicy, ...(managedBy && { managedBy }) },
+    etcd: { ...defaultEtcdPolicy, ...(managedBy && { managedBy }) },
+    session: createSession(discovery, closed.signal),
+    [Symbol.dispose]: () => closed.abort(),
+  };
+}
+
+/** OpenShift has the name in its API's host name, and kubeadm in the kubeconfig. */
+export function clusterNameOf({ reached, masters }: Discovery): string {
+  const { server, clusterName = '' } = bestCredential(reached)?.credential ?? {};
+  const [, written = clusterName] = /^api-int\.([^.]+)\./.exec(server ? hostOf(server) : '') ?? [];
+  const name = /^[a-z0-9]([-a-z0-9.]{0,50}[a-z0-9])?$/i.test(written) ? written.toLowerCase() : 'kubernetes';
+  // A plan whose target has the cluster's name applies to every master.
+  return Object.hasOwn(masters, name) ? `${name}-cluster` : name;
+}
+
+function createSession({ first, reached, unreachable }: Discovery, signal: AbortSignal): RescueSession {
+  const machines = new Map(reached.map((machine) => [machine.name, machine]));
+  const lost = new Set<string>();
+  const attempts = new Map<string, { until: number; result: Promise<Machine | string> }>();
+  for (const [name, why] of unreachable)
+    attempts.set(name, { until: performance.now() + UNREACHABLE_MS, result: Promise.resolve(why) });
+  const responding = () => [...machines.values()].filter(({ name }) => !lost.has(name));
+
+  /** For a worker node, or a master that returns. Nobody can be prompted during an activity. */
+  function reach(node: { name: string; address: string }): Promise<Machine | string> {
+    const last = attempts.get(node.name);
+    if (last && performance.now() < last.until) return last.result;
+    const attempt = {
+      until: Infinity,
+      result: reachNode(first, node, { signal, sudo: {} }).catch(messageOf),
+    };
+    attempts.set(node.name, attempt);
+    return attempt.result.finally(() => (attempt.until = performance.now()));
+  }
+
+  const session: RescueSession = {
+    transportTo: (cluster) => ({
+      ...createScriptTransport(cluster, 'ssh', async ({ node, approved }, script, limits) => {
+        if (approved) await session.beforeChange?.();
+        const machine = machines.get(node) ?? (await reach(masterOf(cluster, node)));
+        if (typeof machine === 'string') return { code: 255, stdout: '', stderr: machine };
+        machines.set(node, machine);
+        const result = await machine.login.send(script, limits);
+        if (result.code === 255) lost.add(node);
+        else lost.delete(node);
+        return result;
+      }),
+      dial: (node, port) =>
+        machines.get(node)?.login.dial('127.0.0.1', port) ??
+        new PassThrough().destroy(new Error(`${node} is unreachable via ssh`)),
+    }),
+    async credential() {
+      const known = bestCredential(responding());
+      if (known && known.credential.expiresAt > Date.now()) return known;
+      // The repair may have renewed it.
+      await Promise.allSettled(
+        responding().map(async (machine) => {
+          machine.credential = (await inspectMachine(machine.login, signal, first.platformName)).credential;
+        }),
+      );
+      const best = bestCredential(responding()) ?? bestCredential(reached);
+      if (best) return best;
+      throw failure('ApiUnreachable', `no master has a usable ${adminKubeconfigOn(first)}`);
+    },
+    async apiTarget() {
+      const { login, credential } = await session.credential();
+      return targetThrough(login, credential);
+    },
+    responding: () => responding().map(({ name }) => name),
+  };
+  return session;
+}

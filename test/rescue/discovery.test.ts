@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { parseCredential } from '../../rescue/discovery/credential.ts';
+import type { Discovery } from '../../rescue/discovery/discover.ts';
+import { clusterFrom, clusterNameOf } from '../../rescue/session.ts';
+import { parseDestination } from '../../rescue/ssh/routes.ts';
+import {
+  addressOf,
+  databaseOf,
+  fakeNetwork,
+  membersOf,
+  newKubeconfig,
+  ownKubeconfig,
+} from './support/network.ts';
+
+const all = ['master-0', 'master-1', 'master-2'];
+const database = 'var/lib/etcd/member/snap/db';
+const namesIn = ({ masters, reached }: Discovery) => [
+  Object.keys(masters),
+  reached.map(({ name }) => name).toSorted(),
+];
+
+describe('discovery without the API', () => {
+  it('lists a master that is down, and does not mistake another cluster for it', async (t) => {
+    const network = fakeNetwork(t);
+    network.master(0);
+    network.master(1, { kubeconfig: await newKubeconfig() });
+    const found = await network.discover(0);
+    assert.deepEqual(namesIn(found), [all, ['master-0']]);
+    assert.match(
+      found.warnings.toSorted().join(),
+      /master-1: .* not a node of this cluster.*master-2: .*No route to host/,
+    );
+    using cluster = clusterFrom(found, clusterNameOf(found));
+    assert.deepEqual(
+      [cluster.name, cluster.platformName, cluster.policy.approvals],
+      ['prod', 'kubeadm', 'none'],
+    );
+    const call = { node: 'master-1', script: 'restart-kubelet.sh', runId: 'run' } as const;
+    await assert.rejects(cluster.session.transportTo(cluster).run(call), { type: 'NodeUnreachable' });
+  });
+
+  it('finds the others from a master that restarted as an empty cluster', async (t) => {
+    const network = fakeNetwork(t);
+    const first = network.master(0);
+    first.write(database, databaseOf(membersOf(0), 2));
+    first.prints('ss', `TIME-WAIT 0 0 [::ffff:${addressOf(0)}]:2380 [::ffff:${addressOf(1)}]:41000`);
+    network.master(1);
+    network.master(2);
+    assert.deepEqual(namesIn(await network.discover(0)), [all, all]);
+  });
+
+  it('ignores a member that only outdated data lists', async (t) => {
+    const network = fakeNetwork(t);
+    network.master(0).write(database, databaseOf(membersOf(0, 1, 7), 50));
+    network.master(1);
+    network.master(2);
+    assert.deepEqual(namesIn(await network.discover(0)), [all, all]);
+  });
+
+  it('says when the list of masters is unknown', async (t) => {
+    const network = fakeNetwork(t);
+    network.master(0).write(database, 'garbage');
+    assert.match((await network.discover(0)).warnings.join(), /name all of them/);
+  });
+
+  it('never passes an option or shell syntax from the cluster to ssh', async (t) => {
+    const network = fakeNetwork(t);
+    const members = ['-oProxyCommand=id', '$(id)', 'a;id'].map((host): [string, string] => [host, host]);
+    network.master(0, { members: [...membersOf(0), ...members] });
+    await network.discover(0);
+    assert.deepEqual([...network.contacted()], [addressOf(0)]);
+  });
+
+  it('refuses hosts from two clusters, even if they share a CA', async (t) => {
+    const network = fakeNetwork(t);
+    network.master(0, { members: membersOf(0) });
+    network.master(1, { kubeconfig: await newKubeconfig() });
+    network.master(2, {
+      kubeconfig: ownKubeconfig.replace('api.test', 'staging.test'),
+      members: membersOf(2),
+    });
+    network.master(3, { name: 'master-0', members: membersOf(0) });
+    await assert.rejects(network.discover(0, 1), /different certificate authorities/);
+    await assert.rejects(network.discover(0, 2), /neither an API endpoint nor an etcd cluster/);
+    await assert.rejects(network.discover(0, 3), /two machines are named master-0/);
+  });
+
+  it('refuses a worker node, a machine without Kubernetes, and another distribution', async (t) => {
+    const network = fakeNetwork(t);
+    const node = network.master(0);
+    node.remove('var/lib/etcd');
+    node.write('etc/kubernetes/kubelet.conf', '');
+    await assert.rejects(network.discover(0), /is a worker node/);
+    node.remove('var/lib/kubelet');
+    node.remove('etc/kubernetes');
+    await assert.rejects(network.discover(0), /No kubeadm or OpenShift installation/);
+    node.write('var/lib/rancher/k3s/agent/file', '');
+    await assert.rejects(network.discover(0), { code: 'RescueRefused', message: /runs k3s/ });
+  });
+});
+
+describe("a master's kubeconfig", () => {
+  it('cannot name a file or a program on this machine', () => {
+    assert.ok(parseCredential(ownKubeconfig));
+    for (const instead of ['client-key: /etc/passwd', 'exec: {command: id}', '[not yaml'])
+      assert.equal(parseCredential(ownKubeconfig.replace(/client-key-data: .*/, instead)), undefined);
+  });
+});
+
+describe('an SSH destination', () => {
+  it('has the forms that ssh accepts', () => {
+    const parsed = ['m0', 'a@corp.test@m0', 'ssh://core@m0:2222/', 'core@fd00::1', 'ssh://[fd00::1]:23']
+      .map((text) => parseDestination(text, { port: '22' }))
+      .map(({ user = '', host, port }) => `${user} ${host} ${port}`);
+    assert.deepEqual(parsed, [
+      ' m0 22',
+      'a@corp.test m0 22',
+      'core m0 2222',
+      'core fd00::1 22',
+      ' fd00::1 23',
+    ]);
+    for (const text of ['', 'core@', 'ssh://', '-oProxyCommand=id', 'a b', 'm0:22', 'https://m0:6443'])
+      assert.throws(() => parseDestination(text, {}), { code: 'BadUsage' }, text);
+  });
+});

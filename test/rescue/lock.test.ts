@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import type { Client } from '@temporalio/client';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import { DefaultLogger } from '@temporalio/worker';
+import { createClusterLock } from '../../activities/lock/cluster-lock.ts';
+import { lockForRun } from '../../activities/lock/run-lock.ts';
+import { poll } from '../../lib/wait.ts';
+import { holdLock, type LockRequest } from '../../rescue/lock.ts';
+import { clusterFrom } from '../../rescue/session.ts';
+import { findRescue, openState } from '../../rescue/state.ts';
+import { guardChanges } from '../../rescue/worker.ts';
+import { fakeNetwork, membersOf } from './support/network.ts';
+
+const file = 'run/control-plane-recovery/cluster-lock';
+
+async function twoMasters(t: TestContext) {
+  const network = fakeNetwork(t);
+  const nodes = [0, 1].map((index) => network.master(index, { members: membersOf(0, 1) }));
+  const discovery = await network.discover(0, 1);
+  const cluster = clusterFrom(discovery, 'prod');
+  return {
+    nodes,
+    access: { cluster, transport: cluster.session.transportTo(cluster) },
+    locked: () => nodes.map((node) => node.has(file)),
+    makeStale(which = nodes) {
+      for (const node of which) node.write(file, node.read(file).replace(/ \d+ /, ' 0 '));
+    },
+    async person(by: string) {
+      const state = await openState(
+        { XDG_STATE_HOME: join(network.env.XDG_STATE_HOME, by) },
+        discovery,
+        'prod',
+      );
+      t.after(() => state[Symbol.dispose]());
+      const hold = (request: Partial<LockRequest> = {}) =>
+        holdLock(cluster, state, { by, takeOver: false, isDecided: false, warn() {}, ...request });
+      const interruptRepair = async () => {
+        await using lock = await hold();
+        await lock.confirm();
+        await state.update({ isRepairing: true, approved: ['run'] });
+      };
+      return { state, hold, interruptRepair };
+    },
+  };
+}
+
+function inRun(runId: string, status = { name: 'RUNNING' }) {
+  const client = {
+    withAbortSignal: (_signal: AbortSignal, call: () => Promise<unknown>) => call(),
+    workflow: { getHandle: () => ({ describe: async () => ({ status }) }) },
+  } as unknown as Client; // only the parts that the lock uses
+  const info = { workflowType: 'EtcdRecovery', workflowExecution: { workflowId: 'recovery/prod', runId } };
+  return new MockActivityEnvironment(info, { client, logger: new DefaultLogger('ERROR') });
+}
+
+describe('the lock on the masters', () => {
+  it("keeps a second rescue and a site's worker out, until it is released", async (t) => {
+    const { person, access, locked } = await twoMasters(t);
+    const [ada, grace] = [await person('ada'), await person('grace')];
+    {
+      await using lock = await ada.hold();
+      await assert.rejects(grace.hold({ takeOver: true }), /a rescue by ada holds the cluster lock/);
+      await assert.rejects(inRun('refused').run(lockForRun, access), {
+        type: 'ClusterLocked',
+        details: [{ unbegun: true }],
+      });
+      await lock.confirm();
+    }
+    assert.deepEqual(locked(), [false, false]);
+  });
+
+  it("is held by a site's run from its first change to its end", async (t) => {
+    const { person, access, locked } = await twoMasters(t);
+    await createClusterLock(access, {
+      kind: 'worker',
+      id: 'killed',
+      description: 'an earlier run',
+    }).acquire();
+    const status = { name: 'RUNNING' };
+    await inRun('next', status).run(lockForRun, access);
+    await assert.rejects((await person('ada')).hold(), /EtcdRecovery \(recovery\/prod\) on the worker/);
+    status.name = 'COMPLETED';
+    assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
+  });
+
+  it('is taken over only on request and if stale everywhere, and its repair is then never resumed', async (t) => {
+    const { person, nodes, makeStale } = await twoMasters(t);
+    const [ada, grace] = [await person('ada'), await person('grace')];
+    await ada.interruptRepair();
+    makeStale(nodes.slice(1));
+    await assert.rejects(grace.hold({ takeOver: true }), { next: /Let it finish/ });
+    makeStale();
+    await assert.rejects(grace.hold(), { next: /The lock is stale/ });
+    await (await grace.hold({ takeOver: true }))[Symbol.asyncDispose]();
+    for (const node of nodes) node.remove('run/control-plane-recovery');
+    await using lock = await ada.hold();
+    assert.deepEqual(
+      [ada.state.record.isRepairing, ada.state.record.approved, lock.lost.aborted],
+      [false, [], false],
+    );
+  });
+
+  it('asks before resuming a repair whose lock a reboot removed', async (t) => {
+    const { person, nodes } = await twoMasters(t);
+    const ada = await person('ada');
+    await ada.interruptRepair();
+    for (const node of nodes) node.remove(file);
+    await assert.rejects(ada.hold(), { next: /--resolve retry/ });
+    await (await ada.hold({ isDecided: true }))[Symbol.asyncDispose]();
+  });
+
+  it('counts a damaged lock as held, and leaves no part of its own after a conflict', async (t) => {
+    const { access, nodes, locked } = await twoMasters(t);
+    nodes[1]!.write(file, '');
+    const conflict = await createClusterLock(access, {
+      kind: 'worker',
+      id: 'run',
+      description: '',
+    }).acquire();
+    assert.deepEqual([conflict?.holder, locked()], ['an unknown holder', [false, true]]);
+  });
+
+  it('is checked again after the machine has slept, and needs at least one master', async (t) => {
+    const { access, nodes } = await twoMasters(t);
+    t.mock.timers.enable({ apis: ['Date'] });
+    const lock = createClusterLock(access, { kind: 'rescue', id: 'laptop', description: '' });
+    nodes[0]!.powerOff();
+    assert.equal(await lock.acquire(), undefined);
+    nodes[1]!.powerOff();
+    assert.equal(await lock.confirm(), undefined);
+    t.mock.timers.tick(31_000);
+    await assert.rejects(lock.confirm(), { type: 'NodeUnreachable' });
+  });
+
+  it('permits changes only to a run that was approved in this rescue', async (t) => {
+    const { state, hold } = await (await twoMasters(t)).person('ada');
+    await using lock = await hold();
+    await state.update({ approved: ['approved'] });
+    const guard = guardChanges({ state, lock, isDryRun: false, signal: t.signal });
+    await inRun('approved').run(guard, 'prod');
+    await assert.rejects(inRun('other').run(guard, 'prod'), /was not approved/);
+  });
+});
+
+describe("a rescue's state", () => {
+  it('is used by one command at a time, never for a clone, and never replaced if damaged', async (t) => {
+    const network = fakeNetwork(t);
+    const original = network.master(0, { members: membersOf(0) });
+    const discovery = await network.discover(0);
+    using state = await openState(network.env, discovery, 'prod');
+    await state.update({ isRepairing: true });
+    await assert.rejects(openState(network.env, discovery, 'renamed'), { code: 'AnotherRecoveryOpen' });
+    original.powerOff();
+    network.master(0, { members: membersOf(0) });
+    assert.equal(await findRescue(network.env, (await network.discover(0)).reached), undefined);
+    writeFileSync(join(state.directory, 'rescue.json'), '{');
+    await assert.rejects(findRescue(network.env, discovery.reached), /damaged/);
+  });
+});
