@@ -22,6 +22,8 @@ export interface Io {
     signal: AbortSignal,
     isWhole?: (text: string) => boolean,
   ): Promise<string | undefined>;
+  /** Like `ask`, without echo. */
+  askSecret(question: string, signal: AbortSignal): Promise<string | undefined>;
   /** The next keypress; undefined at end of input or if `signal` is aborted. Only called if `interactive`. */
   key(signal: AbortSignal): Promise<string | undefined>;
   /** Milliseconds since the epoch. */

@@ -60,3 +60,8 @@ export function parseDurationArgument(value: string, minimum?: string): number {
     throw new InvalidArgumentError(`Expected at least ${minimum}.`);
   return ms;
 }
+
+export function parsePort(value: string): number {
+  if (/^[1-9]\d*$/.test(value) && Number(value) <= 65_535) return Number(value);
+  throw new InvalidArgumentError('Expected a port from 1 to 65535.');
+}

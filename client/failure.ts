@@ -1,3 +1,4 @@
+import { RescueError } from '../rescue/error.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 
 /** The exit code for each kind of command failure. */
@@ -34,6 +35,7 @@ const exitCodeOf = {
   BackupFailed: exitCodes.error,
   NotStaged: exitCodes.error,
   RunFailed: exitCodes.error,
+  RescueFailed: exitCodes.error,
   SetupFailed: exitCodes.error,
   Unexpected: exitCodes.error,
   NotAuthenticated: exitCodes.authentication,
@@ -44,6 +46,7 @@ const exitCodeOf = {
   DigestDiffers: exitCodes.refused,
   OtherClustersBackup: exitCodes.refused,
   RefusedByRun: exitCodes.refused,
+  RescueRefused: exitCodes.refused,
   SetupRefused: exitCodes.refused,
   TimedOut: exitCodes.timedOut,
 } as const satisfies Record<string, ExitCode>;
@@ -90,6 +93,8 @@ export function isFailure(error: unknown, ...codes: FailureCode[]): error is Com
 /** Converts any thrown value into a failure. */
 export function failureFrom(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
+  if (error instanceof RescueError)
+    return failure(error.code, { what: error.message, next: error.next, cause: error });
   const { name, message, stack } = error instanceof Error ? error : new Error(String(error));
   const cause = error;
   if (name === 'AbortError') return failure('Cancelled', { what: 'Canceled.', cause });

@@ -16,6 +16,7 @@ import { declarePause, declareResume } from './commands/pause.ts';
 import { declarePractice } from './commands/practice/practice.ts';
 import { declareRecover } from './commands/recover/recover.ts';
 import { declareReport } from './commands/report.ts';
+import { declareRescue } from './commands/rescue/rescue.ts';
 import { declareRuns } from './commands/runs/runs.ts';
 import { declareSchedule } from './commands/schedule/schedule.ts';
 import { declareServe } from './commands/serve/serve.ts';
@@ -32,6 +33,7 @@ const groups: [string, Declare[]][] = [
   [
     'Recovery commands:',
     [
+      declareRescue,
       declareDiagnose,
       declareRecover,
       declareClean,

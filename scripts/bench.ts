@@ -16,8 +16,10 @@ import {
   printEtcd,
   printKubelet,
   printQuorum,
+  printRescue,
   printRunbook,
 } from './bench/print.ts';
+import { measureRescue } from './bench/rescue.ts';
 import { measureEtcd } from './bench/runbooks/etcd.ts';
 import { incidents } from './bench/runbooks/incidents.ts';
 import { kubeadmIncidents } from './bench/runbooks/kubeadm-incidents.ts';
@@ -42,7 +44,7 @@ const { values, positionals } = parseArgs({
   },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|start|checks|fleet|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|start|checks|fleet|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -64,6 +66,9 @@ backup: On one kubeadm master with 200 MB and then 2 GB in etcd, compare EtcdBac
 and \`ssh cat | age\`. Also reports the worker's memory and a client's write latency. Needs 15 GB of disk.
 
 diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five times each.
+
+rescue: On one broken kubeadm master, time \`cpr diagnose ssh://\` and \`cpr rescue\` up to its approval prompt,
+from the installed package.
 
 checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
@@ -143,6 +148,9 @@ try {
       log,
     );
     console.log(values.output === 'json' ? JSON.stringify(rows, null, 2) : `\n${backupTable(rows)}`);
+  } else if (positionals[0] === 'rescue') {
+    const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 1 });
+    printRescue(values.output, await measureRescue(lab, log));
   } else if (incident) {
     const lab = await labUp({ progress, signal, worker: true });
     printRunbook(values.output, await measureRunbook(incident, lab, log));

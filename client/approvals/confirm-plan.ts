@@ -12,6 +12,8 @@ interface Approval {
   quoted: string | undefined;
   /** The approver's name, if already known. */
   by?: string | undefined;
+  /** For a name that cpr discovered, which the user may not know. */
+  showsName?: boolean;
 }
 
 /**
@@ -31,7 +33,7 @@ export async function confirmPlan(context: Context, approval: Approval): Promise
   if (risk === 'reversible') return requireAnswer(context, /^y(es)?$/i, `Approve this plan${as}? [y/N] `);
   const compare =
     risk === undefined ? 'Compare the digest with the digest of the plan that you reviewed.\n' : '';
-  const question = `${compare}To approve${as}, type the cluster name: `;
+  const question = `${compare}To approve${as}, type the cluster name${approval.showsName ? ` (${cluster})` : ''}: `;
   await requireAnswer(context, cluster, question);
 }
 

@@ -18,6 +18,8 @@ export function processIo(): Io {
     stderr.write(`Error: Cannot write the output: ${error.message}\n`);
     process.exit(exitCodes.error);
   });
+  // A command must still clean up after its terminal was closed.
+  stderr.on('error', () => {});
   return {
     out: (text) => void stdout.write(text),
     err: (text) => void stderr.write(text),
@@ -29,6 +31,7 @@ export function processIo(): Io {
     rows: stderr.rows || undefined,
     color: stdout.isTTY && stderr.isTTY && !env['NO_COLOR'] && env['TERM'] !== 'dumb',
     ask: askLine,
+    askSecret,
     key: askKey,
     now: Date.now,
     env,
@@ -55,6 +58,21 @@ async function askLine(
     return [first, ...more].join('\n');
   } finally {
     reader.close();
+  }
+}
+
+async function askSecret(question: string, signal: AbortSignal): Promise<string | undefined> {
+  // In terminal mode, readline does the echoing, and without an output it does none.
+  const reader = createInterface({ input: process.stdin, terminal: true, historySize: 0, signal });
+  reader.on('SIGINT', () => process.emit('SIGINT'));
+  process.stderr.write(question);
+  try {
+    for await (const line of reader) return line;
+    signal.throwIfAborted();
+    return undefined;
+  } finally {
+    reader.close();
+    process.stderr.write('\n');
   }
 }
 

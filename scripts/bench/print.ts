@@ -1,6 +1,7 @@
 import type { ArchiveCost } from './archive.ts';
 import type { CheckRates } from './checks.ts';
 import type { DiagnosisCost } from './diagnosis.ts';
+import type { RescueTimes } from './rescue.ts';
 import type { Share } from './runbooks/etcd-shares.ts';
 import type { EtcdTimes } from './runbooks/etcd.ts';
 import type { KubeletTimes } from './runbooks/kubelet.ts';
@@ -119,6 +120,18 @@ export function printDiagnosis(format: Format, costs: DiagnosisCost[]): void {
     ...rows,
   ])
     console.log(state.padEnd(18) + cells.map((cell) => cell.padStart(13)).join(''));
+}
+
+export function printRescue(format: Format, times: RescueTimes[]): void {
+  if (format === 'json') {
+    console.log(JSON.stringify({ rescues: times }, null, 2));
+    return;
+  }
+  for (const { fault, loginMs, diagnosisMs, planMs, load } of times) {
+    row(`${fault}, load ${load.toFixed(1)}`, 'seconds', 'SSH logins');
+    for (const [what, ms] of Object.entries({ 'SSH login': loginMs, diagnosis: diagnosisMs, plan: planMs }))
+      row(`  ${what}`, secondsOf(ms), (ms / loginMs).toFixed(0));
+  }
 }
 
 export function printArchives(format: Format, costs: ArchiveCost[]): void {

@@ -65,7 +65,7 @@ async function requireFile(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
   throw setupFailed(
     `The kubeconfig ${file} was not found${by}.`,
-    "Specify an administrator's kubeconfig with --kubeconfig.",
+    "Specify an administrator's kubeconfig with --kubeconfig. If the cluster is down or you have none, run `cpr rescue user@master` first.",
   );
 }
 

@@ -1,5 +1,4 @@
-import { InvalidArgumentError } from 'commander';
-import type { Declare } from '../../declare-command.ts';
+import { type Declare, parsePort } from '../../declare-command.ts';
 import type { DevOptions } from './run-dev.ts';
 
 export const declareDev: Declare = (parent) => {
@@ -22,8 +21,3 @@ export const declareDev: Declare = (parent) => {
       await dev(context, options);
     });
 };
-
-function parsePort(value: string): number {
-  if (/^[1-9]\d*$/.test(value) && Number(value) <= 65_535) return Number(value);
-  throw new InvalidArgumentError('Expected a port from 1 to 65535.');
-}

@@ -1,23 +1,26 @@
+import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { type Declare, durationOption } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
+import { addSshOptions } from '../rescue/options.ts';
 import type { MustGatherResult } from './must-gather.ts';
 
 export const declareDiagnose: Declare = (parent) => {
-  parent
+  const command = parent
     .command('diagnose')
     .summary('Find faults and the runbook to fix them')
     .description(
-      'Inspect a cluster through its worker, and show the faults, the evidence, and the runbook that fixes them (or why no runbook applies). This command is read-only.\n\nYou can also diagnose a must-gather. The same rules apply, and neither Temporal nor the cluster is required.',
+      'Inspect a cluster through its worker, and show the faults, the evidence, and the runbook that fixes them (or why no runbook applies). This command is read-only.\n\nYou can also diagnose a cluster over SSH, or a must-gather. The same rules apply, and neither Temporal nor an inventory is required.',
     )
     .argument(
       '<cluster>',
-      'Cluster name from the inventory, or path to a must-gather (a directory or an archive)',
+      'Cluster name from the inventory, a master as ssh://[user@]host[:port], or path to a must-gather (a directory or an archive)',
     )
     .addOption(
       durationOption(
@@ -25,14 +28,29 @@ export const declareDiagnose: Declare = (parent) => {
         'Show a partial result after this time',
         `${DIAGNOSIS_MINUTES}m`,
       ),
-    )
+    );
+  addSshOptions(command)
     .examples(
       ['cpr diagnose prod-eu-1', 'Diagnose a cluster (takes seconds; exits with 3 unless it is healthy)'],
       ['cpr diagnose prod-eu-1 -o wide', 'Include the evidence and its sources'],
       ['cpr diagnose prod-eu-1 -o json', 'Print the diagnosis as JSON'],
+      [
+        'cpr diagnose ssh://ubuntu@10.0.0.11',
+        'Diagnose a cluster that is not set up, from one of its masters',
+      ],
       ['cpr diagnose ./must-gather.tar.gz', 'Diagnose the cluster state captured in a must-gather'],
     )
-    .handle(async (context, cluster: string, { timeout }: { timeout: number }) => {
+    .handle(async (context, cluster: string, options: SshFlags & { timeout: number }) => {
+      if (cluster.startsWith('ssh://')) {
+        const { diagnoseOverSsh } = await import('./over-ssh.ts');
+        return exitCodeOf(await diagnoseOverSsh(context, cluster, options));
+      }
+      const { timeout, ...sshFlags } = options;
+      if (Object.keys(sshFlags).length > 0)
+        throw failure('BadUsage', {
+          what: 'SSH options need an ssh:// target.',
+          next: `Use \`ssh://${cluster}\`.`,
+        });
       if (isPath(cluster)) {
         const { diagnoseMustGather, renderMustGather } = await import('./must-gather.ts');
         const diagnosis = await diagnoseMustGather(context, cluster);
@@ -63,7 +81,7 @@ function isPath(target: string): boolean {
 }
 
 /** Notes do not count as findings, so that users are not pushed to delete intentionally kept files to exit with 0. */
-function exitCodeOf({
+export function exitCodeOf({
   findings,
   healthy,
   mustGather,

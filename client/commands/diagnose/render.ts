@@ -30,7 +30,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
   const blocks = [
     renderHeadline(result, first, view.style),
     first ? renderCause(first, result, view.style) : '',
-    first ? renderFix(result, first, view) : '',
+    first && !view.isRepairNext ? renderFix(result, first, view) : '',
     renderOthers(result, others, view.style),
     notes.map((note) => labeled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
     renderChecks(result, view),

@@ -33,7 +33,7 @@ export function addRestoreOptions(command: CprCommand): CprCommand {
     )
     .option(
       '--off <masters>',
-      'Masters that are powered off and will stay off; two people must sign off on this',
+      'Masters that are powered off and will stay off; the approvers sign off on this',
       collect,
     )
     .optionsGroup('Options:');

@@ -23,7 +23,7 @@ export async function inventoryFor({ io, options }: Context, cluster: string): P
 }
 
 /** Applies the inventory's naming rule early, so that the error is about the name and not about a file. */
-function requireName(cluster: string): void {
+export function requireName(cluster: string): void {
   if (/^[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?$/.test(cluster) && !cluster.startsWith('simulated-')) return;
   throw failure('BadUsage', {
     what: `'${cluster}' is not a valid name for a real cluster.`,

@@ -1,5 +1,7 @@
+import { exists } from '../../../lib/files.ts';
+import { rescuedWith } from '../../../rescue/setup-defaults.ts';
 import { connectAsAdmin } from '../../../setup/cluster/admin.ts';
-import { readClusters } from '../../../setup/inventory/read-entry.ts';
+import { readClusters, readInherited } from '../../../setup/inventory/read-entry.ts';
 import { planSetup, type SetupPlan } from '../../../setup/plan-setup.ts';
 import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
@@ -19,12 +21,29 @@ export async function runSetup(context: Context, cluster: string, options: Setup
   const admin = await connectAsAdmin({ ...options, env, signal });
   try {
     const backupEvery = options.backupEvery ?? (await offerBackups(context, cluster, inventory, options));
-    const request = { ...options, backupEvery, cluster, inventory, signal };
+    const ssh = await sshFromRescue(context, admin.endpoint.authorities, cluster, inventory);
+    const request = { ...ssh, ...options, backupEvery, cluster, inventory, signal };
     const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
     return await confirmAndApply(context, cluster, options, plan);
   } finally {
     admin.api.close();
   }
+}
+
+/** For a new entry whose SSH settings the inventory does not determine. Flags take precedence. */
+async function sshFromRescue(context: Context, authorities: string, cluster: string, inventory: string) {
+  const { identity, ...ssh } = (await rescuedWith(context.io.env, authorities)) ?? {};
+  if (
+    ssh.user === undefined ||
+    (await readClusters(inventory))[cluster] ||
+    (await readInherited(inventory))?.ssh.config
+  )
+    return {};
+  printNote(
+    context,
+    wrapKeepingCode(`The SSH user (${ssh.user}), key and jump host default to those of \`cpr rescue\`.`),
+  );
+  return { ...ssh, ...(identity !== undefined && (await exists(identity)) && { identity }) };
 }
 
 const offeredInterval = '6h';

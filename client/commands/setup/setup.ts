@@ -77,14 +77,14 @@ function asFailure(error: unknown): unknown {
   if (type === 'ApiForbidden') {
     return failure('NotAuthorized', {
       what: `The cluster denied the request: ${message}`,
-      next: 'Setup requires cluster-admin permissions. Pass an admin kubeconfig with --kubeconfig.',
+      next: 'Setup requires cluster-admin permissions. Pass an admin kubeconfig with --kubeconfig. If its certificate has expired, run `cpr rescue user@master` first.',
       cause: error,
     });
   }
   if (name === 'ApplicationFailure' || (error as { status?: number }).status !== undefined) {
     return failure('SetupFailed', {
       what: `Cluster API request failed: ${message}`,
-      next: 'No step was left partially applied. Run the command again when the API responds.',
+      next: 'No step was left partially applied. Run the command again when the API responds. If the cluster is down, repair it over SSH first: `cpr rescue user@master`.',
       cause: error,
     });
   }

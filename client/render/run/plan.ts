@@ -61,20 +61,22 @@ export function abortText({ steps }: Plan): string {
 export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'style'>): string {
   const { plan, digest = '' } = state;
   if (!plan) return '';
-  const dangerous = plan.steps.flatMap((step, index) =>
-    isDangerous(step) ? [renderStepDetails(step, index + 1)] : [],
-  );
   const abort = abortText(plan);
   return [
     style.bold(oneLine(`${headingOf(state)}, plan ${digest.slice(0, SHORT_DIGEST)}`)),
     '',
     labeled('Plan', summaryOf(plan).plan, style),
     '',
-    ...(dangerous.length > 0
-      ? [style.yellow(`${dangerLabel(plan)}:`), ...dangerous]
-      : ['No step is irreversible.']),
+    renderIrreversible(state, { style }) || 'No step is irreversible.',
     ...(abort === '' ? [] : ['', abort]),
   ].join('\n');
+}
+
+/** Empty if every step is reversible. */
+export function renderIrreversible({ plan }: RunState, { style }: Pick<View, 'style'>): string {
+  const steps =
+    plan?.steps.flatMap((step, index) => (isDangerous(step) ? renderStepDetails(step, index + 1) : [])) ?? [];
+  return plan && steps.length > 0 ? [style.yellow(`${dangerLabel(plan)}:`), ...steps].join('\n') : '';
 }
 
 /** An irreversible step has affected the cluster even if its change is reverted later. */
@@ -154,7 +156,7 @@ function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResp
 }
 
 /** How this plan differs from the previous one. */
-function renderDrift({ drifts }: RunState, { wide }: View): string[] {
+export function renderDrift({ drifts }: RunState, { wide }: View): string[] {
   const last = drifts?.at(-1);
   if (!last) return [];
   const head = wrap(`The plan has changed, so earlier approvals no longer count: ${last.why}`);

@@ -92,8 +92,9 @@ function renderWait(state: RunState, view: View): string {
   ]);
 }
 
-function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: View): string {
-  if (outcome.status === 'refused') return renderRefusal(state, { style, wide });
+function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
+  if (outcome.status === 'refused') return renderRefusal(state, view);
+  const { now, style, reportFile } = view;
   const { owed, handOver, status } = outcome;
   const approvers = status === 'terminated' && approvedBy(state);
   return [
@@ -103,7 +104,9 @@ function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: 
     ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
     ...(owed ? [labeled('Follow-up', `${sentenceCase(owed.what)}. Tracked by ${owed.keptBy}.`, style)] : []),
     ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),
-    labeled('Report', '', style, [`cpr report ${state.cluster}`]),
+    reportFile
+      ? `${style.dim('Report')}\n  ${reportFile}`
+      : labeled('Report', '', style, [`cpr report ${state.cluster}`]),
   ].join('\n');
 }
 

@@ -44,6 +44,7 @@ export function fakeConsole({ answers, env = {}, io: changes }: ConsoleOptions =
       printed.err += question;
       return left.shift();
     },
+    askSecret: (question, signal) => io.ask(question, signal),
     key: async () => left.shift(),
     now: () => now,
     env: { CPR_USER: 'anna@bastion', ...env },

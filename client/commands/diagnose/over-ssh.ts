@@ -1,0 +1,33 @@
+import { unknown } from '../../../domain/cluster/reading.ts';
+import { diagnoseCluster } from '../../../rescue/diagnose.ts';
+import { clusterFrom, clusterNameOf } from '../../../rescue/session.ts';
+import type { SshFlags } from '../../../rescue/ssh/routes.ts';
+import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import type { Context } from '../../context.ts';
+import { viewOf } from '../../runs/run-view.ts';
+import { printResult } from '../../terminal/output.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
+import { adviceFor } from '../rescue/advice.ts';
+import { findMasters, showMasters } from '../rescue/connect.ts';
+import { renderHealth } from './render.ts';
+
+/** The read-only part of `cpr rescue`. It takes no lock and stores nothing. */
+export async function diagnoseOverSsh(
+  context: Context,
+  url: string,
+  options: SshFlags & { timeout: number },
+): Promise<HealthCheckResult> {
+  const discovery = await findMasters(context, [url], options);
+  using cluster = clusterFrom(discovery, clusterNameOf(discovery));
+  showMasters(context, cluster.name, discovery);
+  const open = unknown('Temporal is not used', 'cpr diagnose', 'NotAsked');
+  const result = await showWaiting(context, `Inspecting ${cluster.name}`, () =>
+    diagnoseCluster(cluster, { open, signal: context.io.signal, timeoutMs: options.timeout }),
+  );
+  const { inText, inData } = adviceFor(cluster.name, [url.replace(/^ssh:\/\/([^:/]+)$/, '$1')], options);
+  await printResult(context, {
+    data: { ...result, masters: discovery.masters, warnings: discovery.warnings },
+    text: () => inText(renderHealth(inData(result), viewOf(context))),
+  });
+  return result;
+}

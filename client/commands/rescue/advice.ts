@@ -1,0 +1,66 @@
+import { shellCommand } from '../../../lib/shell.ts';
+import { flagsOf } from '../../../rescue/ssh/routes.ts';
+import type { RescueOptions } from './options.ts';
+
+/** Runbooks and findings suggest the commands of a cluster that is set up. These are their equivalents. */
+export interface Advice {
+  /** The command that reaches this cluster. */
+  command: string;
+  /** The same, with the options that determine the first plan. */
+  planCommand: string;
+  inText: (text: string) => string;
+  /** For data that has yet to be wrapped into lines, which may split a command. */
+  inData: <T>(data: T) => T;
+}
+
+export function adviceFor(cluster: string, hosts: string[], options: RescueOptions): Advice {
+  const { local, confirmationWait } = options;
+  const wait = confirmationWait === undefined ? [] : ['--confirmation-wait', `${confirmationWait / 1000}s`];
+  const words = ['cpr', 'rescue', ...(local ? ['--local'] : []), ...hosts, ...flagsOf(options)];
+  const command = shellCommand([...words, ...wait]);
+  const [host, another] = hosts;
+  const url = host?.replace(/^(ssh:\/\/)?/, 'ssh://');
+  const dryRun = `${command} --dry-run`;
+  const equivalents: Record<string, string> = {
+    diagnose:
+      url === undefined || another || local
+        ? dryRun
+        : shellCommand(['cpr', 'diagnose', url, ...flagsOf(options)]),
+    status: dryRun,
+    resolve: `${command} --resolve`,
+    abort: `${command} --resolve abort`,
+  };
+  const name = `(?:${cluster.replaceAll('.', String.raw`\.`)}|<cluster>)(?![\\w-])`;
+  const suggested = new RegExp(
+    `cpr (diagnose(?! '?ssh:)|status|resolve|abort|recover|clean|approve|watch)\\b(?: ${name})?`,
+    'g',
+  );
+  const inText = (text: string) =>
+    text
+      .replaceAll(suggested, (_, verb: string) => equivalents[verb] ?? command)
+      .replaceAll(/( --supersede)? --reason '…'/g, '');
+  return {
+    command,
+    planCommand: shellCommand([...words, ...wait, ...planFlags(options)]),
+    inText,
+    inData: <T>(data: T) =>
+      JSON.parse(JSON.stringify(data), (_, value: unknown) =>
+        typeof value === 'string' ? inText(value) : value,
+      ) as T,
+  };
+}
+
+function planFlags({
+  runbook,
+  node,
+  way,
+  snapshot,
+  intact,
+  setBack,
+  off,
+  breakGlass,
+}: RescueOptions): string[] {
+  const values = Object.entries({ runbook, node, way, snapshot, intact, 'set-back': setBack, off });
+  const flags = values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]));
+  return breakGlass ? [...flags, '--break-glass'] : flags;
+}

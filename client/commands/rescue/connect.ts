@@ -1,0 +1,71 @@
+import pLimit from 'p-limit';
+import { platformOf } from '../../../domain/platform/index.ts';
+import { formatDuration, listOf } from '../../../domain/text.ts';
+import { exists } from '../../../lib/files.ts';
+import { liveLine } from '../../../lib/live-line.ts';
+import { discover, type Discovery } from '../../../rescue/discovery/discover.ts';
+import type { Terminal } from '../../../rescue/ssh/login.ts';
+import { parseDestination } from '../../../rescue/ssh/routes.ts';
+import type { Context } from '../../context.ts';
+import { failure } from '../../failure.ts';
+import { joinNonEmpty, labeled } from '../../render/text.ts';
+import { isText, printNote, styleOf } from '../../terminal/output.ts';
+import type { RescueOptions } from './options.ts';
+
+/** Logs in to the hosts and finds the other masters, with progress and any prompts that this needs. */
+export async function findMasters(
+  context: Context,
+  hosts: string[],
+  { identity, sshConfig, jump, port, local }: RescueOptions,
+  recall?: Parameters<typeof discover>[2],
+): Promise<Discovery> {
+  const { io } = context;
+  const flags = { identity, sshConfig, jump, port };
+  const routes = [
+    ...(local ? [flags] : []),
+    ...[...new Set(hosts)].map((host) => parseDestination(host, flags)),
+  ];
+  for (const file of identity ?? [])
+    if (!file.startsWith('~') && !(await exists(file)))
+      throw failure('BadUsage', {
+        what: `The SSH key ${file} was not found.`,
+        next: 'Name an existing key with -i.',
+      });
+  const line = liveLine(io, isText(context));
+  const since = io.now();
+  const draw = () => line.redraw(() => `… Connecting to the masters, ${formatDuration(io.now() - since)}`);
+  let stop = draw();
+  const oneAtATime = pLimit(1);
+  const terminal: Terminal = {
+    exclusively: (work) =>
+      oneAtATime(() => {
+        stop();
+        return work().finally(() => (stop = draw()));
+      }),
+    say: (sentence) => io.err(`${sentence}\n`),
+    askSecret: (question) => io.askSecret(question, io.signal),
+  };
+  const sudo = { password: io.env['CPR_SUDO_PASSWORD'] || undefined };
+  // Child processes must not inherit it.
+  delete io.env['CPR_SUDO_PASSWORD'];
+  try {
+    return await discover(
+      routes,
+      { signal: io.signal, sudo, terminal: io.interactive ? terminal : undefined },
+      recall,
+    );
+  } finally {
+    stop();
+  }
+}
+
+export function showMasters(context: Context, name: string, { first, masters, warnings }: Discovery): void {
+  const style = styleOf(context);
+  const listed = Object.entries(masters).map(([node, { address }]) => `${node} (${address})`);
+  const lines = [
+    labeled('Cluster', `${name} (${platformOf(first).title})`, style),
+    labeled(listed.length === 1 ? 'Master' : 'Masters', listOf(listed), style),
+    ...warnings.map((warning) => labeled('Warning', warning, style)),
+  ];
+  printNote(context, `${joinNonEmpty(lines)}\n`);
+}

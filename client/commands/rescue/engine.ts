@@ -1,0 +1,62 @@
+import { messageOf } from '../../../domain/text.ts';
+import type { HeldLock } from '../../../rescue/lock.ts';
+import { withRescueWorker } from '../../../rescue/worker.ts';
+import { failure } from '../../failure.ts';
+import type { Gateway } from '../../gateway.ts';
+import { connect, type Session } from '../../temporal/connection/connect.ts';
+import { gatewayOf } from '../../temporal/gateway.ts';
+import { progressOf } from '../../terminal/show-progress.ts';
+import type { Rescue } from './rescue-context.ts';
+
+/** The embedded Temporal server and worker. */
+export interface Engine {
+  gateway: Gateway;
+  client: Session['client'];
+  signingKey: string;
+}
+
+/** `stop` interrupts the rescue if the server exits. */
+export async function withEngine(
+  rescue: Rescue,
+  lock: HeldLock,
+  stop: AbortController,
+  work: (engine: Engine) => Promise<void>,
+): Promise<void> {
+  const { context, cluster, state, options } = rescue;
+  const { signal } = context.io;
+  const request = {
+    cluster,
+    state,
+    lock,
+    signal,
+    confirmationWaitMs: options.confirmationWait,
+    isDryRun: options.dryRun === true,
+    progress: progressOf(context),
+  };
+  let working: Promise<void> | undefined;
+  const connected = async (address: string, signingKey: string) => {
+    // The user's Temporal profile must not apply.
+    const session = await connect({ address, env: { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml' } });
+    const gateway = gatewayOf(session);
+    await work({ gateway, client: session.client, signingKey }).finally(() => gateway.close());
+  };
+  try {
+    await withRescueWorker(request, async ({ address, signingKey }) => {
+      working = connected(address, signingKey);
+      await Promise.allSettled([working]);
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    const what = `The embedded Temporal server ${working ? 'stopped' : 'could not be started'}: ${messageOf(error)}`;
+    stop.abort(
+      failure('RescueFailed', {
+        what,
+        next: `Correct that, then run \`${rescue.advice.command}\` again.`,
+        cause: error,
+      }),
+    );
+    await Promise.allSettled([working]);
+    signal.throwIfAborted();
+  }
+  await working;
+}

@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+import { missingApprovals } from '../../../domain/approvals/approval.ts';
+import { shortRunId } from '../../../domain/run/outcome/archived-report.ts';
+import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
+import type { RunState } from '../../../domain/run/run.ts';
+import { replaceFile } from '../../../lib/atomic-file.ts';
+import type { RunRef } from '../../gateway.ts';
+import { renderEnd } from '../../render/run/run.ts';
+import { viewOf } from '../../runs/run-view.ts';
+import { watchRun } from '../../runs/watch-run.ts';
+import { abortIfAsked, decideOnPlan, decideOnStep } from './decisions.ts';
+import type { Engine } from './engine.ts';
+import { type Rescue, show, withTilde } from './rescue-context.ts';
+
+/** Follows a run, and asks for its approval and about failed steps. Returns when it ends or a question is left open. */
+export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Promise<RunState> {
+  const { context, advice, options } = rescue;
+  const watched = { ...engine.gateway, state: async () => advice.inData(await engine.gateway.state(run)) };
+  let answered: RunState | undefined;
+  const needsAnswer = ({ phase, gate, blocked }: RunState) =>
+    (phase === 'waiting-for-approval' && gate !== undefined && missingApprovals(gate) > 0) ||
+    (blocked !== undefined && blocked.nonce !== answered?.blocked?.nonce);
+  await abortIfAsked(rescue, engine, run);
+  for (;;) {
+    const state = await watchRun(context, watched, run, { from: answered, until: needsAnswer });
+    if (state.outcome) {
+      // They were meant for this run, even if it was resumed and did not need them.
+      delete options.digest;
+      delete options.resolve;
+      return finish(rescue, engine, run);
+    }
+    const decide = state.blocked ? decideOnStep : decideOnPlan;
+    if (!(await decide(rescue, engine, run, state))) {
+      rescue.runs.push({ state: await engine.gateway.state(run) });
+      return state;
+    }
+    answered = state;
+  }
+}
+
+async function finish(rescue: Rescue, { gateway }: Engine, run: RunRef): Promise<RunState> {
+  const { context, advice } = rescue;
+  const { state, report } = await gateway.result(run);
+  const reportFile = join(rescue.state.directory, `${shortRunId(run.runId)}.md`);
+  await replaceFile(reportFile, advice.inText(report), { mode: 0o600 });
+  await rescue.state.update({ isRepairing: false, planned: undefined });
+  rescue.runs.push({ state, reportFile });
+  if (mayHaveMadeChanges(state)) rescue.diagnosis = undefined;
+  show(
+    rescue,
+    renderEnd(advice.inData(state), { ...viewOf(context), reportFile: withTilde(context, reportFile) }),
+  );
+  return state;
+}

@@ -1,0 +1,83 @@
+import { known, timedOut } from '../../../domain/cluster/reading.ts';
+import { headlineOf } from '../../../domain/diagnosis/finding.ts';
+import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { poll } from '../../../lib/wait.ts';
+import { diagnoseCluster } from '../../../rescue/diagnose.ts';
+import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import { exitCodes } from '../../exit-codes.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { viewOf } from '../../runs/run-view.ts';
+import { showWaiting } from '../../terminal/show-progress.ts';
+import { exitCodeOf } from '../diagnose/diagnose.ts';
+import { renderHealth } from '../diagnose/render.ts';
+import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
+import { type Rescue, show } from './rescue-context.ts';
+
+export type Repair = { runbook: string } & Pick<RecoveryRequest, 'node' | 'restore' | 'breakGlass'>;
+
+/** Components that were waiting for the repaired one come back after their own backoff. */
+const SETTLE_MS = 120_000;
+
+/** Diagnoses the cluster, shows the result, and returns what to repair next. */
+export async function findNextRepair(rescue: Rescue): Promise<Repair | undefined> {
+  const { context, cluster, advice, runs } = rescue;
+  const { signal } = context.io;
+  // This rescue holds the lock, so no other run is making changes.
+  const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
+  let status = `Inspecting ${cluster.name}`;
+  const diagnosis = await showWaiting(
+    context,
+    () => status,
+    () =>
+      poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs: DIAGNOSIS_MINUTES * 60_000 }), {
+        until: (result) =>
+          runs.length === 0 || isHealthy(result) || chooseRepair(rescue, result) !== undefined,
+        onWait: ({ findings: [first] }) =>
+          (status = `Waiting for this to clear: ${first ? headlineOf(first) : 'incomplete checks'}`),
+        everyMs: 5000,
+        timeoutMs: SETTLE_MS,
+        signal,
+      }),
+  );
+  rescue.diagnosis = diagnosis;
+  const repair = chooseRepair(rescue, diagnosis);
+  show(
+    rescue,
+    renderHealth(advice.inData(diagnosis), { ...viewOf(context), isRepairNext: repair !== undefined }),
+  );
+  return repair;
+}
+
+export function isHealthy(diagnosis: HealthCheckResult | undefined): boolean {
+  return diagnosis !== undefined && exitCodeOf(diagnosis) === exitCodes.done;
+}
+
+/** The options that select a repair apply only to the first one. */
+function chooseRepair(
+  { options, runs }: Pick<Rescue, 'options' | 'runs'>,
+  diagnosis: HealthCheckResult,
+): Repair | undefined {
+  const given = runs.length === 0 ? options : {};
+  const restore = restoreChoices(given);
+  const named = restore ? restoreRunbook : given.runbook;
+  const { runbook, node = given.node } =
+    (named === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: named }) ?? {};
+  // A repair that did not help would otherwise be proposed indefinitely.
+  const wasTried = runs.some(
+    ({ state }) => state.runbook === runbook && (!node || !state.node || state.node === node),
+  );
+  if (runbook === undefined || wasTried) return undefined;
+  return {
+    runbook,
+    ...(node && { node }),
+    ...(restore && { restore }),
+    ...(options.breakGlass && { breakGlass: true }),
+  };
+}
+
+function diagnosedRepair(diagnosis: HealthCheckResult, named: string | undefined): Repair | undefined {
+  if (isHealthy(diagnosis) || diagnosis.cost.cutShort === timedOut) return undefined;
+  const { runbook, node } = chooseRunbook(diagnosis.findings, named) ?? {};
+  return runbook && { runbook: runbook.name, ...(node !== undefined && { node }) };
+}

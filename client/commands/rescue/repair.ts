@@ -1,0 +1,91 @@
+import type { RunState } from '../../../domain/run/run.ts';
+import type { HeldLock } from '../../../rescue/lock.ts';
+import { failure } from '../../failure.ts';
+import type { RunRef } from '../../gateway.ts';
+import { printNote } from '../../terminal/output.ts';
+import { claimedName } from '../../user-name.ts';
+import { type Engine, withEngine } from './engine.ts';
+import { followRun } from './follow-run.ts';
+import { findNextRepair, type Repair } from './next-repair.ts';
+import type { Rescue } from './rescue-context.ts';
+import { awaitReturnedMasters, settleWatchdogs } from './watchdogs.ts';
+
+/** After this time, a run's wait before planning may be about to expire. */
+const REUSE_MS = 10 * 60_000;
+
+/** Resumes an interrupted repair or makes the `first`, then continues until one does not succeed or none applies. */
+export function repairCluster(
+  rescue: Rescue,
+  lock: HeldLock,
+  stop: AbortController,
+  first: Repair | undefined,
+): Promise<void> {
+  return withEngine(rescue, lock, stop, async (engine) => {
+    try {
+      if (rescue.state.record.isRepairing && !hasSucceeded(await resume(rescue, engine))) return;
+      await terminateAbandonedRun(rescue, engine);
+      for (
+        let repair = first ?? (await findNext(rescue, engine));
+        repair;
+        repair = await findNext(rescue, engine)
+      )
+        if (!hasSucceeded(await followRun(rescue, engine, await openRun(rescue, engine, repair)))) return;
+    } finally {
+      await settleWatchdogs(rescue, engine);
+    }
+  });
+}
+
+function hasSucceeded({ outcome }: RunState): boolean {
+  return outcome !== undefined && ['healed', 'owed', 'resolved'].includes(outcome.status);
+}
+
+async function findNext(rescue: Rescue, engine: Engine): Promise<Repair | undefined> {
+  const repair = await findNextRepair(rescue);
+  // A master's member can join only after its kubelet has been repaired.
+  if (repair && !repair.runbook.startsWith('Etcd')) return repair;
+  return (await awaitReturnedMasters(rescue, engine)) ? findNextRepair(rescue) : repair;
+}
+
+async function resume(rescue: Rescue, engine: Engine): Promise<RunState> {
+  const { context, cluster, state } = rescue;
+  const run = await engine.gateway.runWithId(cluster.name, state.record.approved.at(-1) ?? '');
+  if (!run)
+    throw failure('RescueFailed', {
+      what: `The interrupted repair is missing from the database in ${state.directory}.`,
+      next: 'Add `--resolve discard` to diagnose the cluster again.',
+    });
+  printNote(context, `Resuming ${run.runbook}.\n`);
+  return followRun(rescue, engine, run);
+}
+
+/** A run that was discarded or taken over. Until it ends, its watchdog keeps a temporary override in place. */
+async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, client }: Engine): Promise<void> {
+  const run = await gateway.newestRun(cluster.name);
+  if (run?.status !== 'RUNNING' || run.runId === state.record.planned?.runId) return;
+  await client.workflow
+    .getHandle(run.workflowId, run.runId)
+    .terminate('cpr rescue will not continue this run');
+}
+
+/** Continues the run of a dry run or of a declined plan, which keeps its digest and does not repeat its wait. */
+async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
+  const { context, cluster, state, options } = rescue;
+  const { gateway } = engine;
+  const { planned } = state.record;
+  const request = JSON.stringify([repair, Object.keys(cluster.masters)]);
+  const open = await gateway.newestRun(cluster.name);
+  if (open?.status === 'RUNNING' && open.runId === planned?.runId && request === planned.request) {
+    const maxAgeMs = options.digest === undefined ? REUSE_MS : cluster.policy.gateDeadlineMs;
+    if (context.io.now() - open.startedAt.getTime() < maxAgeMs) return open;
+  }
+  await state.update({ planned: undefined });
+  await terminateAbandonedRun(rescue, engine);
+  const { runbook, ...choices } = repair;
+  const run = await gateway.startRecovery(
+    { ...choices, cluster: cluster.name, requester: claimedName(context), origin: 'cli' },
+    runbook,
+  );
+  await state.update({ planned: { runId: run.runId, request } });
+  return run;
+}

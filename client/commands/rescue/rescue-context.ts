@@ -1,0 +1,35 @@
+import type { RunState } from '../../../domain/run/run.ts';
+import type { DiscoveredCluster } from '../../../rescue/session.ts';
+import type { RescueState } from '../../../rescue/state.ts';
+import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import type { Context } from '../../context.ts';
+import { isText } from '../../terminal/output.ts';
+import type { Advice } from './advice.ts';
+import type { RescueOptions } from './options.ts';
+
+/** One invocation of `cpr rescue`. */
+export interface Rescue {
+  context: Context;
+  cluster: DiscoveredCluster;
+  state: RescueState;
+  advice: Advice;
+  /** `digest` and `resolve` are removed when they have been used. */
+  options: RescueOptions;
+  /** The latest diagnosis, unless a repair has outdated it. */
+  diagnosis?: HealthCheckResult | undefined;
+  /** The last state of each run that was followed. */
+  runs: { state: RunState; reportFile?: string }[];
+  /** What will not happen once the command has ended. */
+  unattended: string[];
+}
+
+/** Prints a section of the text output. */
+export function show({ context, advice }: Rescue, text: string): void {
+  if (isText(context)) context.io.out(`${advice.inText(text)}\n\n`);
+}
+
+/** Shortens a path in the home directory, so that it fits on a line. */
+export function withTilde({ io: { env } }: Context, path: string): string {
+  const home = `${env['HOME']}/`;
+  return path.startsWith(home) ? `~/${path.slice(home.length)}` : path;
+}

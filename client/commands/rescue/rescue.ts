@@ -1,0 +1,58 @@
+import { Option } from 'commander';
+import { type Declare, durationOption } from '../../declare-command.ts';
+import { addRestoreOptions } from '../recover/restore-options.ts';
+import { addSshOptions, type RescueOptions, resolutions } from './options.ts';
+
+export const declareRescue: Declare = (parent) => {
+  const command = parent
+    .command('rescue')
+    .summary('Repair a cluster with only SSH access')
+    .description(
+      'Diagnose and repair a cluster that is not set up for cpr. This needs only SSH and sudo on the masters: no inventory, kubeconfig, working API or Temporal server.\n\nThe command finds the other masters, diagnoses the cluster, shows a plan and asks for approval. It repairs one fault after another, until the cluster is healthy or no runbook applies. After an interruption, run the same command to resume.',
+    )
+    .argument('[hosts...]', 'One or more masters, as [user@]host')
+    .option('--local', 'Use this machine, which is a master')
+    .addOption(
+      new Option('--dry-run', 'Show the next plan and its digest, and change nothing').conflicts([
+        'digest',
+        'resolve',
+        'takeOver',
+        'saveKubeconfig',
+      ]),
+    )
+    .option('--digest <hex>', 'Approve the plan of an earlier --dry-run without prompting')
+    .addOption(
+      new Option('--resolve <action>', 'What to do with a failed step or an interrupted repair').choices(
+        resolutions,
+      ),
+    )
+    .option('--take-over', 'Take over the stale lock of another recovery')
+    .option('--save-kubeconfig <file>', 'Only save an admin kubeconfig from the masters')
+    .option('--name <cluster>', 'Name for the cluster (default: from its kubeconfig)')
+    .option('--runbook <name>', 'Runbook for the first repair (default: based on the diagnosis)')
+    .option('--node <name>', 'Node for the first repair (default: the affected node)')
+    .option(
+      '--break-glass',
+      'If no safer strategy works, propose temporarily granting the kubelet cluster-admin',
+    )
+    .addOption(
+      durationOption(
+        '--confirmation-wait <duration>',
+        'How long an etcd fault must last before a plan is made (default: 2m to 10m)',
+        undefined,
+        '10s',
+      ),
+    );
+  addRestoreOptions(addSshOptions(command))
+    .examples(
+      ['cpr rescue ubuntu@10.0.0.11', 'Repair the cluster that this master belongs to'],
+      ['cpr rescue -i ~/.ssh/prod -J bastion core@master-0', 'Use a key and a jump host'],
+      ['cpr rescue --local', 'Run on the master itself'],
+      ['cpr rescue master-0 --dry-run', 'In a script, show the plan first'],
+      ['cpr rescue master-0 --digest 3f9a0b12c4d5', 'Then approve exactly that plan'],
+    )
+    .handle(async (context, hosts: string[], options: RescueOptions) => {
+      const { runRescue } = await import('./run-rescue.ts');
+      return runRescue(context, hosts, options);
+    });
+};

@@ -1,0 +1,114 @@
+import { writeFile } from 'node:fs/promises';
+import { messageOf } from '../../../domain/text.ts';
+import { adminKubeconfigOn, kubeconfigText } from '../../../rescue/discovery/credential.ts';
+import type { Discovery } from '../../../rescue/discovery/discover.ts';
+import { bestCredential } from '../../../rescue/discovery/machine.ts';
+import { holdLock } from '../../../rescue/lock.ts';
+import { clusterFrom, clusterNameOf } from '../../../rescue/session.ts';
+import { sshSettingsOf } from '../../../rescue/setup-defaults.ts';
+import { findRescue, openState } from '../../../rescue/state.ts';
+import type { Context } from '../../context.ts';
+import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import { failure } from '../../failure.ts';
+import { wrap } from '../../render/text.ts';
+import { printNote, printResult } from '../../terminal/output.ts';
+import { claimedName } from '../../user-name.ts';
+import { adviceFor } from './advice.ts';
+import { findMasters, showMasters } from './connect.ts';
+import { endRescue, rescueFailure } from './ending.ts';
+import { findNextRepair } from './next-repair.ts';
+import type { RescueOptions } from './options.ts';
+import type { Rescue } from './rescue-context.ts';
+import { validateOptions, validateResume } from './validate.ts';
+
+export async function runRescue(outer: Context, hosts: string[], options: RescueOptions): Promise<ExitCode> {
+  validateOptions(hosts, options);
+  const stop = new AbortController();
+  const context = {
+    ...outer,
+    pollMs: outer.pollMs / 2,
+    io: { ...outer.io, signal: AbortSignal.any([outer.io.signal, stop.signal]) },
+  };
+  const { env } = context.io;
+  const discovery = await findMasters(context, hosts, options, async (named) => {
+    const { record } = (await findRescue(env, named)) ?? {};
+    return record?.isRepairing || record?.isWatching ? record.masters : undefined;
+  });
+  const proposedName = options.name ?? clusterNameOf(discovery);
+  if (options.saveKubeconfig !== undefined)
+    return saveKubeconfig(context, discovery, proposedName, options.saveKubeconfig);
+  if (Object.hasOwn(discovery.masters, proposedName))
+    throw failure('BadUsage', {
+      what: `${proposedName} is the name of a master.`,
+      next: 'Choose another --name.',
+    });
+  using state = await openState(env, discovery, proposedName);
+  validateResume(state.record, options);
+  await state.update({
+    name: options.name ?? state.record.name,
+    masters: Object.entries(discovery.masters).map(([name, { address }]) => ({ name, address })),
+    ssh: await sshSettingsOf(discovery.first.login.route),
+  });
+  using cluster = clusterFrom(discovery, state.record.name);
+  showMasters(context, cluster.name, discovery);
+  const advice = adviceFor(cluster.name, hosts, options);
+  const rescue: Rescue = {
+    context,
+    cluster,
+    state,
+    advice,
+    options: { ...options },
+    runs: [],
+    unattended: [],
+  };
+  await underLock(rescue, stop);
+  return await endRescue(rescue, discovery);
+}
+
+async function underLock(rescue: Rescue, stop: AbortController): Promise<void> {
+  const { context, cluster, state, options } = rescue;
+  await using lock = await holdLock(cluster, state, {
+    by: claimedName(context),
+    takeOver: options.takeOver === true,
+    isDecided: options.resolve !== undefined,
+    warn: (sentence) => printNote(context, `${wrap(sentence)}\n`),
+  });
+  lock.lost.addEventListener('abort', () => stop.abort(lock.lost.reason));
+  if (options.resolve === 'discard')
+    await state.update({ approved: state.record.approved.slice(0, -1), isRepairing: false });
+  const { isRepairing, isWatching } = state.record;
+  if (!isRepairing) delete options.resolve;
+  try {
+    // The diagnosis does not wait for Temporal, which may have to be downloaded first.
+    const repair = isRepairing || isWatching ? undefined : await findNextRepair(rescue);
+    if (!repair && rescue.diagnosis) return;
+    const { repairCluster } = await import('./repair.ts');
+    await repairCluster(rescue, lock, stop, repair);
+  } catch (error) {
+    throw rescueFailure(rescue, error);
+  }
+}
+
+async function saveKubeconfig(
+  context: Context,
+  { first, reached }: Discovery,
+  name: string,
+  file: string,
+): Promise<ExitCode> {
+  const { credential } = bestCredential(reached) ?? {};
+  if (!credential || credential.expiresAt < context.io.now())
+    throw failure('RescueFailed', {
+      what: `${adminKubeconfigOn(first)} is expired or unusable on every master.`,
+      next: 'Run the command without --save-kubeconfig first.',
+    });
+  await writeFile(file, kubeconfigText(name, credential), { flag: 'wx', mode: 0o600 }).catch(
+    (error: NodeJS.ErrnoException) => {
+      const what =
+        error.code === 'EEXIST' ? `${file} already exists.` : `Cannot write ${file}: ${messageOf(error)}.`;
+      throw failure('NotWritten', { what, next: 'Name another file.' });
+    },
+  );
+  const text = () => wrap(`Saved ${file}. It gives full control of the cluster, and cannot be revoked.`);
+  await printResult(context, { data: { cluster: name, kubeconfig: file }, text });
+  return exitCodes.done;
+}

@@ -1,0 +1,48 @@
+import { runbooks } from '../../../domain/runbooks/index.ts';
+import type { RescueRecord } from '../../../rescue/state.ts';
+import { failure } from '../../failure.ts';
+import { knownNames } from '../../render/known-names.ts';
+import { SHORT_DIGEST } from '../../render/view.ts';
+import { restoreChoices } from '../recover/restore-options.ts';
+import { requireName } from '../setup/options.ts';
+import type { RescueOptions } from './options.ts';
+
+function badUsage(what: string, next: string): Error {
+  return failure('BadUsage', { what, next });
+}
+
+/** Before any connection is made. */
+export function validateOptions(hosts: string[], options: RescueOptions): void {
+  const { local, name, runbook, digest } = options;
+  if (hosts.length === 0 && !local)
+    throw badUsage(
+      'No master was named.',
+      'Run `cpr rescue user@master`, or `cpr rescue --local` on the master itself.',
+    );
+  if (digest !== undefined && (digest.length < SHORT_DIGEST || !/^[0-9a-f]+$/i.test(digest)))
+    throw badUsage(
+      `--digest needs at least ${SHORT_DIGEST} hexadecimal digits.`,
+      'Use --dry-run to see the plan and its digest.',
+    );
+  const known = runbooks.map((one) => one.name);
+  if (runbook !== undefined && !known.includes(runbook))
+    throw badUsage(`Unknown runbook: ${runbook}.`, knownNames('runbooks', runbook, known));
+  if (name !== undefined) requireName(name);
+  restoreChoices(options);
+}
+
+/** Checks the options against what an earlier command left. */
+export function validateResume(
+  { isRepairing, isWatching, name }: RescueRecord,
+  options: RescueOptions,
+): void {
+  if (options.resolve !== undefined && !isRepairing)
+    throw badUsage('--resolve was given, but no repair of this cluster is unfinished.', 'Remove --resolve.');
+  if ((isRepairing || isWatching) && (options.name ?? name) !== name)
+    throw badUsage(`An unfinished repair knows this cluster as ${name}.`, 'Remove --name.');
+  if (isRepairing && options.dryRun)
+    throw failure('RescueRefused', {
+      what: 'An approved repair is unfinished, so no other plan can be made.',
+      next: 'Remove --dry-run to resume it, or use `--resolve abort` to roll it back.',
+    });
+}

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { runCommandLine } from '../../../client/command-line.ts';
+import { adviceFor } from '../../../client/commands/rescue/advice.ts';
+import { exitCodes } from '../../../client/exit-codes.ts';
+import { fakeConsole } from '../support/console.ts';
+
+describe('cpr rescue', () => {
+  const mistakes = {
+    rescue: /No master was named/,
+    'rescue core@': /not an SSH destination/,
+    'rescue m.invalid --digest abc': /at least 12/,
+    'rescue m.invalid --dry-run --take-over': /cannot be used with/,
+    'rescue m.invalid --runbook EtcdRecover': /Unknown runbook/,
+    'rescue m.invalid -p ssh': /Expected a port/,
+    'rescue m.invalid -i /nonexistent': /was not found/,
+    'rescue m.invalid --confirmation-wait 1s': /at least 10s/,
+    'diagnose prod -J bastion': /need an ssh:\/\/ target/,
+  };
+  for (const [line, message] of Object.entries(mistakes))
+    it(`rejects \`cpr ${line}\` without connecting`, async () => {
+      const terminal = fakeConsole();
+      assert.equal(await runCommandLine(line.split(' '), terminal.io), exitCodes.usage);
+      assert.match(terminal.err(), message);
+    });
+
+  it('suggests only commands that work without an inventory', () => {
+    const { inText, planCommand } = adviceFor('prod', ['core@m0'], { identity: ['my key'], off: ['a', 'b'] });
+    const rescue = "cpr rescue core@m0 -i 'my key'";
+    const suggestions = {
+      'cpr recover prod --node m1': `${rescue} --node m1`,
+      'Run `cpr recover --break-glass`.': `Run \`${rescue} --break-glass\`.`,
+      "cpr resolve prod skip --reason '…'": `${rescue} --resolve skip`,
+      'cpr diagnose prod -o wide': "cpr diagnose ssh://core@m0 -i 'my key' -o wide",
+      'cpr explain EtcdRecovery': 'cpr explain EtcdRecovery',
+    };
+    for (const [before, after] of Object.entries(suggestions))
+      assert.deepEqual([inText(before), inText(after)], [after, after]);
+    assert.equal(planCommand, `${rescue} --off a,b`);
+  });
+});

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { exitCodes } from '../../../client/exit-codes.ts';
+import { poll } from '../../../lib/wait.ts';
+import { approvalPrompt, approve, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
+
+const { sh, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', { masters: 1 });
+const rescue = `cpr rescue ${host()}`;
+
+test('one command renews certificates that expired during a shutdown, and its last screen sets the cluster up', async (t) => {
+  await apply('certificates-expired-after-shutdown');
+  const ada = await stranger();
+  const terminal = ada.start(rescue);
+  await terminal.answer(hostKeyPrompt, 'yes');
+  await approve(terminal, 'ControlPlaneCertificates');
+  await expectRescued(t, ada, terminal);
+  const [save = '', setup = ''] =
+    terminal.screen().match(/cpr (rescue .* --save-kubeconfig|setup) .*/g) ?? [];
+  assert.equal((await ada.sh(save)).code, 0);
+  assert.match((await ada.sh(save)).text, /already exists/);
+  t.diagnostic((await ada.sh('grep server: *.conf')).text);
+  const planned = await ada.sh(`${setup} --dry-run`);
+  assert.equal(planned.code, 0, planned.text);
+  assert.match(planned.text, /SSH user \(core\), key and jump host default to those of `cpr rescue`/);
+});
+
+test('nothing changes until a script approves the digest of its dry run', async () => {
+  await apply('kubelet-certificate-missing');
+  const ada = await admin();
+  const files = () => sh('master-0', 'ls -lR --full-time /var/lib/kubelet/pki /etc/kubernetes');
+  const before = await files();
+  const declined = ada.start(rescue);
+  await declined.answer(approvalPrompt, 'no');
+  assert.match(await declined.exits(exitCodes.usage), /Nothing was changed/);
+  assert.equal((await ada.sh(rescue)).code, exitCodes.waiting);
+  const dry = await ada.sh(`${rescue} --dry-run -o json`);
+  assert.equal(dry.code, 0, dry.text);
+  const wrong = await ada.sh(`${rescue} --digest 0123456789ab`);
+  assert.equal(wrong.code, exitCodes.refused, wrong.text);
+  assert.equal(await files(), before);
+  const done = await ada.sh(`${rescue} --digest ${JSON.parse(dry.stdout).digest} -o json`);
+  assert.equal(done.code, 0, done.text);
+  const { healthy, runs } = JSON.parse(done.stdout);
+  assert.deepEqual([healthy, runs.length, runs[0].state.outcome.status], [true, 1, 'healed']);
+});
+
+test('a failed step can be retried, and Ctrl-C keeps the repair and its lock', async (t) => {
+  await apply('kubelet-certificate-missing');
+  const [ada, grace] = [await admin(), await admin('grace')];
+  await sh('master-0', 'mkdir -p /var/lib/kubelet-recovery; mount -o bind,ro /var/lib/kubelet-recovery{,}');
+  const first = ada.start(rescue);
+  await approve(first, 'KubeletAuthRecovery');
+  await first.expect(/Type retry, abort or quit: /);
+  await sh('master-0', 'umount /var/lib/kubelet-recovery');
+  first.type('retry\r');
+  await first.expect(/▸ +\d+ +Verify/);
+  first.type('\u0003');
+  assert.match(await first.exits(exitCodes.usage), /Interrupted\..* The repair is unfinished/);
+  t.diagnostic(first.screen());
+  assert.match((await grace.sh(rescue)).text, /a rescue by ada@\S+ holds the cluster lock/);
+  assert.equal((await ada.sh(`${rescue} --dry-run`)).code, exitCodes.refused);
+  assert.match(await expectRescued(t, ada, ada.start(rescue)), /Resuming KubeletAuthRecovery/);
+});
+
+test('a rescue whose machine sleeps is taken over only on request, and then changes nothing more', async (t) => {
+  await apply('kubelet-certificate-missing');
+  const [ada, grace] = [await admin(), await admin('grace')];
+  const sleeping = ada.start(rescue);
+  await approve(sleeping, 'KubeletAuthRecovery');
+  await sleeping.expect(/Approved/);
+  sleeping.signal('SIGSTOP');
+  t.after(() => sleeping.wake());
+  assert.equal((await grace.sh(`${rescue} --take-over`)).code, exitCodes.refused);
+  const isStale = async () => (await grace.sh(rescue)).text.includes('The lock is stale');
+  assert.ok(await poll(isStale, { everyMs: 10_000, maxTries: 20 }));
+  const second = grace.start(`${rescue} --take-over`);
+  await approve(second, 'KubeletAuthRecovery');
+  await expectRescued(t, grace, second);
+  const changes = () => sh('master-0', 'journalctl -q -t control-plane-recovery');
+  const before = await changes();
+  sleeping.wake();
+  assert.match(await sleeping.exits(exitCodes.refused), /Another rescue has taken over the lock/);
+  const again = await ada.sh(rescue);
+  assert.equal(again.code, 0, again.text);
+  assert.equal(await changes(), before);
+});

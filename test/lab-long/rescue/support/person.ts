@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  appendFileSync,
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import type { Lab } from '../../../../lab/lab.ts';
+import { mustRun, run } from '../../../../lib/process.ts';
+import { silentProgress } from '../../../../lib/progress.ts';
+import { poll } from '../../../../lib/wait.ts';
+import { resolveTemporalBinary } from '../../../../worker/local-server/binary.ts';
+import { installed, packed, root } from '../../../installed/support/install.ts';
+
+const UID = '47000';
+
+export type Person = Awaited<ReturnType<typeof newPerson>>;
+
+function sharedDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'cpr-person-'));
+  chmodSync(directory, 0o755);
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** Installs the package, and returns a PATH with `cpr` and `temporal`. Any user must be able to run `existing`. */
+export async function installCpr(existing = process.env['CPR_TEST_BIN']): Promise<string> {
+  const prefix = sharedDirectory();
+  if (existing === undefined) await installed(await packed(root, prefix), prefix);
+  copyFileSync(await resolveTemporalBinary({ progress: silentProgress() }), join(prefix, 'temporal'));
+  return `${existing ?? join(prefix, 'bin')}:${prefix}:/usr/bin:/bin`;
+}
+
+/** An ordinary user whose home has only an SSH key. The account exists only in the mount namespace of each command. */
+export async function newPerson(lab: Lab, path: string, name = 'ada') {
+  const directory = sharedDirectory();
+  const [home, passwd] = [join(directory, name), join(directory, 'passwd')];
+  writeFileSync(passwd, `${readFileSync('/etc/passwd', 'utf8')}${name}:x:${UID}:${UID}::${home}:/bin/bash\n`);
+  mkdirSync(join(home, '.ssh'), { recursive: true, mode: 0o700 });
+  copyFileSync(join(lab.dir, 'ssh/id'), join(home, '.ssh/id_ed25519'));
+  writeFileSync(join(home, '.ssh/known_hosts'), '');
+  await mustRun(['chown', '-R', `${UID}:${UID}`, home]);
+  const asUser = (...argv: string[]) =>
+    [
+      ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/passwd && exec "$@"', passwd],
+      ['setpriv', `--reuid=${UID}`, `--regid=${UID}`, '--clear-groups'],
+      ['env', '-i', '-C', home, `HOME=${home}`, `USER=${name}`, `PATH=${path}`, 'TERM=xterm', ...argv],
+    ].flat();
+  return {
+    home,
+    /** Without a terminal. */
+    async sh(command: string) {
+      const { code, stdout, stderr } = await run(asUser('sh', '-c', command), { timeoutMs: 900_000 });
+      return { code, stdout, text: (stdout + stderr).replaceAll(/\s+/g, ' ') };
+    },
+    /** In a terminal with 80 columns. */
+    start: (command: string) =>
+      inTerminal(
+        asUser('script', '-qefc', `stty cols 80 rows 50; echo "pid $$"; exec ${command}`, '/dev/null'),
+      ),
+    trustHostKeys(nodes = lab.masters) {
+      for (const node of nodes)
+        appendFileSync(
+          join(home, '.ssh/known_hosts'),
+          `${lab.address(node)} ${readFileSync(join(lab.dir, `ssh/${node}.pub`), 'utf8')}`,
+        );
+    },
+  };
+}
+
+function inTerminal([command = '', ...args]: string[]) {
+  const child = spawn(command, args);
+  process.once('exit', () => child.kill());
+  const exited = once(child, 'close');
+  let output = '';
+  let read = 0;
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (output += text));
+  const screen = () => screenOf(output);
+  /** Waits for output after the last match, including lines that are redrawn. */
+  async function expect(pattern: RegExp): Promise<void> {
+    const isOver = () => pattern.test(output.slice(read)) || child.exitCode !== null || isAsking();
+    await poll(isOver, { everyMs: 50, timeoutMs: 900_000 });
+    const match = pattern.exec(output.slice(read));
+    if (!match) child.kill();
+    assert.ok(match, `expected ${pattern} in:\n${screen()}`);
+    read += match.index + match[0].length;
+  }
+  const isAsking = () =>
+    /or quit: |type the cluster name|\[y\/N\]|fingerprint\]\)\?/.test(output.slice(read));
+  return {
+    screen,
+    expect,
+    type: (keys: string) => void child.stdin.write(keys),
+    async answer(pattern: RegExp, line: string) {
+      await expect(pattern);
+      child.stdin.write(`${line}\r`);
+    },
+    signal: (signal: NodeJS.Signals) => process.kill(Number(/pid (\d+)/.exec(output)![1]), signal),
+    /** After SIGSTOP. `script` stops and continues together with its command. */
+    wake: () => void child.kill('SIGCONT'),
+    /** Returns the screen, unwrapped. Fails at an unexpected prompt. */
+    async exits(expected: number): Promise<string> {
+      await poll(() => child.exitCode !== null || isAsking(), { everyMs: 100, timeoutMs: 1_200_000 });
+      child.kill();
+      const [code] = await exited;
+      assert.equal(code, expected, screen());
+      return screen().replaceAll(/\s+/g, ' ');
+    },
+  };
+}
+
+/** What remains after the live lines have been erased. */
+function screenOf(output: string): string {
+  const lines = [''];
+  // oxlint-disable-next-line no-control-regex -- the pattern is meant to match escape sequences
+  for (const [index, part] of output.split(/\r(?:\u001b\[(\d+)A)?\u001b\[J/).entries()) {
+    if (index % 2 === 1) lines.splice(-1 - Number(part ?? 0), Infinity, '');
+    else lines.push(...(lines.pop()! + stripVTControlCharacters(part).replaceAll('\r', '')).split('\n'));
+  }
+  return lines.slice(1).join('\n');
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { exitCodes } from '../../../client/exit-codes.ts';
+import { startWriter } from '../../lab/support/writer.ts';
+import { approvalPrompt, approve, confirm, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
+
+const { lab, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', { masters: 3 });
+const rescue = `cpr rescue ${host()}`;
+
+test('certificates that expired during a shutdown are renewed, and a concurrent rescue is refused', async (t) => {
+  await apply('certificates-expired-after-shutdown');
+  const [ada, grace] = [await stranger(), await admin('grace')];
+  const terminal = ada.start(rescue);
+  for (const _ of lab.masters) await terminal.answer(hostKeyPrompt, 'yes');
+  await terminal.expect(approvalPrompt);
+  const other = grace.start(`cpr rescue ${host('master-2')}`);
+  assert.match(await other.exits(exitCodes.refused), /a rescue by ada@\S+ holds the cluster lock/);
+  t.diagnostic(other.screen());
+  assert.match(
+    await ada.start(`cpr rescue ${host('master-1')}`).exits(exitCodes.refused),
+    /is running on this machine/,
+  );
+  confirm(terminal, 'ControlPlaneCertificates');
+  await expectRescued(t, ada, terminal);
+});
+
+test('a corrupt member is replaced, although the command is killed after the removal', async (t) => {
+  await apply('etcd-data-corrupt');
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  const ada = await admin();
+  const first = ada.start(rescue);
+  await approve(first, 'EtcdRecovery');
+  await first.expect(/✓ +\d+ +Remove the old member/);
+  first.signal('SIGKILL');
+  await first.exits(137);
+  t.diagnostic(first.screen());
+  assert.match(await expectRescued(t, ada, ada.start(rescue)), /Resuming EtcdRecovery/);
+  const { acknowledged, lost } = await writer.finish();
+  t.diagnostic(`${acknowledged} writes were acknowledged`);
+  assert.deepEqual([acknowledged > 20, lost], [true, []]);
+});
+
+test('a lost quorum is restored, starting from a master that lost its data', async (t) => {
+  await lab.kubectl(['create', 'configmap', 'before-the-loss']);
+  await apply('etcd-quorum-lost', 'master-1');
+  const ada = await admin();
+  const terminal = ada.start(`${rescue} --confirmation-wait 20s`);
+  await approve(terminal, 'EtcdQuorumRestore');
+  await expectRescued(t, ada, terminal);
+  await lab.kubectl(['delete', 'configmap', 'before-the-loss']);
+});
