@@ -78,7 +78,9 @@ export function withWorkers(
   };
   const explainHostKeyError = (node: string) => (error: Error) => {
     const address = workers[node]?.address;
-    if (address === undefined || !/host key verification failed/i.test(error.message)) throw error;
+    // A rescue uses the person's own known_hosts, and has its own advice.
+    if (address === undefined || cluster.session || !/host key verification failed/i.test(error.message))
+      throw error;
     throw failure('NodeUnreachable', unknownHostKeyMessage(node, address));
   };
   return {

@@ -26,6 +26,8 @@ export interface LockRequest {
 export interface HeldLock extends AsyncDisposable {
   /** Throws unless this rescue still has the lock. */
   confirm(): Promise<void>;
+  /** Like `confirm`, but always tells the masters, who must learn that a repair has begun. */
+  renew(): Promise<void>;
   /** Aborts when the lock was taken over, such as after a laptop slept. */
   lost: AbortSignal;
 }
@@ -39,7 +41,9 @@ export async function holdLock(
   const { record } = state;
   const access = { cluster, transport: cluster.session.transportTo(cluster) };
   const lock = createClusterLock(access, {
-    kind: 'rescue',
+    get kind() {
+      return record.isRepairing ? 'rescue' : 'planning';
+    },
     id: record.lockId,
     description: `a rescue by ${request.by}`,
   });
@@ -49,7 +53,7 @@ export async function holdLock(
     if (record.isRepairing)
       request.warn('Your interrupted repair was taken over, so it will not be resumed.');
     await lock.release();
-    await state.update({ lockId: randomUUID(), approved: [], isRepairing: false });
+    await state.update({ lockId: randomUUID(), planned: undefined, isRepairing: false });
     return holdLock(cluster, state, request);
   }
   // Checked on all masters first, so that a holder that reaches only some of them is not taken over on the others.
@@ -76,6 +80,10 @@ export async function holdLock(
   return {
     lost: lost.signal,
     confirm: async () => expectNoConflict(await lock.confirm()),
+    async renew() {
+      const other = await lock.acquire().catch(unavailable);
+      if (other) throw heldByOther(other);
+    },
     async [Symbol.asyncDispose]() {
       clearInterval(renewal);
       const remaining = record.isRepairing ? [] : await lock.release();
@@ -91,7 +99,7 @@ function requireUninterruptedLock(readings: LockReading[]): void {
   if (readings.some(({ state }) => state === 'own')) return;
   throw new RescueError(
     'RescueRefused',
-    'The interrupted repair has lost its lock, probably in a reboot. Someone else may have changed the cluster since.',
+    'The interrupted repair has lost its lock on the masters. Someone else may have changed the cluster since.',
     'If nobody has, add `--resolve retry` to resume it. Otherwise add `--resolve discard` to diagnose the cluster again.',
   );
 }
@@ -108,7 +116,7 @@ function heldByOther(conflict: LockReading): RescueError {
     `Another recovery is in progress: ${describeHolder(conflict)}.`,
     conflict.ageMs < STALE_MS
       ? `Let it finish. If it has stopped, its lock becomes stale after ${STALE_MS / 1000} s, and you can add --take-over.`
-      : 'The lock is stale, but that recovery may be halfway through a repair, and is best resumed where it was started. If that is impossible, add --take-over.',
+      : 'The lock is stale, but that recovery may be halfway through a repair, and is best resumed where it was started. If that is impossible, use --take-over, without --dry-run.',
   );
 }
 

@@ -1,10 +1,10 @@
 import { PassThrough } from 'node:stream';
 import { type ClusterConnection, masterOf, type Session } from '../activities/connections/cluster.ts';
 import { createScriptTransport } from '../activities/connections/node/script-transport.ts';
-import { failure, messageOf } from '../activities/failure.ts';
+import { failure } from '../activities/failure.ts';
 import { defaultEtcdPolicy, defaultPolicy } from '../domain/run/policy/policy.ts';
 import { adminKubeconfigOn, type Credential, hostOf, targetThrough } from './discovery/credential.ts';
-import type { Discovery } from './discovery/discover.ts';
+import { describeLoginFailure, type Discovery } from './discovery/discover.ts';
 import { bestCredential, inspectMachine, type Machine } from './discovery/machine.ts';
 import { reachNode } from './discovery/reach-node.ts';
 import type { Login } from './ssh/login.ts';
@@ -48,7 +48,7 @@ export function clusterNameOf({ reached, masters }: Discovery): string {
   return Object.hasOwn(masters, name) ? `${name}-cluster` : name;
 }
 
-function createSession({ first, reached, unreachable }: Discovery, signal: AbortSignal): RescueSession {
+function createSession({ first, reached, unreachable, sudo }: Discovery, signal: AbortSignal): RescueSession {
   const machines = new Map(reached.map((machine) => [machine.name, machine]));
   const lost = new Set<string>();
   const attempts = new Map<string, { until: number; result: Promise<Machine | string> }>();
@@ -62,7 +62,7 @@ function createSession({ first, reached, unreachable }: Discovery, signal: Abort
     if (last && performance.now() < last.until) return last.result;
     const attempt = {
       until: Infinity,
-      result: reachNode(first, node, { signal, sudo: {} }).catch(messageOf),
+      result: reachNode(first, node, { signal, sudo }).catch(describeLoginFailure),
     };
     attempts.set(node.name, attempt);
     return attempt.result.finally(() => (attempt.until = performance.now()));

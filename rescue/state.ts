@@ -22,9 +22,9 @@ const recordSchema = z.object({
   lockId: z.uuid(),
   /** The last run that was started, and what for. A plan's digest is valid only within its run. */
   planned: z.object({ runId: z.string(), request: z.string() }).optional(),
-  /** The Temporal run IDs of the recoveries that were approved here. No other run may change the cluster. */
+  /** The Temporal run IDs of the recoveries that were approved here. Only they and their watchdogs make changes. */
   approved: z.array(z.string()),
-  /** The last of them has not ended. */
+  /** The last of them has neither ended nor been abandoned. */
   isRepairing: z.boolean(),
   /** A watchdog has work left. */
   isWatching: z.boolean(),

@@ -55,7 +55,7 @@ export async function withRescueWorker<T>(
   cluster.session.beforeChange = () => lock.confirm();
   const options = {
     inventory,
-    activities: createActivities(inventory, guardChanges(request)),
+    activities: createActivities(inventory, { beforeChange: guardChanges(request) }),
     logger: createLogger({ destination: join(state.directory, 'worker.log') }),
     dbFile: join(state.directory, 'temporal.db'),
     headless: true,
@@ -89,14 +89,15 @@ export function guardChanges({
   lock,
   isDryRun,
   signal,
-}: Omit<WorkerRequest, 'cluster' | 'progress'>): ChangeGuard {
+}: Omit<WorkerRequest, 'cluster' | 'progress'>): ChangeGuard['beforeChange'] {
   return async (cluster) => {
     const { info, cancelled } = Context.current();
     // When the worker stops, it returns the attempt to Temporal.
     if (signal.aborted || isDryRun) await cancelled;
     const { workflowId, runId } = info.workflowExecution ?? {};
-    const isApproved = (id: string) => id === runId || guardWorkflowId(cluster, nodeRunId(id)) === workflowId;
-    if (!state.record.approved.some(isApproved))
+    const { approved, isRepairing } = state.record;
+    const isOwnGuard = approved.some((id) => guardWorkflowId(cluster, nodeRunId(id)) === workflowId);
+    if (!isOwnGuard && !(isRepairing && approved.at(-1) === runId))
       throw failure('PreconditionFailed', 'this run was not approved in this rescue');
     await lock.confirm();
   };

@@ -6,7 +6,7 @@ import { clusterOf } from '../activities/connections/cluster.ts';
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/decide/index.ts';
 import { createClusterActivities, transportTo } from '../activities/index.ts';
-import { lockForRun } from '../activities/lock/run-lock.ts';
+import { adoptRunLock, lockForRun } from '../activities/lock/run-lock.ts';
 import { createNotifyActivities } from '../activities/notify/notify.ts';
 import { createReportActivities } from '../activities/reports/keep-report.ts';
 import { createScriptedActivities } from '../activities/scripted/activities.ts';
@@ -59,9 +59,15 @@ export function createActivities(inventory: Inventory, guard = lockMasters(inven
 
 function lockMasters(inventory: Inventory): ChangeGuard {
   const lookup = lookupIn(realClusters(inventory));
-  return async (name) => {
-    const cluster = lookup(name);
-    if (cluster) await lockForRun({ cluster, transport: transportTo(cluster) });
+  return {
+    async beforeChange(name) {
+      const cluster = lookup(name);
+      if (cluster) await lockForRun({ cluster, transport: transportTo(cluster) });
+    },
+    onRead(name) {
+      const cluster = lookup(name);
+      if (cluster) adoptRunLock(cluster, transportTo);
+    },
   };
 }
 

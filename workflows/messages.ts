@@ -53,6 +53,17 @@ export const pauseStateQuery = defineQuery<PauseState>('state');
 export const releasedSignal = defineSignal('released');
 export const overrideStateQuery = defineQuery<OverrideState>('state');
 
+/** `OldMemberGuard` workflow. */
+export const guardStateQuery = defineQuery<GuardState>('state');
+
+export interface GuardState {
+  /** Masters that may still have old data. */
+  silent: string[];
+  /** Masters that have returned but are not voting members yet. */
+  fenced: string[];
+  told: string[];
+}
+
 /** `KubeletFollowUp` workflow. */
 export const followUpStateQuery = defineQuery<FollowUpState>('debt');
 /** The node was recovered again and has a new certificate. */

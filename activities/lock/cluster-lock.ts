@@ -20,7 +20,8 @@ export interface ClusterLock {
 }
 
 export interface LockHolder {
-  kind: 'worker' | 'rescue';
+  /** `planning` is a rescue without an approved plan. */
+  readonly kind: 'worker' | 'rescue' | 'planning';
   id: string;
   /** Shown to anyone who is refused. */
   description: string;
@@ -40,14 +41,18 @@ export interface LockReading {
 export const RENEW_MS = 10_000;
 /** A lock that was not renewed for this long can be taken over. */
 export const STALE_MS = 60_000;
-const TRUSTED_MS = STALE_MS / 2;
-const SCRIPT_TIMEOUT_MS = 12_000;
+const TRUSTED_MS = 40_000;
+const ASK_ALL_EVERY = 4;
+const SCRIPT_TIMEOUT_MS = 15_000;
 
 type Access = Pick<ClusterAccess, 'cluster' | 'transport'>;
 
 export function createClusterLock(access: Access, holder: LockHolder): ClusterLock {
   const masters = Object.keys(access.cluster.masters);
   const locked = new Set<string>();
+  let responding: string[] = [];
+  let rounds = 0;
+  let sentKind = holder.kind;
   let pending: Promise<LockReading | undefined> | undefined;
   // By the wall clock, because the monotonic clock stops while a laptop sleeps.
   let renewedAt = -Infinity;
@@ -58,7 +63,12 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
 
   async function take(how: string): Promise<LockReading | undefined> {
     const startedAt = Date.now();
-    const readings = await send(access, holder, how, masters);
+    const recent = responding;
+    responding = [];
+    // Waiting for a dead master in every round would delay the steps, and with the pod transport create many pods.
+    const asksAll = recent.length === 0 || ++rounds % ASK_ALL_EVERY === 0;
+    const readings = await send(access, holder, how, asksAll ? masters : recent);
+    responding = readings.map(({ node }) => node);
     const nodesThatWere = (wanted: string) =>
       readings.flatMap(({ node, state }) => (state === wanted ? node : []));
     for (const node of [...nodesThatWere('free'), ...nodesThatWere('own')]) locked.add(node);
@@ -68,7 +78,13 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
     return conflict;
   }
 
-  const acquire = (how = 'acquire') => (pending ??= take(how).finally(() => (pending = undefined)));
+  async function acquire(how = 'acquire'): Promise<LockReading | undefined> {
+    // Callers share a renewal that is under way, unless the holder's kind has changed since it began.
+    if (sentKind !== holder.kind) await pending?.catch(() => {});
+    sentKind = holder.kind;
+    return await (pending ??= take(how).finally(() => (pending = undefined)));
+  }
+
   return {
     check: () => send(access, holder, 'check', masters),
     acquire,

@@ -80,11 +80,17 @@ export function targetThrough(login: Login, { server, tls }: Credential): ApiTar
   return { server: server.origin, tls, agent, close: () => agent.destroy() };
 }
 
-/** For use outside the cluster, where OpenShift's internal name does not resolve. */
-export function kubeconfigText(name: string, { server, tls }: Credential): string {
+/** For use outside the cluster, where neither OpenShift's internal name nor Kubespray's loopback address works. */
+export function kubeconfigText(name: string, { server, tls }: Credential, master: string): string {
+  const url = server.origin
+    .replace('//api-int.', '//api.')
+    .replace(
+      /(?<=\/\/)(127\.0\.0\.1|localhost|\[::1\])(?=:|$)/,
+      master.includes(':') ? `[${master}]` : master,
+    );
   const [ca, cert, key] = [tls.ca, tls.cert, tls.key].map((pem) => pem.toString('base64'));
   const endpoint = {
-    server: server.origin.replace('//api-int.', '//api.'),
+    server: url,
     'certificate-authority-data': ca,
   };
   return stringify({

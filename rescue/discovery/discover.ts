@@ -5,10 +5,17 @@ import { internalAddress } from '../../activities/worker-access.ts';
 import { type Managed, managerOf } from '../../domain/platform/cluster-api.ts';
 import { RescueError } from '../error.ts';
 import { logIn, type LoginContext } from '../ssh/login.ts';
-import { isHostName, type Route } from '../ssh/routes.ts';
+import { isHostName, labelOf, type Route } from '../ssh/routes.ts';
 import { targetThrough } from './credential.ts';
 import { bestCredential, inspectMachine, isNode, type Machine, type NodeAddress } from './machine.ts';
-import { listedMasters, type Master, mastersOf, requireOneCluster } from './masters.ts';
+import {
+  distinct,
+  listedMasters,
+  type Master,
+  mastersOf,
+  requireOneCluster,
+  requireOriginal,
+} from './masters.ts';
 import { reachNode } from './reach-node.ts';
 
 export interface Discovery extends Managed {
@@ -18,6 +25,7 @@ export interface Discovery extends Managed {
   masters: Record<string, Master>;
   /** Why, by node name. */
   unreachable: Map<string, string>;
+  sudo: LoginContext['sudo'];
   /** What the person should know about this list. */
   warnings: string[];
 }
@@ -34,7 +42,7 @@ export async function discover(
   context: LoginContext,
   recall: (named: Machine[]) => Promise<NodeAddress[] | undefined> = async () => undefined,
 ): Promise<Discovery> {
-  const { named, first, warnings } = await inspectNamed(routes, context);
+  const { named, first, down, warnings } = await inspectNamed(routes, context);
   const [nodes, recalled] = await Promise.all([listMasterNodes(named, context.signal), recall(named)]);
   const registered = [...nodes.flatMap(addressOfNode), ...(recalled ?? [])];
   const reached = [...named];
@@ -58,15 +66,26 @@ export async function discover(
     context.signal.throwIfAborted();
   }
   const listed = listedMasters(reached, registered);
+  if (reached.length > named.length) requireOriginal(named, listed);
   for (const [node, error] of failures)
     if (!reached.some((machine) => isNode(machine, node)))
-      warnings.push(`${node.name ?? 'A possible master'}: ${describe(error)}`);
+      warnings.push(`${node.name ?? 'A possible master'}: ${describeLoginFailure(error)}`);
   if (listed.length === 0)
     warnings.push(
       "Neither the API nor etcd's data lists the masters. If the cluster has others, name all of them on the command line.",
     );
+  // Without a complete list, the person's word counts: an extra master can only prevent a repair.
+  const unlisted = listed.length < 3 ? down.map((host) => ({ name: host, address: host })) : [];
   const unreachable = new Map([...failures].map(([{ name = '' }, error]) => [name, messageOf(error)]));
-  return { first, reached, unreachable, masters: mastersOf(reached, listed), warnings, ...managerOf(nodes) };
+  return {
+    first,
+    reached,
+    unreachable,
+    masters: mastersOf(reached, distinct([...listed, ...unlisted])),
+    sudo: context.sudo,
+    warnings,
+    ...managerOf(nodes),
+  };
 }
 
 async function inspectNamed(routes: Route[], context: LoginContext) {
@@ -85,10 +104,11 @@ async function inspectNamed(routes: Route[], context: LoginContext) {
   const named = machines.filter(
     (one) => one === machines.find(({ id, name }) => id === one.id && name === one.name),
   );
-  return { named, first, warnings: errors.map(describe) };
+  const down = routes.filter((_, index) => results[index]?.status === 'rejected').map(labelOf);
+  return { named, first, down, warnings: errors.map(describeLoginFailure) };
 }
 
-function describe(error: unknown): string {
+export function describeLoginFailure(error: unknown): string {
   const isCorrectable = error instanceof RescueError && error.code !== 'RescueFailed';
   return isCorrectable ? `${error.message} ${error.next}` : messageOf(error);
 }
@@ -96,7 +116,12 @@ function describe(error: unknown): string {
 /** Possible peers are tried only if the list is suspiciously short, because their addresses may have new owners. */
 function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[] {
   const listed = listedMasters(reached, registered);
-  const possible = reached.flatMap(({ possiblePeers }) => possiblePeers).map((address) => ({ address }));
+  const possible = reached
+    .flatMap(({ possiblePeers, externalEtcd }) => [
+      ...possiblePeers,
+      ...(listed.length === 0 ? externalEtcd : []),
+    ])
+    .map((address) => ({ address }));
   return [...listed, ...(listed.length < 3 ? possible : [])].filter(
     (node) => !reached.some((machine) => isNode(machine, node)),
   );

@@ -40,6 +40,8 @@ export interface Machine {
   database?: { revision: number; members: NodeAddress[] };
   /** From etcd's manifest and connections. They may be outdated. */
   possiblePeers: string[];
+  /** The hosts of an external etcd. With Kubespray, they are usually the masters. */
+  externalEtcd: string[];
 }
 
 /** Tries each platform, `likely` first. Under the wrong one, the script refuses or finds no files. */
@@ -96,6 +98,11 @@ function parseMachine(values: Values): Omit<Machine, 'login' | 'platformName'> {
     server: server ? hostOf(server) : undefined,
     credential: parseCredential(get('admin')),
     ...parseDatabase(get('database')),
+    externalEtcd: get('externalEtcd')
+      .split(',')
+      .flatMap((url) => URL.parse(url) ?? [])
+      .map(hostOf)
+      .filter(isRemoteHost),
     possiblePeers: peers.map((host) => host.replace(/^\[(?:::ffff:)?(.*)\]$/, '$1')).filter(isRemoteHost),
   };
 }

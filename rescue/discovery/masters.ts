@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { RescueError } from '../error.ts';
 import { labelOf } from '../ssh/routes.ts';
 import { isNode, type Machine, type NodeAddress, sharesAuthority } from './machine.ts';
@@ -18,8 +19,11 @@ export function listedMasters(reached: Machine[], registered: NodeAddress[]): No
     .toSorted((one, other) => other.revision - one.revision);
   // With three Nodes, a member without one is left over from a replaced master, which the diagnosis reports.
   const isComplete = new Set(registered.map(({ name }) => name)).size >= 3;
-  const all = [...registered, ...(isComplete ? [] : (newest?.members ?? []))];
-  return all.filter((node) => node === all.find((other) => isSame(node, other)));
+  return distinct([...registered, ...(isComplete ? [] : (newest?.members ?? []))]);
+}
+
+export function distinct(nodes: NodeAddress[]): NodeAddress[] {
+  return nodes.filter((node) => node === nodes.find((other) => isSame(node, other)));
 }
 
 function isSame(one: NodeAddress, other: NodeAddress): boolean {
@@ -71,6 +75,24 @@ export function requireOneCluster(first: Machine, named: Machine[], registered: 
   }
 }
 
+/** A copy of a master, made to try a repair, still lists the masters of the original cluster and has its CA. */
+export function requireOriginal(named: Machine[], listed: NodeAddress[]): void {
+  const moved = named.map((machine) =>
+    listed.find(
+      ({ name, address }) =>
+        name === machine.name && isIP(address) !== 0 && !machine.addresses.includes(address),
+    ),
+  );
+  const [first] = moved;
+  if (!first || moved.includes(undefined)) return;
+  const other = listed.find((node) => !moved.includes(node))?.address ?? 'another master';
+  throw new RescueError(
+    'RescueRefused',
+    `${first.name} does not have its registered address, ${first.address}, so it may be a copy of that master.`,
+    `If only its address has changed, add ${other} to the command line.`,
+  );
+}
+
 function differenceOf(first: Machine, other: Machine, isListed: boolean): string | undefined {
   if (first.authorities.length === 0 || other.authorities.length === 0)
     return isListed ? undefined : 'one has no readable kubeconfig, and the other does not list it';
@@ -80,10 +102,11 @@ function differenceOf(first: Machine, other: Machine, isListed: boolean): string
   return 'they share neither an API endpoint nor an etcd cluster';
 }
 
-function refersTo({ possiblePeers, credential }: Machine, other: Machine): boolean {
+function refersTo({ possiblePeers, externalEtcd, credential }: Machine, other: Machine): boolean {
   const endpoint = credential?.server.host ?? 'localhost';
   const sharesEndpoint = endpoint === other.credential?.server.host && !/^(localhost|127\.)/.test(endpoint);
-  return sharesEndpoint || possiblePeers.some((address) => other.addresses.includes(address));
+  const sharesEtcd = externalEtcd.some((host) => other.externalEtcd.includes(host));
+  return sharesEndpoint || sharesEtcd || possiblePeers.some((address) => other.addresses.includes(address));
 }
 
 function notAMaster({ login, name, role, server }: Machine): RescueError {

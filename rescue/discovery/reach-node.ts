@@ -37,13 +37,24 @@ export async function reachNode(known: Machine, node: NodeAddress, context: Logi
   found.abort();
   signal.throwIfAborted();
   if (!Array.isArray(result)) return result;
-  // A changed host key or a wrong machine says more than a timeout on another route.
-  const refusal = result.find((error) => error instanceof RescueError && error.code === 'RescueRefused');
-  const prompting = routes[result.findIndex(needsPerson)];
-  const hasChangedKey = refusal?.message.startsWith('Host key');
-  if (prompting && !hasChangedKey && (terminal || context.sudo.password !== undefined))
-    return attempt(prompting, context);
-  throw refusal ?? result.find(needsPerson) ?? result[0]!;
+  const canAsk = terminal !== undefined || context.sudo.password !== undefined;
+  // Another route must not become a way around a changed host key.
+  const hasChangedKey = result.some((error) => isRefusal(error) && error.message.startsWith('Host key'));
+  for (const route of routes.filter((_, index) => canAsk && !hasChangedKey && needsPerson(result[index]))) {
+    try {
+      return await attempt(route, context);
+    } catch (error) {
+      // Only a wrong machine is a reason to ask again.
+      if (!isRefusal(error)) throw error;
+      result.push(error);
+    }
+  }
+  // These say more than a timeout on another route.
+  throw result.find(isRefusal) ?? result.find(needsPerson) ?? result[0]!;
+}
+
+function isRefusal(error: unknown): error is RescueError {
+  return error instanceof RescueError && error.code === 'RescueRefused';
 }
 
 /** A master that was reset has no CA. It must then have both the name and the address. */

@@ -22,8 +22,8 @@ export interface Login {
 
 export interface LoginContext {
   signal: AbortSignal;
-  /** The last sudo password that worked. It exists only in memory. */
-  sudo: { password?: string | undefined };
+  /** The last sudo password that worked, which exists only in memory, and the hosts that have rejected one. */
+  sudo: { password?: string | undefined; rejectedBy?: string[] };
   /** Absent if nobody can be asked. */
   terminal?: Terminal | undefined;
 }
@@ -84,12 +84,7 @@ function commandOn(route: Route, argv: string[], overrides?: Record<string, stri
 
 /** Opens the shared connection. Only ssh itself asks about host keys, passphrases and login passwords. */
 async function identify(route: Route, { signal, terminal }: LoginContext): Promise<string> {
-  const result = await runBounded(commandOn(route, IDENTIFY), '', { ...limits, signal }).catch(
-    (error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-      throw new RescueError('RescueFailed', 'ssh is not installed.', 'Install the OpenSSH client.');
-    },
-  );
+  const result = await identifyUnattended(route, signal);
   if (result.code === 0) return result.stdout;
   const error = loginError(route, result);
   if (!terminal || !needsPerson(error)) throw error;
@@ -97,6 +92,8 @@ async function identify(route: Route, { signal, terminal }: LoginContext): Promi
   const isStrict = (await settingsOf(route))['stricthostkeychecking']?.[0] === 'true';
   const argv = commandOn(route, IDENTIFY, {
     BatchMode: 'no',
+    // It also runs while a jump host waits for an answer.
+    ConnectTimeout: '300',
     StrictHostKeyChecking: isStrict ? 'yes' : 'ask',
   });
   // SIGTERM lets ssh restore the terminal.
@@ -106,6 +103,19 @@ async function identify(route: Route, { signal, terminal }: LoginContext): Promi
   if (attended.code === 0) return attended.stdout;
   // The person may have accepted the host key, and the login then failed for another reason.
   return identify(route, { signal, sudo: {} });
+}
+
+async function identifyUnattended(route: Route, signal: AbortSignal): Promise<CommandResult> {
+  const attempt = (overrides?: Record<string, string>) =>
+    runBounded(commandOn(route, IDENTIFY, overrides), '', { ...limits, signal });
+  const result = await attempt().catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error;
+    throw new RescueError('RescueFailed', 'ssh is not installed.', 'Install the OpenSSH client.');
+  });
+  // For a shared connection, ssh discards the errors of the user's jump host.
+  const isHidden =
+    /closed by UNKNOWN|_exchange_identification/.test(result.stderr) && !route.options?.['ProxyCommand'];
+  return isHidden ? attempt({ ControlPath: 'none', ControlPersist: 'no' }) : result;
 }
 
 function loginError(route: Route, { stdout, stderr, cut }: CommandResult): RescueError {
@@ -125,7 +135,7 @@ function loginError(route: Route, { stdout, stderr, cut }: CommandResult): Rescu
   // With a jump host, the last line only says that the connection closed.
   const lines = (stderr || stdout)
     .split('\n')
-    .filter((line) => !/^(Connection closed by UNKNOWN|stdio forwarding)/.test(line));
+    .filter((line) => !/^(Connection closed by UNKNOWN|stdio forwarding|kex_exchange)/.test(line));
   const why =
     redact(cut ?? lastLine(lines.join('\n')), 300).replace(/\.$/, '') || 'the connection was closed';
   const what = `Cannot log in to ${host}: ${why}.`;
@@ -165,27 +175,37 @@ async function findSudoPassword(
   // A cached credential would expire halfway through the repair.
   let last = await attempt(['sudo', '-k', '-n', '--'], '');
   if (last.code === 0) return undefined;
-  const wantsPassword = () => /password|authentication/i.test(last.stderr);
   const isAccepted = async (password: string | undefined) => {
     if (password === undefined) return false;
     last = await attempt(SUDO_WITH_PASSWORD, `${password}\n`);
     return last.code === 0;
   };
+  const rejectedBy = (sudo.rejectedBy ??= []);
   const find = async () => {
-    if (wantsPassword() && (await isAccepted(sudo.password))) return sudo.password;
-    for (let tries = 0; tries < PASSWORD_TRIES && wantsPassword(); tries++) {
+    const known = rejectedBy.includes(labelOf(route)) ? undefined : sudo.password;
+    if (wantsPassword(last) && (await isAccepted(known))) return known;
+    rejectedBy.push(labelOf(route));
+    for (let tries = 0; tries < PASSWORD_TRIES && wantsPassword(last); tries++) {
       if (tries > 0) terminal?.say('Sorry, try again.');
       const typed = await terminal?.askSecret(`[sudo] password on ${labelOf(route)}: `);
       if (typed === undefined) break;
       if (await isAccepted(typed)) return (sudo.password = typed);
     }
-    throw new RescueError(
-      'NotAuthenticated',
-      `Cannot become root on ${labelOf(route)}: ${redact(last.cut ?? lastLine(last.stderr), 200).replace(/\.$/, '')}.`,
-      wantsPassword()
-        ? 'Type the sudo password in a terminal, or set CPR_SUDO_PASSWORD.'
-        : 'Log in as root, or as a user who may run `sudo /bin/bash` without a terminal.',
-    );
+    throw sudoError(route, last);
   };
   return terminal ? terminal.exclusively(find) : find();
+}
+
+function wantsPassword({ stderr }: CommandResult): boolean {
+  return /password|authentication/i.test(stderr);
+}
+
+function sudoError(route: Route, result: CommandResult): RescueError {
+  return new RescueError(
+    'NotAuthenticated',
+    `Cannot become root on ${labelOf(route)}: ${redact(result.cut ?? lastLine(result.stderr), 200).replace(/\.$/, '')}.`,
+    wantsPassword(result)
+      ? 'Type the sudo password in a terminal, or set CPR_SUDO_PASSWORD.'
+      : 'Log in as root, or as a user who may run `sudo /bin/bash` without a terminal.',
+  );
 }

@@ -62,6 +62,15 @@ describe('discovery without the API', () => {
     const network = fakeNetwork(t);
     network.master(0).write(database, 'garbage');
     assert.match((await network.discover(0)).warnings.join(), /name all of them/);
+    assert.equal(Object.keys((await network.discover(0, 1, 2)).masters).length, 3);
+  });
+
+  it("does not follow a copy of a master to the original's peers, unless one of them is named too", async (t) => {
+    const network = fakeNetwork(t);
+    network.master(5, { name: 'master-0' });
+    network.master(1);
+    await assert.rejects(network.discover(5), /may be a copy/);
+    assert.equal((await network.discover(5, 1)).masters['master-0']?.address, addressOf(5));
   });
 
   it('never passes an option or shell syntax from the cluster to ssh', async (t) => {
@@ -101,6 +110,11 @@ describe('discovery without the API', () => {
 });
 
 describe("a master's kubeconfig", () => {
+  it('is saved with an address that works outside the cluster', async () => {
+    assert.match(await newKubeconfig('https://127.0.0.1:6443'), /server: https:..192.0.2.10:6443/);
+    assert.match(await newKubeconfig('https://api-int.prod.test:6443'), /server: https:..api.prod.test:6443/);
+  });
+
   it('cannot name a file or a program on this machine', () => {
     assert.ok(parseCredential(ownKubeconfig));
     for (const instead of ['client-key: /etc/passwd', 'exec: {command: id}', '[not yaml'])

@@ -6,7 +6,7 @@ import type { Client } from '@temporalio/client';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { createClusterLock } from '../../activities/lock/cluster-lock.ts';
-import { lockForRun } from '../../activities/lock/run-lock.ts';
+import { adoptRunLock, lockForRun } from '../../activities/lock/run-lock.ts';
 import { poll } from '../../lib/wait.ts';
 import { holdLock, type LockRequest } from '../../rescue/lock.ts';
 import { clusterFrom } from '../../rescue/session.ts';
@@ -25,10 +25,10 @@ async function twoMasters(t: TestContext) {
     nodes,
     access: { cluster, transport: cluster.session.transportTo(cluster) },
     locked: () => nodes.map((node) => node.has(file)),
-    makeStale(which = nodes) {
+    makeStale: (which = nodes) => {
       for (const node of which) node.write(file, node.read(file).replace(/ \d+ /, ' 0 '));
     },
-    async person(by: string) {
+    person: async (by: string) => {
       const state = await openState(
         { XDG_STATE_HOME: join(network.env.XDG_STATE_HOME, by) },
         discovery,
@@ -39,8 +39,8 @@ async function twoMasters(t: TestContext) {
         holdLock(cluster, state, { by, takeOver: false, isDecided: false, warn() {}, ...request });
       const interruptRepair = async () => {
         await using lock = await hold();
-        await lock.confirm();
         await state.update({ isRepairing: true, approved: ['run'] });
+        await lock.renew();
       };
       return { state, hold, interruptRepair };
     },
@@ -50,7 +50,7 @@ async function twoMasters(t: TestContext) {
 function inRun(runId: string, status = { name: 'RUNNING' }) {
   const client = {
     withAbortSignal: (_signal: AbortSignal, call: () => Promise<unknown>) => call(),
-    workflow: { getHandle: () => ({ describe: async () => ({ status }) }) },
+    workflow: { getHandle: () => ({ describe: async () => ({ status, startTime: new Date(0) }) }) },
   } as unknown as Client; // only the parts that the lock uses
   const info = { workflowType: 'EtcdRecovery', workflowExecution: { workflowId: 'recovery/prod', runId } };
   return new MockActivityEnvironment(info, { client, logger: new DefaultLogger('ERROR') });
@@ -97,19 +97,39 @@ describe('the lock on the masters', () => {
     await (await grace.hold({ takeOver: true }))[Symbol.asyncDispose]();
     for (const node of nodes) node.remove('run/control-plane-recovery');
     await using lock = await ada.hold();
-    assert.deepEqual(
-      [ada.state.record.isRepairing, ada.state.record.approved, lock.lost.aborted],
-      [false, [], false],
-    );
+    assert.deepEqual([ada.state.record.isRepairing, lock.lost.aborted], [false, false]);
   });
 
-  it('asks before resuming a repair whose lock a reboot removed', async (t) => {
+  it('survives a reboot, and a repair whose lock is gone resumes only on request', async (t) => {
     const { person, nodes } = await twoMasters(t);
     const ada = await person('ada');
     await ada.interruptRepair();
     for (const node of nodes) node.remove(file);
+    await assert.rejects((await person('grace')).hold(), /a rescue by ada/);
+    for (const node of nodes) node.remove('var/lib/control-plane-recovery');
     await assert.rejects(ada.hold(), { next: /--resolve retry/ });
     await (await ada.hold({ isDecided: true }))[Symbol.asyncDispose]();
+  });
+
+  it('does not block a site once a rescue that changed nothing is stale', async (t) => {
+    const { access, makeStale } = await twoMasters(t);
+    const acquire = (kind: 'planning' | 'rescue' | 'worker', id: string) =>
+      createClusterLock(access, { kind, id, description: id }).acquire();
+    await acquire('rescue', 'killed');
+    makeStale();
+    assert.equal((await acquire('worker', 'run'))?.holder, 'killed');
+    await acquire('planning', 'killed');
+    makeStale();
+    assert.equal(await acquire('worker', 'run'), undefined);
+  });
+
+  it('is released by a restarted worker that makes no more changes', async (t) => {
+    const { access, locked } = await twoMasters(t);
+    await createClusterLock(access, { kind: 'worker', id: 'verifying', description: '' }).acquire();
+    await inRun('verifying', { name: 'COMPLETED' }).run(async () =>
+      adoptRunLock(access.cluster, () => access.transport),
+    );
+    assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
   });
 
   it('counts a damaged lock as held, and leaves no part of its own after a conflict', async (t) => {
@@ -131,14 +151,14 @@ describe('the lock on the masters', () => {
     assert.equal(await lock.acquire(), undefined);
     nodes[1]!.powerOff();
     assert.equal(await lock.confirm(), undefined);
-    t.mock.timers.tick(31_000);
+    t.mock.timers.tick(41_000);
     await assert.rejects(lock.confirm(), { type: 'NodeUnreachable' });
   });
 
   it('permits changes only to a run that was approved in this rescue', async (t) => {
     const { state, hold } = await (await twoMasters(t)).person('ada');
     await using lock = await hold();
-    await state.update({ approved: ['approved'] });
+    await state.update({ approved: ['other', 'approved'], isRepairing: true });
     const guard = guardChanges({ state, lock, isDryRun: false, signal: t.signal });
     await inRun('approved').run(guard, 'prod');
     await assert.rejects(inRun('other').run(guard, 'prod'), /was not approved/);

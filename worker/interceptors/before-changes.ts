@@ -1,21 +1,28 @@
 import { heartbeating } from '../../activities/heartbeat.ts';
 import { isBlockedByPause } from './pause-guard.ts';
 
-/** Throws to prevent a change to this cluster. */
-export type ChangeGuard = (cluster: string) => Promise<void>;
+export interface ChangeGuard {
+  /** Throws to prevent a change to this cluster. */
+  beforeChange: (cluster: string) => Promise<void>;
+  onRead?: (cluster: string) => void;
+}
 
-/** Calls `guard` before every attempt of an activity that may change a cluster. */
+/** Calls the guard before every attempt of an activity. */
 export function beforeChanges<Group extends object>(activities: Group, guard: ChangeGuard): Group {
-  const guarded = Object.entries(activities)
-    .filter(([name]) => isBlockedByPause(name))
-    .map(([name, activity]: [string, (input: object) => Promise<unknown>]) => {
-      const call = (input: { cluster: string }) =>
+  const guarded = Object.entries(activities).map(
+    ([name, activity]: [string, (input: object) => Promise<unknown>]) => {
+      const read = (input: { cluster: string }) => {
+        guard.onRead?.(input.cluster);
+        return activity(input);
+      };
+      const change = (input: { cluster: string }) =>
         heartbeating(async (signal) => {
-          await guard(input.cluster);
+          await guard.beforeChange(input.cluster);
           signal.throwIfAborted();
           return await activity(input);
         });
-      return [name, call] as const;
-    });
+      return [name, isBlockedByPause(name) ? change : read] as const;
+    },
+  );
   return { ...activities, ...Object.fromEntries(guarded) };
 }

@@ -1,4 +1,11 @@
-import { continueAsNew, isCancellation, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
+import {
+  continueAsNew,
+  isCancellation,
+  setCurrentDetails,
+  setHandler,
+  sleep,
+  workflowInfo,
+} from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { list, safe } from '../../domain/pages/markdown.ts';
 import { upTo } from '../../domain/run/context.ts';
@@ -8,24 +15,19 @@ import {
   type QuorumActivityInput,
 } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { listOf } from '../../domain/text.ts';
+import { type GuardState, guardStateQuery } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { badRequest, describeFailure } from '../temporal/failures.ts';
-
-interface Watch {
-  silent: string[];
-  /** Masters that have returned but are not voting members yet. */
-  fenced: string[];
-  told: string[];
-}
 
 /**
  * Fences and readmits masters that were unreachable, or whose kubelet had no certificate, during a quorum restore. Runs
  * as long as needed, without the cluster's lock. The approved plan lists them. Returns its action log.
  */
-export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Watch }): Promise<string[]> {
+export async function OldMemberGuard(input: QuorumActivityInput & { watch?: GuardState }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
     throw badRequest('This workflow is started only by EtcdQuorumRestore.');
   const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
+  setHandler(guardStateQuery, () => watch, { description: 'The masters that have not rejoined, as JSON.' });
   while (watch.silent.length + watch.fenced.length > 0) {
     if (workflowInfo().continueAsNewSuggested)
       return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
@@ -43,7 +45,7 @@ export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Watc
   return watch.told;
 }
 
-async function fenceReturnedMasters(approved: QuorumActivityInput, watch: Watch): Promise<void> {
+async function fenceReturnedMasters(approved: QuorumActivityInput, watch: GuardState): Promise<void> {
   const { change } = clusterActivities(approved.cluster);
   const { back, over } = await change.awaitOldMembers.executeWithOptions(
     { ...labelled(`Wait for ${listOf(watch.silent)}`), ...upTo(35) },
@@ -61,7 +63,7 @@ async function fenceReturnedMasters(approved: QuorumActivityInput, watch: Watch)
   }
 }
 
-async function admit(approved: QuorumActivityInput, watch: Watch): Promise<void> {
+async function admit(approved: QuorumActivityInput, watch: GuardState): Promise<void> {
   // Include the run's own masters, which may not have joined yet, so that two never join at the same time.
   const nodes = [...joining(approved.pins), ...watch.fenced];
   const { waiting } = await clusterActivities(approved.cluster).change.admitNext.executeWithOptions(
@@ -74,7 +76,7 @@ async function admit(approved: QuorumActivityInput, watch: Watch): Promise<void>
   watch.fenced = watch.fenced.filter((node) => waiting.includes(node));
 }
 
-function show({ silent, fenced, told }: Watch, ...more: string[]): void {
+function show({ silent, fenced, told }: GuardState, ...more: string[]): void {
   const open = [
     ...silent.map((node) => `${node} is unreachable and may still have old data.`),
     ...fenced.map((node) => `${node} is waiting to be added.`),

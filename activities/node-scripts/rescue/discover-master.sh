@@ -19,6 +19,7 @@ cpr::report admin "$(cat "$ROOT$1" || :)"
 # Without the kubelet's credential.
 cpr::report kubelet "$(grep -hE '^ *(server|certificate-authority-data):' "$KUBELET_KUBECONFIG" || :)"
 
+cpr::report externalEtcd "$EXTERNAL_ETCD"
 cpr::report database "$(etcd_files::database_facts "$MEMBER_DIR/snap/db" || :)"
 cpr::report configuredPeers "$(platform::list_etcd_peers '' | cut -d' ' -f2 || :)"
 # A member that lost its data has forgotten its peers, but they keep connecting to it.

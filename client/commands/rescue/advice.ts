@@ -16,11 +16,13 @@ export interface Advice {
 export function adviceFor(cluster: string, hosts: string[], options: RescueOptions): Advice {
   const { local, confirmationWait } = options;
   const wait = confirmationWait === undefined ? [] : ['--confirmation-wait', `${confirmationWait / 1000}s`];
-  const words = ['cpr', 'rescue', ...(local ? ['--local'] : []), ...hosts, ...flagsOf(options)];
-  const command = shellCommand([...words, ...wait]);
+  const words = ['cpr', 'rescue', ...(local ? ['--local'] : []), ...hosts, ...flagsOf(options), ...wait];
+  if (options.breakGlass) words.push('--break-glass');
+  const command = shellCommand(words);
+  const planCommand = shellCommand([...words, ...planFlags(options)]);
   const [host, another] = hosts;
   const url = host?.replace(/^(ssh:\/\/)?/, 'ssh://');
-  const dryRun = `${command} --dry-run`;
+  const dryRun = `${planCommand} --dry-run`;
   const equivalents: Record<string, string> = {
     diagnose:
       url === undefined || another || local
@@ -41,7 +43,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
       .replaceAll(/( --supersede)? --reason '…'/g, '');
   return {
     command,
-    planCommand: shellCommand([...words, ...wait, ...planFlags(options)]),
+    planCommand,
     inText,
     inData: <T>(data: T) =>
       JSON.parse(JSON.stringify(data), (_, value: unknown) =>
@@ -50,17 +52,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   };
 }
 
-function planFlags({
-  runbook,
-  node,
-  way,
-  snapshot,
-  intact,
-  setBack,
-  off,
-  breakGlass,
-}: RescueOptions): string[] {
+function planFlags({ runbook, node, way, snapshot, intact, setBack, off }: RescueOptions): string[] {
   const values = Object.entries({ runbook, node, way, snapshot, intact, 'set-back': setBack, off });
-  const flags = values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]));
-  return breakGlass ? [...flags, '--break-glass'] : flags;
+  return values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]));
 }

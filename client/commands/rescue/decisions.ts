@@ -45,10 +45,10 @@ export async function decideOnPlan(
   // Recorded first, so that a crash can never leave a running repair that the next command does not know about.
   await stored.update({
     approved: [...others, run.runId],
-    planned: undefined,
     isRepairing: true,
     isWatching: true,
   });
+  await engine.lock.renew();
   const intent = { kind: 'vote', decision: 'approve' } as const;
   await engine.gateway.respond(
     run,
@@ -99,12 +99,18 @@ async function askForAction({ io }: Context, choices: ResolveAction[]): Promise<
   }
 }
 
-/** `--resolve abort` also applies to a repair that was interrupted without a failed step. */
-export async function abortIfAsked({ context, options }: Rescue, engine: Engine, run: RunRef): Promise<void> {
-  if (options.resolve !== 'abort') return;
+/** If no step has failed, `--resolve abort` aborts the repair. `skip` must not apply to a failure that nobody has seen. */
+export async function resolveInterruption(
+  { context, options }: Rescue,
+  engine: Engine,
+  run: RunRef,
+): Promise<void> {
+  const { resolve } = options;
+  if (resolve !== 'abort' && resolve !== 'skip') return;
   const state = await engine.gateway.state(run);
   if (state.blocked || state.outcome) return;
   delete options.resolve;
+  if (resolve === 'skip') return printNote(context, 'Ignoring --resolve skip: no step has failed.');
   const request = await sign<AbortRequest>(context, engine, state, [
     { kind: 'abort' },
     'decided in cpr rescue',

@@ -110,7 +110,9 @@ export function rescueFailure(
   const { isRepairing } = state.record;
   const canceled = {
     what: isRepairing ? 'Interrupted.' : `Canceled. Nothing ${runs.length === 0 ? '' : 'more '}was changed.`,
-    next: isRepairing ? unfinished(advice.command) : `Run \`${advice.command}\` to continue.`,
+    next: isRepairing
+      ? unfinished(advice.command)
+      : `Run \`${runs.length === 0 ? advice.planCommand : advice.command}\` to continue.`,
   };
   const { what, next = '' } = code === 'Cancelled' ? canceled : text;
   const isKept = isRepairing && code !== 'Cancelled' && code !== 'AnotherRecoveryOpen';

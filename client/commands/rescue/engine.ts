@@ -13,6 +13,7 @@ export interface Engine {
   gateway: Gateway;
   client: Session['client'];
   signingKey: string;
+  lock: HeldLock;
 }
 
 /** `stop` interrupts the rescue if the server exits. */
@@ -38,7 +39,7 @@ export async function withEngine(
     // The user's Temporal profile must not apply.
     const session = await connect({ address, env: { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml' } });
     const gateway = gatewayOf(session);
-    await work({ gateway, client: session.client, signingKey }).finally(() => gateway.close());
+    await work({ gateway, client: session.client, signingKey, lock }).finally(() => gateway.close());
   };
   try {
     await withRescueWorker(request, async ({ address, signingKey }) => {

@@ -8,7 +8,7 @@ import type { RunRef } from '../../gateway.ts';
 import { renderEnd } from '../../render/run/run.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { watchRun } from '../../runs/watch-run.ts';
-import { abortIfAsked, decideOnPlan, decideOnStep } from './decisions.ts';
+import { decideOnPlan, decideOnStep, resolveInterruption } from './decisions.ts';
 import type { Engine } from './engine.ts';
 import { type Rescue, show, withTilde } from './rescue-context.ts';
 
@@ -20,7 +20,7 @@ export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Pr
   const needsAnswer = ({ phase, gate, blocked }: RunState) =>
     (phase === 'waiting-for-approval' && gate !== undefined && missingApprovals(gate) > 0) ||
     (blocked !== undefined && blocked.nonce !== answered?.blocked?.nonce);
-  await abortIfAsked(rescue, engine, run);
+  await resolveInterruption(rescue, engine, run);
   for (;;) {
     const state = await watchRun(context, watched, run, { from: answered, until: needsAnswer });
     if (state.outcome) {

@@ -20,8 +20,11 @@ export type Repair = { runbook: string } & Pick<RecoveryRequest, 'node' | 'resto
 const SETTLE_MS = 120_000;
 
 /** Diagnoses the cluster, shows the result, and returns what to repair next. */
-export async function findNextRepair(rescue: Rescue): Promise<Repair | undefined> {
-  const { context, cluster, advice, runs } = rescue;
+export async function findNextRepair(
+  rescue: Rescue,
+  mayBeSettling = rescue.runs.length > 0,
+): Promise<Repair | undefined> {
+  const { context, cluster, advice } = rescue;
   const { signal } = context.io;
   // This rescue holds the lock, so no other run is making changes.
   const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
@@ -32,7 +35,10 @@ export async function findNextRepair(rescue: Rescue): Promise<Repair | undefined
     () =>
       poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs: DIAGNOSIS_MINUTES * 60_000 }), {
         until: (result) =>
-          runs.length === 0 || isHealthy(result) || chooseRepair(rescue, result) !== undefined,
+          !mayBeSettling ||
+          hasDeadMaster(rescue) ||
+          isHealthy(result) ||
+          chooseRepair(rescue, result) !== undefined,
         onWait: ({ findings: [first] }) =>
           (status = `Waiting for this to clear: ${first ? headlineOf(first) : 'incomplete checks'}`),
         everyMs: 5000,
@@ -47,6 +53,10 @@ export async function findNextRepair(rescue: Rescue): Promise<Repair | undefined
     renderHealth(advice.inData(diagnosis), { ...viewOf(context), isRepairNext: repair !== undefined }),
   );
   return repair;
+}
+
+function hasDeadMaster({ cluster }: Rescue): boolean {
+  return Object.keys(cluster.masters).some((name) => !cluster.session.responding().includes(name));
 }
 
 export function isHealthy(diagnosis: HealthCheckResult | undefined): boolean {

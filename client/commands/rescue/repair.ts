@@ -8,7 +8,7 @@ import { type Engine, withEngine } from './engine.ts';
 import { followRun } from './follow-run.ts';
 import { findNextRepair, type Repair } from './next-repair.ts';
 import type { Rescue } from './rescue-context.ts';
-import { awaitReturnedMasters, settleWatchdogs } from './watchdogs.ts';
+import { awaitReturnedMasters, discardGuardsIfAsked, settleWatchdogs } from './watchdogs.ts';
 
 /** After this time, a run's wait before planning may be about to expire. */
 const REUSE_MS = 10 * 60_000;
@@ -24,6 +24,7 @@ export function repairCluster(
     try {
       if (rescue.state.record.isRepairing && !hasSucceeded(await resume(rescue, engine))) return;
       await terminateAbandonedRun(rescue, engine);
+      await discardGuardsIfAsked(rescue, engine);
       for (
         let repair = first ?? (await findNext(rescue, engine));
         repair;
@@ -44,7 +45,7 @@ async function findNext(rescue: Rescue, engine: Engine): Promise<Repair | undefi
   const repair = await findNextRepair(rescue);
   // A master's member can join only after its kubelet has been repaired.
   if (repair && !repair.runbook.startsWith('Etcd')) return repair;
-  return (await awaitReturnedMasters(rescue, engine)) ? findNextRepair(rescue) : repair;
+  return (await awaitReturnedMasters(rescue, engine)) ? findNextRepair(rescue, true) : repair;
 }
 
 async function resume(rescue: Rescue, engine: Engine): Promise<RunState> {
@@ -70,14 +71,18 @@ async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, clie
 
 /** Continues the run of a dry run or of a declined plan, which keeps its digest and does not repeat its wait. */
 async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
-  const { context, cluster, state, options } = rescue;
+  const { context, cluster, state } = rescue;
   const { gateway } = engine;
   const { planned } = state.record;
   const request = JSON.stringify([repair, Object.keys(cluster.masters)]);
   const open = await gateway.newestRun(cluster.name);
   if (open?.status === 'RUNNING' && open.runId === planned?.runId && request === planned.request) {
-    const maxAgeMs = options.digest === undefined ? REUSE_MS : cluster.policy.gateDeadlineMs;
-    if (context.io.now() - open.startedAt.getTime() < maxAgeMs) return open;
+    const { phase, gate } = await gateway.state(open);
+    const until =
+      phase === 'waiting-for-approval' && gate
+        ? Date.parse(gate.deadline)
+        : open.startedAt.getTime() + REUSE_MS;
+    if (context.io.now() < until) return open;
   }
   await state.update({ planned: undefined });
   await terminateAbandonedRun(rescue, engine);

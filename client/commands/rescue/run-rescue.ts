@@ -32,7 +32,9 @@ export async function runRescue(outer: Context, hosts: string[], options: Rescue
   const { env } = context.io;
   const discovery = await findMasters(context, hosts, options, async (named) => {
     const { record } = (await findRescue(env, named)) ?? {};
-    return record?.isRepairing || record?.isWatching ? record.masters : undefined;
+    return record?.isRepairing || (record?.isWatching && options.resolve !== 'discard')
+      ? record.masters
+      : undefined;
   });
   const proposedName = options.name ?? clusterNameOf(discovery);
   if (options.saveKubeconfig !== undefined)
@@ -67,6 +69,7 @@ export async function runRescue(outer: Context, hosts: string[], options: Rescue
 
 async function underLock(rescue: Rescue, stop: AbortController): Promise<void> {
   const { context, cluster, state, options } = rescue;
+  const wasRepairing = state.record.isRepairing;
   await using lock = await holdLock(cluster, state, {
     by: claimedName(context),
     takeOver: options.takeOver === true,
@@ -74,10 +77,11 @@ async function underLock(rescue: Rescue, stop: AbortController): Promise<void> {
     warn: (sentence) => printNote(context, `${wrap(sentence)}\n`),
   });
   lock.lost.addEventListener('abort', () => stop.abort(lock.lost.reason));
-  if (options.resolve === 'discard')
-    await state.update({ approved: state.record.approved.slice(0, -1), isRepairing: false });
+  // Its watchdogs stay, because a master may still need fencing. They need a --resolve discard of their own.
+  const discardsRun = options.resolve === 'discard' && state.record.isRepairing;
+  if (discardsRun) await state.update({ planned: undefined, isRepairing: false });
   const { isRepairing, isWatching } = state.record;
-  if (!isRepairing) delete options.resolve;
+  if (wasRepairing && !isRepairing) delete options.resolve;
   try {
     // The diagnosis does not wait for Temporal, which may have to be downloaded first.
     const repair = isRepairing || isWatching ? undefined : await findNextRepair(rescue);
@@ -91,7 +95,7 @@ async function underLock(rescue: Rescue, stop: AbortController): Promise<void> {
 
 async function saveKubeconfig(
   context: Context,
-  { first, reached }: Discovery,
+  { first, reached, masters }: Discovery,
   name: string,
   file: string,
 ): Promise<ExitCode> {
@@ -101,13 +105,12 @@ async function saveKubeconfig(
       what: `${adminKubeconfigOn(first)} is expired or unusable on every master.`,
       next: 'Run the command without --save-kubeconfig first.',
     });
-  await writeFile(file, kubeconfigText(name, credential), { flag: 'wx', mode: 0o600 }).catch(
-    (error: NodeJS.ErrnoException) => {
-      const what =
-        error.code === 'EEXIST' ? `${file} already exists.` : `Cannot write ${file}: ${messageOf(error)}.`;
-      throw failure('NotWritten', { what, next: 'Name another file.' });
-    },
-  );
+  const content = kubeconfigText(name, credential, masters[first.name]?.address ?? first.name);
+  await writeFile(file, content, { flag: 'wx', mode: 0o600 }).catch((error: NodeJS.ErrnoException) => {
+    const what =
+      error.code === 'EEXIST' ? `${file} already exists.` : `Cannot write ${file}: ${messageOf(error)}.`;
+    throw failure('NotWritten', { what, next: 'Name another file.' });
+  });
   const text = () => wrap(`Saved ${file}. It gives full control of the cluster, and cannot be revoked.`);
   await printResult(context, { data: { cluster: name, kubeconfig: file }, text });
   return exitCodes.done;

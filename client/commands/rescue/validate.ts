@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import type { RescueRecord } from '../../../rescue/state.ts';
 import { failure } from '../../failure.ts';
@@ -27,6 +28,11 @@ export function validateOptions(hosts: string[], options: RescueOptions): void {
   const known = runbooks.map((one) => one.name);
   if (runbook !== undefined && !known.includes(runbook))
     throw badUsage(`Unknown runbook: ${runbook}.`, knownNames('runbooks', runbook, known));
+  if (options.off?.some((master) => isIP(master) !== 0))
+    throw badUsage(
+      '--off takes node names.',
+      'If a master is listed by its address, name it by its node name instead.',
+    );
   if (name !== undefined) requireName(name);
   restoreChoices(options);
 }
@@ -36,7 +42,8 @@ export function validateResume(
   { isRepairing, isWatching, name }: RescueRecord,
   options: RescueOptions,
 ): void {
-  if (options.resolve !== undefined && !isRepairing)
+  const isUnfinished = isRepairing || (isWatching && options.resolve === 'discard');
+  if (options.resolve !== undefined && !isUnfinished)
     throw badUsage('--resolve was given, but no repair of this cluster is unfinished.', 'Remove --resolve.');
   if ((isRepairing || isWatching) && (options.name ?? name) !== name)
     throw badUsage(`An unfinished repair knows this cluster as ${name}.`, 'Remove --name.');

@@ -1,10 +1,18 @@
+import type { WorkflowHandle } from '@temporalio/client';
 import { overrideTargets, watchdogId } from '../../../domain/overrides/override.ts';
 import type { OverrideState } from '../../../domain/overrides/state.ts';
 import { nodeRunId } from '../../../domain/run/run.ts';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { messageOf } from '../../../domain/text.ts';
+import { listOf, messageOf } from '../../../domain/text.ts';
 import { poll } from '../../../lib/wait.ts';
-import { followUpStateQuery, overrideStateQuery, releasedSignal } from '../../../workflows/messages.ts';
+import {
+  followUpStateQuery,
+  guardStateQuery,
+  overrideStateQuery,
+  releasedSignal,
+} from '../../../workflows/messages.ts';
+import { wrap } from '../../render/text.ts';
+import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import type { Engine } from './engine.ts';
 import type { Rescue } from './rescue-context.ts';
@@ -14,21 +22,35 @@ import type { Rescue } from './rescue-context.ts';
 const REVERT_MS = 20_000;
 const REJOIN_MS = 10 * 60_000;
 
-async function isGuardOpen({ cluster, state }: Rescue, { gateway }: Engine): Promise<boolean> {
-  for (const runId of state.record.approved)
-    if (await gateway.isOpen(guardWorkflowId(cluster.name, nodeRunId(runId)))) return true;
-  return false;
+async function openGuards(
+  { cluster, state }: Rescue,
+  { gateway, client }: Engine,
+): Promise<WorkflowHandle[]> {
+  const guards: WorkflowHandle[] = [];
+  for (const id of state.record.approved.map((runId) => guardWorkflowId(cluster.name, nodeRunId(runId))))
+    if (await gateway.isOpen(id)) guards.push(client.workflow.getHandle(id));
+  return guards;
 }
 
-/** If a master that missed a restore is back, lets OldMemberGuard add it. Returns whether it has waited. */
+/** The masters that missed a restore and have not rejoined. */
+async function guardedMasters(rescue: Rescue, engine: Engine): Promise<Record<'unfenced' | 'all', string[]>> {
+  const states = await Promise.all(
+    (await openGuards(rescue, engine)).map((guard) => guard.query(guardStateQuery)),
+  );
+  const unfenced = states.flatMap(({ silent }) => silent);
+  return { unfenced, all: [...unfenced, ...states.flatMap(({ fenced }) => fenced)] };
+}
+
+/** If a master that missed a restore is back, lets OldMemberGuard fence and add it. Returns whether it has waited. */
 export async function awaitReturnedMasters(rescue: Rescue, engine: Engine): Promise<boolean> {
   const { context, cluster, options } = rescue;
-  const areAllBack = Object.keys(cluster.masters).every((name) =>
-    cluster.session.responding().includes(name),
-  );
-  if (options.dryRun || !areAllBack || !(await isGuardOpen(rescue, engine))) return false;
-  await showWaiting(context, 'Waiting for the masters that missed the restore to join', () =>
-    poll(async () => !(await isGuardOpen(rescue, engine)), {
+  const returned = async () =>
+    (await guardedMasters(rescue, engine)).all.filter((name) => cluster.session.responding().includes(name));
+  const names = options.dryRun ? [] : await returned();
+  if (names.length === 0) return false;
+  await showWaiting(context, `Waiting for ${listOf(names)} to rejoin etcd`, () =>
+    poll(returned, {
+      until: ({ length }) => length === 0,
       everyMs: 2000,
       timeoutMs: REJOIN_MS,
       signal: context.io.signal,
@@ -37,24 +59,35 @@ export async function awaitReturnedMasters(rescue: Rescue, engine: Engine): Prom
   return true;
 }
 
+/** For masters that will never return. */
+export async function discardGuardsIfAsked(rescue: Rescue, engine: Engine): Promise<void> {
+  if (rescue.options.resolve !== 'discard') return;
+  delete rescue.options.resolve;
+  for (const guard of await openGuards(rescue, engine)) await guard.terminate('discarded in cpr rescue');
+}
+
+function describeGuard({ unfenced, all }: Record<'unfenced' | 'all', string[]>, again: string): string {
+  if (unfenced.length === 0)
+    return `OldMemberGuard will not run. To add ${listOf(all)} to etcd, run ${again} again.`;
+  return `OldMemberGuard will not run, and the old etcd data on ${listOf(unfenced)} is not fenced. Start only one such master, and run ${again} until this message no longer names it: two of them would form a second cluster. If none will return, add \`--resolve discard\`.`;
+}
+
 /** Reverts a temporary override, and records what else is left. Also runs after Ctrl-C. */
 export async function settleWatchdogs(rescue: Rescue, engine: Engine): Promise<void> {
   const { state, advice, unattended } = rescue;
   const again = `\`${advice.command}\``;
   try {
     await engine.client.withDeadline(Date.now() + 2 * REVERT_MS, async () => {
-      const [override, isGuarding] = [
+      const [override, guarded] = [
         await revertOverride(rescue, engine),
-        await isGuardOpen(rescue, engine),
+        await guardedMasters(rescue, engine),
       ];
       if (override !== undefined)
         unattended.push(
           `A temporary override could not be reverted: ${override}. Run ${again} again, or see \`cpr explain lease\`.`,
         );
-      if (isGuarding)
-        unattended.push(
-          `OldMemberGuard will not run, so nothing fences the old etcd data on the masters that missed the restore. Start them one at a time, and run ${again} after each.`,
-        );
+      const isGuarding = guarded.all.length > 0;
+      if (isGuarding) unattended.push(describeGuard(guarded, again));
       unattended.push(...(await describeFollowUps(engine, again)));
       await state.update({ isWatching: isGuarding || override !== undefined });
     });
@@ -73,13 +106,22 @@ async function revertOverride(
 ): Promise<string | undefined> {
   const id = watchdogId(cluster.name);
   if (!(await gateway.isOpen(id))) return undefined;
+  // Said first, because a second Ctrl-C exits at once.
+  printNote(
+    context,
+    wrap(
+      'A temporary override is set. If it is not reverted now, it stays until you run this command again.',
+    ),
+  );
   const watchdog = client.workflow.getHandle(id);
   // It may have just finished.
   await watchdog.signal(releasedSignal).catch(() => {});
   const last = await showWaiting(context, 'Reverting the temporary override', () =>
     poll(() => watchdog.query(overrideStateQuery), { until: isReverted, everyMs: 300, timeoutMs: REVERT_MS }),
   );
-  return isReverted(last) && !last.end?.keyRemains ? undefined : overrideTargets[last.target].meaning;
+  if (!isReverted(last) || last.end?.keyRemains) return overrideTargets[last.target].meaning;
+  printNote(context, 'The temporary override was reverted.');
+  return undefined;
 }
 
 function isReverted({ phase }: OverrideState): boolean {

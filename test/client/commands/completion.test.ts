@@ -29,7 +29,7 @@ describe('cpr completion', () => {
   after(() => rmSync(directory, { recursive: true }));
 
   for (const [line, expected] of Object.entries({
-    re: 'recover reject report resolve resume',
+    re: 'recover reject report rescue resolve resume',
     '-o json lab u': 'up',
     'recover --dr': '--dry-run',
     'recover --no-c': '--no-color',

@@ -43,6 +43,12 @@ test('an unknown host key is never accepted silently, whatever the SSH configura
   assert.equal((await ada.sh('cat .ssh/known_hosts')).text, '');
 });
 
+test("a jump host's key is confirmed too", async () => {
+  const terminal = (await stranger()).start(`${diagnose} -J ${host('master-2')}`);
+  for (const _ of lab.masters) await terminal.answer(hostKeyPrompt, 'yes');
+  await terminal.exits(0);
+});
+
 test('a changed host key is refused', async () => {
   const ada = await admin();
   await ada.sh(`sed -i '/^${first} /d; s/^${second} /${first} /' .ssh/known_hosts`);

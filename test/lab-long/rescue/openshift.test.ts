@@ -8,6 +8,8 @@ import { approve, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 const { lab, host, stranger, admin, apply, expectRescued } = await openRescueLab('main', {
   delays: SHORT_DELAYS,
 });
+const isOverridden = async () =>
+  (await lab.kubectl(['get', 'etcd', 'cluster', '-o', 'jsonpath={.spec}'])).includes('UnstableEtcd');
 
 test('an anonymous kubelet is repaired', async (t) => {
   await apply('kubelet-anonymous', 'master-1');
@@ -21,8 +23,6 @@ test('an anonymous kubelet is repaired', async (t) => {
 test('Ctrl-C reverts a temporary override', async (t) => {
   await apply('etcd-address-change', 'master-1');
   const ada = await admin();
-  const isOverridden = async () =>
-    (await lab.kubectl(['get', 'etcd', 'cluster', '-o', 'jsonpath={.spec}'])).includes('UnstableEtcd');
   const terminal = ada.start(`cpr rescue ${host()} --confirmation-wait 10s`);
   await approve(terminal, 'EtcdRecovery');
   await terminal.expect(/▸ +\d+ +(Remove the old member|Temporarily)/);

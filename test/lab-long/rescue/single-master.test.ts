@@ -2,10 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { poll } from '../../../lib/wait.ts';
+import { stateQuery } from '../../../workflows/messages.ts';
+import { cpr } from '../../lab/support/cpr.ts';
+import { reached } from '../../lab/support/interrupt/reached.ts';
+import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
+import { approve as approveAtSite, openLabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
 import { approvalPrompt, approve, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
 const { sh, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', { masters: 1 });
 const rescue = `cpr rescue ${host()}`;
+const files = () => sh('master-0', 'ls -lR --full-time /var/lib/kubelet/pki /etc/kubernetes');
+const changes = () => sh('master-0', 'journalctl -q -t control-plane-recovery');
 
 test('one command renews certificates that expired during a shutdown, and its last screen sets the cluster up', async (t) => {
   await apply('certificates-expired-after-shutdown');
@@ -27,7 +34,6 @@ test('one command renews certificates that expired during a shutdown, and its la
 test('nothing changes until a script approves the digest of its dry run', async () => {
   await apply('kubelet-certificate-missing');
   const ada = await admin();
-  const files = () => sh('master-0', 'ls -lR --full-time /var/lib/kubelet/pki /etc/kubernetes');
   const before = await files();
   const declined = ada.start(rescue);
   await declined.answer(approvalPrompt, 'no');
@@ -76,11 +82,40 @@ test('a rescue whose machine sleeps is taken over only on request, and then chan
   const second = grace.start(`${rescue} --take-over`);
   await approve(second, 'KubeletAuthRecovery');
   await expectRescued(t, grace, second);
-  const changes = () => sh('master-0', 'journalctl -q -t control-plane-recovery');
   const before = await changes();
   sleeping.wake();
   assert.match(await sleeping.exits(exitCodes.refused), /Another rescue has taken over the lock/);
   const again = await ada.sh(rescue);
   assert.equal(again.code, 0, again.text);
   assert.equal(await changes(), before);
+});
+
+test("a rescue and a site's worker exclude each other", async (t) => {
+  await apply('kubelet-certificate-missing');
+  await using site = await openLabFixture();
+  const shim = makeSshShim();
+  t.after(() => shim.remove());
+  await site.startWorker({ path: shim.directory });
+  const ada = await admin();
+  const terminal = ada.start(rescue);
+  await terminal.expect(approvalPrompt);
+  const recovery = await site.recover({ node: 'master-0' });
+  await approveAtSite(recovery);
+  const blocked = await poll(async () => (await recovery.query(stateQuery)).blocked, {
+    everyMs: 500,
+    maxTries: 240,
+  });
+  assert.equal(blocked?.errorType, 'ClusterLocked');
+  terminal.type('\u0003');
+  await terminal.exits(exitCodes.usage);
+  shim.holdAt({ script: 'back-up-kubelet', when: 'ended' });
+  await cpr(site, ['resolve', site.lab.name, 'retry', '--reason=the rescue was canceled']);
+  await reached(shim, recovery);
+  assert.match(
+    (await ada.sh(rescue)).text,
+    /KubeletAuthRecovery .* on the worker at \S+ holds the cluster lock/,
+  );
+  shim.release();
+  assert.equal((await waitForResult(recovery)).outcome.status, 'healed');
+  assert.ok(await poll(async () => (await ada.sh(rescue)).code === 0, { everyMs: 1000, maxTries: 5 }));
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
+import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { approvalPrompt, approve, confirm, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
@@ -49,4 +50,19 @@ test('a lost quorum is restored, starting from a master that lost its data', asy
   await approve(terminal, 'EtcdQuorumRestore');
   await expectRescued(t, ada, terminal);
   await lab.kubectl(['delete', 'configmap', 'before-the-loss']);
+});
+
+test('masters that were off during a restore are fenced and added by later commands', async (t) => {
+  await powerOff(lab, ['master-1', 'master-2']);
+  const ada = await admin();
+  const restore = ada.start(`${rescue} --off master-1,master-2 --confirmation-wait 20s`);
+  await approve(restore, 'EtcdQuorumRestore');
+  assert.match(await restore.exits(exitCodes.findings), /data on master-1 and master-2 is not fenced/);
+  t.diagnostic(restore.screen());
+  await powerOn(lab, ['master-1']);
+  assert.match((await ada.sh(rescue)).text, /data on master-2 is not fenced/);
+  await powerOn(lab, ['master-2']);
+  const last = await ada.sh(rescue);
+  assert.equal(last.code, 0, last.text);
+  assert.doesNotMatch(last.text, /OldMemberGuard/);
 });

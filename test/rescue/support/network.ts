@@ -13,7 +13,11 @@ export const addressOf = (index: number) => `192.0.2.${10 + index}`;
 export async function newKubeconfig(server = 'https://api.test:6443'): Promise<string> {
   const { pem, key } = await certificate('CN=kubernetes', { notAfter: new Date('9999-01-01') });
   const tls = { ca: Buffer.from(pem), cert: Buffer.from(pem), key: Buffer.from(key) };
-  return kubeconfigText('prod', { clusterName: '', server: new URL(server), tls, expiresAt: 0 });
+  return kubeconfigText(
+    'prod',
+    { clusterName: '', server: new URL(server), tls, expiresAt: 0 },
+    addressOf(0),
+  );
 }
 
 export const ownKubeconfig = await newKubeconfig();

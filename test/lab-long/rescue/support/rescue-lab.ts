@@ -28,7 +28,7 @@ export function rescuesOn(lab: Lab, path: string) {
     host: (node = 'master-0') => `core@${lab.address(node)}`,
     stranger: (name?: string) => newPerson(lab, path, name),
     /** Has already confirmed the host keys. */
-    async admin(name?: string) {
+    admin: async (name?: string) => {
       const person = await newPerson(lab, path, name);
       person.trustHostKeys();
       return person;
@@ -36,7 +36,7 @@ export function rescuesOn(lab: Lab, path: string) {
     apply: (fault: string, node = 'master-0') =>
       faultNamed(fault).break(lab, node, { progress: silentProgress() }),
     /** The cluster accepts writes, the lock is gone, and no credential has reached the person's files. */
-    async expectRescued(t: TestContext, person: Person, terminal: Terminal): Promise<string> {
+    expectRescued: async (t: TestContext, person: Person, terminal: Terminal) => {
       const screen = await terminal.exits(0);
       t.diagnostic(terminal.screen());
       assert.match(

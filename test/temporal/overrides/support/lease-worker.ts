@@ -9,7 +9,7 @@ const inventory = await loadInventory(file);
 await runWorker({
   inventory,
   // The fake cluster has no masters to lock.
-  activities: createActivities(inventory, async () => {}),
+  activities: createActivities(inventory, { beforeChange: async () => {} }),
   logger: createLogger(),
   bundle: { codePath },
   signal: new AbortController().signal,
