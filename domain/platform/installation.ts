@@ -1,6 +1,7 @@
 import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
 import { type Detection, twoNodesWithFencing } from './detect.ts';
 import { platformOf } from './index.ts';
+import type { MissingPrograms } from './missing-programs.ts';
 import { type OnPlatform, platformNames } from './platform.ts';
 
 /** What a master's files show. Source: `platform::report_installation` in the node scripts. */
@@ -15,6 +16,7 @@ export interface NodeInstallation {
   isUpgrading?: true;
   /** Why the manifest of etcd or the API server is not understood. */
   manifestErrors?: string[];
+  missing?: Pick<MissingPrograms, 'programs' | 'packageManager'>;
 }
 
 export interface InspectedMaster {
@@ -29,6 +31,7 @@ export interface Installation {
   externalEtcd?: Evidence[];
   upgrade?: Evidence[];
   manifestErrors?: (Evidence & { node: string })[];
+  missingPrograms?: MissingPrograms[];
 }
 
 /** Part of every observation. Omitted if nothing applies. */
@@ -48,14 +51,23 @@ export function installationOf(
   const found = masters.some(isRecognized) && !hasFencing ? undefined : reported;
   if (found && found.platformName !== platformOf(inventory).name)
     return { installation: { mismatch: found } };
+  const installation = limitsOn(masters);
+  return Object.keys(installation).length > 0 ? { installation } : {};
+}
+
+function limitsOn(masters: InspectedMaster[]): Installation {
   const [externalEtcd, upgrade] = [externalEtcdOn(masters), upgradeOn(masters)];
   const manifestErrors = masters.flatMap(manifestErrorsOn);
-  const installation = {
+  const missingPrograms = masters.flatMap(({ name, node }) => {
+    const { missing } = valueOf(node) ?? {};
+    return missing ? { node: name, ...missing, source: node.source } : [];
+  });
+  return {
     ...(externalEtcd && { externalEtcd }),
     ...(upgrade && { upgrade }),
     ...(manifestErrors.length > 0 && { manifestErrors }),
+    ...(missingPrograms.length > 0 && { missingPrograms }),
   };
-  return Object.keys(installation).length > 0 ? { installation } : {};
 }
 
 function manifestErrorsOn({ name, node }: InspectedMaster): (Evidence & { node: string })[] {

@@ -1,11 +1,12 @@
 import { pauseConfirmation } from '../platform/cluster-api.ts';
 import { describeMismatch, supportedPlatforms, type WithInstallation } from '../platform/installation.ts';
+import { describeMissingPrograms, installAdvice, missingProgramFacts } from '../platform/missing-programs.ts';
 import type { Plan } from './plan.ts';
 import { checkObservationAge } from './preflight/observation.ts';
 import { commonRefusals, createRefusers, firstPreflightFailure, type Refusal } from './refusals.ts';
 import type { AnyDecisionInput, Runbook } from './runbook.ts';
 import { findStep, scriptsOf } from './step.ts';
-import type { Refuse, Verdict } from './verdict.ts';
+import type { Decision, Refuse, Verdict } from './verdict.ts';
 
 /** Refusals that precede or override the decision of any runbook. */
 export const platformRefusals = {
@@ -19,6 +20,7 @@ export const platformRefusals = {
     handOver:
       'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with another master, or with the copies in /etc/kubernetes/tmp. Then start again.',
   },
+  ProgramMissing: { handOver: 'Then try again.' },
   UpgradeUnfinished: {
     handOver:
       'Finish the upgrade on every master (`kubeadm upgrade apply`, then `kubeadm upgrade node`), then try again. If this fault prevents that, repair it manually.',
@@ -34,7 +36,9 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   digestOf: (plan: Plan) => string,
 ): Verdict<P> {
   const { observation, policy } = input;
-  const decision = checkInstallation(runbook, input) ?? runPreflight(runbook, input) ?? runbook.decide(input);
+  const decision =
+    checkInstallation(runbook, input) ??
+    unlessProgramMissing(runbook, observation, runPreflight(runbook, input) ?? runbook.decide(input));
   // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
   if (decision.kind === 'refuse') return decision;
   const upgrading = checkUpgrade(runbook, input);
@@ -64,6 +68,27 @@ function checkInstallation(
     `${name} does not apply, because etcd does not run on the masters`,
     externalEtcd,
   );
+}
+
+/**
+ * A plan needs the programs on the masters that it changes. Any other verdict may only reflect what could not be read
+ * without them, so it is replaced too.
+ */
+function unlessProgramMissing<P extends Plan>(
+  { name, healthyRefusal, ignoresMissingPrograms }: Runbook,
+  { installation }: WithInstallation,
+  decision: Decision<P>,
+): Decision<P> {
+  const missing = installation?.missingPrograms;
+  if (!missing || ignoresMissingPrograms) return decision;
+  const isAffected =
+    decision.kind === 'proceed'
+      ? missing.some(({ node }) => [node, decision.plan.cluster].includes(decision.plan.target))
+      : decision.reason !== healthyRefusal;
+  if (!isAffected) return decision;
+  const because = `${name} cannot run, because ${describeMissingPrograms(missing)}`;
+  const refusal = refuse('ProgramMissing', because, missingProgramFacts(missing));
+  return { ...refusal, handOver: `${installAdvice(missing)} ${refusal.handOver}` };
 }
 
 function runPreflight<Input extends AnyDecisionInput>(

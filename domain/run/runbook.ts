@@ -63,6 +63,8 @@ export interface Runbook<
   needsLocalEtcd?: true;
   /** The runbook also works on a master whose static pod manifests are not understood. */
   ignoresManifests?: true;
+  /** The runbook also works if a master has no jq or crictl. */
+  ignoresMissingPrograms?: true;
   /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
   yieldsToUpgrade?: (input: Input) => boolean;
   /** The runbook also repairs worker nodes, which the inventory does not list. */

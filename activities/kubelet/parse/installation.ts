@@ -8,13 +8,20 @@ export function parseInstallation({
   images = '',
   upgrading,
   manifestErrors,
+  missingPrograms = '',
+  packageManager,
 }: Values): NodeInstallation {
+  // The names end up in a command that the user is told to run as root.
+  const programs = ['jq', 'crictl'].filter((name) => linesOf(missingPrograms).includes(name));
   return {
     // Older scripts do not say.
     isRecognized: installed !== '',
     ...(externalEtcd !== undefined && { externalEtcd: redact(externalEtcd, 300) }),
     images: linesOf(images).map((image) => verbatim(image, 300)),
     ...(manifestErrors && { manifestErrors: linesOf(manifestErrors).map((line) => redact(line, 300)) }),
+    ...(programs.length > 0 && {
+      missing: { programs, ...(packageManager && { packageManager: verbatim(packageManager, 20) }) },
+    }),
     ...(upgrading === 'yes' && { isUpgrading: true }),
   };
 }

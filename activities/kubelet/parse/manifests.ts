@@ -25,14 +25,14 @@ interface Sandbox {
 
 /**
  * Parses the node's static pod manifests, each with the hash of its running sandbox, and static pods that run without a
- * manifest. Running pods are unknown while the container runtime is unresponsive. Throws if the script could not query
- * the runtime.
+ * manifest. Running pods are unknown while the container runtime is unresponsive, or jq or crictl is missing. Throws if
+ * the query failed for another reason.
  */
 export function parseManifests(
   values: Values,
 ): Pick<KubeletEvidence, 'manifests' | 'orphanPods' | 'runtime'> {
-  const runtime = isRuntimeUnresponsive(values) ? 'silent' : 'answers';
-  const sandboxes = runtime === 'silent' ? [] : parseSandboxes(values['pods'], values['podsFailed']);
+  const runtime = runtimeStateOf(values);
+  const sandboxes = runtime === 'answers' ? parseSandboxes(values['pods'], values['podsFailed']) : [];
   const ready = sandboxes.filter(({ state }) => state === 'SANDBOX_READY');
   const runs = (sandbox: Sandbox, { namespace, podName }: Pod) =>
     sandbox.namespace === namespace && sandbox.name === `${podName}-${values['nodeName'] ?? ''}`;
@@ -67,11 +67,15 @@ export function parsePodDigests(values: Values): Record<string, string> {
 }
 
 /** 124 is the exit code of `timeout`. Other errors may come from crictl itself and say nothing about the runtime. */
-function isRuntimeUnresponsive({ pods, podsFailed = '' }: Values): boolean {
-  return (
-    pods === undefined &&
-    /^exit code 124:|deadline ?exceeded|connection refused|connect: no such file/i.test(podsFailed)
-  );
+function runtimeStateOf({
+  pods,
+  podsFailed = '',
+  missingPrograms,
+}: Values): NonNullable<KubeletEvidence['runtime']> {
+  if (pods !== undefined) return 'answers';
+  if (/^exit code 124:|deadline ?exceeded|connection refused|connect: no such file/i.test(podsFailed))
+    return 'silent';
+  return missingPrograms === undefined ? 'answers' : 'unknown';
 }
 
 /**

@@ -13,6 +13,24 @@ OBSERVING_RUN=${3:-}
 cpr::expect_node "$NODE"
 cpr::report installed "$INSTALLED_PLATFORM"
 platform::report_installation
+
+# Reports the programs that a Kubernetes node often lacks, and the package manager that would install them.
+report_missing_programs() {
+    local program missing=''
+    for program in jq crictl; do
+        command -v "$program" >/dev/null || missing+=$program$'\n'
+    done
+    [ -n "$missing" ] || return 0
+    cpr::report missingPrograms "$missing"
+    for program in rpm-ostree apt-get tdnf dnf yum zypper pacman; do
+        if command -v "$program" >/dev/null; then
+            cpr::report packageManager "$program"
+            break
+        fi
+    done
+}
+
+report_missing_programs
 if [ "$window" = installation ]; then
     cpr::finish ok
 fi

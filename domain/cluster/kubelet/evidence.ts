@@ -36,8 +36,8 @@ export interface KubeletEvidence {
   healthz?: 'answers' | 'refused' | 'silent';
   /** Counts of API server connection errors in the kubelet log, by type. */
   apiFaults?: ApiFaults;
-  /** Whether the container runtime responds. */
-  runtime?: 'answers' | 'silent';
+  /** Whether the container runtime responds. `unknown`: jq or crictl is missing, so its pods were not listed. */
+  runtime?: 'answers' | 'silent' | 'unknown';
   /** `kubelet-server-current.pem`. Without it `oc logs` and `oc exec` fail. */
   servingCertificate?: { state: 'missing' | 'unreadable' } | ({ state: 'present' } & CertificateFacts);
   /** From the kubelet's flags. Absent where they are fixed: see `pathsOf`. */

@@ -12,6 +12,7 @@ export function mirrorGaps(
   since?: string,
 ): string[] {
   if (runtime === 'silent') return [`the container runtime on ${nodeName} is unresponsive`];
+  if (runtime === 'unknown') return [`the pods on ${nodeName} cannot be listed without jq and crictl`];
   // Every master has manifests, so an empty list means that they could not be read.
   if (manifests.length === 0) return [`no static pod manifest was found on ${nodeName}`];
   return manifests.flatMap((manifest) => gapOf(manifest, nodeName, pods, since) ?? []);
@@ -19,7 +20,7 @@ export function mirrorGaps(
 
 /** Only confirmed gaps: empty if the node, its container runtime or its pods could not be read. */
 export function missingMirrorPods({ kubelet, mirrorPods }: MasterObservation): string[] {
-  if (!kubelet.known || !mirrorPods.known || kubelet.value.runtime === 'silent') return [];
+  if (!kubelet.known || !mirrorPods.known || (kubelet.value.runtime ?? 'answers') !== 'answers') return [];
   return mirrorGaps(kubelet.value, mirrorPods.value);
 }
 

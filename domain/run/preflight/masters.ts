@@ -175,6 +175,10 @@ export function checkManifests({ target }: Pick<Situation, 'target'>): CheckResu
   const { kubelet, name } = target;
   if (!kubelet.known) return undefined;
   const { manifests, orphanPods, runtime, runtimeUnit = 'crio' } = kubelet.value;
+  if (runtime === 'unknown') {
+    const fact = `the pods on ${target.name} cannot be listed without jq and crictl`;
+    return preflightFailure('EvidenceIncomplete', fact, [{ fact, source: kubelet.source }]);
+  }
   if (runtime === 'silent') {
     const fact = `the container runtime on ${name} is unresponsive`;
     const because = `the container runtime on ${name} is unresponsive, so its static pods are unknown; \`sudo systemctl restart ${runtimeUnit}\` restarts it`;

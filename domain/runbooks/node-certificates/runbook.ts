@@ -46,6 +46,7 @@ export const nodeCertificates = defineRunbook({
   }),
   achieved,
   // A full etcd rejects approvals, which is why the CSRs pile up.
+  ignoresMissingPrograms: true,
   blockedBy: ['EtcdOutOfSpace'],
 });
 

@@ -10,9 +10,11 @@ import {
 } from '../../../domain/platform/installation.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { checkOtherMasters } from '../../../domain/run/preflight/masters.ts';
-import type { Verdict } from '../../../domain/run/verdict.ts';
+import { propose, type Verdict } from '../../../domain/run/verdict.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
+import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
 import { decisionOn } from '../../support/decisions.ts';
+import { planFor } from '../../support/kubelet/strategies.ts';
 import { healthyObservation, incidentOn } from '../../support/observations.ts';
 
 const evidence = [{ fact: 'seen', source: 'the test' }];
@@ -130,6 +132,34 @@ describe('the shared refusals', () => {
       KubeletAuthRecovery: 'own',
       KubeletRestart: 'own',
     });
+  });
+
+  it('stop the runbooks that need a missing program, and say how to install it on each master', () => {
+    const missingPrograms = [
+      { node: 'master-0', programs: ['jq'], packageManager: 'zypper', source: '' },
+      { node: 'master-1', programs: ['jq'], packageManager: 'zypper', source: '' },
+      { node: 'master-2', programs: ['jq', 'crictl'], source: '' },
+    ];
+    assert.deepEqual(refused(reasons({ missingPrograms }), 'own'), ['NodeCertificates']);
+    const input = decisionOn({ ...healthyObservation(), installation: { missingPrograms } });
+    assert.partialDeepStrictEqual(decideRunbook(kubeletAuthRecovery, input, digestOf), {
+      reason: 'NodeHealthy',
+    });
+    const proposing = {
+      ...kubeletAuthRecovery,
+      decide: () =>
+        propose(
+          planFor(() => {}),
+          [],
+        ),
+    };
+    assert.partialDeepStrictEqual(decideRunbook(proposing, input, digestOf), {
+      reason: 'ProgramMissing',
+      handOver:
+        'On master-0 and master-1, run `sudo zypper install -y jq`. On master-2, install jq and crictl in /usr/local/bin or /opt/bin. Then try again. See `cpr explain ProgramMissing`.',
+    });
+    missingPrograms.splice(1, 1);
+    assert.equal(decideRunbook(proposing, input, digestOf).kind, 'proceed', 'the plan changes only master-1');
   });
 
   it("keep a runbook's own refusal during an upgrade", () => {

@@ -55,9 +55,7 @@ probes::run_all() {
 
     http::read_response node
     if [ "$HTTP_STATUS" = 200 ]; then
-        { read -r NODE_UID && read -r name; } < <(exec jq -r '.metadata.uid,
-            ([.status.conditions[]? | select(.status == "True") | .type] | join(" "))' "$WORK_DIR/node")
-        cpr::report conditions "$name"
+        probes::read_node "$HTTP_BODY"
         cpr::report read.code '200 exit 0'
     elif [ ${#CURL_AS_KUBELET[@]} != 0 ]; then
         probes::report_response read node
@@ -70,7 +68,7 @@ probes::run_all() {
     fi
     http::read_response members
     if [ "$HTTP_STATUS" = 200 ]; then
-        probes::queue_peers
+        probes::queue_peers "$HTTP_BODY"
     fi
     if [ ${#SECOND_BATCH[@]} != 0 ]; then
         http::send "${SECOND_BATCH[@]}"
@@ -83,6 +81,22 @@ probes::run_all() {
         probes::report_response admission.1 kube-system
     fi
     probes::report_peers
+}
+
+# Sets NODE_UID, and reports the conditions that are true.
+# The node may have no jq. The API server writes fields in a fixed order, so the first UID is the Node's own.
+# Arguments: JSON
+probes::read_node() {
+    local rest=$1 conditions=()
+    local uid='"uid": *"([^"]+)"' condition='"type": *"([^"]+)",[[:space:]]*"status": *"True"(.*)'
+    if [[ $rest =~ $uid ]]; then
+        NODE_UID=${BASH_REMATCH[1]}
+    fi
+    while [[ $rest =~ $condition ]]; do
+        conditions+=("${BASH_REMATCH[1]}")
+        rest=${BASH_REMATCH[2]}
+    done
+    cpr::report conditions "${conditions[*]:-}"
 }
 
 # A registry allow-list must accept the control plane's images. Any image in the manifest will do, since none is pulled.
@@ -117,9 +131,14 @@ probes::queue_admission() {
 
 # Queues a request to each control plane port of the other masters.
 # Uses etcd's addresses of the masters: those in the inventory may only be valid for SSH.
+# Arguments: MEMBER_LIST
 probes::queue_peers() {
-    local name host port credential
-    while read -r name host; do
+    local rest=${1//[[:space:]]/} name host port credential
+    local member='"name":"([^"]+)","peerURLs":\["https?://([^"]+):[0-9]+"(.*)'
+    while [[ $rest =~ $member ]]; do
+        name=${BASH_REMATCH[1]}
+        host=${BASH_REMATCH[2]}
+        rest=${BASH_REMATCH[3]}
         if ! [[ $name != "$NODE" && $name =~ ^[a-z0-9.-]+$ && $host =~ ^[][A-Za-z0-9.:-]+$ ]]; then
             continue
         fi
@@ -134,8 +153,7 @@ probes::queue_peers() {
             SECOND_BATCH+=("peer${#PROBED_PEERS[@]}")
             PROBED_PEERS+=("$name $port")
         done
-    done < <(exec jq -r '.members[]? | select(.name)
-        | "\(.name) \(.peerURLs[0] | sub("^https?://"; "") | sub(":[0-9]+$"; ""))"' "$WORK_DIR/members")
+    done
 }
 
 # Reports each of PROBED_PEERS.

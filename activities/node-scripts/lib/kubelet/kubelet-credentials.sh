@@ -103,22 +103,31 @@ kubelet::extract_ca() {
     CA_FILE=${CA_CACHE[$key]#* }
 }
 
+# Sets IDENTITY_NAME and IDENTITY_GROUPS from a SelfSubjectReview, without jq, which the node may lack.
+# Arguments: JSON
+kubelet::parse_identity() {
+    local name='"username": *"([^"\\]+)"' groups='"groups": *\[([^]\\]*)\]'
+    if [[ $1 =~ $groups ]]; then
+        IDENTITY_GROUPS=${BASH_REMATCH[1]//[\" $'\t\n']/}
+        IDENTITY_GROUPS=${IDENTITY_GROUPS//,/$'\n'}
+    elif [[ $1 == *'"groups"'* ]]; then
+        # Unreadable groups could include system:masters, so the identity stays unknown.
+        return 0
+    fi
+    if [[ $1 =~ $name ]]; then
+        IDENTITY_NAME=${BASH_REMATCH[1]}
+    fi
+}
+
 # Sets the IDENTITY variables. Call after `http::read_response who`.
 kubelet::read_identity() {
-    local name='"username": *"([^"\\]+)"' groups='"groups": *\[([^]\\]*)\]'
     IDENTITY_ACCEPTED=unknown
     IDENTITY_DETAIL=''
     IDENTITY_NAME=''
     IDENTITY_GROUPS=''
     case "$HTTP_STATUS $CURL_EXIT_CODE" in
     20[01]' 0')
-        if [[ $HTTP_BODY =~ $groups ]]; then
-            IDENTITY_GROUPS=${BASH_REMATCH[1]//[\" $'\t\n']/}
-            IDENTITY_GROUPS=${IDENTITY_GROUPS//,/$'\n'}
-        fi
-        if [[ $HTTP_BODY =~ $name ]]; then
-            IDENTITY_NAME=${BASH_REMATCH[1]}
-        fi
+        kubelet::parse_identity "$HTTP_BODY"
         if [ "$IDENTITY_NAME" = "system:node:$NODE" ]; then
             IDENTITY_ACCEPTED=yes
             IDENTITY_DETAIL=yes
@@ -164,8 +173,7 @@ kubelet::read_identity_with_kubectl() {
         fi
     done
     if [ "$exit_code" = 0 ]; then
-        IDENTITY_NAME=$(jq -r '.status.userInfo.username // ""' "$WORK_DIR/who" 2>/dev/null || :)
-        IDENTITY_GROUPS=$(jq -r '.status.userInfo.groups // [] | .[]' "$WORK_DIR/who" 2>/dev/null || :)
+        kubelet::parse_identity "$(<"$WORK_DIR/who")"
     fi
     if [ -n "$IDENTITY_NAME" ]; then
         IDENTITY_ACCEPTED=yes
