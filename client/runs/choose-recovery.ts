@@ -1,5 +1,8 @@
 import { timedOut } from '../../domain/cluster/reading.ts';
-import { isFixedBy } from '../../domain/diagnosis/causes.ts';
+import { isCausedBy, isFixedBy } from '../../domain/diagnosis/causes.ts';
+import type { Finding } from '../../domain/diagnosis/finding.ts';
+import { commandOf } from '../../domain/pages/next-steps.ts';
+import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { chooseRunbook, findingsOn } from '../../domain/runbooks/choose-runbook.ts';
 import { recoveries } from '../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
@@ -8,11 +11,20 @@ import { type CommandFailure, failure, isFailure } from '../failure.ts';
 /** A health check allows a minute for each of its three observations, and needs all three if etcd has lost quorum. */
 export const DIAGNOSIS_MINUTES = 3;
 
+export interface ChosenRecovery extends Pick<RecoveryRequest, 'unrepairable'> {
+  runbook: string;
+  /** Set if the diagnosis names no runbook. */
+  diagnosis?: HealthCheckResult;
+}
+
 /**
- * Chooses the runbook to start. If none fixes the findings, chooses the one whose refusal best explains why. Throws if
- * the diagnosis failed: a guess would hold the cluster lock and give advice for the wrong fault.
+ * Chooses the run to start. There is one even if no runbook applies, because its refusal is the record that scripts, the
+ * HTTP API and notifications use. Throws if the diagnosis failed: a guess would give advice for the wrong fault.
  */
-export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node?: string): Promise<string> {
+export async function chooseRecovery(
+  diagnosis: Promise<HealthCheckResult>,
+  node?: string,
+): Promise<ChosenRecovery> {
   const result = await diagnosis.catch((error: unknown) => {
     throw isFailure(error, 'TimedOut', 'RunFailed') ? notDiagnosed(error.message) : error;
   });
@@ -21,12 +33,29 @@ export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node
   if (first?.code === 'ApiUnreachable' && result.cost.milliseconds === 0) throw notDiagnosed(first.sentence);
   if (result.cost.cutShort === timedOut) throw notDiagnosed('It timed out, so its result is partial.');
   const { runbook } = chooseRunbook(result.findings, node) ?? {};
-  if (runbook?.command === 'recover') return runbook.name;
-  const findings = findingsOn(result.findings, node);
+  return runbook?.command === 'recover' ? { runbook: runbook.name } : withoutRunbook(result, node);
+}
+
+function withoutRunbook(diagnosis: HealthCheckResult, node: string | undefined): ChosenRecovery {
+  const findings = findingsOn(diagnosis.findings, node);
   const blocked = recoveries.find(({ name }) => findings.some((finding) => isFixedBy(name, finding)));
+  if (blocked) return { runbook: blocked.name };
   // The last match has the widest scope: quorum loss explains more than a failed member does.
-  const explaining = recoveries.findLast(({ explainsRefusal }) => explainsRefusal?.({ ...result, findings }));
-  return (blocked ?? explaining ?? recoveries[0]!).name;
+  const related = recoveries.findLast(({ explainsRefusal }) => explainsRefusal?.({ ...diagnosis, findings }));
+  if (related) return { runbook: related.name, diagnosis };
+  const fault = findings.find(({ severity }) => severity !== 'info');
+  const cause = fault && (diagnosis.findings.find((one) => isCausedBy(fault, one)) ?? fault);
+  return {
+    runbook: recoveries[0]!.name,
+    diagnosis,
+    ...(cause && { unrepairable: { cause: cause.sentence, next: nextStepFor(cause, diagnosis.cluster) } }),
+  };
+}
+
+/** A cause can have a runbook that this request does not start: Cleanup, or one for another node. */
+function nextStepFor({ code, fix, remedy }: Finding, cluster: string): string {
+  if ('runbook' in remedy) return `Run \`${commandOf({ runbook: remedy.runbook, cluster })}\`.`;
+  return `${fix ?? 'Repair it manually.'} Run \`cpr explain ${code}\` for instructions.`;
 }
 
 function notDiagnosed(why: string): CommandFailure {

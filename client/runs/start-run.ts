@@ -1,23 +1,28 @@
 import type { RecoveryRequest, RunState } from '../../domain/run/run.ts';
+import { renderHealth } from '../commands/diagnose/render.ts';
 import type { Context } from '../context.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { Gateway, StartedRun } from '../gateway.ts';
 import { renderEnd } from '../render/run/run.ts';
+import type { View } from '../render/view.ts';
 import { printNote, printResult } from '../terminal/output.ts';
 import { claimedName } from '../user-name.ts';
+import type { ChosenRecovery } from './choose-recovery.ts';
 import { runExitCode, waitsForPerson } from './run-outcome.ts';
 import { viewOf } from './run-view.ts';
 import type { StartOptions } from './start-options.ts';
 import { watchRun } from './watch-run.ts';
+
+type RunOptions = StartOptions & Pick<RecoveryRequest, 'restore'> & Omit<ChosenRecovery, 'runbook'>;
 
 /** Starts the runbook or joins the open run, and follows it until it needs approval or, with `--wait`, finishes. */
 export async function startRun(
   context: Context,
   runbook: string,
   cluster: string,
-  options: StartOptions & Pick<RecoveryRequest, 'restore'>,
+  options: RunOptions,
 ): Promise<ExitCode> {
-  const { node, by, dryRun, breakGlass, restore } = options;
+  const { node, by, dryRun, breakGlass, restore, unrepairable } = options;
   const request: RecoveryRequest = {
     cluster,
     requester: claimedName(context, by),
@@ -26,6 +31,7 @@ export async function startRun(
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
     ...(restore && { restore }),
+    ...(unrepairable && { unrepairable }),
   };
   const gateway = await context.connect();
   const follow = () => startAndFollow(context, gateway, runbook, request, options);
@@ -35,8 +41,16 @@ export async function startRun(
   const view = viewOf(context, gateway, run);
   const { workflowId, runId, started } = run;
   const data = { workflowId, runId, started, page: view.page, state: last };
-  await printResult(context, { data, text: () => renderEnd(last, view) });
+  await printResult(context, { data, text: () => renderResult(last, options, view) });
   return runExitCode(last);
+}
+
+function renderResult(state: RunState, { diagnosis, unrepairable }: RunOptions, view: View): string {
+  if (!diagnosis || state.outcome?.status !== 'refused') return renderEnd(state, view);
+  const health = renderHealth(diagnosis, view);
+  return unrepairable
+    ? `No runbook applies, so nothing was changed.\n\n${health}`
+    : `${health}\n\n${renderEnd(state, view)}`;
 }
 
 async function startAndFollow(
@@ -44,11 +58,11 @@ async function startAndFollow(
   gateway: Gateway,
   runbook: string,
   request: RecoveryRequest,
-  { wait, timeout, dryRun }: StartOptions,
+  { wait, timeout, dryRun, diagnosis }: RunOptions,
 ): Promise<{ run: StartedRun; last: RunState }> {
   const run = await gateway.startRecovery(request, runbook);
-  const joined = `Joined the open recovery of ${request.cluster}.`;
-  printNote(context, run.started ? `Planning ${runbook} (workflow ${run.workflowId}).` : joined);
+  if (!run.started) printNote(context, `Joined the open recovery of ${request.cluster}.`);
+  else if (!diagnosis) printNote(context, `Planning ${runbook} (workflow ${run.workflowId}).`);
   const last = await watchRun(context, gateway, run, {
     // A dry run that joined an open recovery only shows the plan.
     until: (state) => !wait && (waitsForPerson(state) || (!run.started && !!dryRun && !!state.plan)),

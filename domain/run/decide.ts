@@ -4,6 +4,7 @@ import { describeMissingPrograms, installAdvice, missingProgramFacts } from '../
 import type { Plan } from './plan.ts';
 import { checkObservationAge } from './preflight/observation.ts';
 import { commonRefusals, createRefusers, firstPreflightFailure, type Refusal } from './refusals.ts';
+import type { RecoveryRequest } from './run.ts';
 import type { AnyDecisionInput, Runbook } from './runbook.ts';
 import { findStep, scriptsOf } from './step.ts';
 import type { Decision, Refuse, Verdict } from './verdict.ts';
@@ -20,6 +21,7 @@ export const platformRefusals = {
     handOver:
       'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with another master, or with the copies in /etc/kubernetes/tmp. Then start again.',
   },
+  NoRunbookApplies: { handOver: 'Run `cpr diagnose` for the cause and the next step.' },
   ProgramMissing: { handOver: 'Then try again.' },
   UpgradeUnfinished: {
     handOver:
@@ -51,6 +53,23 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   const confirmation = policy.managedBy === undefined ? [] : [pauseConfirmation];
   const plan = { ...decision.plan, residualRisk: [...confirmation, ...decision.plan.residualRisk] };
   return { ...decision, plan, digest: digestOf(plan) };
+}
+
+/** Keeps the name of the runbook's own refusal, which scripts test, unless it says that nothing is broken. */
+export function refuseUnrepairable(
+  { healthyRefusal }: Runbook,
+  own: Verdict,
+  { cause, next }: NonNullable<RecoveryRequest['unrepairable']>,
+): Refuse {
+  const general = refuse('NoRunbookApplies', 'no runbook applies', []);
+  const { reason, evidence } = own.kind === 'refuse' && own.reason !== healthyRefusal ? own : general;
+  return {
+    kind: 'refuse',
+    reason,
+    because: `${general.because} ${cause}`,
+    evidence: [{ fact: cause, source: "the requester's diagnosis" }, ...evidence],
+    handOver: next || general.handOver,
+  };
 }
 
 function checkInstallation(

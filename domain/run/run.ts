@@ -17,6 +17,8 @@ export interface RecoveryRequest {
   breakGlass?: boolean;
   /** The user's input and choices for when etcd has lost quorum. */
   restore?: RestoreChoices;
+  /** The requester's diagnosis, if no runbook repairs its cause. The run makes no plan, and refuses with this text. */
+  unrepairable?: { cause: string; next: string };
   /** The requester's reason. */
   reason?: string;
   /** `trigger`: requested by another program through `cpr serve`. */

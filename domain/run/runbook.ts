@@ -55,7 +55,7 @@ export interface Runbook<
   detailActivity?: Detail;
   /** Builds the health check's input to `decide`, if that needs more than the standard input. */
   healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => object;
-  /** Whether this runbook's refusal best explains why no runbook repairs the findings. */
+  /** Whether a cause without a remedy is in this runbook's area, so that its closer inspection should decide. */
   explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
   /** The health check does not propose the runbook while any of these findings is present. */
   blockedBy?: readonly string[];

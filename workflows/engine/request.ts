@@ -28,7 +28,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
   };
   if (fields['node'] !== undefined) request.node = nameIn(fields, 'node');
   // Sanitize rather than reject: a bad reason must not block a recovery.
-  const reason = textOf(fields['reason']).replaceAll(invisible, ' ').slice(0, 500);
+  const reason = sanitized(fields['reason'], 500);
   if (reason !== '') request.reason = reason;
   for (const flag of ['dryRun', 'breakGlass'] as const) {
     const value = fields[flag];
@@ -36,7 +36,17 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
       throw invalidRequest(`"${flag}" must be true or false`);
     if (value !== undefined) request[flag] = value;
   }
-  return { ...request, ...choicesIn(fields) };
+  return { ...request, ...choicesIn(fields), ...unrepairableIn(fields) };
+}
+
+function sanitized(value: unknown, length: number): string {
+  return textOf(value).replaceAll(invisible, ' ').slice(0, length);
+}
+
+function unrepairableIn({ unrepairable }: Record<string, unknown>): Pick<RecoveryRequest, 'unrepairable'> {
+  if (unrepairable === undefined) return {};
+  const { cause, next } = fieldsOf(unrepairable) ?? {};
+  return { unrepairable: { cause: sanitized(cause, 1000), next: sanitized(next, 1000) } };
 }
 
 function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 'restore'> {

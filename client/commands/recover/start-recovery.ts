@@ -10,7 +10,7 @@ import type { Gateway, RunSummary } from '../../gateway.ts';
 import { connectFor, requireKnown } from '../../inventory/require-known.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { formatTime } from '../../render/time.ts';
-import { chooseRecovery, DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { chooseRecovery, type ChosenRecovery, DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import type { StartOptions } from '../../runs/start-options.ts';
 import { startRun } from '../../runs/start-run.ts';
 import { printNote } from '../../terminal/output.ts';
@@ -36,14 +36,16 @@ export async function startRecovery(
   const restore = restoreChoices(options);
   const gateway = await connectFor(context, cluster);
   const named = restore ? restoreRunbook : options.runbook;
-  const runbook = named ?? (await chooseRunbook(context, gateway, cluster, options));
+  const { runbook, ...found } = named
+    ? { runbook: named }
+    : await chooseRunbook(context, gateway, cluster, options);
   // The inventory lists only masters. The run itself checks whether a worker node exists.
   const errorSuffix = named ? '' : ', and no worker node with that name is known to need recovery';
   if (!runbookNamed(runbook)?.includesWorkers)
     await requireKnown(context, cluster, options.node, errorSuffix);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (restore) await requireNoneOpen(gateway, cluster);
-  return startRun(context, runbook, cluster, { ...options, ...(restore && { restore }) });
+  return startRun(context, runbook, cluster, { ...options, ...found, ...(restore && { restore }) });
 }
 
 /** The runbook for `cpr recover`: that of the open recovery, if any, or else the one that matches the findings. */
@@ -52,11 +54,11 @@ async function chooseRunbook(
   gateway: Gateway,
   cluster: string,
   { node, supersede }: RecoverOptions,
-): Promise<string> {
+): Promise<ChosenRecovery> {
   const open = supersede ? undefined : await gateway.newestRun(cluster);
   // Joining a custom runbook would present its plan as the repair.
   const joined = open?.status === 'RUNNING' && recoveries.find(({ name }) => name === open.runbook);
-  if (joined) return joined.name;
+  if (joined) return { runbook: joined.name };
   const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal };
   return chooseRecovery(
     showWaiting(context, `Inspecting ${cluster}`, () => gateway.diagnose(cluster, options)),

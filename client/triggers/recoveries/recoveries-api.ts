@@ -4,7 +4,7 @@ import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
 import { recoveries } from '../../../domain/runbooks/index.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
-import { chooseRecovery } from '../../runs/choose-recovery.ts';
+import { chooseRecovery, type ChosenRecovery } from '../../runs/choose-recovery.ts';
 import { runPage } from '../../runs/run-view.ts';
 import { followReset } from '../after-reset.ts';
 import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
@@ -91,25 +91,42 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
     ...(node === undefined ? {} : { node }),
     ...(reason === undefined ? {} : { reason }),
   };
-  const runbook = parsed.data.runbook ?? (await chooseRunbook(gateway, cluster, node));
-  const { started, ...run } = await gateway.startRecovery(request, runbook);
+  const { runbook, unrepairable } = await chooseRunbook(gateway, cluster, parsed.data);
+  const { started, ...run } = await gateway.startRecovery(
+    { ...request, ...(unrepairable && { unrepairable }) },
+    runbook,
+  );
   // A joined run has an earlier start time.
   const known = started ? undefined : await gateway.newestRun(cluster);
   const summary: RunSummary = known ?? { ...run, runbook, status: 'RUNNING', startedAt: new Date() };
   const described = await describeRecovery(gateway, summary, call.base);
   const sentence = started
-    ? `Started ${runbook} on ${cluster}. The recovery inspects the cluster and makes a plan; nothing is changed until the plan is approved.`
+    ? describeStart(cluster, runbook, unrepairable)
     : `Joined the open recovery: ${described.sentence}`;
   const body = { ...described, sentence };
   return { status: started ? 202 : 200, headers: { location: described.address }, body };
 }
 
+function describeStart(
+  cluster: string,
+  runbook: string,
+  unrepairable: ChosenRecovery['unrepairable'],
+): string {
+  if (unrepairable) return `No runbook applies. ${unrepairable.cause} ${unrepairable.next}`;
+  return `Started ${runbook} on ${cluster}. The recovery inspects the cluster and makes a plan; nothing is changed until the plan is approved.`;
+}
+
 /** Like `cpr recover`: the open recovery's runbook, or the diagnosed one. Any other open runbook causes a refusal. */
-async function chooseRunbook(gateway: Gateway, cluster: string, node?: string): Promise<string> {
+async function chooseRunbook(
+  gateway: Gateway,
+  cluster: string,
+  { runbook, node }: { runbook?: string | undefined; node?: string | undefined },
+): Promise<ChosenRecovery> {
+  if (runbook !== undefined) return { runbook };
   const open = await gateway.newestRun(cluster);
   const [first] = recoveries;
   if (open?.status === 'RUNNING')
-    return (recoveries.find(({ name }) => name === open.runbook) ?? first!).name;
+    return { runbook: (recoveries.find(({ name }) => name === open.runbook) ?? first!).name };
   return chooseRecovery(gateway.diagnose(cluster, { timeoutMs: DIAGNOSIS_TIMEOUT_MS }), node);
 }
 

@@ -1,3 +1,4 @@
+import { isCause } from '../../diagnosis/causes.ts';
 import type { Finding } from '../../diagnosis/finding.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkQuorum } from '../etcd-recovery/preflight/cluster.ts';
@@ -28,8 +29,7 @@ export const etcdQuorumRestore = defineRunbook({
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
     recoveryRefuses: etcd !== undefined && checkQuorum(etcd) !== undefined,
   }),
-  explainsRefusal: ({ findings }) =>
-    findings.some(({ code }) => code === 'MastersMoved') || mayHaveLostQuorum(findings),
+  explainsRefusal: ({ findings }) => mayHaveLostQuorum(findings),
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
   // Applies to the whole cluster.
@@ -38,7 +38,9 @@ export const etcdQuorumRestore = defineRunbook({
 
 /** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */
 function mayHaveLostQuorum(findings: Finding[]): boolean {
-  const without = findings.filter(({ code }) => code === 'NodeUnreachable' || code === 'EtcdMemberUnhealthy');
+  const without = findings
+    .filter(isCause)
+    .filter(({ code }) => code === 'NodeUnreachable' || code === 'EtcdMemberUnhealthy');
   return (
     new Set(without.map(({ node }) => node)).size > 1 &&
     findings.some(({ code }) => code === 'ApiServerUnhealthy')

@@ -1,3 +1,4 @@
+import { isCause } from '../../diagnosis/causes.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { decideEtcdRecovery } from './decide.ts';
 import { summaryOfEtcdPlan } from './plan/summary.ts';
@@ -46,9 +47,9 @@ export const etcdRecovery = defineRunbook({
     policy: etcdPolicy,
   }),
   explainsRefusal: ({ findings, etcd }) =>
-    findings.some(
-      ({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy'),
-    ),
+    findings
+      .filter(isCause)
+      .some(({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy')),
   // No member is changed while a temporary override has not been reverted.
   blockedBy: ['OverrideLeaseLeft'],
 });

@@ -7,7 +7,15 @@ import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-const names = ['cli-healthy', 'cli-broken', 'cli-rejected', 'cli-blocked', 'cli-dry', 'cli-late'];
+const names = [
+  'cli-healthy',
+  'cli-manual',
+  'cli-broken',
+  'cli-rejected',
+  'cli-blocked',
+  'cli-dry',
+  'cli-late',
+];
 
 describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
@@ -24,6 +32,18 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
     const refused = await cpr('recover cli-healthy --node master-1');
     assert.equal(refused.code, 5, refused.err);
     assert.match(refused.out, /^Refused: the kubelet on master-1 is healthy\.$/m);
+  });
+
+  it('records a refusal with the diagnosis if no runbook applies', async () => {
+    recoveries.host({ ...healthyCluster('cli-manual'), signerAlive: false });
+    const { code, out } = await cpr('recover cli-manual -o json');
+    assert.equal(code, 5, out);
+    assert.partialDeepStrictEqual(JSON.parse(out), {
+      workflowId: 'recovery/cli-manual',
+      started: true,
+      state: { phase: 'closed', outcome: { status: 'refused', reason: 'NoRunbookApplies' } },
+    });
+    assert.match(JSON.parse(out).state.outcome.handOver, /cpr explain SignerDown/);
   });
 
   it('finds a fault, waits for approval, approves exactly that plan, and follows the run to its report', async () => {

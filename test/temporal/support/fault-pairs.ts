@@ -113,7 +113,7 @@ async function recoverAll(recoveries: Recoveries, cluster: TestEtcd) {
     }
     const diagnosis = await checkHealth(recoveries, cluster.name, false);
     if (diagnosis.healthy) return assert.equal(named, undefined);
-    const runbook = await chooseRecovery(Promise.resolve(diagnosis));
+    const { runbook } = await chooseRecovery(Promise.resolve(diagnosis));
     if (runs > 0)
       assert.equal(named, runbook, `the last run names the next one for ${codesOf(diagnosis).join()}`);
     const recovery = await recoveries.start(cluster, {}, runbook as Runbook);

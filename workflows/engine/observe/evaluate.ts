@@ -1,5 +1,6 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import { condition, log, ParentClosePolicy, patched, startChild } from '@temporalio/workflow';
+import { refuseUnrepairable } from '../../../domain/run/decide.ts';
 import type { Proceed, Refuse, Verdict } from '../../../domain/run/verdict.ts';
 import type { TerminationWatchInput } from '../../messages.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
@@ -73,7 +74,11 @@ function logOnce(run: Run, waiting: Waiting, verdict: Exclude<Verdict, Proceed>)
 async function observeOnce(planner: Planner, run: Run): Promise<{ verdict: Verdict } | { ending: Ending }> {
   try {
     const seen = await unlessAborted(run, () => planner.observe(run));
-    return isAborted(run) || !seen ? { ending: stopped(run.state, run.stop!) } : { verdict: seen.value };
+    if (isAborted(run) || !seen) return { ending: stopped(run.state, run.stop!) };
+    const { unrepairable } = run.request;
+    if (!unrepairable) return { verdict: seen.value };
+    run.state.verdict = refuseUnrepairable(planner.runbook, seen.value, unrepairable);
+    return { ending: refused(run.state.verdict) };
   } catch (error) {
     return { ending: observationFailed(run.request.cluster, describeFailure(error).message) };
   }

@@ -9,7 +9,7 @@ import type { RunbookName } from '../../../../domain/run/plan.ts';
 import { apiUnreachable, healthyObservation } from '../../../support/observations.ts';
 import { cpr } from '../../support/console.ts';
 import { run, runThrough } from '../../support/runs.ts';
-import { healthCheck, waiting } from '../../support/states.ts';
+import { ended, healthCheck, waiting } from '../../support/states.ts';
 
 describe('cpr recover starts', () => {
   const kubelet = finding('KubeletClientCredentialLost', 'KubeletAuthRecovery', 'master-2');
@@ -57,14 +57,30 @@ describe('cpr recover starts', () => {
     assert.notEqual(await startedFor([api, one]), 'EtcdQuorumRestore');
   });
 
-  it('EtcdQuorumRestore, not EtcdRecovery, to explain its refusal when most masters have new addresses', async () => {
-    const some = { severity: 'critical' as const, sentence: '', evidence: [], remedy: { page: '' } };
-    const findings: Finding[] = [
-      { ...some, code: 'MastersMoved' },
-      { ...some, code: 'EtcdMemberUnhealthy', node: 'master-1' },
-    ];
-    assert.equal(await startedFor(findings, 'recover lab', { etcd: {} }), 'EtcdQuorumRestore');
-  });
+  for (const flags of ['', ' --dry-run', ' --wait', ' --node master-1'])
+    it(`no plan for the effects of a cause that needs a manual repair${flags}`, async () => {
+      const some = { severity: 'critical' as const, sentence: '', evidence: [], remedy: { page: '' } };
+      const cause = { code: 'KubeletCrashLooping' as const, node: 'master-0' };
+      const findings: Finding[] = [
+        { ...some, ...cause, sentence: 'Swap is on.', fix: 'Disable swap.' },
+        { ...some, cause, code: 'EtcdQuorumLost', remedy: { runbook: 'EtcdQuorumRestore', target: 'lab' } },
+        { ...some, cause, code: 'EtcdMemberUnhealthy', node: 'master-0' },
+        { ...some, cause, code: 'EtcdMemberUnhealthy', node: 'master-1' },
+        { ...some, cause, code: 'ApiServerUnhealthy', node: 'master-1' },
+      ];
+      const { code, out, err } = await cpr(`recover lab${flags}`, {
+        ...runThrough(ended('refused')),
+        newestRun: async () => undefined,
+        diagnose: async () => ({ ...healthCheck(findings), etcd: {} }),
+        startRecovery: async ({ unrepairable }) => {
+          assert.equal(unrepairable?.cause, 'Swap is on.');
+          return { ...run, started: true };
+        },
+      });
+      assert.equal(code, 5, err);
+      assert.match(out, /^No runbook applies[^]*Cause +Swap is on[^]*Fix +Disable swap/);
+      assert.doesNotMatch(out + err, /Planning|KubeletAuthRecovery|EtcdQuorumRestore/);
+    });
 
   it('the runbook for the root cause, not for its effects', async () => {
     const cause = { code: 'EtcdOutOfSpace' as const };
