@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Context } from '@temporalio/activity';
+import type { WaitText } from '../domain/run/postconditions/postcondition.ts';
 import { redact } from './redact.ts';
 
 const HEARTBEAT_EVERY_MS = 1000;
@@ -8,10 +9,15 @@ const HEARTBEAT_EVERY_MS = 1000;
 const details = new AsyncLocalStorage<{ waitingFor?: string[] }>();
 
 /** Publishes the conditions that the current activity is waiting for. */
-export function reportWaiting(conditions: string[]): void {
+export function reportWaiting(conditions: WaitText[]): void {
+  reportProgress(conditions);
+}
+
+/** Publishes what an activity is doing, if it is not a step of a recovery. */
+export function reportProgress(conditions: string[]): void {
   const current = details.getStore();
   if (!current) return;
-  const more = conditions.length > 8 ? [`and ${conditions.length - 8} more`] : [];
+  const more = conditions.length > 8 ? [`for ${conditions.length - 8} more`] : [];
   current.waitingFor = [...conditions.slice(0, 8).map((condition) => redact(condition, 300)), ...more];
 }
 

@@ -1,3 +1,4 @@
+import type { VerificationResult, WaitText } from '../domain/run/postconditions/postcondition.ts';
 import { poll } from '../lib/wait.ts';
 import { reportWaiting } from './heartbeat.ts';
 
@@ -7,6 +8,8 @@ export interface SoakTimes {
 }
 
 interface WaitOptions extends SoakTimes {
+  /** Shown for a result that has no progress texts of its own. */
+  goal: WaitText;
   pollMs: number;
   signal: AbortSignal;
 }
@@ -15,7 +18,7 @@ interface WaitOptions extends SoakTimes {
 export async function waitUntilStable<Result extends { missing: string[] }>(
   checkOnce: () => Promise<Result>,
   timeoutError: (missing: string, result: Result) => Error,
-  { soakMs, timeoutMs, pollMs, signal }: WaitOptions,
+  { goal, soakMs, timeoutMs, pollMs, signal }: WaitOptions,
 ): Promise<Result> {
   const began = Date.now();
   let stableSince: number | undefined;
@@ -27,7 +30,7 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
       isStable = stableSince !== undefined && now - stableSince >= soakMs;
       return isStable;
     },
-    onWait: (unmet) => reportUnmet(unmet, soakMs),
+    onWait: (unmet) => reportWaiting(progressOf(unmet, goal, soakMs)),
     timeoutMs,
     everyMs: () =>
       delayBeforeCheck({ pollMs, soakMs }, Date.now() - began, stableSince && Date.now() - stableSince),
@@ -56,8 +59,11 @@ export function describeUnmet({ missing }: { missing: string[] }, soakMs: number
     : missing.join('; ');
 }
 
-export function reportUnmet({ missing }: { missing: string[] }, soakMs: number): void {
-  reportWaiting(
-    missing.length > 0 ? missing : [`all checks pass, and must keep passing for ${soakMs / 1000} s`],
-  );
+export function progressOf(
+  { missing, waiting }: Omit<VerificationResult, 'proofs'>,
+  goal: WaitText,
+  soakMs: number,
+): WaitText[] {
+  if (missing.length === 0) return [`until all checks have kept passing for ${soakMs / 1000} s`];
+  return waiting?.length ? waiting : [`${goal} (now: ${missing.join('; ')})`];
 }

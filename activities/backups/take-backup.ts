@@ -16,7 +16,7 @@ import { type CopyContent, storeCopy } from '../connections/storage/store-copy.t
 import { parseView, requireKnown } from '../etcd/parse/member-view.ts';
 import { runScript } from '../etcd/run-script.ts';
 import { failure } from '../failure.ts';
-import { reportWaiting } from '../heartbeat.ts';
+import { reportProgress } from '../heartbeat.ts';
 import { accessOn } from '../platform/platforms.ts';
 import { redact } from '../redact.ts';
 
@@ -42,7 +42,7 @@ export async function takeBackup(
     for await (const copy of eachCopy(store, cluster, ['backup']))
       if (copy.key.run === runId && !copy.fault) return { path: copy.path, record: copy.record };
 
-  reportWaiting(['choosing a member']);
+  reportProgress(['choosing a member']);
   const [{ sources, unfit, isPermanent }, versions] = await Promise.all([
     inspectSources(access, runId),
     readVersions(access),
@@ -56,7 +56,7 @@ export async function takeBackup(
     );
   let total = 0;
   const onReadBack = (bytes: number) =>
-    reportWaiting([`reading the backup back: ${progressOf(bytes, total)}`]);
+    reportProgress([`reading the backup back: ${progressOf(bytes, total)}`]);
   // Only a cluster with `snapshots` has a store.
   const key = {
     cluster,
@@ -94,12 +94,12 @@ async function receive(
     maxBytes: 2 * status.dbSizeBytes + ARCHIVE_MARGIN,
     timeoutMs: SCRIPT_MS,
     signal,
-    onProgress: (phase) => reportWaiting([`${phase} on ${node}`]),
+    onProgress: (phase) => reportProgress([`${phase} on ${node}`]),
     async body(chunk, total) {
       const before = received;
       received += chunk.length;
       if (before === 0 || before >> 22 !== received >> 22)
-        reportWaiting([`encrypting and storing: ${progressOf(received, total)}`]);
+        reportProgress([`encrypting and storing: ${progressOf(received, total)}`]);
       await reader.write(chunk);
       await write(chunk);
     },

@@ -34,7 +34,7 @@ export async function joinMember(access: NodeAccess, join: Join): Promise<Activi
   if (role === 'absent')
     throw failure('OutcomeUnknown', `etcd did not add a learner at ${peerUrl}: ${refusalIn(added)}`);
   const started = await onNode('start', peerUrl, role, others);
-  const waiting = () => reportWaiting([`the learner on ${node} is starting or catching up`]);
+  const waiting = () => reportWaiting([`for the learner on ${node} to start and catch up`]);
   waiting();
   const promoted = await poll(() => change('promote'), {
     until: (values) => values['role'] !== 'learner',

@@ -28,7 +28,7 @@ export async function takeSnapshot(
   const { node } = executor;
   const before = highestRevision(await readAllMembers(access, params, ['revision']));
   const args = [decimalId(clusterId), decimalId(executor.memberId), before];
-  reportWaiting([`${node} is saving and verifying the snapshot`]);
+  reportWaiting([`for ${node} to save and verify the snapshot`]);
   const values = await runScript(access, node, ['snapshot-etcd.sh', ...args], SNAPSHOT_MS, runId);
   const { path = '', sha256 = '' } = values;
   const bytes = numberOf(values['bytes']);

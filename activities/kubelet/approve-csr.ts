@@ -106,7 +106,7 @@ async function findCsr(
     if (Date.now() >= deadline) {
       throw failure('CsrNotYetThere', `no new CSR for ${input.commonName} since the restart`);
     }
-    reportWaiting([`${input.commonName} has not created a CSR since the restart`]);
+    reportWaiting([`for a CSR from ${input.commonName}`]);
     await sleep(POLL_MS, signal);
   }
 }
@@ -184,8 +184,7 @@ export async function waitUntilIssued(
       throw failure('CsrDenied', `CSR ${name} was approved, but is now ${state}`);
     return issued;
   };
-  const onWait = () =>
-    reportWaiting([`CSR ${name} is approved, but the controller manager has not signed it`]);
+  const onWait = () => reportWaiting([`for the controller manager to sign CSR ${name}`]);
   if (await poll(isIssued, { onWait, timeoutMs: WAIT_FOR_CERTIFICATE_MS, everyMs: POLL_MS, signal })) return;
   throw notIssued(name);
 }

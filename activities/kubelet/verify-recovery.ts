@@ -110,5 +110,11 @@ export function waitUntilVerified(
       kubelet && lacksIdentity?.(kubelet) ? 'IdentityMissing' : 'NotYetHealthy',
       `${node} failed verification after ${timing.timeoutMs / 1000} s: ${missing}`,
     );
-  return withApi(access, (api) => waitUntilStable(() => checkOnce(api), timeoutError, { ...timing, signal }));
+  return withApi(access, (api) =>
+    waitUntilStable(() => checkOnce(api), timeoutError, {
+      ...timing,
+      signal,
+      goal: `for the status of ${node}`,
+    }),
+  );
 }

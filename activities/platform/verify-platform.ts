@@ -18,6 +18,11 @@ export async function verifyPlatform(
   const after = `after ${input.timeoutMs / 60_000} minutes`;
   const timeoutError = (missing: string) =>
     failure('NotYetHealthy', `the operators have not settled for ${node} ${after}: ${missing}`);
-  const { proofs } = await waitUntilStable(checkOnce, timeoutError, { ...input, pollMs: POLL_MS, signal });
+  const { proofs } = await waitUntilStable(checkOnce, timeoutError, {
+    ...input,
+    pollMs: POLL_MS,
+    signal,
+    goal: 'for the operators to settle',
+  });
   return { proofs };
 }

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
+import type { WaitText } from '../../domain/run/postconditions/postcondition.ts';
 import type { DecisionInput } from '../../domain/run/runbook.ts';
 import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
 import { refuse } from '../../domain/run/scripted/decide.ts';
@@ -49,7 +50,12 @@ export function createScriptedActivities(dependencies: Dependencies) {
       return refuse('RunbookNotApplicable', because, []);
     },
     awaitOtherMasters: (input: ActionInput & SoakTimes) =>
-      waitFor(() => checkOtherMasters(dependencies, input), input.soakMs, input.timeoutMs),
+      waitFor(
+        'until the master can be changed safely',
+        () => checkOtherMasters(dependencies, input),
+        input.soakMs,
+        input.timeoutMs,
+      ),
     runStepScript: (input: ScriptInput) =>
       heartbeating((signal) => runStepScript(dependencies, input, signal)),
     verifyConditions: (input: ActionInput & { soakMs: number }) => verifyConditions(dependencies, input),
@@ -100,7 +106,12 @@ async function verifyConditions(
       return { proofs: [], missing: [`a condition of ${runbook} failed: ${messageOf(error)}`] };
     }
   };
-  const { proofs } = await waitFor(check, soakMs, action.timeoutSeconds * 1000 + soakMs);
+  const { proofs } = await waitFor(
+    `for the checks on ${action.node} to pass`,
+    check,
+    soakMs,
+    action.timeoutSeconds * 1000 + soakMs,
+  );
   return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
 }
 
@@ -119,12 +130,14 @@ async function observeTarget({ observe }: Dependencies, { cluster, action: { nod
 }
 
 function waitFor<Result extends { missing: string[] }>(
+  goal: WaitText,
   check: () => Promise<Result>,
   soakMs: number,
   timeoutMs: number,
 ) {
   return heartbeating((signal) =>
     waitUntilStable(check, (missing) => failure('NotYetHealthy', missing), {
+      goal,
       soakMs,
       timeoutMs,
       pollMs: POLL_MS,

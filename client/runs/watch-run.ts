@@ -5,7 +5,13 @@ import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import type { Context } from '../context.ts';
 import { type CommandFailure, failure, isFailure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
-import { currentActivity, newEvents, renderProgress, renderRun } from '../render/run/run.ts';
+import {
+  currentActivity,
+  newEvents,
+  renderPlanningWait,
+  renderProgress,
+  renderRun,
+} from '../render/run/run.ts';
 import { wrap } from '../render/text.ts';
 import type { View } from '../render/view.ts';
 import { cancelled } from '../terminal/interruptible.ts';
@@ -99,10 +105,12 @@ function createTextScreen({ io }: Context, view: () => View, from: RunState | un
   };
 }
 
-/** The redrawn text: a single line until execution starts, then the steps. */
+/** The redrawn text: the current activity until execution starts, then the steps. */
 function liveText(state: RunState, view: View): string {
   const isActing = state.steps.length > 0 && state.phase !== 'waiting-for-approval';
-  return isActing ? renderRun(state, { ...view, wide: false }) : `… ${currentActivity(state, view.now)}`;
+  return isActing
+    ? renderRun(state, { ...view, wide: false })
+    : `… ${renderPlanningWait(state, view) || currentActivity(state, view.now)}`;
 }
 
 /** Text that stays on screen: a plan to review, or the steps of a finished run. The caller prints the rest. */

@@ -22,6 +22,8 @@ export interface Wait {
   reason: string;
   /** What the run is waiting for, as shown to users. */
   because: string;
+  /** When the wait ends if nothing changes, ISO 8601. Absent if it has no fixed length. */
+  until?: string;
   evidence: Evidence[];
 }
 
@@ -36,8 +38,9 @@ export interface Refuse {
 }
 
 /** Pass `because` without a final period. */
-export function wait(reason: string, because: string, evidence: Evidence[]): Wait {
-  return { kind: 'wait', reason, because: `${sentenceCase(because)}.`, evidence };
+export function wait(reason: string, because: string, evidence: Evidence[], untilMs?: number): Wait {
+  const end = untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() };
+  return { kind: 'wait', reason, because: `${sentenceCase(because)}.`, evidence, ...end };
 }
 
 export function propose<P extends Plan>(plan: P, evidence: Evidence[]): Decision<P> {

@@ -1,6 +1,21 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { delayBeforeCheck } from '../../activities/wait-until-stable.ts';
+import { delayBeforeCheck, progressOf } from '../../activities/wait-until-stable.ts';
+import { unknown } from '../../domain/cluster/reading.ts';
+import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';
+import { evaluateConditions, nodeReady } from '../../domain/run/scripted/conditions.ts';
+import { verifyRenewal } from '../../domain/runbooks/control-plane-certificates/postconditions.ts';
+import {
+  verifyOperatorsSettled,
+  verifyServingState,
+} from '../../domain/runbooks/etcd-quorum-restore/postconditions.ts';
+import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
+import { verifyFinalized } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
+import { verifyKubeletServing } from '../../domain/runbooks/kubelet-restart/postconditions.ts';
+import { planFor } from '../support/etcd/decisions.ts';
+import { dataCorrupt } from '../support/etcd/faults.ts';
+import { knownValue } from '../support/etcd/observations.ts';
+import { apiUnreachable, healthyObservation } from '../support/observations.ts';
 
 const timing = { pollMs: 3000, soakMs: 60_000 };
 
@@ -12,4 +27,35 @@ it('a wait checks often at first, and then backs off to its interval', () => {
 it('the last check of a soak is at its end', () => {
   const delays = [0, 59_000, 61_000].map((stableMs) => delayBeforeCheck(timing, stableMs, stableMs));
   assert.deepEqual(delays, [3000, 1000, 0]);
+});
+
+it('the progress of every verification names each goal, not a failure', () => {
+  const { at, masters } = healthyObservation();
+  const { name, kubelet, node } = masters[0]!;
+  const down = { healthy: false, detail: 'connection refused' };
+  const restarted = {
+    kubelet: knownValue(kubelet),
+    node: knownValue(node),
+    mirrorPods: [],
+    etcd: down,
+    apiServer: down,
+  };
+  const [unread, withoutApi] = [unknown('timed out', 'ssh'), apiUnreachable(healthyObservation())];
+  const results = [
+    verifyKubeletServing(restarted, { isMaster: true, apiAheadMs: 0 }),
+    verifyFinalized(restarted, { node: name, server: 'https://other', since: at }),
+    verifyPlatformOperators(withoutApi, name),
+    verifyOperatorsSettled(withoutApi),
+    verifyServingState({ apiServers: [], collected: unread, members: unread }),
+    verifyEtcdRecovered(dataCorrupt(), [], { pins: planFor(dataCorrupt()).pins, raftGapAtMost: 0 }),
+    verifyRenewal({ masters: [], leases: [{ name: 'kube-scheduler' }], hasControllerActed: false }),
+    evaluateConditions([nodeReady], withoutApi.masters[0]!, withoutApi),
+  ];
+  const shown = results.map((result) => progressOf(result, 'for the fallback', 0));
+  assert.deepEqual(
+    shown.map(({ length }) => length),
+    results.map(({ missing }) => missing.length),
+  );
+  assert.doesNotMatch(shown.join(), /could not verify|expected that|fallback/);
+  assert.ok(shown[0]!.includes('for 4 mirror pods'));
 });

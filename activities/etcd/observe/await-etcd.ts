@@ -1,7 +1,7 @@
 import type { EtcdOperator } from '../../../domain/cluster/etcd/operator/operator.ts';
 import { rolloutOf } from '../../../domain/cluster/etcd/operator/rollout.ts';
 import { isNotOnPlatform, type Reading } from '../../../domain/cluster/reading.ts';
-import type { VerificationResult } from '../../../domain/run/postconditions/postcondition.ts';
+import type { VerificationResult, WaitText } from '../../../domain/run/postconditions/postcondition.ts';
 import {
   missingForRevision,
   missingForRollout,
@@ -21,8 +21,9 @@ import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
+import { reportWaiting } from '../../heartbeat.ts';
 import { readOperator } from '../../platform/openshift.ts';
-import { describeUnmet, reportUnmet } from '../../wait-until-stable.ts';
+import { describeUnmet, progressOf } from '../../wait-until-stable.ts';
 import { parseEtcdPod } from '../parse/master.ts';
 import type { NodeAccess } from '../run-script.ts';
 import { observeEtcd, readNodeAndCertificates } from './observe-etcd.ts';
@@ -62,6 +63,13 @@ export function pollDelayMs(goal: AwaitEtcdInput['goal'], waitedMs: number, held
   if (held) return SOAK_MS;
   return (waitedMs < FAST_POLLING_MS ? POLL_MS : SLOW_POLL_MS)[goal];
 }
+
+const goalTexts: Record<AwaitEtcdInput['goal'], WaitText> = {
+  revision: 'for the etcd operator to create a new revision',
+  'rolled-out': 'for the new revision to be rolled out',
+  voter: 'for the member to become a healthy voter',
+  recovered: 'for etcd to be healthy',
+};
 
 interface CheckResult extends VerificationResult {
   /** When all mutable state had been read. Defaults to the end of the check. */
@@ -107,7 +115,7 @@ export async function awaitEtcd(access: ClusterAccess, input: AwaitEtcdInput): P
       if (seenAt - heldSince >= soakMs) return { proofs: result.proofs };
     }
     if (now >= deadline) throw timeoutError(input, result);
-    reportUnmet(result, soakMs);
+    reportWaiting(progressOf(result, goalTexts[goal], soakMs));
     if (result.only === 'api') waitsSince = now;
     const usual = pollDelayMs(goal, now - waitsSince, heldSince !== undefined);
     const pauseMs = result.only === 'api' ? API_POLL_MS : usual;

@@ -33,7 +33,7 @@ export async function renewWithKubeadm(
   { pins }: RenewalPlanInput,
 ): Promise<ActivityResult> {
   const { runId, masters } = pins;
-  reportWaiting(['kubeadm is generating keys and certificates']);
+  reportWaiting(['for kubeadm to generate keys and certificates']);
   const { changed } = await onEach(masters, ({ node, certificates }) =>
     runScript(access, { node, runId }, 'renew-certificates.sh', certificates, { timeoutMs: RENEWAL_MS }),
   );
@@ -92,7 +92,7 @@ export async function checkOtherMasters(access: ClusterAccess, node: string): Pr
 async function awaitOtherMasters(access: ClusterAccess, node: string): Promise<void> {
   const others = await poll(() => checkOtherMasters(access, node), {
     until: (result) => result === 'well',
-    onWait: (reason) => reportWaiting([reason]),
+    onWait: (reason) => reportWaiting([`for the other masters to be healthy (now: ${reason})`]),
     everyMs: 1000,
     timeoutMs: 60_000,
     signal: access.signal,

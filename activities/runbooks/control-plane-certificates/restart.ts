@@ -35,10 +35,10 @@ export async function restartControlPlane(
     stopped.push(...(requireValue(values, 'stopped').match(/[\w./-]+/g) ?? []));
     return redact(requireValue(values, 'waiting'), 500);
   };
-  reportWaiting([`the components on ${node} are restarting`]);
+  reportWaiting([`for the components on ${node} to restart`]);
   const waiting = await poll(advance, {
     until: (reason) => reason === '',
-    onWait: (reason) => reportWaiting([`${node}: ${reason}`]),
+    onWait: (reason) => reportWaiting([`for the components on ${node} to restart (now: ${reason})`]),
     everyMs: POLL_MS,
     timeoutMs,
     signal: access.signal,

@@ -62,7 +62,7 @@ export async function proveCertificatesInUse(
   const { proofs } = await waitUntilStable(
     checkOnce,
     (missing) => failure('NotYetHealthy', `verification failed after ${timeoutMs / 1000} s: ${missing}`),
-    { soakMs, timeoutMs, pollMs: POLL_MS, signal },
+    { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the control plane to respond' },
   );
   return { changed: false, sentence: 'the new certificates are in use, and the controllers work', proofs };
 }

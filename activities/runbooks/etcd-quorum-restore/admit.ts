@@ -44,9 +44,9 @@ async function admitThroughOperator(context: RestoreContext, nodes: string[]): P
     const { lastError } = await runOn(context, node, ['release-etcd.sh', ...membership.podRevisions(node)]);
     reportWaiting([
       membership.operatorInactive
-        ? 'the etcd operator has not acquired its leader lease yet, which takes about three minutes after a restore'
-        : `${stuckMessages[membership.memberOf(node) ? 'learner' : absent]} ${node} yet`,
-      ...(lastError ? [`etcd on ${node} exited and is being restarted: ${lastError}`] : []),
+        ? 'for the etcd operator to acquire its leader lease, which takes about three minutes after a restore'
+        : `for ${node} to join (now: ${stuckMessages[membership.memberOf(node) ? 'learner' : absent]} ${node})`,
+      ...(lastError ? [`for etcd on ${node} to restart (last error: ${lastError})` as const] : []),
     ]);
     if (membership.operatorInactive && poll % 3 === 0) await wakeControlPlane(context);
     membership = await promoteLearners(context, node);

@@ -1,6 +1,7 @@
 import { quarantinesOn } from '../../../domain/cluster/etcd/quarantine.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
+import type { WaitText } from '../../../domain/run/postconditions/postcondition.ts';
 import { type Inspection, reachedIn } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import {
   peerUrlOf,
@@ -27,9 +28,7 @@ export async function prepareRestore(context: RestoreContext): Promise<ActivityR
   const { way, path, identity, revision } = restore.source;
   const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(context.pins, first)];
   const accepted = context.pins.alarms?.filter((alarm) => alarm === 'CORRUPT') ?? [];
-  reportWaiting([
-    `${first} is copying, verifying and restoring the data, which takes a minute or two per GiB`,
-  ]);
+  reportWaiting([`for ${first} to copy, verify and restore the data, which takes a minute or two per GiB`]);
   const values = await runOn(context, first, ['prepare-restore.sh', ...args, ...accepted], 55);
   const disarmed = values['disarmed'] ? ` Alarms disarmed: ${values['disarmed']}.` : '';
   return {
@@ -45,7 +44,7 @@ export async function fenceMasters(context: RestoreContext): Promise<ActivityRes
     return { changed: false, sentence: 'This run has already started etcd.' };
   const moved: string[] = [];
   for (const node of fenced) {
-    reportWaiting([`the etcd pod on ${node} is stopping`]);
+    reportWaiting([`for the etcd pod on ${node} to stop`]);
     const { data } = await runOn(context, node, ['fence-etcd.sh', restore?.raisedTo ?? 0]);
     if (data === 'moved') moved.push(node);
   }
@@ -117,7 +116,7 @@ async function recheckPreconditions(
 export async function bringApiBack(context: RestoreContext, timeoutMs: number): Promise<ActivityResult> {
   const { pins, signal } = context;
   const deadline = Date.now() + timeoutMs;
-  const until = (succeeds: () => Promise<unknown>) =>
+  const until = (goal: WaitText, succeeds: () => Promise<unknown>) =>
     waitUntilStable(
       async () => ({
         missing: await succeeds().then(
@@ -126,9 +125,9 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
         ),
       }),
       (missing) => failure('NotYetHealthy', missing),
-      { soakMs: 0, timeoutMs: deadline - Date.now(), pollMs: 1000, signal },
+      { goal, soakMs: 0, timeoutMs: deadline - Date.now(), pollMs: 1000, signal },
     );
-  await until(async () => {
+  await until('for etcd to start', async () => {
     if (!(await inspectMember(context, pins.first)).answer?.hasLeader)
       throw new Error(`etcd on ${pins.first} has no leader`);
   });
@@ -140,10 +139,10 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
       changed: true,
       sentence: `etcd on ${pins.first} has a leader but rejects writes because of the ${listOf(alarms)} alarm.`,
     };
-  await until(() => readFromEtcd(context));
+  await until('for the API to respond', () => readFromEtcd(context));
   let firstRevision: number | undefined;
   // API servers renew their own leases every ten seconds.
-  await until(async () => {
+  await until('for etcd to commit a write', async () => {
     const { answer } = await inspectMember(context, pins.first);
     if (answer?.alarms) throw new Error(`etcd rejects writes because of the ${listOf(answer.alarms)} alarm`);
     firstRevision ??= answer?.revision;

@@ -45,7 +45,7 @@ export async function verifyQuorumServes(
     // Sequential, because each comparison makes a member read every object.
     for (const node of withApiServer(pins)) {
       // Later rounds show the unmet conditions of the previous one.
-      if (isFirst) reportWaiting([`the API server on ${node} is being compared with etcd`]);
+      if (isFirst) reportWaiting([`for the comparison of the API server on ${node} with etcd`]);
       const comparison = await readingOf(compare(context, node), 'compare-api.sh');
       if (comparison.known && !leases.has(node)) leases.set(node, comparison.value.lease);
       apiServers.push({ node, comparison, leaseBefore: leases.get(node) });
@@ -58,7 +58,7 @@ export async function verifyQuorumServes(
       pins.unauthenticated,
     );
   };
-  const waiting = { soakMs, timeoutMs, pollMs: POLL_MS, signal };
+  const waiting = { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the API to match etcd' as const };
   const { proofs } = await waitUntilStable(checkOnce, notYetHealthy, waiting);
   return { proofs };
 }
@@ -147,7 +147,7 @@ export async function verifyPlatformRestored(
   const { proofs, notReady } = await waitUntilStable(
     async () => verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal)),
     notYetHealthy,
-    { soakMs, timeoutMs, pollMs: POLL_MS, signal },
+    { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the control plane to settle' },
   );
   return { proofs, notReady };
 }

@@ -84,7 +84,7 @@ async function change(
   if ('error' in outcome && isFailure(outcome.error, 'PreconditionFailed')) throw outcome.error;
   const seen = await poll(() => readAllMembers(access, params), {
     until: (members) => membershipOf(members, params) === wanted,
-    onWait: () => reportWaiting([`not every healthy member reports the member as ${wanted} yet`]),
+    onWait: () => reportWaiting([`until every healthy member reports the member as ${wanted}`]),
     maxTries: MAX_READS,
     everyMs: PAUSE_MS,
     signal: access.signal,
@@ -114,7 +114,7 @@ export async function quarantineEtcd(
   access: NodeAccess,
   { target: { node }, runId }: EtcdParameters,
 ): Promise<ActivityResult & { directory: string }> {
-  reportWaiting([`the etcd pod on ${node} is stopping`]);
+  reportWaiting([`for the etcd pod on ${node} to stop`]);
   const values = await runScript(access, node, ['quarantine-etcd.sh'], QUARANTINE_MS, runId);
   const directory = values['directory'] ?? '';
   const changed = values['changed'] === 'yes';

@@ -30,7 +30,7 @@ export async function measureIdleMembers(
   };
   const last = await poll(measure, {
     until: ({ unmet }) => unmet === '',
-    onWait: ({ unmet }) => reportWaiting([unmet]),
+    onWait: ({ unmet }) => reportWaiting([`for etcd to be idle (now: ${unmet})`]),
     timeoutMs: DEFRAGMENTED_MS,
     everyMs: POLL_MS,
     signal: access.signal,

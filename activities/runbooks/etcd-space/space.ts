@@ -37,7 +37,7 @@ export async function defragmentNext(
   if (!next) return { changed: false, done: true, sentence: 'no member needs defragmentation' };
   const { node, inUseBytes } = next;
   const sizes = [defragmentedSizeLimit(next), spaceForDefragmentation(next)];
-  reportWaiting([`etcd on ${node} is defragmenting ${sizeOf(inUseBytes)}`]);
+  reportWaiting([`for etcd on ${node} to defragment ${sizeOf(inUseBytes)}`]);
   const values = await callMember(access, params, node, ['defragment-etcd.sh', ...sizes], DEFRAGMENT_MS);
   const [before, after] = [Number(values['before']), Number(values['file'])].map(sizeOf);
   const changed = values['changed'] === 'yes';
@@ -89,7 +89,7 @@ export async function compactEtcd(
     return { changed: false, sentence };
   }
   const { node } = params.executor;
-  reportWaiting([`etcd on ${node} is compacting`]);
+  reportWaiting([`for etcd on ${node} to compact its history`]);
   const values = await callMember(access, params, node, ['compact-etcd.sh'], COMPACT_MS);
   const after = await (values['finished'] === 'all'
     ? measureIdleMembers(access, params)
@@ -123,7 +123,7 @@ async function waitForCompaction(
       return { members: now, missing: shrinking.map(({ node }) => `${node} is still compacting`) };
     },
     (missing) => failure('OutcomeUnknown', missing),
-    { ...compactionWait, signal: access.signal },
+    { ...compactionWait, signal: access.signal, goal: 'for the compaction to finish' },
   );
   return members;
 }

@@ -44,7 +44,7 @@ export async function verifySpace(
       return sample;
     },
     (missing) => failure('NotYetHealthy', missing),
-    { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal },
+    { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal, goal: 'for etcd to accept writes' },
   );
   const { hash, revision } = await verifySameHash(access, last.members);
   const postconditions = [
@@ -86,7 +86,7 @@ async function verifySameHash(access: ClusterAccess, members: MemberMeasurement[
   for (let tries = 1; ; tries++) {
     const hashes: DataHash[] = [];
     for (const { node } of members) {
-      reportWaiting([`etcd on ${node} is hashing its data`]);
+      reportWaiting([`for etcd on ${node} to hash its data`]);
       hashes.push(await readHash(access, node, revision));
     }
     const [one] = hashes;
@@ -121,7 +121,7 @@ async function outlookNow(access: ClusterAccess, members: MemberMeasurement[]): 
   const [space] = members.toSorted((one, other) => usageRatio(other) - usageRatio(one));
   const node = pickMemberToMeasure(members)?.node;
   if (!space || node === undefined) return '';
-  reportWaiting([`etcd on ${node} is measuring the size of each resource type`]);
+  reportWaiting([`for etcd on ${node} to measure the size of each resource type`]);
   // Sizes are informational, so a failure here does not fail the verification.
   const kinds = await measureObjects(access, node).then(
     (weighed) => weighed.kinds,

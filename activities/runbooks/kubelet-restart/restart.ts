@@ -41,7 +41,7 @@ export async function restartRuntime(
   { attempt, hang = '', ...run }: RestartInput,
 ): Promise<ActivityResult> {
   const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
-  reportWaiting([`the container runtime on ${run.node} is not responding yet`]);
+  reportWaiting([`for the container runtime on ${run.node} to respond`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
   });
@@ -62,7 +62,7 @@ export async function restartStalledKubelet(
   { attempt, hang = '', ...run }: RestartInput,
 ): Promise<ActivityResult & { startedAt: string }> {
   const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
-  reportWaiting([`the kubelet on ${run.node} has not started yet`]);
+  reportWaiting([`for the kubelet on ${run.node} to start`]);
   const { changed, values } = await runScript(access, run, 'restart-stalled-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
   });

@@ -148,7 +148,13 @@ export async function proveNodesServe(
     };
     const timeoutError = (missing: string) =>
       failure('NotYetHealthy', `the nodes failed verification after ${timeoutMs / 1000} s: ${missing}`);
-    await waitUntilStable(checkOnce, timeoutError, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
+    await waitUntilStable(checkOnce, timeoutError, {
+      soakMs,
+      timeoutMs,
+      pollMs: POLL_MS,
+      signal,
+      goal: 'for the nodes to be Ready and serving',
+    });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
     const { cli } = platformOf(access.cluster);
     const postconditions = [

@@ -49,7 +49,7 @@ export async function queryKubelet(
   until: Until = { kind: 'client', known: 'none', seconds: 0 },
 ): Promise<KubeletCertificateStatus> {
   const { kind, known, seconds } = until;
-  if (seconds > 0) reportWaiting([`the kubelet on ${node} has no new ${kind} certificate yet`]);
+  if (seconds > 0) reportWaiting([`for the kubelet on ${node} to load its new ${kind} certificate`]);
   const requestedAt = apiNow(api);
   const args = [kind, known, String(seconds)];
   const timeoutMs = SCRIPT_MS + seconds * 1000;

@@ -4,6 +4,7 @@ import { approvedBy, doneOf, endOf } from '../../../domain/pages/run-summary.ts'
 import { headingOf } from '../../../domain/pages/summaries.ts';
 import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
 import type { Outcome, OutcomeStatus, RunState, StepState } from '../../../domain/run/run.ts';
+import type { Wait } from '../../../domain/run/verdict.ts';
 import { cut, formatDuration, sentenceCase } from '../../../domain/text.ts';
 import { renderPaused } from '../pause.ts';
 import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, printable, table, WIDE, wrap } from '../text.ts';
@@ -87,9 +88,27 @@ function renderWait(state: RunState, view: View): string {
   if (state.outcome) return renderOutcome(state, state.outcome, view);
   return joined([
     state.paused ? renderPaused(state.cluster, state.paused, view) : '',
+    renderPlanningWait(state, view),
     state.blocked ? renderBlocked(state, state.blocked, view) : '',
     state.phase === 'waiting-for-approval' ? renderApprovalRequest(state, view) : '',
   ]);
+}
+
+/** Why there is no plan yet, and for how much longer. Empty unless the runbook has decided to wait. */
+export function renderPlanningWait(state: RunState, { now }: View): string {
+  const wait = planningWaitOf(state);
+  if (!wait) return '';
+  return `${sentenceCase(describeWait(wait, now))}\n${wrap(withLocalTimes(wait.because, now), '  ')}`;
+}
+
+function planningWaitOf({ verdict, phase }: RunState): Wait | undefined {
+  return verdict?.kind === 'wait' && phase !== 'closed' ? verdict : undefined;
+}
+
+function describeWait({ until }: Wait, now: number): string {
+  if (until === undefined) return 'waiting before planning';
+  const leftMs = Date.parse(until) - now;
+  return `waiting to confirm the fault, ${leftMs >= 1000 ? `${formatDuration(leftMs)} left` : 'until the next check'}`;
 }
 
 function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: View): string {
@@ -164,6 +183,10 @@ export function newEvents(before: RunState | undefined, after: RunState, view: V
 function newWaits(before: RunState | undefined, after: RunState, view: View): string[] {
   const known = new Set(before?.steps.flatMap(waitingLines).map(withoutNumbers));
   const fresh = after.steps.flatMap(waitingLines).filter((line) => !known.has(withoutNumbers(line)));
+  const wait = planningWaitOf(after);
+  // The timeline already has the reason.
+  if (wait?.until !== undefined && wait.reason !== (before && planningWaitOf(before))?.reason)
+    fresh.push(sentenceCase(describeWait(wait, view.now)));
   return fresh.map((line) => eventLine(new Date(view.now).toISOString(), line, view));
 }
 
@@ -186,7 +209,8 @@ export function currentActivity(state: RunState, now: number): string {
   const running = state.steps.find((step) => step.state === 'running');
   if (running?.startedAt)
     return `${titleOfStep(state, running)}, ${formatDuration(now - Date.parse(running.startedAt))}`;
-  return activities[state.phase] ?? state.phase;
+  const wait = planningWaitOf(state);
+  return wait ? describeWait(wait, now) : (activities[state.phase] ?? state.phase);
 }
 
 const activities: Partial<Record<RunState['phase'], string>> = {

@@ -44,7 +44,8 @@ function stepLines(state: RunState, step: StepState, number: number, { now, styl
 }
 
 export function waitingLines({ waitingFor = [] }: StepState): string[] {
-  return waitingFor.map((condition) => `Waiting: ${condition}`);
+  // Retries and older workers report a status instead of a goal.
+  return waitingFor.map((text) => (/^(for|until) /.test(text) ? `Waiting ${text}` : `Waiting: ${text}`));
 }
 
 function markOf({ plan }: RunState, { id, state }: StepState): string {

@@ -87,7 +87,11 @@ function claim(what: string, faults: string[]): Postcondition {
 }
 
 function unreadable(what: string, why: string): Postcondition {
-  return { claim: `${what} could be checked`, fault: why };
+  return {
+    claim: `${what} could be checked`,
+    fault: why,
+    waiting: `for the status of ${what} (now: ${why})`,
+  };
 }
 
 function applicable<T>(

@@ -1,21 +1,28 @@
+/** Completes "Waiting …": it names the goal, because an unmet condition is normal while a step runs. */
+export type WaitText = `for ${string}` | `until ${string}`;
+
 /** A condition that must hold after a recovery. `fault` is why it does not, or undefined if it holds. */
 export interface Postcondition {
   claim: string;
   fault: string | undefined;
+  /** The progress text, if "until" and the claim would read badly. */
+  waiting?: WaitText;
 }
 
 /** One sentence per postcondition. The recovery succeeded only if `missing` is empty. */
 export interface VerificationResult {
   proofs: string[];
   missing: string[];
+  /** `missing` as progress. Absent if the postconditions could not be evaluated. */
+  waiting?: WaitText[];
 }
 
 export function evaluatePostconditions(postconditions: Postcondition[]): VerificationResult {
+  const unmet = postconditions.filter(({ fault }) => fault !== undefined);
   return {
     proofs: postconditions.filter(({ fault }) => fault === undefined).map(({ claim }) => claim),
-    missing: postconditions.flatMap(({ claim, fault }) =>
-      fault === undefined ? [] : [`could not verify that ${claim}: ${fault}`],
-    ),
+    missing: unmet.map(({ claim, fault }) => `could not verify that ${claim}: ${fault}`),
+    waiting: unmet.map(({ claim, fault, waiting }): WaitText => waiting ?? `until ${claim} (now: ${fault})`),
   };
 }
 

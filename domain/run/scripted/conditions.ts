@@ -1,7 +1,7 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import type { Health, MasterObservation, Observation } from '../../cluster/observation.ts';
 import type { Reading } from '../../cluster/reading.ts';
-import type { VerificationResult } from '../postconditions/postcondition.ts';
+import { evaluatePostconditions, type VerificationResult } from '../postconditions/postcondition.ts';
 import { checkOtherMasters, checkRemediators } from '../preflight/masters.ts';
 import { firstPreflightFailure } from '../refusals.ts';
 import type { Condition } from './definition.ts';
@@ -38,11 +38,13 @@ export function evaluateConditions(
   master: MasterObservation,
   observation: Observation,
 ): VerificationResult {
-  const results: VerificationResult = { proofs: [], missing: [] };
-  for (const { description, check } of conditions) {
-    const result = check(master, observation);
-    if (result === true) results.proofs.push(`${description} on ${master.name}`);
-    else results.missing.push(`expected that ${description} on ${master.name}: ${result}`);
-  }
-  return results;
+  return evaluatePostconditions(
+    conditions.map(({ description, check }) => {
+      const result: unknown = check(master, observation);
+      return {
+        claim: `${description} on ${master.name}`,
+        fault: result === true ? undefined : String(result),
+      };
+    }),
+  );
 }

@@ -48,6 +48,7 @@ export function verifyRenewal({ masters, leases, hasControllerActed }: RenewalEv
     {
       claim: 'a controller acts: the garbage collector deleted a test object',
       fault: hasControllerActed ? undefined : 'it has not done so yet',
+      waiting: 'for the garbage collector to delete a test object',
     },
   ]);
 }

@@ -50,7 +50,7 @@ export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPl
   const chosen = firstPreflightFailure(decision) ?? chooseMethod(inspection, request);
   if (Array.isArray(chosen)) return refuse(...chosen, evidence);
   const early = reasonToWait(inspection, firstSeen, decision.etcdPolicy);
-  if (early !== undefined) return wait('QuorumMayReturn', early, evidence);
+  if (early !== undefined) return wait('QuorumMayReturn', early.because, evidence, early.untilMs);
   // EtcdRecovery takes an empty cluster for a quorum.
   if (decision.recoveryRefuses === false && !reachedIn(inspection).some((one) => one.leadsEmptyCluster))
     return refuse(

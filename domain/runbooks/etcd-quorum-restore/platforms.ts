@@ -63,12 +63,18 @@ const openshift: PlatformRestore = {
   obstacles: () => [],
   // The operator adds the member of a fourth master before it removes the one being replaced.
   mayHaveExtraMember: ({ masters }) => masters.length === 3,
-  postconditions: (observation) => ({
-    proofs: [`the ${workersNotReady(observation).length > 0 ? 'control plane ' : ''}operators have settled`],
-    missing: observation.masters
+  postconditions: (observation) => {
+    const results = observation.masters
       .filter(({ node }) => !valueOf(node)?.isArbiter)
-      .flatMap(({ name }) => verifyPlatformOperators(observation, name).missing),
-  }),
+      .map(({ name }) => verifyPlatformOperators(observation, name));
+    return {
+      proofs: [
+        `the ${workersNotReady(observation).length > 0 ? 'control plane ' : ''}operators have settled`,
+      ],
+      missing: results.flatMap(({ missing }) => missing),
+      waiting: results.flatMap(({ waiting = [] }) => waiting),
+    };
+  },
   describeJoin: (nodes) => `the operator adds ${nodes}`,
   controlPlaneContainers: 'kube-apiserver, kube-controller-manager, kube-scheduler and the etcd operator',
   risks: (hasPeers, restores) => {

@@ -77,7 +77,11 @@ export function verifyOperatorsSettled(
   const own = restoreOn(observation).postconditions(observation);
   const notReady = workersNotReady(observation);
   const nodes = workers?.known && notReady.length === 0 ? 'every Node is Ready' : 'every master is Ready';
-  const { proofs, missing } = evaluatePostconditions([
+  const {
+    proofs,
+    missing,
+    waiting = [],
+  } = evaluatePostconditions([
     {
       claim: nodes,
       fault: faultOf(
@@ -98,6 +102,7 @@ export function verifyOperatorsSettled(
   return {
     proofs: [...proofs, ...own.proofs],
     missing: [...new Set([...missing, ...own.missing])],
+    waiting: [...new Set([...waiting, ...(own.waiting ?? [])])],
     notReady,
   };
 }

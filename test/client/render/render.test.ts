@@ -6,6 +6,7 @@ import { newEvents, renderEnd, renderRun } from '../../../client/render/run/run.
 import { PAGE_WIDTH, plain, styleFor, table } from '../../../client/render/text.ts';
 import type { View } from '../../../client/render/view.ts';
 import type { RunState } from '../../../domain/run/run.ts';
+import { wait } from '../../../domain/run/verdict.ts';
 import {
   acting,
   activePause,
@@ -61,6 +62,21 @@ describe('screens', () => {
       t.assert.snapshot(page(), { serializers: [String] });
     });
   }
+
+  it('say what a step waits for', () => {
+    const state = acting();
+    state.steps[0]!.waitingFor = ['for 4 mirror pods'];
+    assert.match(newEvents(acting(), state, view).join(), /Waiting for 4 mirror pods$/);
+  });
+
+  it('show why planning waits, and for how long', () => {
+    const verdict = wait('SeenOnlyOnce', 'the member may be restarting', [], view.now + 45_000);
+    const state = { ...observing(), verdict };
+    assert.match(renderRun(state, view), /confirm the fault, 45 s left\n {2}The member may be restarting/);
+    assert.match(newEvents(observing(), state, view).join(), /45 s left$/);
+    assert.deepEqual(newEvents(state, state, view), []);
+    assert.match(renderRun(state, { ...view, now: view.now + 60_000 }), /until the next check/);
+  });
 
   it('do not repeat a wait if only a counter changes', () => {
     const [first, later, other] = ['master-1 lags by 70', 'master-1 lags by 5', 'master-2 lags by 5'].map(

@@ -75,7 +75,7 @@ test('restores an encrypted backup taken under NOSPACE, one rollout before a pow
   );
   await until('cpr status shows what the step is waiting for', 10, async () => {
     const { stdout } = await runCpr(fixture, ['status', lab.name]);
-    if (!stdout.includes('Waiting: the etcd operator has not acquired')) return stdout;
+    if (!stdout.includes('Waiting for the etcd operator to acquire')) return stdout;
     t.diagnostic(stdout);
     return true;
   });

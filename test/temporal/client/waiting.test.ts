@@ -23,7 +23,7 @@ describe('a step that waits', () => {
         waitUntilStable(
           async () => verification,
           (missing) => new Error(missing),
-          { soakMs: 0, timeoutMs: Infinity, pollMs: 50, signal },
+          { soakMs: 0, timeoutMs: Infinity, pollMs: 50, signal, goal: 'for etcd' },
         ),
       ),
   });
@@ -34,7 +34,7 @@ describe('a step that waits', () => {
     await approve(recovery);
     const shown = async () => waitingIn(await recovery.describe());
     await waitUntil('a heartbeat', async () => (await shown()).length > 0 || 'none', { withinMs: 120_000 });
-    assert.deepEqual(await shown(), verification.missing);
+    assert.deepEqual(await shown(), ['for etcd (now: etcd has not committed a write)']);
     verification.missing = [];
     await untilFinished(recovery);
     assert.deepEqual(await shown(), []);

@@ -87,13 +87,18 @@ export function reasonToWait(
   inspection: Inspection,
   firstSeen: string,
   { quorumAwayForMs, seenForMs }: EtcdPolicy,
-): string | undefined {
+): { because: string; untilMs: number } | undefined {
   const boots = reachedIn(inspection).map(({ bootedAt }) => Date.parse(bootedAt));
   // The masters' clocks may be ahead. Without evidence of a write, only this run's observations count.
   const lostAt = Math.min(Date.parse(lastWriteIn(inspection) ?? firstSeen), Date.parse(firstSeen));
   const due = Math.max(lostAt, ...boots) + quorumAwayForMs;
-  if (Date.parse(inspection.at) < due)
-    return `the masters may just be restarting, which can take ${duration(quorumAwayForMs)}: no plan is made before ${timeText(new Date(due).toISOString())}`;
+  const untilMs = Math.max(due, Date.parse(firstSeen) + seenForMs);
+  const [masters, fault] =
+    inspection.masters.length === 1 ? ['the master', 'the failure of etcd'] : ['the masters', 'quorum loss'];
+  if (Date.parse(inspection.at) < due) {
+    const because = `${masters} may just be restarting, which can take ${duration(quorumAwayForMs)}: no plan is made before ${timeText(new Date(due).toISOString())}`;
+    return { because, untilMs };
+  }
   if (elapsedMs(firstSeen, inspection.at) >= seenForMs) return undefined;
-  return `quorum loss must be observed twice, ${duration(seenForMs)} apart`;
+  return { because: `${fault} must be observed twice, ${duration(seenForMs)} apart`, untilMs };
 }

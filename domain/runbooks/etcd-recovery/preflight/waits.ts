@@ -18,6 +18,11 @@ function seenMs({ sighting, observation }: Assessment): number {
   return sighting ? elapsedMs(sighting.since, observation.at) : 0;
 }
 
+/** When the fault will have been observed for this long. */
+function seenUntilMs(assessment: Assessment, durationMs: number): number {
+  return Date.parse(assessment.observation.at) - seenMs(assessment) + durationMs;
+}
+
 /** The pools of masters and arbiters. All other pools contain only worker nodes. */
 const poolsOfMasters = ['master', 'arbiter'];
 
@@ -80,13 +85,13 @@ export function failingWait(assessment: Assessment, fault: Fault): Wait | undefi
   if (fault.cause !== 'transient' || !isExplained || seenMs(assessment) >= loopShowsWithinMs)
     return undefined;
   const because = `${fault.sentence}; it failed only moments ago, so further checks will show whether the failure persists`;
-  return wait('SeenOnlyOnce', because, fault.signals);
+  return wait('SeenOnlyOnce', because, fault.signals, seenUntilMs(assessment, loopShowsWithinMs));
 }
 
 export function sightingWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
   if (seenMs(assessment) >= policy.seenForMs) return undefined;
   const because = `${fault.sentence}; observed only once so far, and must be confirmed ${policy.seenForMs / 1_000} s later`;
-  return wait('SeenOnlyOnce', because, fault.signals);
+  return wait('SeenOnlyOnce', because, fault.signals, seenUntilMs(assessment, policy.seenForMs));
 }
 
 export function machineWait(
@@ -116,5 +121,5 @@ export function graceWait(assessment: Assessment, fault: Fault, policy: EtcdPoli
   const graceMs = recoveryOn(assessment.observation).graceMs(policy);
   if (graceMs === undefined || seenMs(assessment) >= graceMs) return undefined;
   const because = `${fault.sentence}; the operator has ${graceMs / 1_000} s to fix it automatically`;
-  return wait('OperatorGrace', because, fault.signals);
+  return wait('OperatorGrace', because, fault.signals, seenUntilMs(assessment, graceMs));
 }

@@ -172,3 +172,13 @@ test('a member that failed for no known reason is refused immediately', () => {
   host.log.dataCorrupt = 0;
   assert.equal(outcomeOf(decideAfter(observation, 0)), 'refuse MemberTransientlyBad');
 });
+
+test('a wait of fixed length says when it ends', () => {
+  for (const [seen, left] of [
+    [88, 32],
+    [130, 50],
+  ] as const)
+    assert.partialDeepStrictEqual(decideAfter(addressChanged(), seen), {
+      until: secondsAfter(etcdObservedAt, left),
+    });
+});
