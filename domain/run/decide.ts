@@ -19,7 +19,7 @@ export const platformRefusals = {
   ExternalEtcd: { handOver: 'Repair etcd on its own machines, with the tools that installed it.' },
   ManifestUnreadable: {
     handOver:
-      'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with another master, or with the copies in /etc/kubernetes/tmp. Then start again.',
+      'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with a working copy, such as those in /etc/kubernetes/tmp. Then start again.',
   },
   NoRunbookApplies: { handOver: 'Run `cpr diagnose` for the cause and the next step.' },
   ProgramMissing: { handOver: 'Then try again.' },
@@ -42,7 +42,8 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
     checkInstallation(runbook, input) ??
     unlessProgramMissing(runbook, observation, runPreflight(runbook, input) ?? runbook.decide(input));
   // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
-  if (decision.kind === 'refuse') return decision;
+  if (decision.kind === 'refuse')
+    return observation.masters.length === 1 ? forSingleMaster(runbook, decision) : decision;
   const upgrading = checkUpgrade(runbook, input);
   if (decision.kind === 'wait') return upgrading ?? decision;
   const refusal =
@@ -70,6 +71,14 @@ export function refuseUnrepairable(
     evidence: [{ fact: cause, source: "the requester's diagnosis" }, ...evidence],
     handOver: next || general.handOver,
   };
+}
+
+function forSingleMaster({ refusals }: Runbook, refusal: Refuse): Refuse {
+  const table: Record<string, Refusal> = { ...commonRefusals, ...refusals };
+  const { handOver = '', onSingleMaster } = table[refusal.reason] ?? {};
+  return onSingleMaster
+    ? { ...refusal, handOver: refusal.handOver.replace(handOver, onSingleMaster) }
+    : refusal;
 }
 
 function checkInstallation(

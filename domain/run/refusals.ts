@@ -6,6 +6,8 @@ import type { Refuse } from './verdict.ts';
 export interface Refusal {
   /** What the user should do instead. */
   handOver: string;
+  /** Replaces `handOver` if the inventory has one master. */
+  onSingleMaster?: string;
   /**
    * The condition may be transient, so the run checks up to three times before it ends: `always`, only once the fault
    * `was-seen`, or only once a plan `was-shown` and may have been approved.
@@ -62,6 +64,8 @@ export const commonRefusals = {
   ApiUnreachable: {
     handOver:
       'Restore access to the API server first. Check etcd, kube-apiserver and the load balancer, in that order. If etcd has lost quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
+    onSingleMaster:
+      'This runbook needs the API. On the master, check the kubelet, the container runtime, etcd and kube-apiserver, in that order. `cpr diagnose` shows which one fails.',
     reobserve: 'was-seen',
   },
   UnknownNode: { handOver: 'Use the name shown by `kubectl get nodes`, or add the node to clusters.yaml.' },
@@ -72,10 +76,13 @@ export const commonRefusals = {
   OtherMasterUnhealthy: {
     handOver:
       'Fix the other master first: changing this one now would risk the control plane. If one master has a broken kubelet and another a failed etcd member, no runbook repairs either: repair the kubelet manually, then run `cpr recover` for the member.',
+    onSingleMaster: 'Repair the control plane first. `cpr diagnose` shows the cause.',
     reobserve: 'was-shown',
   },
   OtherMasterUnknown: {
     handOver: 'First check whether the other masters are healthy.',
+    onSingleMaster:
+      'Run `cpr diagnose` to check etcd. If the evidence names a master that clusters.yaml lacks, add it.',
     reobserve: 'was-seen',
   },
   SignerDown: {

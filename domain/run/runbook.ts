@@ -96,7 +96,10 @@ export interface DecisionInput<Observed = Observation, Limits = Policy> {
 }
 
 /** What the engine needs of every runbook's input. */
-export type AnyDecisionInput = DecisionInput<WithInstallation & Pick<Observation, 'at' | 'cluster'>, Managed>;
+export type AnyDecisionInput = DecisionInput<
+  WithInstallation & Pick<Observation, 'at' | 'cluster'> & { masters: unknown[] },
+  Managed
+>;
 
 /** Additional observations from the health check. */
 export interface ExtraObservations {

@@ -51,7 +51,7 @@ export async function verifySpace(
     `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
     `every member's database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
     `etcd commits writes: its revision went from ${startRevision} to ${revisionOf(last.members)}`,
-    `all members hold the same data: hash ${hash} at revision ${revision}`,
+    `${last.members.length === 1 ? 'the data is readable' : 'all members hold the same data'}: hash ${hash} at revision ${revision}`,
   ];
   const notes = [growthWarning(first ?? last, last), await outlookNow(access, last.members)];
   const outlook = notes.filter(Boolean).join(' ');

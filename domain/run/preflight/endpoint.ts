@@ -53,7 +53,7 @@ function sharedEndpoint(input: EndpointInput): Endpoint | PreflightFailure<Commo
   const usable = candidates.flatMap(([source, form]) => (form && isValid(form) ? [{ source, form }] : []));
   if (usable.length === 0) return mismatch(`no file on ${target.name} specifies a usable server and CA`);
   if (others.length === 0 && !isSingleNode(input.observation.masters))
-    return mismatch('could not determine which server the kubelets on the other masters use');
+    return mismatch('could not determine which server the kubelet should use');
   const agreed = usable.find(({ form }) => isUsable(form, input));
   if (agreed) return { server: agreed.form.server, caSha256: agreed.form.caSha256, source: agreed.source };
   return mismatch(

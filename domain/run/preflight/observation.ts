@@ -21,9 +21,11 @@ export function checkObservationAge(
 export function checkApiReachable({
   api,
   cluster,
+  masters,
 }: Observation): PreflightFailure<'ApiUnreachable'> | undefined {
   if (api.known) return undefined;
-  const because = `the API server of ${cluster} is unreachable, so the state of the other masters is unknown`;
+  const effect = masters.length === 1 ? '' : ', so the state of the other masters is unknown';
+  const because = `the API server of ${cluster} is unreachable${effect}`;
   return preflightFailure('ApiUnreachable', because, [factOf(api, 'API', () => '')]);
 }
 

@@ -92,7 +92,7 @@ function nodeOf({ plan }: ScriptedContext, name: string): string {
 function awaitOtherMasters({ plan, activities }: ScriptedContext, name: string, soakMs: number) {
   // Long enough for the control plane to start on the master that was changed last.
   const timeoutMs = 180_000 + soakMs;
-  const options = { ...upTo(minutesFor(timeoutMs / 1000)), note: 'check the other masters' };
+  const options = { ...upTo(minutesFor(timeoutMs / 1000)), note: 'check the control plane' };
   return activities.awaitOtherMasters({ ...inputOf(plan, name), soakMs, timeoutMs }, options);
 }
 

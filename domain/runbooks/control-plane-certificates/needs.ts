@@ -54,6 +54,11 @@ export function renewalOf(master: Master, nowMs: number): MasterRenewal | undefi
   return { node: master.name, certificates, kubelet, ...(containers.length > 0 && { containers }) };
 }
 
+/** Its certificates were renewed on disk, and none is due. */
+export function onlyNeedsRestart(master: Master, nowMs: number): boolean {
+  return wasNotRestarted(master) && !master.certificates.some((one) => isDue(one, nowMs));
+}
+
 function wasNotRestarted({ certificates, startedAt }: Master): boolean {
   return notLoaded(certificates, (component) => startedAt[component]).length > 0;
 }

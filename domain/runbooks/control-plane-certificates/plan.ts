@@ -2,7 +2,7 @@ import { dayMs, endsBefore, isCa } from '../../cluster/kubeadm-certificates.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { planSteps } from '../../run/step.ts';
 import { listOf } from '../../text.ts';
-import { endOf } from './needs.ts';
+import { endOf, onlyNeedsRestart } from './needs.ts';
 import type { Master } from './observation.ts';
 import {
   renewalDirectory,
@@ -25,10 +25,7 @@ export function planRenewal(input: RenewalPlanInput, surroundings: Surroundings)
     runbook: 'ControlPlaneCertificates',
     cluster,
     target: cluster,
-    because:
-      pins.mode === 'urgent'
-        ? `Certificates on ${namesOf(pins)} have expired, expire within a day or are missing, and nothing renews them automatically.`
-        : `Certificates on ${namesOf(pins)} are due for renewal. The control plane stops working when they expire.`,
+    because: problemOf(pins, surroundings),
     steps: planSteps(renewalSteps, input, cluster),
     proof: [
       'etcd and the API server present the certificates on disk, and these are valid',
@@ -54,11 +51,25 @@ export function planRenewal(input: RenewalPlanInput, surroundings: Surroundings)
   };
 }
 
+function problemOf(pins: RenewalParameters, { reached, nowMs }: Surroundings): string {
+  if (pins.mode === 'urgent')
+    return `Certificates on ${namesOf(pins)} have expired, expire within a day or are missing, and nothing renews them automatically.`;
+  const renewed = reached.filter((master) => onlyNeedsRestart(master, nowMs)).map(({ name }) => name);
+  const due = pins.masters.map(({ node }) => node).filter((node) => !renewed.includes(node));
+  return [
+    renewed.length > 0 &&
+      `Certificates on ${listOf(renewed)} were renewed, but the control plane has not restarted to load them.`,
+    due.length > 0 &&
+      `Certificates on ${listOf(due)} are due for renewal. The control plane stops working when they expire.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
 const impacts: Record<RenewalParameters['mode'], string> = {
   rolling:
     'The API stays available through the other masters. Requests to the restarting master fail until the load balancer notices, and controllers may pause for about 20 seconds. Workloads keep running.',
-  downtime:
-    'Expect downtime: the API is unavailable for up to a minute per restart, because no other master can take over. Workloads keep running.',
+  downtime: 'Expect downtime: the API is unavailable for up to a minute per restart. Workloads keep running.',
   urgent:
     'Expect downtime: the API may be unavailable until the restarts finish. They do not wait for a healthy control plane. Workloads keep running.',
 };
@@ -103,7 +114,9 @@ function namesOf({ masters }: Pick<RenewalParameters, 'masters'>): string {
 export function summaryOfRenewal({ because, pins }: RenewalPlan) {
   return {
     title:
-      pins.mode === 'urgent' ? 'control plane certificates expired' : 'control plane certificates were due',
+      pins.mode === 'urgent'
+        ? 'control plane certificates expired'
+        : 'control plane certificates had to be replaced',
     problem: because,
     plan: `Back up the certificates, renew them, and restart the control plane${pins.masters.length > 1 ? ' one master at a time' : ''}.`,
     done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,

@@ -43,6 +43,8 @@ export const renewalRefusals = {
   OtherMasterUnknown: {
     handOver:
       'Make sure that clusters.yaml lists every master, and that each is reachable over SSH. In the last 24 hours before expiry, the renewal proceeds regardless.',
+    onSingleMaster:
+      'Run `cpr diagnose` to check etcd, and make sure that clusters.yaml is complete. In the last 24 hours before expiry, the renewal proceeds regardless.',
     reobserve: 'was-seen',
   },
 } satisfies Record<string, Refusal>;

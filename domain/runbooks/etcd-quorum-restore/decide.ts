@@ -55,7 +55,7 @@ export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPl
   if (decision.recoveryRefuses === false && !reachedIn(inspection).some((one) => one.leadsEmptyCluster))
     return refuse(
       'EvidenceIncomplete',
-      'the member observation does not confirm that quorum is lost',
+      'the member observation does not confirm that etcd is down',
       evidence,
     );
 

@@ -128,7 +128,7 @@ const kubeadm: PlatformRestore = {
     [!peerUrl, 'the etcd manifest has no single --initial-advertise-peer-urls'],
     [
       forcesNewCluster,
-      'the etcd manifest has --force-new-cluster, which drops the other members at every start (remove it)',
+      'the etcd manifest has --force-new-cluster, which resets the member list at every start (remove it)',
     ],
   ],
   mayHaveExtraMember: () => false,

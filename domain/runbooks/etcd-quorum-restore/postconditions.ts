@@ -57,15 +57,21 @@ export function verifyServingState(
       claim: `the kubelets renew their leases${unauthenticated.length > 0 ? `, except on ${listOf(unauthenticated)}` : ''}`,
       fault: apiServers.length > 0 ? faultOf(unrenewed) : 'no kubelet was checked',
     },
-    claimOn(members, 'all members have the same cluster ID and data hash', (all) => {
-      const reported = all.map(
-        ({ clusterId, hash, compactRevision }) =>
-          `cluster ${clusterId} with hash ${hash} from revision ${compactRevision}`,
-      );
-      return new Set(reported).size === 1
-        ? undefined
-        : listOf(all.map(({ node }, at) => `${node} reports ${reported[at]}`));
-    }),
+    claimOn(
+      members,
+      valueOf(members)?.length === 1
+        ? 'etcd reports its cluster ID and data hash'
+        : 'all members have the same cluster ID and data hash',
+      (all) => {
+        const reported = all.map(
+          ({ clusterId, hash, compactRevision }) =>
+            `cluster ${clusterId} with hash ${hash} from revision ${compactRevision}`,
+        );
+        return new Set(reported).size === 1
+          ? undefined
+          : listOf(all.map(({ node }, at) => `${node} reports ${reported[at]}`));
+      },
+    ),
   ]);
 }
 

@@ -13,15 +13,19 @@ export const quorumRefusals = {
   EtcdHasQuorum: {
     handOver:
       'Do not restore. Run `cpr diagnose` to find other problems. For a single unhealthy member, use EtcdRecovery.',
+    onSingleMaster: 'Do not restore. Run `cpr diagnose` to find other problems.',
   },
   QuorumElsewhere: {
     handOver:
       'Do not restore. Fix the network between the masters; the partitioned member then catches up automatically.',
+    onSingleMaster:
+      'Do not restore. Check SSH access to the master, and that clusters.yaml is complete and has the right address.',
     reobserve: 'always',
   },
   MastersSilent: {
     handOver:
       'Restore SSH access to one of these masters. If they are gone, power them off at the BMC or provider, and start again with `--off <master>` for each. That requires signed approvals.',
+    onSingleMaster: 'Restore SSH access to the master, then start again.',
     reobserve: 'was-seen',
   },
   SignaturesNeeded: {
@@ -31,19 +35,26 @@ export const quorumRefusals = {
   MasterUnfit: {
     handOver:
       'Fix that first: quorum may then return without data loss. Power off any master that cannot be fixed. Then start again.',
+    onSingleMaster: 'Fix that first: etcd may then start without data loss. If it does not, start again.',
     reobserve: 'was-seen',
   },
   NothingNeedsLosing: {
     handOver:
       'Get these members connected: check port 2380 between their masters, and check etcd with `crictl logs`. If a member can never start, exclude it with `--set-back <master>`.',
+    onSingleMaster:
+      'Do not restore. Find out why etcd is not running: run `cpr diagnose`, or `crictl logs` on the master.',
   },
   DataMayBeSetBack: {
     handOver:
       'Was the disk or machine restored, or the directory copied back? Start again with `--intact <master>` for each master where you know it was not, and `--set-back <master>` for the others.',
+    onSingleMaster:
+      'Was the disk or machine restored, or the directory copied back? If this is the data that you want, start again with `--intact <master>`.',
   },
   DataNotComparable: {
     handOver:
       'If most members have their data, use `--way as-they-are`. Otherwise, compare their Raft terms and indexes yourself, and choose the source with `--way` and `--node`, or with `--snapshot`.',
+    onSingleMaster:
+      'If the data directory is intact, use `--way as-they-are`. Otherwise, choose the source with `--way` and `--node`, or with `--snapshot`.',
   },
   EtcdToolMissing: etcdRefusals.EtcdToolMissing,
   TwoPasts: {

@@ -14,8 +14,8 @@ import { quorumSteps } from './steps/index.ts';
  */
 export const etcdQuorumRestore = defineRunbook({
   name: 'EtcdQuorumRestore',
-  title: 'Restore etcd quorum',
-  purpose: 'restores quorum with the least data loss, and by default requires a second approver',
+  title: 'Restore etcd',
+  purpose: 'restores etcd with the least data loss, and by default requires a second approver',
   refusals: quorumRefusals,
   healthyRefusal: 'EtcdHasQuorum',
   decide: decideQuorumRestore,

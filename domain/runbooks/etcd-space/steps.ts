@@ -109,7 +109,7 @@ const defragment: SpaceStep = {
   script: spaceScripts.defragment,
   run: defragmentAll,
   advice: ({ pins: { members } }) =>
-    `Do not restart or defragment any other member yet. Check that etcd responds and that its data disk has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all members respond, retry. Members that are already defragmented are skipped.`,
+    `${members.length === 1 ? '' : 'Do not restart or defragment any other member yet. '}Check that etcd responds and that its data disk has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. ${members.length === 1 ? 'When it responds, retry.' : 'When all members respond, retry. Members that are already defragmented are skipped.'}`,
 };
 
 async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
@@ -132,7 +132,10 @@ async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
     if (one.done)
       return {
         changed: true,
-        sentence: `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
+        sentence:
+          count === 1
+            ? 'Defragmented the database.'
+            : `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
       };
   }
   throw context.fail('every member was defragmented, but one database file is still too large');

@@ -20,7 +20,7 @@ export const kubeletRefusals = {
   },
   CannotSignOnNode: {
     handOver:
-      'If the CA is external, have it sign a client certificate for O=system:nodes, CN=system:node:NODE. Save the certificate and its key on the node as /var/lib/kubelet/pki/kubelet-client-manual.pem, then try again. If the CA files are damaged, copy them from another master. An expired CA must be replaced manually.',
+      'If the CA is external, have it sign a client certificate for O=system:nodes, CN=system:node:NODE. Save the certificate and its key on the node as /var/lib/kubelet/pki/kubelet-client-manual.pem, then try again. If the CA files are damaged, replace them with intact copies. An expired CA must be replaced manually.',
   },
   PowersMissing: {
     handOver:

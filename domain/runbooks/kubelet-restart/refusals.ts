@@ -42,6 +42,8 @@ export const kubeletRestartRefusals = {
   StuckInKernel: {
     handOver:
       'Only a reboot can end this process. First find out which disk or mount it is blocked on. Reboot a master only while all other masters are healthy.',
+    onSingleMaster:
+      'Only a reboot can end this process. First find out which disk or mount it is blocked on. The API is down during the reboot.',
   },
 } satisfies Record<string, Refusal>;
 

@@ -1,7 +1,7 @@
 import { platformOf } from '../../../platform/index.ts';
 import type { RestoreChoices } from '../../../run/restore-choices.ts';
 import type { RecoveryRequest } from '../../../run/run.ts';
-import { listOf } from '../../../text.ts';
+import { listOf, sentenceCase } from '../../../text.ts';
 import {
   type DataHistory,
   isInPlace,
@@ -61,7 +61,7 @@ function asTheyAre(
   { way = 'as-they-are', intact = [] }: RestoreChoices,
 ): ChosenMethod | QuorumPreflightFailure {
   const nodes = quorum.map(({ master }) => master.name);
-  const readable = `the data on ${listOf(nodes)} is readable and can form a quorum`;
+  const readable = `the data on ${listOf(nodes)} is readable${inspection.masters.length === 1 ? '' : ' and can form a quorum'}`;
   if (way !== 'as-they-are')
     return ['NothingNeedsLosing', `${readable}, so a method that loses writes is not allowed`];
   if (quorum.every((history) => isInPlace(history) && history.master.manifest === 'in-place'))
@@ -77,7 +77,7 @@ function asTheyAre(
       `${readable}. Starting it loses nothing, unless it was reverted to older data on ${listOf(doubtful)}`,
     ];
   return {
-    because: `The data on ${listOf(nodes)} is readable and can form a quorum, so no restore is needed.`,
+    because: `${sentenceCase(readable)}, so no restore is needed.`,
     first: nodes[0]!,
     asTheyAre: quorum.map(({ master, path }) => ({ node: master.name, path })),
     // These members may have lost writes that they acknowledged, so they must not vote.

@@ -38,7 +38,7 @@ function successCriteria(params: QuorumParameters): string[] {
   return applicable([
     [true, 'every API server lists the same objects as etcd'],
     [true, 'controllers react to changes, and the kubelets renew their leases'],
-    [true, 'all members have the same cluster ID and data hash'],
+    [masterCount(params) > 1, 'all members have the same cluster ID and data hash'],
     [endsHealthy(params) && masterCount(params) > 1, verifyMembers.criterion(inWords(params))],
     [
       endsHealthy(params) && params.restore,

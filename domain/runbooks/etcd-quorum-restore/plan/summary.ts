@@ -14,21 +14,40 @@ import {
 } from './parameters.ts';
 import { confirmations, downtime, lossText, sourceText, warnings } from './text.ts';
 
+const severalMasters = {
+  title: 'etcd lost quorum',
+  problem: 'etcd has lost quorum, and the API is down.',
+  success:
+    'Recovered when every API server matches etcd, controllers are working, and the members form one cluster.',
+  result: 'has regained quorum',
+};
+
+const singleMaster: typeof severalMasters = {
+  title: 'etcd was down',
+  problem: 'etcd and the API are down.',
+  success: 'Recovered when the API server matches etcd and controllers are working.',
+  result: 'is running again',
+};
+
+function wordingFor(pins: QuorumPlan['pins']): typeof severalMasters {
+  return masterCount(pins) === 1 ? singleMaster : severalMasters;
+}
+
 export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSummary, 'steps'> {
+  const { title, problem, success } = wordingFor(pins);
   const common = {
-    title: 'etcd lost quorum',
-    problem: `etcd has lost quorum, and the API is down. ${because}`,
+    title,
+    problem: `${problem} ${because}`,
     impact: [lossText(pins), ...downtime(pins), ...confirmations(pins), ...warnings(pins)].join(' '),
-    success:
-      'Recovered when every API server matches etcd, controllers are working, and the members form one cluster.',
+    success,
   };
   const members = listOf(membersAtEnd(pins));
   if (!pins.restore)
     return {
       ...common,
-      plan: `Start the members on ${members} with their existing data.`,
-      done: `The members on ${members} were started with their existing data.`,
-      afterwards: 'Find out why they were stopped.',
+      plan: `Start etcd on ${members} with the existing data.`,
+      done: `Started etcd on ${members} with the existing data.`,
+      afterwards: 'Find out why etcd was stopped.',
     };
   const source = sourceText(pins.restore.source);
   const others =
@@ -42,7 +61,7 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
 }
 
 export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
-  const sentence = `etcd in ${cluster} has regained quorum on ${listOf(membersAtEnd(pins))}. ${lossText(pins)}`;
+  const sentence = `etcd in ${cluster} ${wordingFor(pins).result} on ${listOf(membersAtEnd(pins))}. ${lossText(pins)}`;
   const missing = withoutMember(pins);
   if (endsHealthy(pins)) return { sentence };
   if (missing.length === 0) {

@@ -20,9 +20,12 @@ import type { QuorumPreflightFailure } from '../refusals.ts';
 
 export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailure | undefined {
   const led = mastersWhere(inspection, ({ answer }) => answer?.hasLeader);
-  if (led.length > 0) return ['EtcdHasQuorum', `quorum is not lost: etcd on ${listOf(led)} has a leader`];
-  if (inspection.apiReads)
-    return ['QuorumElsewhere', 'the API can still read from etcd, so the unreachable members have quorum'];
+  const [state, conclusion] =
+    inspection.masters.length === 1
+      ? ['no restore is needed', 'it is running']
+      : ['quorum is not lost', 'the unreachable members have quorum'];
+  if (led.length > 0) return ['EtcdHasQuorum', `${state}: etcd on ${listOf(led)} has a leader`];
+  if (inspection.apiReads) return ['QuorumElsewhere', `the API can still read from etcd, so ${conclusion}`];
   const unread = inspection.masters.filter(
     ({ name, seen }) => !seen.known && !unreachableMasters(inspection).includes(name),
   );
@@ -42,7 +45,12 @@ export function checkUnreachableMasters(
   const unreachable = unreachableMasters(inspection);
   const names = listOf(unreachable);
   if (reachedIn(inspection).length === 0)
-    return ['MastersSilent', 'no master is reachable; they may all be starting'];
+    return [
+      'MastersSilent',
+      unreachable.length === 1
+        ? `${names} is unreachable; it may be starting`
+        : 'no master is reachable; they may all be starting',
+    ];
   const alive = signOfLife(inspection, off);
   if (alive !== undefined) return ['MastersSilent', alive];
   const mayBeRestored = unreachable.length > 0 && restoredAt(inspection) > highestRevision(inspection);

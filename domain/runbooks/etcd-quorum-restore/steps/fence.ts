@@ -9,7 +9,7 @@ import { upTo } from '../../../run/context.ts';
 import { listOf } from '../../../text.ts';
 import { deletionHint } from '../../etcd-recovery/context.ts';
 import { approvedInput, type QuorumStep } from '../context.ts';
-import { guardWorkflowId, joiningLater } from '../plan/parameters.ts';
+import { guardWorkflowId, joiningLater, masterCount } from '../plan/parameters.ts';
 
 export const fence: QuorumStep = {
   id: 'fence',
@@ -23,7 +23,10 @@ export const fence: QuorumStep = {
       to: `in ${quarantineDirectory(pins, node)}${platformOf(pins).members.startsWithoutData ? '; the kubelet is restarted, so that it cannot start etcd again' : ''}`,
     })),
     undo: `move the data and manifests back${platformOf(pins).members.startsWithoutData ? '; etcd stays stopped on a master without data' : ''}`,
-    proof: 'none of these masters has a data directory or a listening etcd',
+    proof:
+      masterCount(pins) === 1
+        ? 'the master has no data directory and no listening etcd'
+        : 'none of these masters has a data directory or a listening etcd',
   }),
   script: 'fence-etcd.sh',
   alsoRuns: ['survey-etcd.sh', 'unfence-etcd.sh'],
@@ -46,7 +49,7 @@ export const fence: QuorumStep = {
     return result;
   },
   advice: () =>
-    'Nothing has been restored yet. If a master was only unreachable, restore SSH access and retry. If quorum or a previously unreachable master is back, abort: that moves all data back, and a new run plans from the current state.',
+    'Nothing has been restored yet. If a master was only unreachable, restore SSH access and retry. If etcd or a previously unreachable master is back, abort: that moves all data back, and a new run plans from the current state.',
 };
 
 export const fenceOnReturn: QuorumStep = {

@@ -1,7 +1,7 @@
 import { upTo } from '../../../run/context.ts';
 import { listOf } from '../../../text.ts';
 import { approvedInput, type QuorumContext, type QuorumStep } from '../context.ts';
-import { membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
+import { masterCount, membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
 import { restoreOn } from '../platforms.ts';
 
@@ -15,7 +15,7 @@ const start = (context: QuorumContext) =>
   );
 
 const advice = () =>
-  'Do not start etcd manually. If a master was only unreachable, restore SSH access and retry: the step first checks whether it already started etcd. If quorum or a previously unreachable master is back, abort and start again.';
+  'Do not start etcd manually. If a master was only unreachable, restore SSH access and retry: the step first checks whether it already started etcd. If the old etcd cluster or a previously unreachable master is back, abort and start again.';
 
 export const restore: QuorumStep = {
   id: 'restore',
@@ -52,9 +52,9 @@ export const startMembers: QuorumStep = {
     sentence: `Start etcd on ${listOf(membersAtEnd(pins))} with the existing data`,
     changes: {
       what: listOf(pins.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
-      from: 'no quorum',
+      from: masterCount(pins) === 1 ? 'stopped' : 'no quorum',
       to: [
-        'quorum; a quarantined directory is started from a copy.',
+        `${masterCount(pins) === 1 ? 'running' : 'quorum'}; a quarantined directory is started from a copy.`,
         lossText(pins),
         ...confirmations(pins),
       ].join(' '),
@@ -90,7 +90,7 @@ export const api: QuorumStep = {
     proof:
       remainingAlarms(pins).length > 0
         ? 'etcd has a leader'
-        : 'the API serves a read that requires quorum, and etcd commits writes without an alarm',
+        : `the API serves a read ${masterCount(pins) === 1 ? 'from etcd' : 'that requires quorum'}, and etcd commits writes without an alarm`,
   }),
   script: 'wake-control-plane.sh',
   run: (context) =>

@@ -12,7 +12,7 @@ export const verifyServing: QuorumStep = {
   title: 'Verify that API servers and controllers match etcd',
   when: ({ pins }) => remainingAlarms(pins).length === 0,
   text: ({ pins }) => ({
-    sentence: 'Verify that API servers and controllers match etcd, and that all members agree',
+    sentence: `Verify that API servers and controllers match etcd${masterCount(pins) === 1 ? '' : ', and that all members agree'}`,
     undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
     proof: `names and versions match for eight kinds of objects, queried on each master with its own ${platformOf(pins).layout.adminKubeconfigName}`,
   }),

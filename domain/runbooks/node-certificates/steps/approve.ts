@@ -24,7 +24,9 @@ export const approveMasters: NodeCertificateStep = {
     risk: 'irreversible',
     pointOfNoReturn: true,
     proof:
-      'each kubelet has picked up its certificates; a majority of etcd members is healthy before each master',
+      masters.length === 1
+        ? 'etcd is available, and the kubelet has picked up its certificates'
+        : 'each kubelet has picked up its certificates; a majority of etcd members is healthy before each master',
     skipMeans: 'masters that are still waiting get no certificates',
   }),
   ...scripts,

@@ -182,6 +182,7 @@ describe('ControlPlaneCertificates plans', () => {
       on(1).startedAt['kube-scheduler'] = new Date(inDays(-300)).toISOString();
     });
     assert.deepEqual(nodesOf(plan), ['master-1']);
+    assert.match(plan.because, /^Certificates on master-1 were renewed, but [^.]*\.$/);
   });
 
   it('around a valid certificate from another CA', async () => {
