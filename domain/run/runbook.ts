@@ -55,7 +55,7 @@ export interface Runbook<
   detailActivity?: Detail;
   /** Builds the health check's input to `decide`, if that needs more than the standard input. */
   healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => object;
-  /** Whether this runbook's refusal best explains why no runbook repairs the findings. */
+  /** Whether a cause without a remedy is in this runbook's area, so that its closer inspection should decide. */
   explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
   /** The health check does not propose the runbook while any of these findings is present. */
   blockedBy?: readonly string[];
@@ -63,6 +63,8 @@ export interface Runbook<
   needsLocalEtcd?: true;
   /** The runbook also works on a master whose static pod manifests are not understood. */
   ignoresManifests?: true;
+  /** The runbook also works if a master has no jq or crictl. */
+  ignoresMissingPrograms?: true;
   /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
   yieldsToUpgrade?: (input: Input) => boolean;
   /** The runbook also repairs worker nodes, which the inventory does not list. */
@@ -94,7 +96,10 @@ export interface DecisionInput<Observed = Observation, Limits = Policy> {
 }
 
 /** What the engine needs of every runbook's input. */
-export type AnyDecisionInput = DecisionInput<WithInstallation & Pick<Observation, 'at' | 'cluster'>, Managed>;
+export type AnyDecisionInput = DecisionInput<
+  WithInstallation & Pick<Observation, 'at' | 'cluster'> & { masters: unknown[] },
+  Managed
+>;
 
 /** Additional observations from the health check. */
 export interface ExtraObservations {
