@@ -22,6 +22,7 @@ export interface WorkerRequest {
   cluster: DiscoveredCluster;
   state: RescueState;
   lock: HeldLock;
+  approver: string;
   /** Replaces the waits that show that an etcd fault is not transient. */
   confirmationWaitMs?: number | undefined;
   /** Also keeps the watchdogs of earlier repairs from making changes. */
@@ -34,7 +35,7 @@ export interface WorkerRequest {
 export interface RescueServer {
   address: string;
   /** The only key that can approve. It is deleted when the command ends. */
-  signingKey: string;
+  signer: { by: string; key: string };
 }
 
 /** Runs a Temporal server and a worker for the cluster while `work` runs. */
@@ -46,7 +47,9 @@ export async function withRescueWorker<T>(
   await using keys = await mkdtempDisposable(join(tmpdir(), 'cpr-rescue-'));
   const [signingKey, allowedSigners] = [join(keys.path, 'key'), join(keys.path, 'allowed-signers')];
   await mustRun(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', signingKey]);
-  await replaceFile(allowedSigners, `* ${await readFile(`${signingKey}.pub`, 'utf8')}`, { mode: 0o600 });
+  // Spaces, commas and wildcards have a meaning in the allowed-signers file.
+  const by = request.approver.replaceAll(/[^\w@.+-]/g, '_');
+  await replaceFile(allowedSigners, `${by} ${await readFile(`${signingKey}.pub`, 'utf8')}`, { mode: 0o600 });
   const inventory = {
     file: state.directory,
     clusters: { [cluster.name]: await entryFor(request, allowedSigners) },
@@ -63,7 +66,7 @@ export async function withRescueWorker<T>(
     progress,
     signal,
   };
-  return await withLocalServer(options, ({ address }) => work({ address, signingKey }));
+  return await withLocalServer(options, ({ address }) => work({ address, signer: { by, key: signingKey } }));
 }
 
 async function entryFor(
@@ -89,7 +92,7 @@ export function guardChanges({
   lock,
   isDryRun,
   signal,
-}: Omit<WorkerRequest, 'cluster' | 'progress'>): ChangeGuard['beforeChange'] {
+}: Omit<WorkerRequest, 'cluster' | 'approver' | 'progress'>): ChangeGuard['beforeChange'] {
   return async (cluster) => {
     const { info, cancelled } = Context.current();
     // When the worker stops, it returns the attempt to Temporal.

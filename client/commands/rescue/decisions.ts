@@ -1,3 +1,4 @@
+import { RescueError } from '../../../rescue/error.ts';
 import { type ApprovalResponse, defaultReason } from '../../../domain/approvals/approval.ts';
 import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import type { Intent } from '../../../domain/approvals/statement.ts';
@@ -7,14 +8,13 @@ import type { AbortRequest, ResolveAction, ResolveStep, RunState } from '../../.
 import { confirmPlan } from '../../approvals/confirm-plan.ts';
 import { buildStatement, SHORT_EXPIRY_MS } from '../../approvals/statement.ts';
 import type { Context } from '../../context.ts';
-import { failure } from '../../failure.ts';
+import { failure, isFailure } from '../../failure.ts';
 import type { RunRef } from '../../gateway.ts';
 import { renderDrift, renderIrreversible, renderPlanOf } from '../../render/run/plan.ts';
 import { renderRun } from '../../render/run/run.ts';
 import { joinNonEmpty, wrap } from '../../render/text.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { isText, printNote } from '../../terminal/output.ts';
-import { claimedName } from '../../user-name.ts';
 import type { Engine } from './engine.ts';
 import { type Rescue, show } from './rescue-context.ts';
 
@@ -27,9 +27,8 @@ export async function decideOnPlan(
 ): Promise<boolean> {
   const { context, options, state: stored } = rescue;
   const { plan, digest = '', cluster } = state;
-  const others = stored.record.approved.filter((id) => id !== run.runId);
   // An earlier approval did not reach the run, or its plan has changed.
-  if (!mayHaveMadeChanges(state)) await stored.update({ approved: others, isRepairing: false });
+  if (!mayHaveMadeChanges(state)) await stored.update({ isRepairing: false });
   const view = viewOf(context);
   const details = view.wide ? '' : renderIrreversible(state, view);
   const { digest: quoted, dryRun } = options;
@@ -42,23 +41,28 @@ export async function decideOnPlan(
   if (!willAsk && quoted === undefined) return false;
   delete options.digest;
   await confirmPlan(context, { cluster, risk: plan && riskOf(plan), digest, quoted, showsName: true });
-  // Recorded first, so that a crash can never leave a running repair that the next command does not know about.
-  await stored.update({
-    approved: [...others, run.runId],
-    isRepairing: true,
-    isWatching: true,
-  });
-  await engine.lock.renew();
-  const intent = { kind: 'vote', decision: 'approve' } as const;
-  await engine.gateway.respond(
-    run,
-    await sign<ApprovalResponse>(context, engine, state, [intent, defaultReason(digest)]),
-  );
+  await approve(rescue, engine, run, state);
   printNote(
     context,
     `\n${wrap('Approved. Keep this machine awake. If the command is interrupted, run it again: until then, nothing is finished or reverted.')}\n`,
   );
   return true;
+}
+
+async function approve({ context, state: stored }: Rescue, engine: Engine, run: RunRef, state: RunState): Promise<void> {
+  const intent = { kind: 'vote', decision: 'approve' } as const;
+  const response = await sign<ApprovalResponse>(context, engine, state, [intent, defaultReason(state.digest ?? '')]);
+  const { approved, isRepairing } = stored.record;
+  // Recorded first, so that a crash can never leave a running repair that the next command does not know about.
+  await stored.update({ approved: [...new Set([...approved, run.runId])], isRepairing: true, isWatching: true });
+  try {
+    await engine.lock.renew();
+    await engine.gateway.respond(run, response);
+  } catch (error) {
+    // After any other error, the approval may have arrived.
+    if (error instanceof RescueError || isFailure(error, 'RefusedByRun', 'NoRecovery')) await stored.update({ isRepairing });
+    throw error;
+  }
 }
 
 /** Shows a failed step, and sends the person's or `--resolve`'s decision. Returns false if there is none. */
@@ -128,12 +132,12 @@ function showBeforePrompt(rescue: Rescue, willAsk: boolean, text: string): void 
 /** The key belongs to this command and not to the person, so there is no statement to review and no prompt. */
 async function sign<Message>(
   context: Context,
-  { signingKey }: Engine,
+  { signer }: Engine,
   state: RunState,
   [intent, reason]: [Intent, string],
 ) {
   const silent = { ...context, io: { ...context.io, interactive: false, err: () => {} } };
-  const options = { by: claimedName(context), reason, key: signingKey, expires: SHORT_EXPIRY_MS };
+  const options = { ...signer, reason, expires: SHORT_EXPIRY_MS };
   // The intent determines the statement's fields.
   return (await buildStatement(silent, state, intent, options)) as Statement & Message;
 }

@@ -1,6 +1,8 @@
+import { claimedName } from '../../user-name.ts';
+import { printNote } from '../../terminal/output.ts';
 import { messageOf } from '../../../domain/text.ts';
 import type { HeldLock } from '../../../rescue/lock.ts';
-import { withRescueWorker } from '../../../rescue/worker.ts';
+import { type RescueServer, withRescueWorker } from '../../../rescue/worker.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
 import { connect, type Session } from '../../temporal/connection/connect.ts';
@@ -12,7 +14,7 @@ import type { Rescue } from './rescue-context.ts';
 export interface Engine {
   gateway: Gateway;
   client: Session['client'];
-  signingKey: string;
+  signer: RescueServer['signer'];
   lock: HeldLock;
 }
 
@@ -29,21 +31,23 @@ export async function withEngine(
     cluster,
     state,
     lock,
+    approver: claimedName(context),
     signal,
     confirmationWaitMs: options.confirmationWait,
     isDryRun: options.dryRun === true,
     progress: progressOf(context),
   };
   let working: Promise<void> | undefined;
-  const connected = async (address: string, signingKey: string) => {
+  const connected = async ({ address, signer }: RescueServer) => {
     // The user's Temporal profile must not apply.
     const session = await connect({ address, env: { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml' } });
     const gateway = gatewayOf(session);
-    await work({ gateway, client: session.client, signingKey, lock }).finally(() => gateway.close());
+    printNote(context, '');
+    await work({ gateway, client: session.client, signer, lock }).finally(() => gateway.close());
   };
   try {
-    await withRescueWorker(request, async ({ address, signingKey }) => {
-      working = connected(address, signingKey);
+    await withRescueWorker(request, async (server) => {
+      working = connected(server);
       await Promise.allSettled([working]);
     });
   } catch (error) {

@@ -62,6 +62,6 @@ export async function approve(terminal: Terminal, runbook: string): Promise<void
 
 export function confirm(terminal: Terminal, runbook: string): void {
   const screen = terminal.screen();
-  assert.match(screen, new RegExp(`^${runbook} (for|in|on) `, 'm'));
+  assert.match(screen, new RegExp(`^${runbook} (for|of) `, 'm'));
   terminal.type(`${/name \((.*)\): $/.exec(screen)?.[1] ?? 'y'}\r`);
 }
