@@ -1,11 +1,13 @@
 import { pauseConfirmation } from '../platform/cluster-api.ts';
 import { describeMismatch, supportedPlatforms, type WithInstallation } from '../platform/installation.ts';
+import { describeMissingPrograms, installAdvice, missingProgramFacts } from '../platform/missing-programs.ts';
 import type { Plan } from './plan.ts';
 import { checkObservationAge } from './preflight/observation.ts';
 import { commonRefusals, createRefusers, firstPreflightFailure, type Refusal } from './refusals.ts';
+import type { RecoveryRequest } from './run.ts';
 import type { AnyDecisionInput, Runbook } from './runbook.ts';
 import { findStep, scriptsOf } from './step.ts';
-import type { Refuse, Verdict } from './verdict.ts';
+import type { Decision, Refuse, Verdict } from './verdict.ts';
 
 /** Refusals that precede or override the decision of any runbook. */
 export const platformRefusals = {
@@ -17,8 +19,10 @@ export const platformRefusals = {
   ExternalEtcd: { handOver: 'Repair etcd on its own machines, with the tools that installed it.' },
   ManifestUnreadable: {
     handOver:
-      'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with another master, or with the copies in /etc/kubernetes/tmp. Then start again.',
+      'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with a working copy, such as those in /etc/kubernetes/tmp. Then start again.',
   },
+  NoRunbookApplies: { handOver: 'Run `cpr diagnose` for the cause and the next step.' },
+  ProgramMissing: { handOver: 'Then try again.' },
   UpgradeUnfinished: {
     handOver:
       'Finish the upgrade on every master (`kubeadm upgrade apply`, then `kubeadm upgrade node`), then try again. If this fault prevents that, repair it manually.',
@@ -34,9 +38,12 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   digestOf: (plan: Plan) => string,
 ): Verdict<P> {
   const { observation, policy } = input;
-  const decision = checkInstallation(runbook, input) ?? runPreflight(runbook, input) ?? runbook.decide(input);
+  const decision =
+    checkInstallation(runbook, input) ??
+    unlessProgramMissing(runbook, observation, runPreflight(runbook, input) ?? runbook.decide(input));
   // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
-  if (decision.kind === 'refuse') return decision;
+  if (decision.kind === 'refuse')
+    return observation.masters.length === 1 ? forSingleMaster(runbook, decision) : decision;
   const upgrading = checkUpgrade(runbook, input);
   if (decision.kind === 'wait') return upgrading ?? decision;
   const refusal =
@@ -47,6 +54,31 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   const confirmation = policy.managedBy === undefined ? [] : [pauseConfirmation];
   const plan = { ...decision.plan, residualRisk: [...confirmation, ...decision.plan.residualRisk] };
   return { ...decision, plan, digest: digestOf(plan) };
+}
+
+/** Keeps the name of the runbook's own refusal, which scripts test, unless it says that nothing is broken. */
+export function refuseUnrepairable(
+  { healthyRefusal }: Runbook,
+  own: Verdict,
+  { cause, next }: NonNullable<RecoveryRequest['unrepairable']>,
+): Refuse {
+  const general = refuse('NoRunbookApplies', 'no runbook applies', []);
+  const { reason, evidence } = own.kind === 'refuse' && own.reason !== healthyRefusal ? own : general;
+  return {
+    kind: 'refuse',
+    reason,
+    because: `${general.because} ${cause}`,
+    evidence: [{ fact: cause, source: "the requester's diagnosis" }, ...evidence],
+    handOver: next || general.handOver,
+  };
+}
+
+function forSingleMaster({ refusals }: Runbook, refusal: Refuse): Refuse {
+  const table: Record<string, Refusal> = { ...commonRefusals, ...refusals };
+  const { handOver = '', onSingleMaster } = table[refusal.reason] ?? {};
+  return onSingleMaster
+    ? { ...refusal, handOver: refusal.handOver.replace(handOver, onSingleMaster) }
+    : refusal;
 }
 
 function checkInstallation(
@@ -64,6 +96,27 @@ function checkInstallation(
     `${name} does not apply, because etcd does not run on the masters`,
     externalEtcd,
   );
+}
+
+/**
+ * A plan needs the programs on the masters that it changes. Any other verdict may only reflect what could not be read
+ * without them, so it is replaced too.
+ */
+function unlessProgramMissing<P extends Plan>(
+  { name, healthyRefusal, ignoresMissingPrograms }: Runbook,
+  { installation }: WithInstallation,
+  decision: Decision<P>,
+): Decision<P> {
+  const missing = installation?.missingPrograms;
+  if (!missing || ignoresMissingPrograms) return decision;
+  const isAffected =
+    decision.kind === 'proceed'
+      ? missing.some(({ node }) => [node, decision.plan.cluster].includes(decision.plan.target))
+      : decision.reason !== healthyRefusal;
+  if (!isAffected) return decision;
+  const because = `${name} cannot run, because ${describeMissingPrograms(missing)}`;
+  const refusal = refuse('ProgramMissing', because, missingProgramFacts(missing));
+  return { ...refusal, handOver: `${installAdvice(missing)} ${refusal.handOver}` };
 }
 
 function runPreflight<Input extends AnyDecisionInput>(

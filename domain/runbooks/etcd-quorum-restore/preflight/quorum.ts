@@ -20,9 +20,12 @@ import type { QuorumPreflightFailure } from '../refusals.ts';
 
 export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailure | undefined {
   const led = mastersWhere(inspection, ({ answer }) => answer?.hasLeader);
-  if (led.length > 0) return ['EtcdHasQuorum', `quorum is not lost: etcd on ${listOf(led)} has a leader`];
-  if (inspection.apiReads)
-    return ['QuorumElsewhere', 'the API can still read from etcd, so the unreachable members have quorum'];
+  const [state, conclusion] =
+    inspection.masters.length === 1
+      ? ['no restore is needed', 'it is running']
+      : ['quorum is not lost', 'the unreachable members have quorum'];
+  if (led.length > 0) return ['EtcdHasQuorum', `${state}: etcd on ${listOf(led)} has a leader`];
+  if (inspection.apiReads) return ['QuorumElsewhere', `the API can still read from etcd, so ${conclusion}`];
   const unread = inspection.masters.filter(
     ({ name, seen }) => !seen.known && !unreachableMasters(inspection).includes(name),
   );
@@ -42,7 +45,12 @@ export function checkUnreachableMasters(
   const unreachable = unreachableMasters(inspection);
   const names = listOf(unreachable);
   if (reachedIn(inspection).length === 0)
-    return ['MastersSilent', 'no master is reachable; they may all be starting'];
+    return [
+      'MastersSilent',
+      unreachable.length === 1
+        ? `${names} is unreachable; it may be starting`
+        : 'no master is reachable; they may all be starting',
+    ];
   const alive = signOfLife(inspection, off);
   if (alive !== undefined) return ['MastersSilent', alive];
   const mayBeRestored = unreachable.length > 0 && restoredAt(inspection) > highestRevision(inspection);
@@ -87,13 +95,18 @@ export function reasonToWait(
   inspection: Inspection,
   firstSeen: string,
   { quorumAwayForMs, seenForMs }: EtcdPolicy,
-): string | undefined {
+): { because: string; untilMs: number } | undefined {
   const boots = reachedIn(inspection).map(({ bootedAt }) => Date.parse(bootedAt));
   // The masters' clocks may be ahead. Without evidence of a write, only this run's observations count.
   const lostAt = Math.min(Date.parse(lastWriteIn(inspection) ?? firstSeen), Date.parse(firstSeen));
   const due = Math.max(lostAt, ...boots) + quorumAwayForMs;
-  if (Date.parse(inspection.at) < due)
-    return `the masters may just be restarting, which can take ${duration(quorumAwayForMs)}: no plan is made before ${timeText(new Date(due).toISOString())}`;
+  const untilMs = Math.max(due, Date.parse(firstSeen) + seenForMs);
+  const [masters, fault] =
+    inspection.masters.length === 1 ? ['the master', 'the failure of etcd'] : ['the masters', 'quorum loss'];
+  if (Date.parse(inspection.at) < due) {
+    const because = `${masters} may just be restarting, which can take ${duration(quorumAwayForMs)}: no plan is made before ${timeText(new Date(due).toISOString())}`;
+    return { because, untilMs };
+  }
   if (elapsedMs(firstSeen, inspection.at) >= seenForMs) return undefined;
-  return `quorum loss must be observed twice, ${duration(seenForMs)} apart`;
+  return { because: `${fault} must be observed twice, ${duration(seenForMs)} apart`, untilMs };
 }
