@@ -3,6 +3,7 @@ import { isLeaseFresh } from '../cluster/kubelet/identity.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components } from '../cluster/programs.ts';
 import { known, type Reading, unknown, valueOf } from '../cluster/reading.ts';
+import { describeMissingPrograms } from '../platform/missing-programs.ts';
 import { operatorNames } from './impact.ts';
 import { mainContainerOf } from './programs.ts';
 
@@ -71,6 +72,8 @@ export const staticPods = onMasters((master, observation) => {
     component === 'etcd' ? hasLocalEtcd(observation) : !valueOf(master.node)?.isArbiter,
   );
   if (observation.origin && !valueOf(master.programs)?.containers) return [undefined];
+  const missing = observation.installation?.missingPrograms?.find(({ node }) => node === master.name);
+  if (missing) return [unknown(describeMissingPrograms([missing]), missing.source)];
   return [
     having(master.programs, ({ containers }) => containers, 'no containers are listed'),
     having(

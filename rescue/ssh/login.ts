@@ -3,9 +3,9 @@ import type { Duplex } from 'node:stream';
 import { type CommandLimits, lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
 import { dialBySsh } from '../../activities/connections/node/ssh-dial.ts';
 import { redact } from '../../activities/redact.ts';
+import { shellCommand } from '../../domain/shell.ts';
 import type { CommandResult } from '../../lib/command-limits.ts';
 import { runProcess } from '../../lib/process.ts';
-import { shellCommand } from '../../lib/shell.ts';
 import { RescueError } from '../error.ts';
 import { forwardCommand, labelOf, loginCommand, type Route, settingsOf, sshCommand } from './routes.ts';
 

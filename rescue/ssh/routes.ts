@@ -5,7 +5,7 @@ import {
   createControlSockets,
 } from '../../activities/connections/node/control-sockets.ts';
 import { sshOptions } from '../../activities/connections/node/ssh-transport.ts';
-import { shellCommand } from '../../lib/shell.ts';
+import { shellCommand } from '../../domain/shell.ts';
 import { RescueError } from '../error.ts';
 
 /** The flags -i, -F, -J and -p of ssh. */

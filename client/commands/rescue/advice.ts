@@ -1,4 +1,4 @@
-import { shellCommand } from '../../../lib/shell.ts';
+import { shellCommand } from '../../../domain/shell.ts';
 import { flagsOf } from '../../../rescue/ssh/routes.ts';
 import type { RescueOptions } from './options.ts';
 

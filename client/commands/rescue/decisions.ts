@@ -1,10 +1,10 @@
-import { RescueError } from '../../../rescue/error.ts';
 import { type ApprovalResponse, defaultReason } from '../../../domain/approvals/approval.ts';
 import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import type { Intent } from '../../../domain/approvals/statement.ts';
 import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
 import { riskOf } from '../../../domain/run/plan.ts';
 import type { AbortRequest, ResolveAction, ResolveStep, RunState } from '../../../domain/run/run.ts';
+import { RescueError } from '../../../rescue/error.ts';
 import { confirmPlan } from '../../approvals/confirm-plan.ts';
 import { buildStatement, SHORT_EXPIRY_MS } from '../../approvals/statement.ts';
 import type { Context } from '../../context.ts';
@@ -49,18 +49,31 @@ export async function decideOnPlan(
   return true;
 }
 
-async function approve({ context, state: stored }: Rescue, engine: Engine, run: RunRef, state: RunState): Promise<void> {
+async function approve(
+  { context, state: stored }: Rescue,
+  engine: Engine,
+  run: RunRef,
+  state: RunState,
+): Promise<void> {
   const intent = { kind: 'vote', decision: 'approve' } as const;
-  const response = await sign<ApprovalResponse>(context, engine, state, [intent, defaultReason(state.digest ?? '')]);
+  const response = await sign<ApprovalResponse>(context, engine, state, [
+    intent,
+    defaultReason(state.digest ?? ''),
+  ]);
   const { approved, isRepairing } = stored.record;
   // Recorded first, so that a crash can never leave a running repair that the next command does not know about.
-  await stored.update({ approved: [...new Set([...approved, run.runId])], isRepairing: true, isWatching: true });
+  await stored.update({
+    approved: [...new Set([...approved, run.runId])],
+    isRepairing: true,
+    isWatching: true,
+  });
   try {
     await engine.lock.renew();
     await engine.gateway.respond(run, response);
   } catch (error) {
     // After any other error, the approval may have arrived.
-    if (error instanceof RescueError || isFailure(error, 'RefusedByRun', 'NoRecovery')) await stored.update({ isRepairing });
+    if (error instanceof RescueError || isFailure(error, 'RefusedByRun', 'NoRecovery'))
+      await stored.update({ isRepairing });
     throw error;
   }
 }

@@ -1,5 +1,3 @@
-import { claimedName } from '../../user-name.ts';
-import { printNote } from '../../terminal/output.ts';
 import { messageOf } from '../../../domain/text.ts';
 import type { HeldLock } from '../../../rescue/lock.ts';
 import { type RescueServer, withRescueWorker } from '../../../rescue/worker.ts';
@@ -7,7 +5,9 @@ import { failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
 import { connect, type Session } from '../../temporal/connection/connect.ts';
 import { gatewayOf } from '../../temporal/gateway.ts';
+import { printNote } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
+import { claimedName } from '../../user-name.ts';
 import type { Rescue } from './rescue-context.ts';
 
 /** The embedded Temporal server and worker. */

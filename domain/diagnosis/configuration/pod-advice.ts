@@ -1,5 +1,6 @@
 import type { PodMisconfiguration } from '../../cluster/configuration.ts';
 import type { Component } from '../../cluster/programs.ts';
+import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
 import type { Explanation } from '../definition.ts';
 import { programNames } from '../programs.ts';
@@ -23,7 +24,7 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     problem: 'has more than one manifest',
     detail: `${listOf([file, ...copies])} define the same pod. The kubelet reads every file in that directory, and runs only one of them`,
     fix: 'Move the copies out of the directory.',
-    commands: [...copies.map((copy) => `sudo mv -i ${quoted(copy)} /root/`), restartKubelet],
+    commands: [...copies.map((copy) => `sudo mv -i ${shellWord(copy)} /root/`), restartKubelet],
   }),
   'manifest-invalid': ({ file, error }) => ({
     problem: 'has an invalid manifest',
@@ -60,7 +61,7 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     problem: 'cannot get its image',
     detail: `${file} names ${image}, which is not on the node and could not be pulled`,
     fix: "Correct the image's name, or restore access to its registry.",
-    commands: ['sudo crictl images', `sudoedit ${quoted(file)}`],
+    commands: ['sudo crictl images', `sudoedit ${shellWord(file)}`],
   }),
   'memory-limit': ({ file, limit }) => ({
     problem: 'runs out of memory',
@@ -71,7 +72,7 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     problem: probe === 'livenessProbe' ? 'keeps being restarted' : 'stays unready',
     detail: `its ${probe} in ${file} uses port ${port}, on which nothing listens`,
     fix: "Correct the probe's port.",
-    commands: ['sudo ss -ltnp', `sudoedit ${quoted(file)}`],
+    commands: ['sudo ss -ltnp', `sudoedit ${shellWord(file)}`],
   }),
   'port-in-use': ({ port, process, pid }) => ({
     problem: 'cannot open its port',
@@ -88,7 +89,10 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     problem: 'is rejected by etcd',
     detail: `etcd does not accept the client certificate ${path} (${flag} in ${file})`,
     fix: "Use a valid client certificate from etcd's CA, and its key.",
-    commands: [`sudo openssl x509 -noout -issuer -dates -in ${quoted(path)}`, `sudoedit ${quoted(file)}`],
+    commands: [
+      `sudo openssl x509 -noout -issuer -dates -in ${shellWord(path)}`,
+      `sudoedit ${shellWord(file)}`,
+    ],
   }),
   'etcd-not-trusted': ({ file, flag, path }) => ({
     problem: 'does not trust etcd',
@@ -107,7 +111,7 @@ export function explainPod<K extends Kind>(
     problem,
     detail,
     fix,
-    commands = [`sudoedit ${quoted(found.file)}`, restartKubelet],
+    commands = [`sudoedit ${shellWord(found.file)}`, restartKubelet],
   } = advice[kind](found);
   const headline = `${programNames[component]} on ${node} ${problem}`;
   return {
@@ -117,9 +121,4 @@ export function explainPod<K extends Kind>(
     fix,
     commands,
   };
-}
-
-/** A copy can have a name such as `etcd (1).yaml`. */
-function quoted(path: string): string {
-  return /^[\w./~-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }

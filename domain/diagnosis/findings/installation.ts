@@ -1,5 +1,10 @@
 import { platformOf } from '../../platform/index.ts';
 import { describeMismatch, fixForMismatch } from '../../platform/installation.ts';
+import {
+  describeMissingPrograms,
+  installAdvice,
+  missingProgramFacts,
+} from '../../platform/missing-programs.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../definition.ts';
 
 /** Each replaces all other findings, which would come from looking in the wrong places. */
@@ -24,6 +29,15 @@ export const installationFindings = {
         sentence:
           'this cluster uses external etcd, so cpr does not check its members and the etcd runbooks do not apply',
         evidence: installation.externalEtcd,
+      },
+  },
+  ProgramMissing: {
+    headline: 'a master lacks a program that cpr needs',
+    find: ({ observation: { installation: { missingPrograms: missing } = {} } }) =>
+      missing && {
+        severity: 'info',
+        sentence: `containers cannot be checked and most runbooks cannot run, because ${describeMissingPrograms(missing)}. ${installAdvice(missing)}`,
+        evidence: missingProgramFacts(missing),
       },
   },
   UpgradeUnfinished: {

@@ -33,6 +33,15 @@ export const installationFaults: Fault[] = [
     /the etcd runbooks do not apply/,
   ],
   [
+    'a master has no jq',
+    ['ProgramMissing'],
+    (observation) => {
+      const missingPrograms = [{ node: 'master-1', programs: ['jq'], packageManager: 'dnf', source: 'ssh' }];
+      observation.installation = { missingPrograms };
+    },
+    /On master-1, run `sudo dnf install -y jq`/,
+  ],
+  [
     'the masters run different versions',
     ['UpgradeUnfinished'],
     (observation) => (observation.installation = { upgrade: evidence }),

@@ -9,10 +9,15 @@ import type { DiagnosisContext, ObservedMember } from '../../definition.ts';
 /** Combines the observations of all etcd members. Works even if the operator could not be read. */
 
 /** Prefers the detailed observation, which is newer and includes the members' files. */
-export function observedMembers({ masters }: Observation, etcd?: EtcdObservation): ObservedMember[] {
+export function observedMembers(
+  { masters, installation }: Observation,
+  etcd?: EtcdObservation,
+): ObservedMember[] {
   return masters.map(({ name, etcd: health, member }) => {
     const detailed = etcd?.masters.find((one) => one.name === name);
-    const view = detailed?.view ?? member;
+    // The detailed observation queries a member only if it can list its container.
+    const lacksPrograms = installation?.missingPrograms?.some(({ node }) => node === name);
+    const view = lacksPrograms ? member : (detailed?.view ?? member);
     return { name, health, ...(view && { view }), ...(detailed && { host: detailed.host }) };
   });
 }
