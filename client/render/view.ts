@@ -11,8 +11,8 @@ export interface View {
   style: Style;
   /** The run's page in the Web UI, if its URL is known. */
   page?: string | undefined;
-  /** Where the run's report was saved, if `cpr report` cannot show it. */
-  reportFile?: string;
+  /** `cpr report` cannot reach this run. */
+  hidesReport?: boolean;
   /** The command continues with the repair, so a diagnosis need not say how to start it. */
   isRepairNext?: boolean;
 }

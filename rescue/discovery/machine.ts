@@ -79,7 +79,9 @@ export async function inspectMachine(
 
 function parseMachine(values: Values): Omit<Machine, 'login' | 'platformName'> {
   const get = (key: string) => requireValue(values, key);
-  const name = get('name');
+  const addresses = linesOf(get('addresses')).filter(isHostName);
+  const stored = parseDatabase(get('database'));
+  const name = registeredName(get('subject'), addresses, stored) ?? get('name');
   if (!isHostName(name)) throw new Error(`'${name}' is not a valid node name`);
   const bundles = `${get('admin')}\n${get('kubelet')}`.matchAll(
     /certificate-authority-data"?: *"?([\w+/=]+)/g,
@@ -92,12 +94,12 @@ function parseMachine(values: Values): Omit<Machine, 'login' | 'platformName'> {
     name,
     id: get('machine'),
     role: role === 'master' || role === 'worker' ? role : 'none',
-    addresses: linesOf(get('addresses')).filter(isHostName),
+    addresses,
     apiPort: count(get('apiPort'), 'apiPort'),
     authorities: [...new Set(authoritiesIn(bundle))],
     server: server ? hostOf(server) : undefined,
     credential: parseCredential(get('admin')),
-    ...parseDatabase(get('database')),
+    ...stored,
     externalEtcd: get('externalEtcd')
       .split(',')
       .flatMap((url) => URL.parse(url) ?? [])
@@ -105,6 +107,17 @@ function parseMachine(values: Values): Omit<Machine, 'login' | 'platformName'> {
       .filter(isRemoteHost),
     possiblePeers: peers.map((host) => host.replace(/^\[(?:::ffff:)?(.*)\]$/, '$1')).filter(isRemoteHost),
   };
+}
+
+/** If the kubelet's certificate and etcd agree on a name, another hostname is a fault, and not the node's name. */
+function registeredName(
+  subject: string,
+  addresses: string[],
+  { database }: Pick<Machine, 'database'>,
+): string | undefined {
+  const [, certified] = /system:node:([\w.-]+)/.exec(subject) ?? [];
+  return database?.members.find(({ name, address }) => name === certified && addresses.includes(address))
+    ?.name;
 }
 
 function isRemoteHost(host: string): boolean {

@@ -4,6 +4,7 @@ import { parseCredential } from '../../rescue/discovery/credential.ts';
 import type { Discovery } from '../../rescue/discovery/discover.ts';
 import { clusterFrom, clusterNameOf } from '../../rescue/session.ts';
 import { parseDestination } from '../../rescue/ssh/routes.ts';
+import { certificate } from '../activities/support/certificates.ts';
 import {
   addressOf,
   databaseOf,
@@ -71,6 +72,16 @@ describe('discovery without the API', () => {
     network.master(1);
     await assert.rejects(network.discover(5), /may be a copy/);
     assert.equal((await network.discover(5, 1)).masters['master-0']?.address, addressOf(5));
+  });
+
+  it('keeps the node name of a master whose hostname has changed', async (t) => {
+    const network = fakeNetwork(t);
+    const node = network.master(0, { name: 'renamed', members: membersOf(0) });
+    node.write(
+      'var/lib/kubelet/pki/kubelet-client-current.pem',
+      (await certificate('CN=system:node:master-0')).pem,
+    );
+    assert.deepEqual(Object.keys((await network.discover(0)).masters), ['master-0']);
   });
 
   it('never passes an option or shell syntax from the cluster to ssh', async (t) => {

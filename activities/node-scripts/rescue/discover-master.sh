@@ -4,6 +4,7 @@
 
 node::read_kubelet_settings
 cpr::report name "$ACTUAL_NODE_NAME"
+cpr::report subject "$(platform::print_kubelet_certificate | openssl x509 -noout -subject || :)"
 if [ -e "$API_MANIFEST" ] || [ -e "$ETCD_MANIFEST" ] || { [ -e "$MEMBER_DIR" ] && [ -e "$ROOT$1" ]; }; then
     cpr::report role master
 elif [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$BOOTSTRAP_KUBECONFIG" ]; then

@@ -1,7 +1,6 @@
 # lock-master.sh NODE check|acquire|take-over|release KIND ID DESCRIPTION STALE_SECONDS: manages this master's part of
 # the cluster lock. Acquiring it again renews it. See activities/lock/cluster-lock.ts.
 
-cpr::expect_node "$1"
 ACTION=$2
 KIND=$3
 ID=$4
@@ -13,6 +12,10 @@ DISK_DIR=$ROOT/var/lib/control-plane-recovery
 LOCK_FILE=$STATE_DIR/cluster-lock
 LOCK_COPY=$DISK_DIR/cluster-lock
 
+# A rescue has identified the machine, and must get far enough to report a changed hostname.
+if [ "$KIND" = worker ]; then
+    cpr::expect_node "$1"
+fi
 # Not cpr::lock, which a step may hold for minutes.
 exec 8>"$LOCK_FILE.flock"
 flock -w 5 8 || cpr::abort busy 'the cluster lock is being changed'

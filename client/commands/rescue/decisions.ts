@@ -90,7 +90,9 @@ export async function decideOnStep(
   const choices = state.blocked?.choices ?? [];
   const given = options.resolve;
   delete options.resolve;
-  showBeforePrompt(rescue, io.interactive, renderRun(state, viewOf(context)));
+  const text = renderRun(state, viewOf(context));
+  // A second command would be refused while this one waits for the answer.
+  showBeforePrompt(rescue, io.interactive, io.interactive ? text.replaceAll(/cpr resolve \S+ /g, '') : text);
   let action = choices.find((choice) => choice === given);
   if (given !== undefined && !action)
     throw failure('BadUsage', {

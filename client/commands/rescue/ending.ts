@@ -1,8 +1,12 @@
 import { basename } from 'node:path';
+import { labelOf } from '../../../domain/pages/labels.ts';
+import { headingOf } from '../../../domain/pages/summaries.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
+import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
 import { adminKubeconfigOn } from '../../../rescue/discovery/credential.ts';
 import type { Discovery } from '../../../rescue/discovery/discover.ts';
 import { deleteSnapshotCopies, findSnapshotCopies } from '../../../rescue/snapshots.ts';
+import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { type CommandFailure, failure, failureFrom } from '../../failure.ts';
 import { joinNonEmpty, labeled, wrapKeepingCode } from '../../render/text.ts';
@@ -10,7 +14,7 @@ import { SHORT_DIGEST } from '../../render/view.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { isHealthy } from './next-repair.ts';
-import { type Rescue, withTilde } from './rescue-context.ts';
+import type { Rescue } from './rescue-context.ts';
 
 /** Prints what is left to do, and returns the exit code. */
 export async function endRescue(rescue: Rescue, discovery: Discovery): Promise<ExitCode> {
@@ -34,6 +38,7 @@ export async function endRescue(rescue: Rescue, discovery: Discovery): Promise<E
   };
   const text = () =>
     joinNonEmpty([
+      ...runs.map((run) => renderReport(context, run)),
       ...unattended.map((sentence) => labeled('Follow-up', sentence, style)),
       copies === undefined ? '' : renderCopies(rescue, copies, isDone),
       isDone ? renderHandOver(rescue, discovery) : renderNextStep(rescue, digest),
@@ -49,6 +54,12 @@ function exitCodeOf({ options, runs, diagnosis }: Rescue, digest: string | undef
   // The diagnosis shows whether a run's follow-up is still needed.
   if (ofRun !== exitCodes.done && ofRun !== exitCodes.findings) return ofRun;
   return isHealthy(diagnosis) ? exitCodes.done : exitCodes.findings;
+}
+
+function renderReport(context: Context, { state, reportFile }: Rescue['runs'][number]): string {
+  if (reportFile === undefined || !state.outcome || !mayHaveMadeChanges(state)) return '';
+  const summary = `${headingOf(state)}: ${labelOf(state.outcome.status)}. Its plan, approval, evidence and timeline are in:`;
+  return `${labeled('Report', summary, styleOf(context))}\n  ${withTilde(context, reportFile)}\n`;
 }
 
 function renderCopies({ context }: Rescue, directory: string, areDeleted: boolean): string {
@@ -118,4 +129,10 @@ export function rescueFailure(
   const isKept = isRepairing && code !== 'Cancelled' && code !== 'AnotherRecoveryOpen';
   const lines = [what, ...(isKept ? [unfinished(advice.command)] : []), ...unattended];
   return failure(code, { ...text, what: advice.inText(lines.join('\n')), next: advice.inText(next) });
+}
+
+/** Shortens a path in the home directory, so that it fits on a line. */
+function withTilde({ io: { env } }: Context, path: string): string {
+  const home = `${env['HOME']}/`;
+  return path.startsWith(home) ? `~/${path.slice(home.length)}` : path;
 }

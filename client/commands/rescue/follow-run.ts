@@ -1,28 +1,39 @@
 import { join } from 'node:path';
 import { missingApprovals } from '../../../domain/approvals/approval.ts';
-import { shortRunId } from '../../../domain/run/outcome/archived-report.ts';
 import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { replaceFile } from '../../../lib/atomic-file.ts';
 import type { RunRef } from '../../gateway.ts';
-import { renderEnd } from '../../render/run/run.ts';
+import { renderEnd, renderProgress } from '../../render/run/run.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { watchRun } from '../../runs/watch-run.ts';
+import { printNote } from '../../terminal/output.ts';
 import { decideOnPlan, decideOnStep, resolveInterruption } from './decisions.ts';
 import type { Engine } from './engine.ts';
-import { type Rescue, show, withTilde } from './rescue-context.ts';
+import { type Rescue, show } from './rescue-context.ts';
 
 /** Follows a run, and asks for its approval and about failed steps. Returns when it ends or a question is left open. */
 export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Promise<RunState> {
   const { context, advice, options } = rescue;
-  const watched = { ...engine.gateway, state: async () => advice.inData(await engine.gateway.state(run)) };
+  let latest: RunState | undefined;
+  const watched = {
+    ...engine.gateway,
+    state: async () => (latest = advice.inData(await engine.gateway.state(run))),
+  };
   let answered: RunState | undefined;
   const needsAnswer = ({ phase, gate, blocked }: RunState) =>
     (phase === 'waiting-for-approval' && gate !== undefined && missingApprovals(gate) > 0) ||
     (blocked !== undefined && blocked.nonce !== answered?.blocked?.nonce);
   await resolveInterruption(rescue, engine, run);
   for (;;) {
-    const state = await watchRun(context, watched, run, { from: answered, until: needsAnswer });
+    const state = await watchRun(context, watched, run, { from: answered, until: needsAnswer }).catch(
+      (error: unknown) => {
+        // The live display is erased, but the person needs to know where the repair stopped.
+        if (latest && mayHaveMadeChanges(latest))
+          printNote(context, `${renderProgress(latest, viewOf(context))}\n`);
+        throw error;
+      },
+    );
     if (state.outcome) {
       // They were meant for this run, even if it was resumed and did not need them.
       delete options.digest;
@@ -41,14 +52,11 @@ export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Pr
 async function finish(rescue: Rescue, { gateway }: Engine, run: RunRef): Promise<RunState> {
   const { context, advice } = rescue;
   const { state, report } = await gateway.result(run);
-  const reportFile = join(rescue.state.directory, `${shortRunId(run.runId)}.md`);
+  const reportFile = join(rescue.state.directory, `${run.runId.slice(-8)}.md`);
   await replaceFile(reportFile, advice.inText(report), { mode: 0o600 });
   await rescue.state.update({ isRepairing: false, planned: undefined });
   rescue.runs.push({ state, reportFile });
   if (mayHaveMadeChanges(state)) rescue.diagnosis = undefined;
-  show(
-    rescue,
-    renderEnd(advice.inData(state), { ...viewOf(context), reportFile: withTilde(context, reportFile) }),
-  );
+  show(rescue, renderEnd(advice.inData(state), { ...viewOf(context), hidesReport: true }));
   return state;
 }

@@ -27,9 +27,3 @@ export interface Rescue {
 export function show({ context, advice }: Rescue, text: string): void {
   if (isText(context)) context.io.out(`${advice.inText(text)}\n\n`);
 }
-
-/** Shortens a path in the home directory, so that it fits on a line. */
-export function withTilde({ io: { env } }: Context, path: string): string {
-  const home = `${env['HOME']}/`;
-  return path.startsWith(home) ? `~/${path.slice(home.length)}` : path;
-}

@@ -113,7 +113,7 @@ function describeWait({ until }: Wait, now: number): string {
 
 function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
   if (outcome.status === 'refused') return renderRefusal(state, view);
-  const { now, style, reportFile } = view;
+  const { now, style, hidesReport } = view;
   const { owed, handOver, status } = outcome;
   const approvers = status === 'terminated' && approvedBy(state);
   return [
@@ -123,10 +123,10 @@ function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
     ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
     ...(owed ? [labeled('Follow-up', `${sentenceCase(owed.what)}. Tracked by ${owed.keptBy}.`, style)] : []),
     ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),
-    reportFile
-      ? `${style.dim('Report')}\n  ${reportFile}`
-      : labeled('Report', '', style, [`cpr report ${state.cluster}`]),
-  ].join('\n');
+    hidesReport ? '' : labeled('Report', '', style, [`cpr report ${state.cluster}`]),
+  ]
+    .join('\n')
+    .trimEnd();
 }
 
 /** Why a recovery was refused or stopped, and what to do instead; with `wide`, also the evidence. */

@@ -25,7 +25,6 @@ test('one command renews certificates that expired during a shutdown, and its la
     terminal.screen().match(/cpr (rescue .* --save-kubeconfig|setup) .*/g) ?? [];
   assert.equal((await ada.sh(save)).code, 0);
   assert.match((await ada.sh(save)).text, /already exists/);
-  t.diagnostic((await ada.sh('grep server: *.conf')).text);
   const planned = await ada.sh(`${setup} --dry-run`);
   assert.equal(planned.code, 0, planned.text);
   assert.match(planned.text, /SSH user \(core\), key and jump host default to those of `cpr rescue`/);

@@ -23,12 +23,15 @@ import { installed, packed, root } from '../../../installed/support/install.ts';
 
 const UID = '47000';
 
+const atExit = new DisposableStack();
+process.once('exit', () => atExit.dispose());
+
 export type Person = Awaited<ReturnType<typeof newPerson>>;
 
 function sharedDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-person-'));
   chmodSync(directory, 0o755);
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  atExit.defer(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
 
@@ -79,7 +82,7 @@ export async function newPerson(lab: Lab, path: string, name = 'ada') {
 
 function inTerminal([command = '', ...args]: string[]) {
   const child = spawn(command, args);
-  process.once('exit', () => child.kill());
+  atExit.defer(() => void child.kill());
   const exited = once(child, 'close');
   let output = '';
   let read = 0;

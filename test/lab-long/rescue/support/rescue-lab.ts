@@ -41,7 +41,7 @@ export function rescuesOn(lab: Lab, path: string) {
       t.diagnostic(terminal.screen());
       assert.match(
         screen,
-        /: recovered .* Report ~\/\.local\/state\/.*: healthy .* --save-kubeconfig .* cpr setup /,
+        /: recovered .* healthy .* Report .* ~\/\.local\/state\/.* --save-kubeconfig .* cpr setup /,
       );
       assert.doesNotMatch(screen, /cpr (recover|approve|status|report|watch) /);
       await lab.kubectl(['create', 'configmap', `proof-${crypto.randomUUID()}`]);
