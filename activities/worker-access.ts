@@ -1,10 +1,10 @@
-import { isIP } from 'node:net';
 import { type ClusterRegistry, withCluster } from './cluster-registry.ts';
 import { parseNode } from './cluster/parse/objects.ts';
 import { type ClusterAccess, withApi } from './connections/api/cluster-api.ts';
 import { isNotFound } from './connections/api/kubernetes-errors.ts';
 import type { ClusterConnection } from './connections/cluster.ts';
 import { approvedOnly, type NodeTransport } from './connections/node/transport.ts';
+import { internalAddress } from './connections/objects/node-address.ts';
 import type { NodeObject } from './connections/objects/objects.ts';
 import { readNode } from './connections/objects/reads.ts';
 import { failure } from './failure.ts';
@@ -48,12 +48,6 @@ export function workerAddress(cluster: ClusterConnection, node: NodeObject): str
   const address = internalAddress(node);
   if (address !== undefined) return address;
   throw failure('NodeUnreachable', `the Node ${name} has no valid InternalIP`);
-}
-
-/** The kubelet uses the first InternalIP. The API accepts any text as an address, and ssh may pass it to a shell. */
-export function internalAddress(node: NodeObject): string | undefined {
-  const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
-  return isIP(address) === 0 ? undefined : address;
 }
 
 /** Extends the transport to these worker nodes. API routing is unchanged, because they run no API server. */

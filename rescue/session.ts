@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { type ClusterConnection, masterOf, type Session } from '../activities/connections/cluster.ts';
-import { createScriptTransport } from '../activities/connections/node/script-transport.ts';
+import { createScriptTransport, type SendScript } from '../activities/connections/node/script-transport.ts';
 import { failure } from '../activities/failure.ts';
 import { defaultEtcdPolicy, defaultPolicy } from '../domain/run/policy/policy.ts';
 import { adminKubeconfigOn, type Credential, hostOf, targetThrough } from './discovery/credential.ts';
@@ -8,6 +8,7 @@ import { describeLoginFailure, type Discovery } from './discovery/discover.ts';
 import { bestCredential, inspectMachine, type Machine } from './discovery/machine.ts';
 import { reachNode } from './discovery/reach-node.ts';
 import type { Login } from './ssh/login.ts';
+import { labelOf } from './ssh/routes.ts';
 
 export interface RescueSession extends Session {
   credential(): Promise<{ login: Login; credential: Credential }>;
@@ -21,6 +22,9 @@ export type DiscoveredCluster = ClusterConnection & { session: RescueSession };
 
 /** A diagnosis should not wait again for a master that has just timed out. */
 const UNREACHABLE_MS = 5000;
+
+/** Until the first change, an expired credential is not read again for this long. */
+const CREDENTIAL_MS = 20_000;
 
 /** The inventory entry of a discovered cluster. It has no approval mode, so nothing can be changed yet. */
 export function clusterFrom(discovery: Discovery, name: string): DiscoveredCluster & Disposable {
@@ -51,6 +55,7 @@ export function clusterNameOf({ reached, masters }: Discovery): string {
 function createSession({ first, reached, unreachable, sudo }: Discovery, signal: AbortSignal): RescueSession {
   const machines = new Map(reached.map((machine) => [machine.name, machine]));
   const lost = new Set<string>();
+  let rereadAt = performance.now() + CREDENTIAL_MS;
   const attempts = new Map<string, { until: number; result: Promise<Machine | string> }>();
   for (const [name, why] of unreachable)
     attempts.set(name, { until: performance.now() + UNREACHABLE_MS, result: Promise.resolve(why) });
@@ -68,25 +73,34 @@ function createSession({ first, reached, unreachable, sudo }: Discovery, signal:
     return attempt.result.finally(() => (attempt.until = performance.now()));
   }
 
+  const sendIn =
+    (cluster: ClusterConnection): SendScript =>
+    async ({ node, approved }, script, limits) => {
+      if (approved) {
+        await session.beforeChange?.();
+        rereadAt = 0;
+      }
+      const machine = machines.get(node) ?? (await reach(masterOf(cluster, node)));
+      if (typeof machine === 'string') return { code: 255, stdout: '', stderr: machine };
+      machines.set(node, machine);
+      const result = await machine.login.send(script, limits);
+      if (result.code === 255) lost.add(node);
+      else lost.delete(node);
+      return result;
+    };
+  // Discovery has parsed the manifests under this name.
+  const labelOfNode = (node: string) => labelOf(machines.get(node)?.login.route ?? { host: node });
+
   const session: RescueSession = {
     transportTo: (cluster) => ({
-      ...createScriptTransport(cluster, 'ssh', async ({ node, approved }, script, limits) => {
-        if (approved) await session.beforeChange?.();
-        const machine = machines.get(node) ?? (await reach(masterOf(cluster, node)));
-        if (typeof machine === 'string') return { code: 255, stdout: '', stderr: machine };
-        machines.set(node, machine);
-        const result = await machine.login.send(script, limits);
-        if (result.code === 255) lost.add(node);
-        else lost.delete(node);
-        return result;
-      }),
+      ...createScriptTransport(cluster, 'ssh', sendIn(cluster), labelOfNode),
       dial: (node, port) =>
         machines.get(node)?.login.dial('127.0.0.1', port) ??
         new PassThrough().destroy(new Error(`${node} is unreachable via ssh`)),
     }),
     async credential() {
       const known = bestCredential(responding());
-      if (known && known.credential.expiresAt > Date.now()) return known;
+      if (known && (known.credential.expiresAt > Date.now() || performance.now() < rereadAt)) return known;
       // The repair may have renewed it.
       await Promise.allSettled(
         responding().map(async (machine) => {

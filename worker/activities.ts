@@ -2,6 +2,7 @@ import { checkClusterAccess } from '../activities/access/check-cluster-access.ts
 import { type AccessOptions, createAccessActivities } from '../activities/access/index.ts';
 import { createApproveActivities } from '../activities/approve/index.ts';
 import { createPolicyActivities } from '../activities/cluster/read-policy.ts';
+import { loadClientNode } from '../activities/connections/api/kubeconfig.ts';
 import { clusterOf } from '../activities/connections/cluster.ts';
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/decide/index.ts';
@@ -20,6 +21,8 @@ import { loadRunbooks } from './load-runbooks.ts';
 /** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory, guard = lockMasters(inventory)): Activities {
   const lookup = lookupIn(inventory.clusters);
+  // During an activity, this would delay the heartbeats.
+  if (Object.values(realClusters(inventory)).some(({ session }) => !session)) loadClientNode();
   const routed = createRoutedActivities(inventory);
   const catalog = loadRunbooks(inventory.runbooks);
   const onClusters = {

@@ -1,7 +1,7 @@
 import { clientFor } from '../../activities/connections/api/kubernetes.ts';
+import { internalAddress } from '../../activities/connections/objects/node-address.ts';
 import type { NodeObject } from '../../activities/connections/objects/objects.ts';
 import { messageOf } from '../../activities/failure.ts';
-import { internalAddress } from '../../activities/worker-access.ts';
 import { type Managed, managerOf } from '../../domain/platform/cluster-api.ts';
 import { RescueError } from '../error.ts';
 import { logIn, type LoginContext } from '../ssh/login.ts';

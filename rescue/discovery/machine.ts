@@ -48,14 +48,19 @@ export interface Machine {
 export async function inspectMachine(
   login: Login,
   signal: AbortSignal,
-  likely?: PlatformName,
+  likely: PlatformName = 'kubeadm',
 ): Promise<Machine> {
   const node = labelOf(login.route);
   let refusal = '';
   let blank: Machine | undefined;
-  for (const platformName of new Set([likely ?? platformNames[0], ...platformNames])) {
+  for (const platformName of new Set([likely, ...platformNames])) {
     const cluster = { name: '', platformName, masters: { [node]: { address: node } } };
-    const { run } = createScriptTransport(cluster, 'ssh', (_, script, limits) => login.send(script, limits));
+    const { run } = createScriptTransport(
+      cluster,
+      'ssh',
+      (_, script, limits) => login.send(script, limits),
+      () => node,
+    );
     try {
       const args = [adminKubeconfigOn(cluster)];
       const values = await run({ node, script: 'discover-master.sh', runId: 'discovery', args, signal });

@@ -3,6 +3,7 @@ import { parseNode } from '../../activities/cluster/parse/objects.ts';
 import { apiPortOf } from '../../activities/connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import { listAll } from '../../activities/connections/objects/lists.ts';
+import { internalAddress } from '../../activities/connections/objects/node-address.ts';
 import type { NodeObject, ObjectMeta } from '../../activities/connections/objects/objects.ts';
 import {
   listMachineHealthChecks,
@@ -17,7 +18,6 @@ import {
   readVersion,
 } from '../../activities/connections/objects/reads.ts';
 import { parseRemediators } from '../../activities/platform/parse-platform.ts';
-import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { type Managed, managerOf } from '../../domain/platform/cluster-api.ts';
 import { setupFailed, setupRefused } from '../error.ts';

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Agent, type RequestOptions } from 'node:https';
+import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { KubeConfig } from '@kubernetes/client-node';
+import type * as ClientNode from '@kubernetes/client-node';
 import { decodeTextFile } from '../../../domain/text-file.ts';
 import { failure, messageOf } from '../../failure.ts';
 
@@ -19,8 +20,16 @@ export interface ApiTarget {
   close: () => void;
 }
 
+const require = createRequire(import.meta.url);
+
+/** Loading it takes over a second, and a rescue never needs it. */
+export function loadClientNode(): typeof ClientNode {
+  return require('@kubernetes/client-node') as typeof ClientNode;
+}
+
 /** Also accepts UTF-16, which `oc config view --raw > file` writes in PowerShell. */
-export function loadKubeconfig(path: string, context?: string): KubeConfig {
+export function loadKubeconfig(path: string, context?: string): ClientNode.KubeConfig {
+  const { KubeConfig } = loadClientNode();
   const config = new KubeConfig();
   config.loadFromString(decodeTextFile(readFileSync(path)));
   config.makePathsAbsolute(dirname(path));

@@ -21,7 +21,7 @@ const MAX_OUTPUT_BYTES = 8 * 1024 * 1024;
 const healthCheckScripts = new Set<NodeScriptCall['script']>(['observe-kubelet.sh', 'observe-host.sh']);
 /** Once to fetch the manifests, once more if they change while the script waits for the lock, and once to run. */
 const MAX_SENDS = 3;
-/** By cluster and node. Only saves a round trip: scripts check each file's hash. */
+/** By machine. Only saves a round trip: scripts check each file's hash. */
 const lastManifests = new Map<string, ParsedManifests>();
 
 /**
@@ -39,6 +39,7 @@ export function createScriptTransport(
   cluster: ClusterNodes,
   by: string,
   sendScript: SendScript,
+  machineOf = (node: string) => `${cluster.name}/${node}`,
 ): Pick<NodeTransport, 'run' | 'stream'> {
   function send(
     call: NodeScriptCall,
@@ -72,7 +73,7 @@ export function createScriptTransport(
     marker: Marker,
     sendWith: (manifests: ParsedManifests) => Promise<End>,
   ): Promise<{ end: End; values: Record<string, string> }> {
-    const key = `${cluster.name}/${node}`;
+    const key = machineOf(node);
     let manifests = lastManifests.get(key) ?? {};
     for (let sent = 0; sent < MAX_SENDS; sent++) {
       const end = await sendWith(manifests);

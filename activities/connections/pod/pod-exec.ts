@@ -1,8 +1,8 @@
 import { PassThrough, Writable } from 'node:stream';
-import { Exec, type KubeConfig, type V1Status } from '@kubernetes/client-node';
+import type { KubeConfig, V1Status } from '@kubernetes/client-node';
 import { type CommandResult, watchLimits } from '../../../lib/command-limits.ts';
 import { messageOf } from '../../failure.ts';
-import { loadKubeconfig } from '../api/kubeconfig.ts';
+import { loadClientNode, loadKubeconfig } from '../api/kubeconfig.ts';
 import { type CommandLimits, STDERR_LENGTH } from '../bounded-command.ts';
 
 export interface ExecTarget {
@@ -34,6 +34,7 @@ export async function execBounded(
   limits: CommandLimits,
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();
+  const { Exec } = loadClientNode();
   const exec = new Exec(configOf(target));
   const { promise: ended, resolve, reject } = Promise.withResolvers<CommandResult>();
   const output: Buffer[] = [];

@@ -1,5 +1,4 @@
 import { unknown } from '../../../domain/cluster/reading.ts';
-import { diagnoseCluster } from '../../../rescue/diagnose.ts';
 import { clusterFrom, clusterNameOf } from '../../../rescue/session.ts';
 import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
@@ -9,7 +8,6 @@ import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { adviceFor } from '../rescue/advice.ts';
 import { findMasters, showMasters } from '../rescue/connect.ts';
-import { renderHealth } from './render.ts';
 
 /** The read-only part of `cpr rescue`. It takes no lock and stores nothing. */
 export async function diagnoseOverSsh(
@@ -17,7 +15,12 @@ export async function diagnoseOverSsh(
   url: string,
   options: SshFlags & { timeout: number },
 ): Promise<HealthCheckResult> {
-  const discovery = await findMasters(context, [url], options);
+  // Loading the rules takes as long as the login.
+  const [discovery, { diagnoseCluster }, { renderHealth }] = await Promise.all([
+    findMasters(context, [url], options),
+    import('../../../rescue/diagnose.ts'),
+    import('./render.ts'),
+  ]);
   using cluster = clusterFrom(discovery, clusterNameOf(discovery));
   showMasters(context, cluster.name, discovery);
   const open = unknown('Temporal is not used', 'cpr diagnose', 'NotAsked');
