@@ -1,5 +1,6 @@
 import { observeControlPlane } from '../activities/cluster/observe-control-plane.ts';
 import { observeEtcd } from '../activities/etcd/observe/observe-etcd.ts';
+import { canAssess } from '../domain/cluster/etcd/assessment/assess.ts';
 import { type Reading, timedOut } from '../domain/cluster/reading.ts';
 import { verdictOf } from '../domain/diagnosis/checks.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
@@ -36,6 +37,7 @@ export async function diagnoseCluster(
     at: observation.at,
     ...verdictOf(observation, findings),
     findings,
+    ...(canAssess(etcd) && { etcd: {} }),
     cost: { ...observation.cost, milliseconds, ...(deadline.aborted && { cutShort: timedOut }) },
   });
 }

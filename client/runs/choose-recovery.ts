@@ -40,9 +40,8 @@ function withoutRunbook(diagnosis: HealthCheckResult, node: string | undefined):
   const findings = findingsOn(diagnosis.findings, node);
   const blocked = recoveries.find(({ name }) => findings.some((finding) => isFixedBy(name, finding)));
   if (blocked) return { runbook: blocked.name };
-  // The last match has the widest scope: quorum loss explains more than a failed member does.
-  const related = recoveries.findLast(({ explainsRefusal }) => explainsRefusal?.({ ...diagnosis, findings }));
-  if (related) return { runbook: related.name, diagnosis };
+  const related = relatedRunbook(diagnosis, node);
+  if (related) return { runbook: related, diagnosis };
   const fault = findings.find(({ severity }) => severity !== 'info');
   const cause = fault && (diagnosis.findings.find((one) => isCausedBy(fault, one)) ?? fault);
   return {
@@ -50,6 +49,13 @@ function withoutRunbook(diagnosis: HealthCheckResult, node: string | undefined):
     diagnosis,
     ...(cause && { unrepairable: { cause: cause.sentence, next: nextStepFor(cause, diagnosis.cluster) } }),
   };
+}
+
+/** A runbook that can tell more about the cause: it waits until the fault is certain, or explains why it refuses. */
+export function relatedRunbook(diagnosis: HealthCheckResult, node: string | undefined): string | undefined {
+  const findings = findingsOn(diagnosis.findings, node);
+  // The last match has the widest scope: quorum loss explains more than a failed member does.
+  return recoveries.findLast(({ explainsRefusal }) => explainsRefusal?.({ ...diagnosis, findings }))?.name;
 }
 
 /** A cause can have a runbook that this request does not start: Cleanup, or one for another node. */

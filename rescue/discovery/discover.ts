@@ -74,8 +74,11 @@ export async function discover(
     warnings.push(
       "Neither the API nor etcd's data lists the masters. If the cluster has others, name all of them on the command line.",
     );
-  // Without a complete list, the person's word counts: an extra master can only prevent a repair.
-  const unlisted = listed.length < 3 ? down.map((host) => ({ name: host, address: host })) : [];
+  const unlisted = unlistedMasters(
+    listed,
+    down,
+    [...failures.keys()].filter(({ address }) => !first.externalEtcd.includes(address)),
+  );
   const unreachable = new Map([...failures].map(([{ name = '' }, error]) => [name, messageOf(error)]));
   return {
     first,
@@ -86,6 +89,18 @@ export async function discover(
     warnings,
     ...managerOf(nodes),
   };
+}
+
+/** Without a complete list, a host that may be a master counts as one, because an extra one can only prevent a repair. */
+function unlistedMasters(
+  listed: NodeAddress[],
+  namedButDown: string[],
+  unreached: NodeAddress[],
+): NodeAddress[] {
+  if (listed.length >= 3) return [];
+  const hosts =
+    listed.length === 0 && namedButDown.length === 0 ? unreached.map(({ address }) => address) : namedButDown;
+  return hosts.map((host) => ({ name: host, address: host }));
 }
 
 async function inspectNamed(routes: Route[], context: LoginContext) {

@@ -61,9 +61,12 @@ describe('discovery without the API', () => {
 
   it('says when the list of masters is unknown', async (t) => {
     const network = fakeNetwork(t);
-    network.master(0).write(database, 'garbage');
+    const node = network.master(0);
+    node.write(database, 'garbage');
     assert.match((await network.discover(0)).warnings.join(), /name all of them/);
     assert.equal(Object.keys((await network.discover(0, 1, 2)).masters).length, 3);
+    node.prints('ss', `ESTAB 0 0 ${addressOf(0)}:2380 ${addressOf(1)}:41000`);
+    assert.deepEqual(Object.keys((await network.discover(0)).masters), [addressOf(1), 'master-0']);
   });
 
   it("does not follow a copy of a master to the original's peers, unless one of them is named too", async (t) => {

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { exitCodes } from '../../client/exit-codes.ts';
 import { isOwnIdentity } from '../../lab/faults/shared/kubelet-credential.ts';
+import { run } from '../../lib/process.ts';
+import { root } from '../installed/support/install.ts';
 import { testBackups } from '../lab-long/backups/support/backup-lab.ts';
 import { openKubeadmLab } from '../lab-long/kubeadm/support/kubeadm-lab.ts';
 import { repair } from '../lab-long/kubeadm/support/kubelets.ts';
@@ -9,12 +15,13 @@ import { assertRepeated, repeating } from '../lab/support/repeat.ts';
 
 // The real recovery in `npm test`, through the `cpr` command. Every mutating activity runs twice.
 const kubeadm = await openKubeadmLab(1, {}, repeating);
-const { lab, apply } = kubeadm;
+const { lab, apply, sh } = kubeadm;
 const node = 'master-0';
 
 test('KubeletAuthRecovery replaces a lost client certificate on a single kubeadm master', async (t) => {
   await apply('kubelet-certificate-missing');
   const containers = await lab.containers(node);
+  await t.test('before that, cpr rescue plans the repair, starts it and rolls it back', startAndAbortRescue);
   const { acts } = await repair(t, kubeadm, ['KubeletAuthRecovery', node]);
   assertRepeated([kubeadm.worker()], ['backUpKubelet', 'restartKubelet']);
   assert.deepEqual(
@@ -28,3 +35,30 @@ test('KubeletAuthRecovery replaces a lost client certificate on a single kubeadm
 });
 
 testBackups(kubeadm.fixture);
+
+/** The first step is made to fail, because a whole repair takes minutes. See test/lab-long/rescue for those. */
+async function startAndAbortRescue(): Promise<void> {
+  await using state = await mkdtempDisposable(join(tmpdir(), 'cpr-state-'));
+  async function rescue(expected: number, ...flags: string[]) {
+    const argv = [
+      join(root, 'bin/cpr'),
+      'rescue',
+      '-F',
+      join(lab.dir, 'ssh/config'),
+      node,
+      '-o',
+      'json',
+      ...flags,
+    ];
+    const { code, stdout, stderr } = await run(argv, { env: { XDG_STATE_HOME: state.path } });
+    assert.equal(code, expected, stdout + stderr);
+    return JSON.parse(stdout);
+  }
+  const { digest } = await rescue(exitCodes.done, '--dry-run');
+  await sh(node, 'mkdir -p /var/lib/kubelet-recovery; mount -o bind,ro /var/lib/kubelet-recovery{,}');
+  const blocked = await rescue(exitCodes.waiting, '--digest', digest);
+  assert.match(blocked.runs[0].state.blocked.error, /Read-only file system/);
+  await sh(node, 'umount /var/lib/kubelet-recovery');
+  const aborted = await rescue(exitCodes.usage, '--resolve', 'abort');
+  assert.equal(aborted.runs[0].state.outcome.status, 'aborted');
+}

@@ -101,7 +101,7 @@ function renderNextStep({ context, advice, runs, state }: Rescue, digest: string
     return `This plan was not executed. To approve exactly this plan:\n  ${runs.length === 1 ? planCommand : command} --digest ${digest.slice(0, SHORT_DIGEST)}`;
   if (state.record.isRepairing) return wrapKeepingCode(unfinished(command));
   const { handOver = '', sentence = '' } = runs.at(-1)?.state.outcome ?? {};
-  const inventory = /inventory/.test(sentence + handOver)
+  const inventory = /inventory|clusters\.yaml/.test(sentence + handOver)
     ? 'A rescue has no inventory: name every master on the command line. '
     : '';
   return labeled('Then', `${inventory}To continue after a manual repair, run:`, styleOf(context), [command]);

@@ -6,7 +6,7 @@ import { poll } from '../../../lib/wait.ts';
 import { diagnoseCluster } from '../../../rescue/diagnose.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { exitCodes } from '../../exit-codes.ts';
-import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { DIAGNOSIS_MINUTES, relatedRunbook } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { exitCodeOf } from '../diagnose/diagnose.ts';
@@ -47,12 +47,23 @@ export async function findNextRepair(
       }),
   );
   rescue.diagnosis = diagnosis;
-  const repair = chooseRepair(rescue, diagnosis);
+  const repair = chooseRepair(rescue, diagnosis) ?? uncertainRepair(rescue, diagnosis);
   show(
     rescue,
     renderHealth(advice.inData(diagnosis), { ...viewOf(context), isRepairNext: repair !== undefined }),
   );
   return repair;
+}
+
+/** As in `cpr recover`. A member that has only just failed looks like one that is restarting. */
+function uncertainRepair(
+  { options: { node }, runs }: Rescue,
+  diagnosis: HealthCheckResult,
+): Repair | undefined {
+  const hasManualFix = diagnosis.findings[0]?.fix !== undefined;
+  if (runs.length > 0 || hasManualFix || isHealthy(diagnosis)) return undefined;
+  const runbook = relatedRunbook(diagnosis, node);
+  return runbook === undefined ? undefined : { runbook, ...(node && { node }) };
 }
 
 function hasDeadMaster({ cluster }: Rescue): boolean {

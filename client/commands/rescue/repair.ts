@@ -71,10 +71,18 @@ async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, clie
 
 /** Continues the run of a dry run or of a declined plan, which keeps its digest and does not repeat its wait. */
 async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
-  const { context, cluster, state } = rescue;
+  const { context, cluster, state, options } = rescue;
   const { gateway } = engine;
+  const { runbook, ...choices } = repair;
   const { planned } = state.record;
-  const request = JSON.stringify([repair, Object.keys(cluster.masters)]);
+  // A later diagnosis may name the node that the run has since found by itself.
+  const request = JSON.stringify([
+    runbook,
+    options.node,
+    choices.restore,
+    choices.breakGlass,
+    Object.keys(cluster.masters),
+  ]);
   const open = await gateway.newestRun(cluster.name);
   if (open?.status === 'RUNNING' && open.runId === planned?.runId && request === planned.request) {
     const { phase, gate } = await gateway.state(open);
@@ -86,7 +94,6 @@ async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<
   }
   await state.update({ planned: undefined });
   await terminateAbandonedRun(rescue, engine);
-  const { runbook, ...choices } = repair;
   const run = await gateway.startRecovery(
     { ...choices, cluster: cluster.name, requester: claimedName(context), origin: 'cli' },
     runbook,
