@@ -155,6 +155,6 @@ export async function unreadableFiles(inventory: Inventory): Promise<string[]> {
 }
 
 async function unreadable(inventory: Inventory, key: string, file?: string): Promise<string | undefined> {
-  if (file === undefined || (await exists(file, constants.R_OK))) return undefined;
+  if (!file || (await exists(file, constants.R_OK))) return undefined;
   return `${inventory.file}: ${key}: ${file} does not exist or cannot be read`;
 }

@@ -2,13 +2,14 @@ import { known, timedOut } from '../../../domain/cluster/reading.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { formatDuration } from '../../../domain/text.ts';
 import { poll } from '../../../lib/wait.ts';
 import { diagnoseCluster } from '../../../rescue/diagnose.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { DIAGNOSIS_MINUTES, relatedRunbook } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
-import { showWaiting } from '../../terminal/show-progress.ts';
+import { showProgress } from '../../terminal/show-progress.ts';
 import { exitCodeOf } from '../diagnose/diagnose.ts';
 import { renderHealth } from '../diagnose/render.ts';
 import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
@@ -28,23 +29,17 @@ export async function findNextRepair(
   const { signal } = context.io;
   // This rescue holds the lock, so no other run is making changes.
   const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
-  let status = `Inspecting ${cluster.name}`;
-  const diagnosis = await showWaiting(
-    context,
-    () => status,
-    () =>
-      poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs: DIAGNOSIS_MINUTES * 60_000 }), {
-        until: (result) =>
-          !mayBeSettling ||
-          hasDeadMaster(rescue) ||
-          isHealthy(result) ||
-          chooseRepair(rescue, result) !== undefined,
-        onWait: ({ findings: [first] }) =>
-          (status = `Waiting for this to clear: ${first ? headlineOf(first) : 'incomplete checks'}`),
-        everyMs: 5000,
-        timeoutMs: SETTLE_MS,
-        signal,
-      }),
+  const diagnosis = await showProgress(context, `Inspecting ${cluster.name}`, (report) =>
+    poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs: DIAGNOSIS_MINUTES * 60_000 }), {
+      until: (result) => !(mayBeSettling || mayBeRestarting(result)) || isFinal(rescue, result),
+      onWait: ({ findings: [first] }) =>
+        report(
+          `Waiting up to ${formatDuration(SETTLE_MS)} for a change: ${first ? headlineOf(first) : 'incomplete checks'}`,
+        ),
+      everyMs: 5000,
+      timeoutMs: SETTLE_MS,
+      signal,
+    }),
   );
   rescue.diagnosis = diagnosis;
   const repair = chooseRepair(rescue, diagnosis) ?? uncertainRepair(rescue, diagnosis);
@@ -55,7 +50,16 @@ export async function findNextRepair(
   return repair;
 }
 
-/** As in `cpr recover`. A member that has only just failed looks like one that is restarting. */
+/** A member that has only just failed shows its cause after its third restart. */
+function mayBeRestarting({ findings: [first] }: HealthCheckResult): boolean {
+  return first?.code === 'EtcdMemberUnhealthy';
+}
+
+function isFinal(rescue: Rescue, result: HealthCheckResult): boolean {
+  return isHealthy(result) || hasDeadMaster(rescue) || chooseRepair(rescue, result) !== undefined;
+}
+
+/** As in `cpr recover`, a runbook's own inspection may find more than the diagnosis. */
 function uncertainRepair(
   { options: { node }, runs }: Rescue,
   diagnosis: HealthCheckResult,
