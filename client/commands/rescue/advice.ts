@@ -40,6 +40,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   const inText = (text: string) =>
     text
       .replaceAll(suggested, (_, verb: string) => equivalents[verb] ?? command)
+      .replaceAll('while a cpr worker is running', 'and run this command again')
       .replaceAll(/( --supersede)? --reason '…'/g, '');
   return {
     command,
