@@ -208,4 +208,6 @@ async function stopUpdating({ page }: Phone): Promise<void> {
   await page.route('**/runs/*', (route) =>
     route.request().resourceType() === 'xhr' ? route.abort() : route.continue(),
   );
+  // An update that was already under way can change the page until the next one begins.
+  await page.waitForEvent('requestfailed', (request) => request.resourceType() === 'xhr');
 }
