@@ -15,7 +15,11 @@ import { renderHealth } from '../diagnose/render.ts';
 import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
 import { type Rescue, show } from './rescue-context.ts';
 
-export type Repair = { runbook: string } & Pick<RecoveryRequest, 'node' | 'restore' | 'breakGlass'>;
+export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'breakGlass'> {
+  runbook: string;
+  /** Identifies the finding to repair. Absent if the diagnosis did not choose the runbook. */
+  fault?: string;
+}
 
 /** Components that were waiting for the repaired one come back after their own backoff. */
 const SETTLE_MS = 120_000;
@@ -79,23 +83,19 @@ export function isHealthy(diagnosis: HealthCheckResult | undefined): boolean {
 }
 
 /** The options that select a repair apply only to the first one. */
-function chooseRepair(
-  { options, runs }: Pick<Rescue, 'options' | 'runs'>,
+export function chooseRepair(
+  { options, runs, attempted }: Pick<Rescue, 'options' | 'runs' | 'attempted'>,
   diagnosis: HealthCheckResult,
 ): Repair | undefined {
   const given = runs.length === 0 ? options : {};
   const restore = restoreChoices(given);
   const named = restore ? restoreRunbook : given.runbook;
-  const { runbook, node = given.node } =
-    (named === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: named }) ?? {};
+  const repair = named === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: named };
   // A repair that did not help would otherwise be proposed indefinitely.
-  const wasTried = runs.some(
-    ({ state }) => state.runbook === runbook && (!node || !state.node || state.node === node),
-  );
-  if (runbook === undefined || wasTried) return undefined;
+  if (!repair || (repair.fault !== undefined && attempted.has(repair.fault))) return undefined;
   return {
-    runbook,
-    ...(node && { node }),
+    ...(given.node && { node: given.node }),
+    ...repair,
     ...(restore && { restore }),
     ...(options.breakGlass && { breakGlass: true }),
   };
@@ -103,6 +103,9 @@ function chooseRepair(
 
 function diagnosedRepair(diagnosis: HealthCheckResult, named: string | undefined): Repair | undefined {
   if (isHealthy(diagnosis) || diagnosis.cost.cutShort === timedOut) return undefined;
-  const { runbook, node } = chooseRunbook(diagnosis.findings, named) ?? {};
-  return runbook && { runbook: runbook.name, ...(node !== undefined && { node }) };
+  const choice = chooseRunbook(diagnosis.findings, named);
+  if (!choice) return undefined;
+  const { runbook, finding, node } = choice;
+  const fault = [runbook.name, finding.code, finding.node].join();
+  return { runbook: runbook.name, fault, ...(node !== undefined && { node }) };
 }

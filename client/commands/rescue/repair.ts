@@ -73,7 +73,8 @@ async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, clie
 async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
   const { context, cluster, state, options } = rescue;
   const { gateway } = engine;
-  const { runbook, ...choices } = repair;
+  const { runbook, fault, ...choices } = repair;
+  if (fault !== undefined) rescue.attempted.add(fault);
   const { planned } = state.record;
   // A later diagnosis may name the node that the run has since found by itself.
   const request = JSON.stringify([

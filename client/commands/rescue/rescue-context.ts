@@ -19,6 +19,8 @@ export interface Rescue {
   diagnosis?: HealthCheckResult | undefined;
   /** The last state of each run that was followed. */
   runs: { state: RunState; reportFile?: string }[];
+  /** The `fault` of each repair that was started. A runbook can run again for another fault. */
+  attempted: Set<string>;
   /** What will not happen once the command has ended. */
   unattended: string[];
 }

@@ -61,6 +61,7 @@ export async function runRescue(outer: Context, hosts: string[], options: Rescue
     advice,
     options: { ...options },
     runs: [],
+    attempted: new Set(),
     unattended: [],
   };
   await underLock(rescue, stop);

@@ -254,11 +254,12 @@ async function renewAndRestart(
   return new Date();
 }
 
-async function renew(
+/** Replaces the files, and restarts nothing. */
+export async function renew(
   lab: Lab,
   master: string,
-  seconds: number,
-  signal: AbortSignal | undefined,
+  seconds = YEAR_SECONDS,
+  signal?: AbortSignal,
 ): Promise<void> {
   const config = signingConfig(lab, seconds);
   await kubeadm(lab.settings, master, ['certs', 'renew', 'all'], { config, signal });

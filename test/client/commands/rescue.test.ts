@@ -2,8 +2,16 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import { adviceFor } from '../../../client/commands/rescue/advice.ts';
+import { chooseRepair } from '../../../client/commands/rescue/next-repair.ts';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { fakeConsole } from '../support/console.ts';
+
+const diagnosisWith = (code: string, runbook: string, node?: string) =>
+  ({
+    healthy: false,
+    cost: {},
+    findings: [{ code, node, severity: 'critical', remedy: { runbook } }],
+  }) as Parameters<typeof chooseRepair>[1];
 
 describe('cpr rescue', () => {
   const mistakes = {
@@ -23,6 +31,22 @@ describe('cpr rescue', () => {
       assert.equal(await runCommandLine(line.split(' '), terminal.io), exitCodes.usage);
       assert.match(terminal.err(), message);
     });
+
+  it('runs a runbook again for another finding or node, but not for the same fault', () => {
+    const rescue = { options: {}, runs: [], attempted: new Set<string>() };
+    for (const [code, runbook, node] of [
+      ['ControlPlaneCertificatesExpired', 'ControlPlaneCertificates', undefined],
+      ['RenewedCertificatesNotLoaded', 'ControlPlaneCertificates', undefined],
+      ['KubeletStopped', 'KubeletRestart', 'master-0'],
+      ['KubeletStopped', 'KubeletRestart', 'master-1'],
+    ] as const) {
+      const diagnosis = diagnosisWith(code, runbook, node);
+      const repair = chooseRepair(rescue, diagnosis);
+      assert.deepEqual([repair?.runbook, repair?.node], [runbook, node]);
+      rescue.attempted.add(repair!.fault!);
+      assert.equal(chooseRepair(rescue, diagnosis), undefined);
+    }
+  });
 
   it('suggests only commands that work without an inventory', () => {
     const { inText, planCommand } = adviceFor('prod', ['core@m0'], { identity: ['my key'], off: ['a', 'b'] });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
+import { renew } from '../../../lab/faults/kubeadm/certificates.ts';
 import { poll } from '../../../lib/wait.ts';
 import { stateQuery } from '../../../workflows/messages.ts';
 import { cpr } from '../../lab/support/cpr.ts';
@@ -9,7 +10,9 @@ import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { approve as approveAtSite, openLabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
 import { approvalPrompt, approve, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
-const { sh, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', { masters: 1 });
+const { lab, sh, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', {
+  masters: 1,
+});
 const rescue = `cpr rescue ${host()}`;
 const files = () => sh('master-0', 'ls -lR --full-time /var/lib/kubelet/pki /etc/kubernetes');
 const changes = () => sh('master-0', 'journalctl -q -t control-plane-recovery');
@@ -28,6 +31,15 @@ test('one command renews certificates that expired during a shutdown, and its la
   const planned = await ada.sh(`${setup} --dry-run`);
   assert.equal(planned.code, 0, planned.text);
   assert.match(planned.text, /SSH user \(core\), key and jump host default to those of `cpr rescue`/);
+});
+
+test('certificates that were renewed without a restart are not described as due', async (t) => {
+  await apply('certificates-expired');
+  await renew(lab, 'master-0');
+  const ada = await admin();
+  const terminal = ada.start(rescue);
+  await approve(terminal, 'ControlPlaneCertificates');
+  assert.match(await expectRescued(t, ada, terminal), /Problem Certificates on master-0 were renewed, but/);
 });
 
 test('nothing changes until a script approves the digest of its dry run', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
+import { renew } from '../../../lab/faults/kubeadm/certificates.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { approvalPrompt, approve, confirm, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
@@ -23,6 +24,19 @@ test('certificates that expired during a shutdown are renewed, and a concurrent 
   );
   confirm(terminal, 'ControlPlaneCertificates');
   await expectRescued(t, ada, terminal);
+});
+
+test('after a renewal on only one master, one command renews the others and then restarts that one', async (t) => {
+  await apply('certificates-expired');
+  await renew(lab, 'master-2');
+  const ada = await admin();
+  const terminal = ada.start(rescue);
+  await approve(terminal, 'ControlPlaneCertificates');
+  await approve(terminal, 'ControlPlaneCertificates');
+  assert.match(
+    await expectRescued(t, ada, terminal),
+    /Problem Certificates on master-0 and master-1 have expired.* Problem Certificates on master-2 were renewed/,
+  );
 });
 
 test('a corrupt member is replaced, although the command is killed after the removal', async (t) => {
