@@ -85,7 +85,7 @@ export async function compactEtcd(
   const before = await measureIdleMembers(access, params);
   // The problem may have been fixed manually since the plan was created.
   if (before.every(hasEnoughSpace)) {
-    const sentence = 'etcd accepts writes again and every member has enough space: compaction was skipped';
+    const sentence = 'etcd accepts writes again and has enough space: compaction was skipped';
     return { changed: false, sentence };
   }
   const { node } = params.executor;

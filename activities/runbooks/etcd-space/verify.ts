@@ -49,7 +49,7 @@ export async function verifySpace(
   const { hash, revision } = await verifySameHash(access, last.members);
   const postconditions = [
     `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
-    `every member's database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
+    `${last.members.length === 1 ? 'the' : "every member's"} database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
     `etcd commits writes: its revision went from ${startRevision} to ${revisionOf(last.members)}`,
     `${last.members.length === 1 ? 'the data is readable' : 'all members hold the same data'}: hash ${hash} at revision ${revision}`,
   ];

@@ -134,7 +134,7 @@ function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
     steps: planSteps(spaceSteps, input, cluster),
     proof: [
       'no member reports an alarm',
-      'every member’s database is below its quota',
+      `${hasOneMember(pins) ? 'the' : 'every member’s'} database is below its quota`,
       'etcd commits writes',
       hasOneMember(pins)
         ? 'the member can read all of its data'

@@ -13,7 +13,7 @@ export const etcdSpace = defineRunbook({
   name: 'EtcdSpace',
   title: 'Free space in etcd',
   purpose:
-    'compacts etcd, which removes the history of all objects, and defragments the members one at a time. It does not delete any objects',
+    'compacts etcd, which removes the history of all objects, and defragments it. It does not delete any objects',
   refusals: spaceRefusals,
   healthyRefusal: 'EtcdHasRoom',
   preflight: [checkApiReachable],
@@ -26,7 +26,7 @@ export const etcdSpace = defineRunbook({
     title: 'etcd was out of space',
     problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
     plan: `Take a snapshot, compact etcd to remove the history of all objects, defragment ${hasOneMember(pins) ? 'its only member' : 'the members one at a time'}, and disarm the alarm.`,
-    done: 'Snapshot taken, history compacted, every member defragmented, alarm disarmed.',
+    done: `Snapshot taken, history compacted, ${hasOneMember(pins) ? 'database' : 'every member'} defragmented, alarm disarmed.`,
     impact: hasOneMember(pins)
       ? singleNodeDowntime
       : 'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',

@@ -42,12 +42,12 @@ const abortMeans = 'the run stops: no objects are lost, but etcd rejects writes 
 const compact: SpaceStep = {
   id: 'compact',
   title: 'Compact etcd',
-  text: ({ cluster }) => ({
+  text: ({ cluster, pins }) => ({
     sentence: 'Compact etcd at its current revision, which removes the history of all objects',
     changes: {
       what: `previous versions of objects in ${cluster}, and deleted objects`,
       from: 'retained since the API server’s last compaction',
-      to: 'removed on every member; current objects are unchanged',
+      to: `removed${hasOneMember(pins) ? '' : ' on every member'}; current objects are unchanged`,
     },
     risk: 'irreversible',
     pointOfNoReturn: true,
@@ -138,7 +138,7 @@ async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
             : `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
       };
   }
-  throw context.fail('every member was defragmented, but one database file is still too large');
+  throw context.fail('a database file is still too large after the defragmentation');
 }
 
 const disarm: SpaceStep = {

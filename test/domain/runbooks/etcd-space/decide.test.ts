@@ -224,7 +224,7 @@ test('on a single node, the plan states the downtime', () => {
   keepMasters(full, 1);
   const { plan } = planOf(full);
   assert.match(plan.residualRisk.join(), /Downtime: this is the only etcd member/);
-  assert.doesNotMatch(JSON.stringify(plan), /other members|leader/);
+  assert.doesNotMatch(JSON.stringify(plan), /other members|every member|leader/);
 });
 
 test('on kubeadm, the plan names the configured data directory and nothing of OpenShift', () => {
