@@ -1,6 +1,7 @@
 import type { HostConfiguration, UnitMisconfiguration } from '../../cluster/configuration.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
 import type { Explanation } from '../definition.ts';
 
@@ -53,7 +54,11 @@ export function explainKubeletExit(master: MasterObservation, error: string): Ex
     headline: `${master.name}'s kubelet rejects one of its flags`,
     sentence: `the kubelet on ${master.name} rejects the flag ${flag}, which is set in ${file}`,
     fix: 'Remove or correct the flag, then restart the kubelet.',
-    commands: [`sudoedit ${file}`, 'sudo systemctl daemon-reload', 'sudo systemctl restart kubelet'],
+    commands: [
+      `sudoedit ${shellWord(file)}`,
+      'sudo systemctl daemon-reload',
+      'sudo systemctl restart kubelet',
+    ],
   };
 }
 
@@ -134,6 +139,6 @@ export function explainStaticPodPath(master: MasterObservation): Explanation | u
 function editAndRestart(change: string, file: string, unit: string): Pick<Explanation, 'fix' | 'commands'> {
   return {
     fix: `${change}, then restart ${unit}.`,
-    commands: [`sudoedit ${file}`, `sudo systemctl restart ${unit}`],
+    commands: [`sudoedit ${shellWord(file)}`, `sudo systemctl restart ${unit}`],
   };
 }

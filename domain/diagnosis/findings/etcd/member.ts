@@ -6,6 +6,7 @@ import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { RunbookName } from '../../../run/plan.ts';
+import { shellWord } from '../../../shell.ts';
 import { explainAddressChange } from '../../configuration/machine.ts';
 import {
   type DiagnosisContext,
@@ -88,7 +89,7 @@ export const etcdMemberFindings = {
           'P=/etc/kubernetes/pki/etcd',
           "sudo crictl exec $(sudo crictl ps -q --name '^etcd$') etcdctl \\",
           '--cacert $P/ca.crt --cert $P/peer.crt --key $P/peer.key \\',
-          `member update ${id} --peer-urls ${configured.join(',')}`,
+          `member update ${id} --peer-urls ${shellWord(configured.join(','))}`,
         ],
       };
     }),
