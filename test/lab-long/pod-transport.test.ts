@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
 import { createPodTransport } from '../../activities/connections/pod/pod-transport.ts';
 import { isFailure } from '../../activities/failure.ts';
 import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
+import { createClusterLock } from '../../activities/lock/cluster-lock.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import { requireHealthy, withFault } from '../lab/support/faults/broken.ts';
 import { healthCheckWorkflow, isFault } from '../lab/support/health-check.ts';
@@ -47,6 +49,30 @@ test('a master with a stopped kubelet is reported as unreachable through pods, n
     );
     const { kubelet } = await observeNode(transport, 'master-0', {});
     assert.equal(kubelet.nodeName, 'master-0');
+  });
+});
+
+test('a lock that is taken through pods excludes a rescue over SSH, although one kubelet is stopped', async (t) => {
+  const { lab } = fixture;
+  const cluster = realClusters(await loadInventory(fixture.inventory))[lab.name]!;
+  const site = createClusterLock(
+    { cluster, transport: createPodTransport(cluster) },
+    { kind: 'worker', id: 'site', description: 'a site' },
+  );
+  const rescue = createClusterLock(
+    { cluster, transport: createSshTransport(cluster) },
+    { kind: 'rescue', id: 'rescue', description: 'a rescue' },
+  );
+  const states = async () => (await rescue.check()).map(({ state }) => state);
+  await requireHealthy(lab);
+  await withFault(lab, 'kubelet-stopped', 'master-1', async () => {
+    assert.equal(await site.acquire(), undefined);
+    const conflict = await rescue.acquire();
+    t.diagnostic(`the lock is ${conflict?.ageMs} ms old`);
+    assert.equal(conflict?.holder, 'a site');
+    assert.deepEqual(await states(), ['held', 'free', 'held']);
+    assert.deepEqual(await site.release(), []);
+    assert.deepEqual(await states(), ['free', 'free', 'free']);
   });
 });
 

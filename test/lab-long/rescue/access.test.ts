@@ -5,7 +5,7 @@ import type { Person } from './support/person.ts';
 import { hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
 // The ways to log in, against real sshd and sudo. Nothing is repaired.
-const { lab, sh, host, stranger, admin } = await openRescueLab('kubeadm', { masters: 3 });
+const { lab, sh, host, stranger, admin } = await openRescueLab('kubeadm', { masters: 3, worker: true });
 const [first, second, third] = lab.masters.map((node) => lab.address(node));
 const diagnose = `cpr diagnose ssh://${host()}`;
 
@@ -30,6 +30,16 @@ test('a diagnosis needs no Temporal, and stores nothing', async () => {
   const ada = await admin();
   await expectAllMasters(ada, `TEMPORAL_CLI_PATH=/nonexistent ${diagnose}`);
   assert.equal((await ada.sh('test -e .local')).code, 1);
+});
+
+test('a worker node is refused, alone or beside a master', async (t) => {
+  const ada = await admin();
+  ada.trustHostKeys(lab.workers);
+  for (const hosts of [host('worker-0'), `${host()} ${host('worker-0')}`]) {
+    const terminal = ada.start(`cpr rescue ${hosts}`);
+    assert.match(await terminal.exits(exitCodes.refused), /\(worker-0\) is a worker node.* Name a master/);
+    t.diagnostic(terminal.screen());
+  }
 });
 
 test('an unknown host key is never accepted silently, whatever the SSH configuration says', async () => {
