@@ -29,7 +29,7 @@ export interface LoginContext {
 }
 
 export interface Terminal {
-  /** Lends the terminal to `work`, one at a time. */
+  /** Gives `work` exclusive use of the terminal. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
   say(sentence: string): void;
   askSecret(question: string): Promise<string | undefined>;

@@ -50,7 +50,7 @@ export interface TemporalServer {
  */
 export async function startTemporalServer(options: TemporalServerOptions): Promise<TemporalServer> {
   await mkdir(dirname(options.dbFile), { recursive: true });
-  await outliveLastServer(options);
+  await waitForPreviousServer(options);
   if (options.ports !== undefined) await requireFree(options.ports);
   for (let attempt = 1; ; attempt++) {
     const [grpc = 0, ui = 0] = options.ports ? [options.ports.grpc, options.ports.ui] : await freePorts(2);
@@ -68,7 +68,7 @@ export async function startTemporalServer(options: TemporalServerOptions): Promi
 }
 
 /** The server of a killed process uses the database for up to five more seconds. After that, its PID was reused. */
-async function outliveLastServer({ dbFile, signal }: TemporalServerOptions): Promise<void> {
+async function waitForPreviousServer({ dbFile, signal }: TemporalServerOptions): Promise<void> {
   const pid = Number(await readFile(`${dbFile}.pid`, 'utf8').catch(() => ''));
   if (pid > 0) await poll(() => !isAlive(pid), { everyMs: 100, timeoutMs: 7000, signal });
 }

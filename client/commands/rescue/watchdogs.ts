@@ -132,9 +132,9 @@ async function describeFollowUps({ client }: Engine, again: string): Promise<str
   const sentences: string[] = [];
   const query = "WorkflowType = 'KubeletFollowUp' AND ExecutionStatus = 'Running'";
   for await (const { workflowId } of client.workflow.list({ query })) {
-    const { node, lent } = await client.workflow.getHandle(workflowId).query(followUpStateQuery);
+    const { node, lent: hasAdmin } = await client.workflow.getHandle(workflowId).query(followUpStateQuery);
     sentences.push(
-      lent
+      hasAdmin
         ? `KubeletFollowUp will not run, and the kubelet on ${node} still has cluster-admin. Run ${again} to remove it.`
         : `KubeletFollowUp will not run, so nothing checks that the kubelet on ${node} rotates its new certificate.`,
     );

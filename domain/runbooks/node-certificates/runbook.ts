@@ -45,8 +45,8 @@ export const nodeCertificates = defineRunbook({
       : 'Install an approver for kubelet serving CSRs, or they will wait again at the next rotation.',
   }),
   achieved,
-  // A full etcd rejects approvals, which is why the CSRs pile up.
   ignoresMissingPrograms: true,
+  // A full etcd rejects approvals, which is why the CSRs pile up.
   blockedBy: ['EtcdOutOfSpace'],
 });
 
