@@ -31,7 +31,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     renderHeadline(result, first, view.style),
     first ? renderCause(first, result, view.style) : '',
     first && !view.isRepairNext ? renderFix(result, first, view) : '',
-    renderOthers(result, others, view.style),
+    renderOthers(result, others, view),
     notes.map((note) => labeled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
     renderChecks(result, view),
     labeled(
@@ -95,7 +95,9 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
 function joinAsSentence(parts: readonly string[], between: string): string {
   const text = parts.length === 0 ? '' : `${parts.join(between)}.`;
   // Any other first word may be the name of a node or a component.
-  return text.replace(/^(?=(the|an?|no|nothing|all|one|disk) )\w/, (letter) => letter.toUpperCase());
+  return text.replace(/^(?=(the|an?|no|nothing|all|one|disk|every|most|renewed|connections) )\w/, (letter) =>
+    letter.toUpperCase(),
+  );
 }
 
 /** The most severe fault, unless `cpr recover` must fix another fault first. */
@@ -144,16 +146,19 @@ function headlinesOf(findings: Finding[]): string[] {
 }
 
 /** The remaining causes, grouped by the suggested command. */
-function renderOthers(result: DisplayedResult, others: Finding[], style: Style): string {
+function renderOthers(result: DisplayedResult, others: Finding[], { style, isRepairNext }: View): string {
   const byCommand = Map.groupBy(others, (finding) =>
     'page' in finding.remedy ? explain(finding) : commandFor(result, finding),
   );
   return [...byCommand]
     .map(([command, findings]) =>
       joinNonEmpty([
-        labeled('Also', `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [
-          command,
-        ]),
+        labeled(
+          'Also',
+          `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`,
+          style,
+          isRepairNext && findings.some(({ remedy }) => 'runbook' in remedy) ? [] : [command],
+        ),
         renderErrors(findings[0], 1, style),
       ]),
     )

@@ -6,7 +6,7 @@ import { isCause } from '../../../domain/diagnosis/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { endIn, stopOn } from '../../support/faults/certificates.ts';
-import { hostOf } from '../../support/hosts.ts';
+import { hostOf, logError } from '../../support/hosts.ts';
 import { healthyObservation, observedAt, secondsAfter } from '../../support/observations.ts';
 
 function diagnosisOf(observation: Observation) {
@@ -66,6 +66,21 @@ describe('expired kubeadm certificates', () => {
     const { codes, causes } = diagnosisOf(observation);
     assert.ok(codes.includes('SignerDown'));
     assert.deepEqual(causes, ['RenewedCertificatesNotLoaded']);
+  });
+
+  it('explain why a standby controller that did not restart is unauthorized, but not its other errors', () => {
+    const causesAfter = (error: string) => {
+      const observation = endIn(healthyObservation(), 364);
+      for (const certificate of hostOf(observation).certificates) certificate.modifiedAt = observedAt;
+      logError(
+        observation,
+        'kube-scheduler',
+        `error retrieving resource lock kube-system/kube-scheduler: ${error}`,
+      );
+      return diagnosisOf(observation).causes;
+    };
+    assert.deepEqual(causesAfter('Unauthorized'), ['RenewedCertificatesNotLoaded']);
+    assert.match(causesAfter('leases "kube-scheduler" is forbidden').join(), /ComponentErrors/);
   });
 
   it('do not delay a restore if they only expire soon', () => {

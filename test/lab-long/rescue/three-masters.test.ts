@@ -35,7 +35,7 @@ test('after a renewal on only one master, one command renews the others and then
   await approve(terminal, 'ControlPlaneCertificates');
   assert.match(
     await expectRescued(t, ada, terminal),
-    /Problem Certificates on master-0 and master-1 have expired.* Problem Certificates on master-2 were renewed/,
+    /Problem Certificates on master-0 and master-1 have expired.* Cause The certificates on master-2 changed.* Problem Certificates on master-2 were renewed/,
   );
 });
 

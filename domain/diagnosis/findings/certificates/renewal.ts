@@ -6,14 +6,15 @@ import {
   isInUse,
   isKubelets,
   lacksKubeletCertificate,
-  notLoaded,
 } from '../../../cluster/kubeadm-certificates.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, valueOf } from '../../../cluster/reading.ts';
 import { formatDuration, listOf } from '../../../text.ts';
 import { isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
+import { loggedFact } from '../../own-errors.ts';
 import { breaksQuorum } from '../etcd/members.ts';
+import { notLoadedOn, oldCredentialErrors } from './not-loaded.ts';
 
 export const controlPlaneCertificateFindings = {
   ControlPlaneCertificateInvalid: {
@@ -127,23 +128,20 @@ export const certificateRenewalFindings = {
   RenewedCertificatesNotLoaded: {
     headline: ['the controllers still use expired certificates', 'renewed certificates are not in use yet'],
     find: ({ observation }) => {
-      const found = observation.masters.flatMap((master) => {
-        const containers = valueOf(master.programs)?.containers ?? [];
-        const outdated = notLoaded(
-          valueOf(master.host)?.certificates ?? [],
-          (component) => containers.find(({ name, running }) => running && name === component)?.startedAt,
-        );
-        return outdated.map(({ certificate, component }) => ({ master, certificate, component }));
-      });
+      const found = observation.masters.flatMap(notLoadedOn);
       if (found.length === 0) return undefined;
       const haveStopped = valueOf(observation.signer)?.alive === false;
+      const errors = observation.masters.flatMap((master) =>
+        oldCredentialErrors(master).map((error) => loggedFact(master, error)),
+      );
       return {
         severity: haveStopped ? 'critical' : 'warning',
-        sentence: `the certificates on ${listOf(nodesOf(found))} changed, but ${listOf([...new Set(found.map(({ component }) => component))])} did not restart, and ${haveStopped ? 'still use the previous ones' : 'will stop working when the previous ones expire'}`,
+        sentence: `the certificates on ${listOf(nodesOf(found))} changed, but ${listOf([...new Set(found.map(({ component }) => component))])} did not restart, and ${haveStopped || errors.length > 0 ? 'still use the previous ones' : 'will stop working when the previous ones expire'}`,
         evidence: found.map(({ master, certificate, component }) => ({
           fact: `${certificate.name} was modified at ${certificate.modifiedAt}, after ${component} started`,
           source: master.host?.source ?? '',
         })),
+        errors,
         remedy: remedyFor(observation),
       };
     },

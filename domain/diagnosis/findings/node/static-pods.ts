@@ -29,6 +29,7 @@ import {
   programNames,
   secondsSince,
 } from '../../programs.ts';
+import { oldCredentialErrors } from '../certificates/not-loaded.ts';
 import { isController, outageOf } from '../controllers.ts';
 import { misconfiguredPod } from './manifests.ts';
 
@@ -54,6 +55,7 @@ export const staticPodFindings = {
               !hasOwnFinding(master, program, observation) &&
               !(isController(program) && faultOf(master, program)),
           )
+          .filter((error) => !oldCredentialErrors(master).includes(error))
           .map((error) => ({ master, error })),
       );
       return [...Map.groupBy(logged, ({ error }) => error.program)].map(([program, own]) =>
