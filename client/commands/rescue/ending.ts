@@ -14,7 +14,7 @@ import { SHORT_DIGEST } from '../../render/view.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { isHealthy } from './next-repair.ts';
-import type { Rescue } from './rescue-context.ts';
+import { hasFaultEnded, type Rescue } from './rescue-context.ts';
 
 /** Prints what is left to do, and returns the exit code. */
 export async function endRescue(rescue: Rescue, discovery: Discovery): Promise<ExitCode> {
@@ -47,10 +47,11 @@ export async function endRescue(rescue: Rescue, discovery: Discovery): Promise<E
   return exitCodeOf(rescue, digest);
 }
 
-function exitCodeOf({ options, runs, diagnosis }: Rescue, digest: string | undefined): ExitCode {
+function exitCodeOf(rescue: Rescue, digest: string | undefined): ExitCode {
+  const { options, runs, diagnosis } = rescue;
   if (options.dryRun && digest !== undefined) return exitCodes.done;
   const last = runs.at(-1)?.state;
-  const ofRun = last ? runExitCode(last) : exitCodes.done;
+  const ofRun = last && !hasFaultEnded(rescue) ? runExitCode(last) : exitCodes.done;
   // The diagnosis shows whether a run's follow-up is still needed.
   if (ofRun !== exitCodes.done && ofRun !== exitCodes.findings) return ofRun;
   return isHealthy(diagnosis) ? exitCodes.done : exitCodes.findings;

@@ -10,7 +10,7 @@ import { watchRun } from '../../runs/watch-run.ts';
 import { printNote } from '../../terminal/output.ts';
 import { decideOnPlan, decideOnStep, resolveInterruption } from './decisions.ts';
 import type { Engine } from './engine.ts';
-import { type Rescue, show } from './rescue-context.ts';
+import { hasFaultEnded, type Rescue, show } from './rescue-context.ts';
 
 /** Follows a run, and asks for its approval and about failed steps. Returns when it ends or a question is left open. */
 export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Promise<RunState> {
@@ -57,6 +57,7 @@ async function finish(rescue: Rescue, { gateway }: Engine, run: RunRef): Promise
   await rescue.state.update({ isRepairing: false, planned: undefined });
   rescue.runs.push({ state, reportFile });
   if (mayHaveMadeChanges(state)) rescue.diagnosis = undefined;
-  show(rescue, renderEnd(advice.inData(state), { ...viewOf(context), hidesReport: true }));
+  if (hasFaultEnded(rescue)) show(rescue, `${state.runbook} found nothing left to repair. Diagnosing again.`);
+  else show(rescue, renderEnd(advice.inData(state), { ...viewOf(context), hidesReport: true }));
   return state;
 }

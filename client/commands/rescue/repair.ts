@@ -7,7 +7,7 @@ import { claimedName } from '../../user-name.ts';
 import { type Engine, withEngine } from './engine.ts';
 import { followRun } from './follow-run.ts';
 import { findNextRepair, type Repair } from './next-repair.ts';
-import type { Rescue } from './rescue-context.ts';
+import { hasFaultEnded, type Rescue } from './rescue-context.ts';
 import { awaitReturnedMasters, discardGuardsIfAsked, settleWatchdogs } from './watchdogs.ts';
 
 /** After this time, a run's wait before planning may be about to expire. */
@@ -29,8 +29,10 @@ export function repairCluster(
         let repair = first ?? (await findNext(rescue, engine));
         repair;
         repair = await findNext(rescue, engine)
-      )
-        if (!hasSucceeded(await followRun(rescue, engine, await openRun(rescue, engine, repair)))) return;
+      ) {
+        const last = await followRun(rescue, engine, await openRun(rescue, engine, repair));
+        if (!hasSucceeded(last) && !hasFaultEnded(rescue)) return;
+      }
     } finally {
       await settleWatchdogs(rescue, engine);
     }

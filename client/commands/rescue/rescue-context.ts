@@ -1,4 +1,5 @@
 import type { RunState } from '../../../domain/run/run.ts';
+import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { DiscoveredCluster } from '../../../rescue/session.ts';
 import type { RescueState } from '../../../rescue/state.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
@@ -28,4 +29,13 @@ export interface Rescue {
 /** Prints a section of the text output. */
 export function show({ context, advice }: Rescue, text: string): void {
   if (isText(context)) context.io.out(`${advice.inText(text)}\n\n`);
+}
+
+/** Whether the fault ended between the diagnosis and the last run's own inspection. */
+export function hasFaultEnded({ attempted, runs }: Rescue): boolean {
+  const { runbook = '', outcome } = runs.at(-1)?.state ?? {};
+  const isDiagnosed = attempted.size > 0;
+  return (
+    isDiagnosed && outcome?.status === 'refused' && outcome.reason === runbookNamed(runbook)?.healthyRefusal
+  );
 }

@@ -69,18 +69,13 @@ describe('expired kubeadm certificates', () => {
   });
 
   it('explain why a standby controller that did not restart is unauthorized, but not its other errors', () => {
-    const causesAfter = (error: string) => {
-      const observation = endIn(healthyObservation(), 364);
-      for (const certificate of hostOf(observation).certificates) certificate.modifiedAt = observedAt;
-      logError(
-        observation,
-        'kube-scheduler',
-        `error retrieving resource lock kube-system/kube-scheduler: ${error}`,
-      );
-      return diagnosisOf(observation).causes;
-    };
-    assert.deepEqual(causesAfter('Unauthorized'), ['RenewedCertificatesNotLoaded']);
-    assert.match(causesAfter('leases "kube-scheduler" is forbidden').join(), /ComponentErrors/);
+    const observation = endIn(healthyObservation(), 364);
+    for (const certificate of hostOf(observation).certificates) certificate.modifiedAt = observedAt;
+    const failed = 'error retrieving resource lock kube-system/kube-scheduler';
+    logError(observation, 'kube-scheduler', `${failed}: Unauthorized`);
+    assert.deepEqual(diagnosisOf(observation).causes, ['RenewedCertificatesNotLoaded']);
+    logError(observation, 'kube-scheduler', `${failed}: leases "kube-scheduler" is forbidden`);
+    assert.match(diagnosisOf(observation).causes.join(), /ComponentErrors/);
   });
 
   it('do not delay a restore if they only expire soon', () => {

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
+import { faultNamed } from '../../../lab/faults/index.ts';
 import { renew } from '../../../lab/faults/kubeadm/certificates.ts';
+import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
+import { silentProgress } from '../../../lib/progress.ts';
 import { poll } from '../../../lib/wait.ts';
 import { stateQuery } from '../../../workflows/messages.ts';
 import { cpr } from '../../lab/support/cpr.ts';
@@ -35,11 +38,34 @@ test('one command renews certificates that expired during a shutdown, and its la
 
 test('certificates that were renewed without a restart are not described as due', async (t) => {
   await apply('certificates-expired');
+  // A leader exits when it loses its Lease. Its successor keeps running with the expired certificate.
+  await restartContainers(lab, 'master-0', ['kube-controller-manager', 'kube-scheduler']);
+  for (const name of ['kube-controller-manager', 'kube-scheduler']) {
+    const log = () => sh('master-0', `crictl logs $(crictl ps -q --name ${name}) 2>&1 || :`);
+    assert.ok(
+      await poll(async () => (await log()).includes('certificate has expired'), {
+        everyMs: 1000,
+        maxTries: 120,
+      }),
+    );
+  }
   await renew(lab, 'master-0');
   const ada = await admin();
   const terminal = ada.start(rescue);
   await approve(terminal, 'ControlPlaneCertificates');
   assert.match(await expectRescued(t, ada, terminal), /Problem Certificates on master-0 were renewed, but/);
+});
+
+test('a fault that ends between the diagnosis and the plan is not a refusal', async (t) => {
+  await apply('certificates-expiring');
+  const terminal = (await admin()).start(rescue);
+  await terminal.expect(/Checks/);
+  terminal.signal('SIGSTOP');
+  t.after(() => terminal.wake());
+  await faultNamed('certificates-expiring').healByForce(lab, 'master-0', { progress: silentProgress() });
+  terminal.wake();
+  assert.match(await terminal.exits(0), /found nothing left to repair\. Diagnosing again.* healthy/);
+  t.diagnostic(terminal.screen());
 });
 
 test('nothing changes until a script approves the digest of its dry run', async () => {
