@@ -52,7 +52,7 @@ test('a master with a stopped kubelet is reported as unreachable through pods, n
   });
 });
 
-test('a lock that is taken through pods excludes a rescue over SSH, although one kubelet is stopped', async (t) => {
+test('a lock that is taken through pods excludes a rescue over SSH, although one kubelet is stopped', async () => {
   const { lab } = fixture;
   const cluster = realClusters(await loadInventory(fixture.inventory))[lab.name]!;
   const site = createClusterLock(
@@ -67,9 +67,7 @@ test('a lock that is taken through pods excludes a rescue over SSH, although one
   await requireHealthy(lab);
   await withFault(lab, 'kubelet-stopped', 'master-1', async () => {
     assert.equal(await site.acquire(), undefined);
-    const conflict = await rescue.acquire();
-    t.diagnostic(`the lock is ${conflict?.ageMs} ms old`);
-    assert.equal(conflict?.holder, 'a site');
+    assert.equal((await rescue.acquire())?.holder, 'a site');
     assert.deepEqual(await states(), ['held', 'free', 'held']);
     assert.deepEqual(await site.release(), []);
     assert.deepEqual(await states(), ['free', 'free', 'free']);
