@@ -60,8 +60,7 @@ function markSimulated(result: unknown, milliseconds: number): unknown {
   return JSON.parse(JSON.stringify(result), (key, value: unknown) => {
     if (key === 'cost') return { apiCalls: 0, bytes: 0, milliseconds };
     if (typeof value !== 'string') return value;
-    // The source of a changed file's baseline is not text for people.
-    if (key === 'source' && value !== 'record') return `simulated ${value}`;
+    if (key === 'source') return `simulated ${value}`;
     // Changes daily, because `KubeletFollowUp` completes only after it has seen a rotated certificate.
     if (key === 'serial') return `${value}-${new Date().toISOString().slice(0, 10)}`;
     return key === 'sentence' ? value.replace(/\.?$/, ' (simulated)$&') : value;

@@ -59,12 +59,12 @@ export interface FileChange {
 }
 
 export interface Baseline {
-  source: 'record' | 'kubeadm backup' | 'another master';
+  origin: 'record' | 'kubeadm backup' | 'another master';
   /** `missing` if the file was added. */
   sha256: string;
   /** A regular file on this node with that hash, and the original's mode and owner. */
   copy?: string;
-  /** The master that has the file, if the source is another master. */
+  /** The master that has the file, if the origin is another master. */
   node?: string;
   /** The version or image of the first program in `readBy` when it ran with this content. */
   ranWith?: string;

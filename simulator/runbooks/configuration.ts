@@ -71,7 +71,7 @@ function editBefore(now: string): HostChanges {
         sha256: 'ba'.repeat(32),
         isSymbolicLink: false,
         diff: ['-maxPods: 110', '+ maxPods: 250'],
-        baseline: { source: 'record', sha256: good, copy: `/simulated/${good}` },
+        baseline: { origin: 'record', sha256: good, copy: `/simulated/${good}` },
       },
     ],
   };

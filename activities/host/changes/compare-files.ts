@@ -18,7 +18,7 @@ interface Comparison {
   node: NodeState;
 }
 
-type Earlier = Pick<Rollback, 'restored' | 'before' | 'predatesUpgrade'> & Pick<Baseline, 'source'>;
+type Earlier = Pick<Rollback, 'restored' | 'before' | 'predatesUpgrade'> & Pick<Baseline, 'origin'>;
 type Subject = Pick<Rollback, 'role' | 'readBy' | 'current'>;
 
 const noFile: NodeFile = {
@@ -92,7 +92,7 @@ function fromRecord(subject: Subject, comparison: Comparison): Earlier | undefin
   const restored = wasMissing ? noFile : entry && copyOf(entry);
   const backup = node.files.get(backups.get(current.path) ?? '');
   const predatesUpgrade = backup !== undefined && backup.changedMs > (recorded.startedMs.get(readBy[0]) ?? 0);
-  return restored && { source: 'record', restored, before: recorded.facts, predatesUpgrade };
+  return restored && { origin: 'record', restored, before: recorded.facts, predatesUpgrade };
 }
 
 /** A file that a changed flag names may always have existed. Only one that is read because of its directory is new. */
@@ -112,7 +112,7 @@ function fromBackup({ current, readBy }: Subject, { backups, node }: Comparison)
   if (restored?.text === undefined || restored.sha256 === current.sha256) return undefined;
   const component = readBy.find(isComponent);
   const versions = component ? { [component]: redact(settingsOf(component, restored.text).image) } : {};
-  return { source: 'kubeadm backup', restored, before: { versions }, predatesUpgrade: true };
+  return { origin: 'kubeadm backup', restored, before: { versions }, predatesUpgrade: true };
 }
 
 function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Partial<FileChange> {
@@ -120,7 +120,7 @@ function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Part
     role,
     current,
     restored,
-    source,
+    origin,
     before,
     readBy: [program],
   } = rollback;
@@ -137,7 +137,7 @@ function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Part
   return {
     ...(diff && { diff }),
     baseline: {
-      source,
+      origin,
       sha256: restored.sha256,
       ...(restored !== noFile && { copy: verbatim(restored.path) }),
       ...(ranWith && { ranWith }),

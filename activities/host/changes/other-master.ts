@@ -91,7 +91,7 @@ function compare(path: string, text: string, master: Master, other: Reference): 
   const diff = redactedDiff(withoutJoinFlags(adapted), withoutJoinFlags(text));
   return {
     ...(diff && { diff }),
-    baseline: { source: 'another master', sha256: file.sha256, node: other.name },
+    baseline: { origin: 'another master', sha256: file.sha256, node: other.name },
     rollbackBlocker: 'this master has no earlier version of the file',
   };
 }

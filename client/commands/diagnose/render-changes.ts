@@ -74,7 +74,7 @@ function comparedWith({ baseline, diff, change, role, readBy }: FileChange): str
   if (!diff) return ' (content not shown)';
   const how = diff.length === 0 ? 'same as' : 'compared with';
   if (change === 'added' && role === 'manifest' && readBy.length > 0) return `, ${how} the recorded manifest`;
-  if (baseline.source === 'record') return '';
+  if (baseline.origin === 'record') return '';
   return `, ${how} ${baseline.node ?? "kubeadm's backup"}`;
 }
 

@@ -32,7 +32,7 @@ export function suspectFiles(
     misconfiguration?.kind === 'cgroup-driver-mismatch' ? ['kubelet', 'runtime'] : [program];
   const changed = (valueOf(master.host)?.changes?.files ?? []).filter(
     (file) =>
-      file.baseline?.source === 'record' &&
+      file.baseline?.origin === 'record' &&
       file.readBy.some((reader) => readers.includes(reader)) &&
       mayExplain(file, errorOf(master, program)),
   );

@@ -44,7 +44,7 @@ const fileChange = (file: Partial<FileChange>): FileChange => ({
   sha256: 'bad',
   isSymbolicLink: false,
   diff: ['-old', '+new'],
-  baseline: { source: 'record', sha256: 'good', copy: '/copy' },
+  baseline: { origin: 'record', sha256: 'good', copy: '/copy' },
   ...file,
 });
 const changed =
@@ -178,7 +178,7 @@ describe('ConfigurationRollback', () => {
   it('is not offered for an edit that no program fails with, or from a copy that is not known to be good', () => {
     assert.equal(chosen(changed({})), undefined);
     assert.equal(
-      chosen(unmounted, changed({ baseline: { source: 'kubeadm backup', sha256: 'a', copy: '/a' } })),
+      chosen(unmounted, changed({ baseline: { origin: 'kubeadm backup', sha256: 'a', copy: '/a' } })),
       undefined,
     );
   });

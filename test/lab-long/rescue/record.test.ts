@@ -31,7 +31,7 @@ it('records every program, and shows edits that waited for a reboot', async () =
     everyMs: 1000,
   });
   assert.deepEqual(
-    changes?.files.map(({ path, baseline, rollbackBlocker }) => [path, baseline?.source, rollbackBlocker]),
+    changes?.files.map(({ path, baseline, rollbackBlocker }) => [path, baseline?.origin, rollbackBlocker]),
     [
       [apiManifest, 'record', undefined],
       [config, 'record', undefined],

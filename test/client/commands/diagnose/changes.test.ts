@@ -17,7 +17,7 @@ const file = (path: string, program: Program, day = 1): FileChange => ({
   sha256: 'new',
   isSymbolicLink: false,
   diff: ['-  a: 1', `+  a: ${'2'.repeat(100)}`],
-  baseline: { source: 'record', sha256: 'old' },
+  baseline: { origin: 'record', sha256: 'old' },
 });
 const changes: HostChanges = {
   record: {
