@@ -42,7 +42,10 @@ export function startScripts(
   const hosts = withOtherMaster(observed, transport, signal);
   return new Map(
     Object.keys(masters).map((name, index) => {
-      const kubelet = readingOf(observeNode(transport, name, options), `ssh ${name}: observe-kubelet.sh`);
+      const kubelet = readingOf(
+        observeNode(transport, name, { ...options, acceptsRenamed: withHosts }),
+        `ssh ${name}: observe-kubelet.sh`,
+      );
       const host = hosts[index];
       return [name, host ? { kubelet, host } : { kubelet }];
     }),

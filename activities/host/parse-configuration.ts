@@ -23,6 +23,7 @@ export function parseConfiguration(values: Values): HostConfiguration | undefine
     'config.addresses': addresses,
     'config.listeners': listeners,
     'config.swaps': swaps,
+    'config.nodeName': nodeName,
   } = values;
   if (directory === undefined) return undefined;
   const missingState = linesOf(requireValue(values, 'config.missingState')).map((path) => redact(path));
@@ -30,9 +31,11 @@ export function parseConfiguration(values: Values): HostConfiguration | undefine
     ...(addresses !== undefined && {
       addresses: parseAddresses(addresses),
       interfaces: parseInterfaces(addresses),
+      ...parseIdleInterfaces(values['config.links'], addresses),
     }),
     ...(listeners !== undefined && { listeners: parseListeners(listeners) }),
     ...(swaps !== undefined && { swap: (swaps.match(/^\/\S+/gm) ?? []).map((path) => redact(path)) }),
+    ...(nodeName && { nodeName: redact(nodeName) }),
     kubelet: parseKubelet(values),
     runtime: {
       ...parseUnitFile(values['config.runtimeUnit']),
@@ -64,6 +67,21 @@ function parseInterfaces(text: string): NonNullable<HostConfiguration['interface
       prefixLength: Number(length),
     }))
     .filter(({ address }) => isRoutable(address));
+}
+
+/** A port of a bond or a bridge, and the parent of a VLAN, never have an address. */
+function parseIdleInterfaces(
+  links: string | undefined,
+  addresses: string,
+): Pick<HostConfiguration, 'idleInterfaces'> {
+  if (links === undefined) return {};
+  const used = new Set(parseInterfaces(addresses).map(({ name }) => name));
+  const idleInterfaces = [
+    ...links.matchAll(/^\d+: ((?:en|eth|em|wl|ib|bond|team|vlan|br\d)[^@:]*)(?!.* master )/gm),
+  ]
+    .map(([, name = '']) => redact(name))
+    .filter((name) => !used.has(name) && !links.includes(`@${name}:`));
+  return { idleInterfaces };
 }
 
 function isRoutable(address: string): boolean {

@@ -17,6 +17,8 @@ interface ObserveOptions {
   signal?: AbortSignal;
   runId?: string;
   timeoutMs?: number;
+  /** Only together with the host's observation, which reports the other name. */
+  acceptsRenamed?: boolean;
 }
 
 /**
@@ -28,8 +30,8 @@ export function observeNode(
   node: string,
   options: ObserveOptions,
 ): Promise<NodeObservation> {
-  const { runId } = options;
-  const args = [String(JOURNAL_MINUTES), ...(runId === undefined ? [] : [runId])];
+  const { runId = '', acceptsRenamed } = options;
+  const args = [String(JOURNAL_MINUTES), runId, ...(acceptsRenamed ? ['or-renamed'] : [])];
   return runObservation(transport, node, args, options, parseNodeObservation);
 }
 

@@ -69,6 +69,8 @@ export const nodeScripts = [
   'start-units.sh',
   'disable-swap.sh',
   'edit-settings.sh',
+  'set-node-name.sh',
+  'reset-checkpoint.sh',
   'configure-containerd.sh',
   'restore-files.sh',
   'check-changes.sh',

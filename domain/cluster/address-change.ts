@@ -38,17 +38,22 @@ export function addressChangesOf(master: MasterObservation): AddressChange[] {
 
 /** The addresses in etcd's manifest, `file`, that no interface has. */
 export function lostAddresses({ host, etcd }: MasterObservation): (AddressChange & { file: string })[] {
-  const { addresses = [], interfaces = [], manifests, kubelet } = valueOf(host)?.configuration ?? {};
+  const configuration = valueOf(host)?.configuration;
+  const { addresses = [], interfaces = [], manifests } = configuration ?? {};
   const { path: file, settings } = manifests?.find(({ component }) => component === 'etcd') ?? {};
   if (addresses.length === 0 || !file || !settings || valueOf(etcd)?.healthy) return [];
   const unused = interfaces.filter(({ address }) => !settings.bindAddresses.includes(address));
   return settings.bindAddresses
     .filter((from) => !addresses.includes(from))
-    .map((from) => ({ file, from, candidates: candidatesFor(from, unused, kubelet?.nodeIps ?? []) }));
+    .map((from) => ({ file, from, candidates: candidatesFor(from, unused, configuration!) }));
 }
 
 /** The address used for SSH is no evidence: it may be on a management network, or be a virtual IP. */
-function candidatesFor(old: string, interfaces: Interface[], nodeIps: string[]): string[] {
+function candidatesFor(
+  old: string,
+  interfaces: Interface[],
+  { kubelet: { nodeIps = [] }, idleInterfaces }: HostConfiguration,
+): string[] {
   const usable = interfaces.filter(
     ({ name, address }) =>
       isV6(address) === isV6(old) && !internalInterface.test(name) && !address.startsWith('169.254.'),
@@ -58,7 +63,9 @@ function candidatesFor(old: string, interfaces: Interface[], nodeIps: string[]):
   );
   const addresses = [...new Set((inSubnet.length > 0 ? inSubnet : usable).map(({ address }) => address))];
   const chosen = addresses.filter((address) => nodeIps.includes(address));
-  return chosen.length > 0 ? chosen : addresses;
+  if (chosen.length > 0) return chosen;
+  // An adapter without an address may be the one that had it, and only be down.
+  return inSubnet.length > 0 || idleInterfaces?.length === 0 ? addresses : [];
 }
 
 function bitsOf(address: string): string {

@@ -9,6 +9,10 @@ export interface HostConfiguration {
   addresses?: string[];
   /** The same addresses, with their interfaces. */
   interfaces?: { name: string; address: string; prefixLength: number }[];
+  /** The network adapters without an address. */
+  idleInterfaces?: string[];
+  /** The name that the kubelet uses when it starts. */
+  nodeName?: string;
   listeners?: Listener[];
   /** The swap files and partitions in use. */
   swap?: string[];
@@ -27,7 +31,7 @@ export interface HostConfiguration {
   manifestDirectory: string;
   /** The kubelet reads every file in the directory, whatever its extension, unless the name starts with a dot. */
   manifests: ManifestFile[];
-  /** By path, for the manifests, /etc/fstab and the files of the two units: a SHA-256, `missing` or `link`. */
+  /** By path, for the files that a repair may change: a SHA-256, `missing` or `link`. */
   files?: Record<string, string>;
 }
 
@@ -81,7 +85,13 @@ export type UnitMisconfiguration =
   | { kind: 'unit-flag-rejected'; unit: string; flag: string; file: string }
   | { kind: 'unit-gate-unknown'; unit: string; gate: string }
   | { kind: 'resolv-conf-missing'; unit: string; file: string; path: string }
-  | { kind: 'unit-config-invalid' | 'cri-disabled'; unit: string; file: string }
+  | { kind: 'node-name-changed'; unit: string; name: string; hostname: string }
+  | { kind: 'endpoint-unresolved'; unit: string; name: string; port: number }
+  | {
+      kind: 'unit-config-invalid' | 'cri-disabled' | 'checkpoint-rejected' | 'server-changed';
+      unit: string;
+      file: string;
+    }
   | { kind: 'cgroup-driver-mismatch'; unit: string; file: string; kubelet: string; runtime: string }
   | { kind: 'static-pod-path'; file: string; path: string; expected: string };
 

@@ -128,11 +128,7 @@ function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Part
   const effective =
     (role === 'manifest' && restored === noFile && recordedManifest(program, comparison)) || restored;
   const blocker = blockerOf({ ...rollback, restored: effective }, comparison);
-  const diff =
-    !secretRoles.has(role) &&
-    effective.text !== undefined &&
-    current.text !== undefined &&
-    redactedDiff(effective.text, current.text);
+  const diff = diffOf(role, effective, current);
   const ranWith = program && before.versions[program];
   return {
     ...(diff && { diff }),
@@ -144,6 +140,16 @@ function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Part
     },
     ...(blocker && { rollbackBlocker: redact(blocker) }),
   };
+}
+
+/** Of a secret file, only a kubeconfig's changed server is shown. */
+function diffOf(role: FileRole, before: NodeFile, after: NodeFile): string[] | undefined {
+  const isKubeconfig = role === 'kubeconfig';
+  const [old, current] = [before, after].map(({ text, publicParts }) =>
+    isKubeconfig ? publicParts?.match(/^server.*/gm)?.join('\n') : text,
+  );
+  const isWithheld = isKubeconfig ? old === current : secretRoles.has(role);
+  return isWithheld || old === undefined || current === undefined ? undefined : redactedDiff(old, current);
 }
 
 function recordedManifest(

@@ -1,6 +1,6 @@
 # edit-settings.sh NODE run|rollback EDIT SUBJECT PROGRAMS (FILE SHA256)...: makes one kind of edit in these files, and
 # restarts the programs, which are separated by spaces. Prepares every file before it replaces the first.
-# uses: file-changes restart
+# uses: file-changes restart api-server
 
 EDIT=$3
 SUBJECT=$4
@@ -48,6 +48,39 @@ use_node_resolver() {
     awk -v old="$SUBJECT" '/^resolvConf:/ && index($0, old) { $0 = "resolvConf: /etc/resolv.conf" } 1' "$1" >"$2"
 }
 
+# Adds a read-only hostPath volume for the file SUBJECT to a manifest with one container, in block style.
+# Arguments: FILE OUTPUT
+mount_file() {
+    [[ $SUBJECT =~ ^/[A-Za-z0-9_./-]+$ && -f $ROOT$SUBJECT ]] || cpr::refuse "$SUBJECT is not a regular file"
+    awk -v path="$SUBJECT" -v name="file-$(sha256sum <<<"$SUBJECT" | cut -c-8)" '
+        list && match($0, /^ *- /) {
+            indent = substr($0, 1, RLENGTH - 2)
+            print indent "- name: " name
+            if (list == "volumes:") print indent "  hostPath: {path: " path ", type: File}"
+            else print indent "  mountPath: " path "\n" indent "  readOnly: true"
+            added[list]++
+        }
+        /^[ -]*image:/ { images++ }
+        !/^ *(#|$)/ { list = ($0 ~ /^ *(volumes|volumeMounts): *$/) ? $1 : "" }
+        { print }
+        END { exit !(images == 1 && added["volumes:"] == 1 && added["volumeMounts:"] == 1) }' "$1" >"$2" ||
+        cpr::refuse "${1#"$ROOT"} has a layout that cpr does not edit: add the volume manually"
+}
+
+# Appends a hosts entry, once the local API server has proved that the name is its own. SUBJECT is NAME:PORT:ADDRESS.
+# Arguments: FILE OUTPUT
+add_host() {
+    local name port address
+    IFS=: read -r name port address <<<"$SUBJECT"
+    if ! changes::is_applied "$ROOT/etc/hosts" && timeout 20 getent hosts "$name" >/dev/null; then
+        cpr::refuse "$name resolves again"
+    fi
+    curl -q -sS --noproxy '*' -m 5 -o /dev/null --cacert "$(api_server::file_of_flag client-ca-file)" \
+        --resolve "$SUBJECT" "https://$name:$port/livez" ||
+        cpr::refuse "the API server at $address does not serve $name:$port: $(cpr::last_error)"
+    awk -v entry="$address $name" '1; END { print entry }' "$1" >"$2"
+}
+
 restart::require_safe_etcd
 for ((i = 0; i < ${#FILES[@]}; i += 2)); do
     file=$ROOT${FILES[i]}
@@ -56,6 +89,8 @@ for ((i = 0; i < ${#FILES[@]}; i += 2)); do
     remove-flag) remove_flag "$file" "$WORK_DIR/$i" ;;
     remove-gates) remove_gates "$file" "$WORK_DIR/$i" ;;
     use-node-resolver) use_node_resolver "$file" "$WORK_DIR/$i" ;;
+    mount-file) mount_file "$file" "$WORK_DIR/$i" ;;
+    add-host) add_host "$file" "$WORK_DIR/$i" ;;
     *) cpr::refuse "unknown edit $EDIT" ;;
     esac
 done

@@ -90,11 +90,26 @@ node::read_kubelet_settings() {
 
 # Refuses unless this machine is the named node. Sets the variables above.
 # The inventory's address may now belong to another machine. Nothing is read or changed unless the node name matches.
-# Arguments: NAME
+# Only the diagnosis and the repair of a changed hostname accept a renamed machine.
+# Arguments: NAME [or-renamed]
 cpr::expect_node() {
     NODE=$1
     node::read_kubelet_settings
+    if [ "${2:-}" = or-renamed ] && node::is_renamed; then
+        return 0
+    fi
     [ "$ACTUAL_NODE_NAME" = "$1" ] || cpr::refuse "the machine at this address is named '$ACTUAL_NODE_NAME', not '$1'"
+}
+
+# Succeeds if only the hostname differs: the machine has the kubelet certificate and the etcd member of NODE, and also
+# that member's address, which a copy of the machine lacks.
+node::is_renamed() {
+    local subject url='//\[?([0-9a-f.:]+)\]?:[0-9]+'
+    [[ $ACTUAL_NODE_NAME != "$NODE" && -z ${KUBELET_FLAGS["hostname-override"]:-} ]] || return 1
+    [[ ${ETCD_FLAGS[name]:-} == "$NODE" && ${ETCD_FLAGS["initial-advertise-peer-urls"]:-} =~ $url ]] || return 1
+    [ -n "$(ip -o address show to "${BASH_REMATCH[1]}")" ] || return 1
+    subject=$(platform::print_kubelet_certificate | openssl x509 -noout -subject -nameopt RFC2253) || return 1
+    [[ $subject == *"CN=system:node:$NODE,O=system:nodes" ]]
 }
 
 # The kubelet's endpoint decides, because Docker installs containerd too. Call after cpr::expect_node.

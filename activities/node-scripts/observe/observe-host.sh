@@ -13,7 +13,7 @@ report_time() {
 }
 
 report_time startedAt
-cpr::expect_node "$NODE"
+cpr::expect_node "$NODE" or-renamed
 
 # A stopped kubelet may not show its endpoint, and that is when the runtime's errors matter most.
 runtime=$(node::runtime_unit || platform::guess_runtime_unit)
@@ -32,7 +32,8 @@ host::report_unit kubelet kubelet "$KUBELET_PROPERTIES"
 runtime_properties=$(exec systemctl show "$runtime" \
     -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null) || :
 host::report_unit runtime "$runtime" "$runtime_properties"
-cpr::report_output journal host::recent_journal "$runtime"
+host::recent_journal "$runtime" >"$WORK_DIR/journal"
+cpr::report_file journal "$WORK_DIR/journal"
 if [ -r "$ROOT/proc/meminfo" ]; then
     cpr::report_file memory "$ROOT/proc/meminfo"
 fi
@@ -109,13 +110,13 @@ if [ -e "$WORK_DIR/unread-logs" ]; then
 fi
 wait
 host::report_containers
-if [ "$MODE" = record ]; then
+if [ "$MODE" = record ] && [ "$ACTUAL_NODE_NAME" = "$NODE" ]; then
     record::update "$runtime" "$runtime_properties"
 fi
 if [ -s "$STATE_DIR/record-error" ]; then
     cpr::report_file recordError "$STATE_DIR/record-error"
 fi
-if ! configuration::is_working "$runtime_properties"; then
+if ! configuration::is_working "$runtime_properties" || ! configuration::is_registered; then
     configuration::report "$runtime"
     comparison::report "$runtime"
 elif probes::requested_node && ! probes::is_node_ready; then

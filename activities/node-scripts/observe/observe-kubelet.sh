@@ -1,4 +1,4 @@
-# observe-kubelet.sh NODE WINDOW_MINUTES [RUN]: reports the state of this master's kubelet, etcd member and API server.
+# observe-kubelet.sh NODE WINDOW_MINUTES [RUN [or-renamed]]: reports this master's kubelet, etcd member and API server.
 # With `health` instead of the minutes, reports only the health of etcd and the API server; with
 # `installation`, only how the node was installed.
 # Read-only, takes no lock. Returns certificates, hashes, dates and counts, never a key, a token or a kubeconfig.
@@ -10,7 +10,7 @@
 NODE=$1
 window=$2
 OBSERVING_RUN=${3:-}
-cpr::expect_node "$NODE"
+cpr::expect_node "$NODE" "${4:-}"
 cpr::report installed "$INSTALLED_PLATFORM"
 platform::report_installation
 

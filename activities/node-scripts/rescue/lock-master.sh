@@ -14,7 +14,7 @@ LOCK_COPY=$DISK_DIR/cluster-lock
 
 # A rescue has identified the machine, and must get far enough to report a changed hostname.
 if [ "$KIND" = worker ]; then
-    cpr::expect_node "$1"
+    cpr::expect_node "$1" or-renamed
 fi
 # Not cpr::lock, which a step may hold for minutes.
 exec 8>"$LOCK_FILE.flock"

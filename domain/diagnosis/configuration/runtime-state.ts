@@ -20,6 +20,12 @@ export function explainRuntimeState(node: string, error: string): Partial<Explan
   return {
     headline: `containerd's database on ${node} is corrupt`,
     sentence: `containerd on ${node} cannot open its metadata database, which a power loss can damage`,
-    fix: 'Make sure that the node can pull or import every image again. Then move /var/lib/containerd aside, and reboot.',
+    fix: 'Make sure that the node can pull or import every image again. Then move its data aside, and reboot.',
+    commands: [
+      'sudo systemctl stop kubelet containerd',
+      // The directory itself is often a mount point.
+      "sudo sh -c 'cd /var/lib/containerd && mkdir old && mv io.* old'",
+      'sudo reboot',
+    ],
   };
 }

@@ -59,7 +59,7 @@ export function explainKubeletExit(master: MasterObservation, error: string): Ex
       ...editAndRestart('Remove it from featureGates or --feature-gates', kubelet.configFile, 'kubelet'),
     };
   const setting = kubelet?.flags?.findLast(({ flag }) => namesFlag(error, flag));
-  if (!setting) return explainConfigError(master, 'kubelet', error);
+  if (!setting) return explainCheckpoint(master, error) ?? explainConfigError(master, 'kubelet', error);
   const { flag, file } = setting;
   return {
     misconfiguration: { kind: 'unit-flag-rejected', unit: 'kubelet', flag, file },
@@ -71,6 +71,19 @@ export function explainKubeletExit(master: MasterObservation, error: string): Ex
       'sudo systemctl daemon-reload',
       'sudo systemctl restart kubelet',
     ],
+  };
+}
+
+/** Follows a changed policy, or a power loss while the file was written. */
+function explainCheckpoint({ name }: MasterObservation, error: string): Explanation | undefined {
+  const [, file] = /manager checkpoint file \\*"(\/[^"\\]+\/(?:cpu|memory)_manager_state)/.exec(error) ?? [];
+  if (file === undefined) return undefined;
+  return {
+    misconfiguration: { kind: 'checkpoint-rejected', unit: 'kubelet', file },
+    headline: `${name}'s kubelet rejects its checkpoint`,
+    sentence: `the kubelet on ${name} exits at every start, because ${file} is damaged or was written under another policy`,
+    fix: 'Remove the file, and restart the kubelet.',
+    commands: [`sudo mv -i ${shellWord(file)} /var/tmp/`, 'sudo systemctl restart kubelet'],
   };
 }
 

@@ -4,8 +4,14 @@ import { isCause } from '../causes.ts';
 import { diagnose } from '../diagnose.ts';
 import type { Finding } from '../finding.ts';
 
+/** Every step and check of a plan asks about the same observation. */
+const diagnosed = new WeakMap<Observation, Finding[]>();
+
 /** The causes that a repair is planned from and verified against. Leftovers do not matter to it, so no run is open. */
 export function causesIn(observation: Observation): Finding[] {
-  const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'not checked'));
+  const findings =
+    diagnosed.get(observation) ??
+    diagnose(observation, known({ runs: [], leaseWatched: false }, 'not checked'));
+  diagnosed.set(observation, findings);
   return findings.filter((one) => isCause(one) && one.severity !== 'info');
 }

@@ -1,8 +1,9 @@
 import type { Misconfiguration, ProgramFault } from '../../cluster/configuration.ts';
-import type { MasterObservation } from '../../cluster/observation.ts';
+import { controlPlanePorts } from '../../cluster/host.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { didYouMean } from '../../did-you-mean.ts';
-import { namesFlag } from '../configuration/units.ts';
+import { configurationOf, namesFlag } from '../configuration/units.ts';
 
 const alwaysCorrected: Misconfiguration['kind'][] = [
   'unit-stopped',
@@ -39,16 +40,34 @@ const essentialFlags = [
   'tls-private-key-file',
 ];
 
+/** A log needs a writable directory. What a new key encrypts or signs would be unusable after a rollback. */
+const neverMounted = /log-(path|file)|encryption|service-account|signing/;
+
+export const kubeadmFlagsFile = '/var/lib/kubelet/kubeadm-flags.env';
+
 export function isStoppedUnit({ misconfiguration }: Pick<ProgramFault, 'misconfiguration'>): boolean {
   return misconfiguration?.kind === 'unit-stopped' || misconfiguration?.kind === 'unit-disabled';
 }
 
 /** Whether the failure itself shows the change that ends it. */
-export function hasKnownCorrection(master: MasterObservation, fault: ProgramFault): boolean {
-  const found = fault.misconfiguration;
-  if (found?.kind === 'unit-flag-rejected') return isObsolete(found.flag, master);
-  if (found?.kind === 'resolv-conf-missing') return found.path.startsWith('/run/');
-  return alwaysCorrected.some((kind) => kind === found?.kind);
+export function hasKnownCorrection(
+  master: MasterObservation,
+  found: Misconfiguration,
+  { masters }: Observation,
+): boolean {
+  const { files = {} } = configurationOf(master)!;
+  if (found.kind === 'unit-flag-rejected') return isObsolete(found.flag, master);
+  if (found.kind === 'resolv-conf-missing') return found.path.startsWith('/run/');
+  if (found.kind === 'node-name-changed') return kubeadmFlagsFile in files;
+  if (found.kind === 'checkpoint-rejected') return found.file in files;
+  if (found.kind === 'path-not-mounted') return !neverMounted.test(found.flag);
+  // With other masters or another port, the name belongs to a load balancer, whose address is unknown.
+  if (found.kind === 'endpoint-unresolved') return masters.length === 1 && isApiPort(found.port, master);
+  return alwaysCorrected.includes(found.kind);
+}
+
+function isApiPort(port: number, { host }: MasterObservation): boolean {
+  return (valueOf(host)?.ports ?? controlPlanePorts)[port] === 'API server';
 }
 
 /** A flag with a wrong value or a misspelled name must be corrected, not removed. */

@@ -39,7 +39,8 @@ export function runbookFor(
   if (!hasOwnFiles(observation)) return isStoppedUnit(fault) ? 'ConfigurationRepair' : undefined;
   const files = suspectFiles(master, fault);
   if (files.length > 0 && rollbackBlockerOf(master, files) === undefined) return 'ConfigurationRollback';
-  return hasKnownCorrection(master, fault) ? 'ConfigurationRepair' : undefined;
+  const found = fault.misconfiguration;
+  return found && hasKnownCorrection(master, found, observation) ? 'ConfigurationRepair' : undefined;
 }
 
 /** Otherwise, operators own the files and would overwrite a correction. */

@@ -11,6 +11,8 @@ const notRolledBack: readonly Misconfiguration['kind'][] = [
   'unit-disabled',
   'unit-masked',
   'manifest-duplicated',
+  'node-name-changed',
+  'endpoint-unresolved',
 ];
 
 /** These also happen without an edit, so the edit must concern the setting. */
@@ -20,6 +22,7 @@ const blamedSettings: Partial<Record<Misconfiguration['kind'], RegExp>> = {
   'resolv-conf-missing': /resolv-?conf/i,
   'encryption-key-missing': /encryption-provider-config/,
   'image-unavailable': /image/,
+  'checkpoint-rejected': /manager-?policy/i,
 };
 
 /** The changed files that can explain the fault. Empty if the failure points to something that has not changed. */
@@ -34,7 +37,9 @@ export function suspectFiles(
     (file) =>
       file.baseline?.origin === 'record' &&
       file.readBy.some((reader) => readers.includes(reader)) &&
-      mayExplain(file, errorOf(master, program)),
+      (misconfiguration?.kind === 'server-changed'
+        ? file.path === misconfiguration.file
+        : mayExplain(file, errorOf(master, program))),
   );
   if (!misconfiguration) return changed;
   const named = changed.filter((file) => isNamedBy(misconfiguration, file));

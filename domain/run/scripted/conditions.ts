@@ -12,6 +12,16 @@ export const nodeReady: Condition = {
     node.known ? node.value.ready === 'True' || `Ready is ${node.value.ready}` : node.why,
 };
 
+/** A Node stays Ready for as long as no controller manager has noticed its silence. */
+export const kubeletConnected: Condition = {
+  description: 'the kubelet can reach the API',
+  check({ kubelet }) {
+    if (!kubelet.known) return kubelet.why;
+    const { accepted, detail } = kubelet.value.identity;
+    return accepted === 'yes' || `${detail}. If it uses a load balancer or a DNS name, update that`;
+  },
+};
+
 export const etcdHealthy: Condition = {
   description: 'the etcd member is healthy',
   check: ({ etcd }) => checkHealth(etcd),

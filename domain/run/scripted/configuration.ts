@@ -1,6 +1,6 @@
 import type { ProgramFault } from '../../cluster/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { components, isComponent } from '../../cluster/programs.ts';
+import { components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { headlineOf } from '../../diagnosis/finding.ts';
@@ -10,7 +10,7 @@ import { faultsIn } from '../../diagnosis/repairs/faults.ts';
 import { type ConfigurationRunbook, runbookFor } from '../../diagnosis/repairs/propose.ts';
 import { sentenceCase } from '../../text.ts';
 import { checkBackupSpace, checkManifests } from '../preflight/masters.ts';
-import { checkMayChange, nodeReady } from './conditions.ts';
+import { checkMayChange, kubeletConnected, nodeReady } from './conditions.ts';
 import { type Condition, scriptStep, verifyStep } from './definition.ts';
 
 /** What ConfigurationRepair and ConfigurationRollback have in common. */
@@ -40,6 +40,23 @@ export function describeProblem(faultsOn: FaultsOn, nodes: string[], observation
   return [...new Set(faults.map(({ problem }) => problem))].join(' ');
 }
 
+/** After a change of the node's name or cgroup driver, the kubelet replaces every pod. */
+export function restartedFor({ program, misconfiguration }: ProgramFault): Program[] {
+  const replacesPods = ['cgroup-driver-mismatch', 'node-name-changed'].includes(misconfiguration?.kind ?? '');
+  return replacesPods ? [program, ...components] : [program];
+}
+
+function othersServe(master: MasterObservation, { masters }: Observation): true | string {
+  const down = masters.find(
+    (one) => one !== master && !(respondsLocally(one, 'etcd') && respondsLocally(one, 'kube-apiserver')),
+  );
+  return (
+    !down ||
+    respondsLocally(master, 'etcd') === false ||
+    `etcd or the API server on ${down.name} is not healthy`
+  );
+}
+
 export function commonPreflight(faultsOn: FaultsOn): Condition[] {
   return [
     {
@@ -61,7 +78,11 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
       description: 'the cluster can do without the components that restart',
       advice: 'Repair the other masters first.',
       check(master, observation) {
-        const isServing = faultsOn(master, observation).some(
+        const faults = faultsOn(master, observation);
+        // The other Nodes may have been renamed too, and then are not Ready although their pods work.
+        if (faults.some(({ misconfiguration }) => misconfiguration?.kind === 'node-name-changed'))
+          return othersServe(master, observation);
+        const isServing = faults.some(
           ({ program, misconfiguration }) =>
             (isComponent(program) || misconfiguration?.kind === 'cgroup-driver-mismatch') &&
             respondsLocally(master, isComponent(program) ? program : 'etcd'),
@@ -76,7 +97,7 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
         'The kubelet would apply that change at once. Undo it, or restart the kubelet yourself if it is intended.',
       check(target, observation) {
         const failure = checkManifests({ target });
-        const restarted = faultsOn(target, observation).map(({ program }) => program);
+        const restarted = faultsOn(target, observation).flatMap(restartedFor);
         const kept = components.filter((name) => respondsLocally(target, name) && !restarted.includes(name));
         const facts = failure?.reason === 'ManifestChanged' ? failure.evidence.map(({ fact }) => fact) : [];
         return facts.find((fact) => kept.some((name) => fact.includes(name))) ?? true;
@@ -103,7 +124,7 @@ export function verifyControlPlane(faultsOn: FaultsOn) {
     id: 'control-plane',
     title: 'Verify the control plane',
     timeoutSeconds: 180,
-    until: [controlPlaneWorks, nodeReady],
+    until: [controlPlaneWorks, kubeletConnected, nodeReady],
     repairs: faultsOn,
   });
 }

@@ -3,7 +3,7 @@ import type { MasterObservation, Observation } from '../../cluster/observation.t
 import { isComponent } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
-import { apiServerHealthy, etcdHealthy, nodeReady } from '../../run/scripted/conditions.ts';
+import { apiServerHealthy, etcdHealthy, kubeletConnected, nodeReady } from '../../run/scripted/conditions.ts';
 import { type Condition, scriptStep, verifyStep } from '../../run/scripted/definition.ts';
 import { clientUrlOf, othersOf, preflight } from './preflight.ts';
 
@@ -39,16 +39,6 @@ const peerUrlCurrent: Condition = {
     if (!master.member?.members.known || !master.member.self.known) return 'the member list is unknown';
     const stale = stalePeerUrls(master);
     return !stale || `etcd lists ${stale.listed.join(', ')}`;
-  },
-};
-
-/** A Node stays Ready for as long as no controller manager has noticed its silence. */
-const kubeletConnected: Condition = {
-  description: 'the kubelet can reach the API',
-  check({ kubelet }) {
-    if (!kubelet.known) return kubelet.why;
-    const { accepted, detail } = kubelet.value.identity;
-    return accepted === 'yes' || `${detail}. If it uses a load balancer or a DNS name, update that`;
   },
 };
 

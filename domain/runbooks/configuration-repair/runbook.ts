@@ -8,7 +8,8 @@ import {
 } from '../../run/scripted/configuration.ts';
 import { type Condition, scriptStep } from '../../run/scripted/definition.ts';
 import { listOf, sentenceCase } from '../../text.ts';
-import { corrections, correctionsOn, faultsOn } from './corrections.ts';
+import { faultsOn } from './corrections/correction.ts';
+import { corrections, correctionsOn } from './corrections/index.ts';
 
 const filesAreEditable: Condition = {
   description: 'the files can be changed',

@@ -1,6 +1,6 @@
 import type { FileChange } from '../../cluster/changes.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { components, type Program } from '../../cluster/programs.ts';
+import type { Program } from '../../cluster/programs.ts';
 import { programNames } from '../../diagnosis/programs.ts';
 import { suspectFiles } from '../../diagnosis/repairs/rollback.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
@@ -10,6 +10,7 @@ import {
   commonPreflight,
   describeProblem,
   faultsFor,
+  restartedFor,
   verifyControlPlane,
 } from '../../run/scripted/configuration.ts';
 import { scriptStep } from '../../run/scripted/definition.ts';
@@ -63,17 +64,14 @@ function filesOn(master: MasterObservation, observation: Observation): FileChang
 }
 
 function restartedOn(master: MasterObservation, observation: Observation): Program[] {
-  const programs = faultsOn(master, observation).flatMap(({ program, misconfiguration }) =>
-    misconfiguration?.kind === 'cgroup-driver-mismatch' ? [program].concat(components) : [program],
-  );
-  return [...new Set(programs)];
+  return [...new Set(faultsOn(master, observation).flatMap(restartedFor))];
 }
 
-function changeOf({ path, sha256, change, baseline, diff }: FileChange): Change {
+function changeOf({ path, role, sha256, change, baseline, diff }: FileChange): Change {
   const lines = {
     added: ['(the file is removed)'],
     removed: ['(the file is created again)'],
-    modified: diff && reversed(diff),
+    modified: diff && [...reversed(diff), ...(role === 'kubeconfig' ? ['(only the server is shown)'] : [])],
   }[change];
   return { what: path, from: sha256, to: baseline!.sha256, diff: lines ?? ['(the content is not shown)'] };
 }

@@ -29,6 +29,43 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
       );
     },
   ],
+  'node-name-changed': [
+    /hostname of master-0 changed to ip-7/,
+    (on) =>
+      Object.assign(on.config, { nodeName: 'ip-7', files: { '/var/lib/kubelet/kubeadm-flags.env': 'f1' } }),
+  ],
+  'checkpoint-rejected': [
+    /cpu_manager_state is damaged/,
+    (on) => {
+      on.config.files = { '/data/cpu_manager_state': 'c1' };
+      on.fail(
+        'kubelet',
+        'please drain this node and delete the CPU manager checkpoint file "/data/cpu_manager_state"',
+      );
+    },
+  ],
+  'endpoint-unresolved': [
+    /cannot resolve k8s-api/,
+    (on) => on.disconnect('https://k8s-api:6443', 'dial tcp: lookup k8s-api: no such host'),
+  ],
+  'server-changed': [
+    /kubelet\.conf was changed to https:..k8s-api:6553/,
+    (on) => {
+      on.disconnect('https://k8s-api:6553', 'connection refused');
+      const file = {
+        path: '/etc/kubernetes/kubelet.conf',
+        sha256: 'k1',
+        isSymbolicLink: false,
+        diff: ['+server'],
+      };
+      on.host.changes = {
+        record: { state: 'absent' },
+        current: { versions: {} },
+        packages: [],
+        files: [{ ...file, role: 'kubeconfig', readBy: ['kubelet'], change: 'modified' }],
+      };
+    },
+  ],
   'encryption-key-missing': [
     /lacks their key/,
     (on) => {
@@ -149,6 +186,10 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
 };
 
 const corrected = new Set([
+  'node-name-changed',
+  'checkpoint-rejected',
+  'endpoint-unresolved',
+  'path-not-mounted',
   'unit-gate-unknown',
   'gate-unknown',
   'resolv-conf-missing',

@@ -35,6 +35,7 @@ function setInterfaces(seen: Observation, list: string) {
   });
   return Object.assign(hostOf(seen, node).configuration!, {
     interfaces,
+    idleInterfaces: [] as string[],
     addresses: interfaces.map(({ address }) => address),
   });
 }
@@ -58,6 +59,16 @@ for (const [old, interfaces, expected, nodeIp] of layouts)
     kubelet.nodeIps = nodeIp ? [nodeIp] : [];
     assert.equal(addressChangesOf(masterOf(seen, node))[0]?.candidates.join(), expected);
   });
+
+test('an address on another network is not chosen while an adapter may only be down', async () => {
+  const seen = await observeMoved();
+  const configuration = setInterfaces(seen, 'eth0 10.0.2.15/24');
+  configuration.idleInterfaces = ['eth1'];
+  assert.equal(chooseRunbook(findingsOf(seen)), undefined);
+  assert.match(findingsOf(seen)[0]!.sentence, /no address on eth1/);
+  configuration.kubelet.nodeIps = ['10.0.2.15'];
+  assert.equal(chooseRunbook(findingsOf(seen))?.runbook, addressChange);
+});
 
 test('the diagnosis chooses the runbook, whose plan uses a healthy member and covers the manifests', async () => {
   const seen = await observeMoved();

@@ -29,6 +29,12 @@ const healthy = all();
 const disabled: Break = (on) => on.stop('kubelet', 'disabled');
 const swap: Break = (on) => on.fail('kubelet', 'running with swap on is not supported');
 const unmounted: Break = (on) => on.exit(api, 'open /etc/audit.yaml: no such file or directory');
+const missingFile: Break = (on) => on.exit(api, 'open /pki/ca.crt: no such file or directory');
+const renamed: Break = (on) => Object.assign(on.config, { nodeName: 'ip-7', files: { [flags]: 'f1' } });
+const unresolved =
+  (port: number): Break =>
+  (on) =>
+    on.disconnect(`https://k8s-api:${port}`, 'dial tcp: lookup k8s-api: no such host');
 const rejects =
   (flag: string, error = `unknown flag: ${flag}`): Break =>
   (on) => {
@@ -122,6 +128,28 @@ describe('ConfigurationRepair', () => {
     assert.equal(chosen(rejects('--max-pods', 'invalid argument "x" for "--max-pods" flag')), undefined);
   });
 
+  it('mounts no key that would encrypt or sign data, and no log', () => {
+    assert.equal(chosen(unmounted), repair.name);
+    for (const flag of ['--encryption-provider-config', '--service-account-key-file', '--audit-log-path'])
+      assert.equal(
+        chosen(unmounted, (on) => (on.manifest(api).settings!.paths[0]!.flag = flag)),
+        undefined,
+        flag,
+      );
+  });
+
+  it("never maps a load balancer's name to a master", () => {
+    assert.equal(chosen(unresolved(6443)), repair.name);
+    assert.equal(chosen(unresolved(8443)), undefined);
+    assert.equal(decide(repair, [unresolved(6443), healthy, healthy]).kind, 'refuse');
+  });
+
+  it("restarts a renamed master's pods only while the other masters serve", () => {
+    assert.equal(planned(repair, renamed, renamed, renamed).plan.steps.length, 9);
+    const { because } = decide(repair, [renamed, (on) => on.exit('etcd', 'panic'), healthy]);
+    assert.match(because, /etcd or the API server on master-1 is not healthy/);
+  });
+
   it('never starts a kubelet that would create an empty etcd cluster', () => {
     assert.notEqual(
       chosen(disabled, (on) => (knownValue(on.master.kubelet).etcdWouldStartEmpty = true)),
@@ -150,7 +178,7 @@ describe('ConfigurationRollback', () => {
       { path: '/etc/audit.yaml', role: 'configuration', change: 'added' },
     ];
     for (const failure of [
-      unmounted,
+      missingFile,
       (on) => on.exit(api, 'an error that cpr has never seen'),
     ] satisfies Break[]) {
       const { plan } = planned(rollback, all(failure, changed({}, ...others)));
@@ -178,7 +206,7 @@ describe('ConfigurationRollback', () => {
   it('is not offered for an edit that no program fails with, or from a copy that is not known to be good', () => {
     assert.equal(chosen(changed({})), undefined);
     assert.equal(
-      chosen(unmounted, changed({ baseline: { origin: 'kubeadm backup', sha256: 'a', copy: '/a' } })),
+      chosen(missingFile, changed({ baseline: { origin: 'kubeadm backup', sha256: 'a', copy: '/a' } })),
       undefined,
     );
   });
@@ -194,8 +222,8 @@ describe('ConfigurationRollback', () => {
   ];
   for (const [pattern, change] of blockers)
     it(`gives advice instead, with ${pattern}`, () => {
-      assert.equal(decide(rollback, [all(unmounted, change)]).kind, 'refuse');
-      assert.match(diagnoseOutage(all(unmounted, change))[0]!.fix!, pattern);
+      assert.equal(decide(rollback, [all(missingFile, change)]).kind, 'refuse');
+      assert.match(diagnoseOutage(all(missingFile, change))[0]!.fix!, pattern);
     });
 
   it('restarts a serving component only while the other masters are healthy', () => {
@@ -226,7 +254,7 @@ describe('the verification of a repair', () => {
 
   it('names a fault that the repaired one was hiding', () => {
     assert.match(check(swap).remainingFault!, /swap is on/);
-    assert.match(check(unmounted).remainingFault!, /lacks a volume/);
+    assert.match(check(missingFile).remainingFault!, /needs a missing file/);
   });
 
   it('concludes nothing from an unreachable master', () =>

@@ -14,3 +14,11 @@ test("one plan rolls back an edit of every master's etcd manifest", async (t) =>
   await breakAll(rolledBackOutages['a misspelled flag of etcd']);
   await expectRepaired(t, 'ConfigurationRollback');
 });
+
+test('one plan restores the node name of every master', async (t) => {
+  await breakAll({
+    inject: 'echo "$HOSTNAME.example.test" >/etc/hostname',
+    cause: /hostname of master-0 changed/,
+  });
+  await expectRepaired(t, 'ConfigurationRepair');
+});

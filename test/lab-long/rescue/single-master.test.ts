@@ -11,6 +11,7 @@ import { cpr } from '../../lab/support/cpr.ts';
 import { reached } from '../../lab/support/interrupt/reached.ts';
 import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import { approve as approveAtSite, openLabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
+import { expectHealthyAfterReboot } from './support/address.ts';
 import { approvalPrompt, approve, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
 const { lab, sh, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', {
@@ -54,6 +55,7 @@ test('certificates that were renewed without a restart are not described as due'
   const terminal = ada.start(rescue);
   await approve(terminal, 'ControlPlaneCertificates');
   assert.match(await expectRescued(t, ada, terminal), /Problem Certificates on master-0 were renewed, but/);
+  await expectHealthyAfterReboot(lab, 'master-0', ada);
 });
 
 test('a fault that ends between the diagnosis and the plan is not a refusal', async (t) => {

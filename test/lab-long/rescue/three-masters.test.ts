@@ -4,6 +4,7 @@ import { exitCodes } from '../../../client/exit-codes.ts';
 import { renew } from '../../../lab/faults/kubeadm/certificates.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { startWriter } from '../../lab/support/writer.ts';
+import { expectHealthyAfterReboot } from './support/address.ts';
 import { approvalPrompt, approve, confirm, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
 const { lab, host, stranger, admin, apply, expectRescued } = await openRescueLab('kubeadm', { masters: 3 });
@@ -37,6 +38,7 @@ test('after a renewal on only one master, one command renews the others and then
     await expectRescued(t, ada, terminal),
     /Problem Certificates on master-0 and master-1 have expired.* Cause The certificates on master-2 changed.* Problem Certificates on master-2 were renewed/,
   );
+  await expectHealthyAfterReboot(lab, 'master-0', ada);
 });
 
 test('a corrupt member is replaced, although the command is killed after the removal', async (t) => {

@@ -13,6 +13,7 @@ import {
   masterOf,
   masters,
   observedAt,
+  unresponsiveNode,
 } from '../observations.ts';
 
 const down = { healthy: false, detail: 'connection refused' };
@@ -71,6 +72,15 @@ function breakable(observation: Observation, name: string) {
     isCorrupt: false,
     manifest: (component: Component) => config.manifests.find((one) => one.component === component)!,
     log: (program: Program, message: string) => logError(observation, program, message, { node: name }),
+    /** The kubelet runs, but cannot reach this server. */
+    disconnect(server: string, error: string) {
+      const kubelet = kubeletOf(observation, name);
+      Object.assign(kubelet.kubeconfig, { server });
+      kubelet.identity = { accepted: 'unknown', detail: error };
+      kubelet.apiFaults!.dns = 9;
+      master.node = known(unresponsiveNode(), '');
+      logError(observation, 'kubelet', error, { node: name });
+    },
     stop(unit: 'kubelet' | 'runtime', unitFile: string) {
       reboot();
       config[unit].unitFile = unitFile;
@@ -93,6 +103,7 @@ function configurationAt(address: string): HostConfiguration {
   ];
   return {
     addresses: [address],
+    idleInterfaces: [],
     swap: ['/swap.img'],
     listeners: [{ port: 10259, process: 'kube-scheduler', pid: 7 }],
     kubelet: {

@@ -5,11 +5,11 @@
 declare STEP_DIR
 
 # Checks the node's identity and takes its lock. Ends a rollback of a step that has not started.
-# Arguments: NODE run|rollback STEP
+# Arguments: NODE run|rollback STEP [or-renamed]
 changes::begin() {
     RUN_DIR=$ROOT/var/lib/cpr-runbooks/$CPR_RUN
     STEP_DIR=$RUN_DIR/$3
-    cpr::expect_node "$1"
+    cpr::expect_node "$1" "${4:-}"
     cpr::lock
     if [ "$2" = run ]; then
         cpr::refuse_if_aborted

@@ -20,9 +20,25 @@ configuration::is_working() {
     done <"$WORK_DIR/probes/values"
 }
 
+# Succeeds unless the kubelet has another name, or has recently failed to reach the API. The Node is no
+# evidence, because it stays Ready while the controller manager is disconnected too. Starts no process.
+configuration::is_registered() {
+    local failure='(Failed to (ensure|update) lease|Unable to register node)[^'$'\n'']*(dial tcp|x509: )'
+    [ "$ACTUAL_NODE_NAME" = "$NODE" ] || return 1
+    file::read "$WORK_DIR/journal"
+    [[ ! $FILE_TEXT =~ $failure ]]
+}
+
 # Reports all settings. One that cannot be read is left out.
 # Arguments: RUNTIME_UNIT
 configuration::report() {
+    local template
+    # cloud-init names the template from which it writes the file at every boot.
+    template=$(exec grep -m1 -soE '/etc/cloud/templates/hosts[.a-z]*\.tmpl' "$ROOT/etc/hosts") || :
+    CONFIGURATION_FILES=("$ROOT"/etc/{fstab,hosts,containerd/config.toml} ${template:+"$ROOT$template"}
+        "$ROOT${KUBELET_FLAGS["root-dir"]:-/var/lib/kubelet}"/{cpu,memory}_manager_state)
+    cpr::report config.nodeName "$ACTUAL_NODE_NAME"
+    configuration::report_command links ip -o link show
     configuration::report_command addresses ip -o address show
     configuration::report_command listeners ss -Hltnp
     configuration::report_command swaps cat "$ROOT/proc/swaps"
@@ -34,7 +50,7 @@ configuration::report() {
             $1 ~ /^SystemdCgroup/' "$ROOT/etc/containerd/config.toml"
     fi
     configuration::report_manifests
-    configuration::report_hashes "${CONFIGURATION_FILES[@]}" "$MANIFEST_DIR"/* "$ROOT"/etc/{fstab,containerd/config.toml}
+    configuration::report_hashes "${CONFIGURATION_FILES[@]}" "$MANIFEST_DIR"/*
 }
 
 # Reports the SHA-256 of each regular file, so that a plan applies only to the version that was seen.

@@ -26,7 +26,7 @@ restart::pods() {
         '.[] | select(.labels["io.kubernetes.pod.namespace"] == "kube-system"
             and .labels["io.kubernetes.pod.name"] == "\(.metadata.name)-\($node)")
         | select(.metadata.name as $name | $names | split(" ") | index($name)) | .id' \
-        --arg node "$NODE" --arg names "$*") || status=$?
+        --arg node "$ACTUAL_NODE_NAME" --arg names "$*") || status=$?
     if [ -n "$listed" ]; then
         mapfile -t ids <<<"$listed"
         container::crictl 30 stop --timeout 2 "${ids[@]}" >/dev/null || status=$?

@@ -162,6 +162,7 @@ function failedProbe(observation: Observation): Occurrence | undefined {
     severity: 'critical',
     headline: 'pods cannot be created: admission is failing',
     sentence: `${failed.length === all.length ? 'no pod can be created' : 'some pods cannot be created'}, because ${what}`,
+    fix: "Repair the webhook's service, or save its configuration and delete it.",
     evidence: factsOf(failed.slice(1)),
     errors,
   };

@@ -10,6 +10,7 @@ import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/r
 import { platformOf } from '../../../platform/index.ts';
 import { shellWord } from '../../../shell.ts';
 import { listOf } from '../../../text.ts';
+import { explainUnresolvedName, failedLookups } from '../../configuration/endpoint.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -117,7 +118,6 @@ export const reachabilityFindings = {
       'EtcdMemberAddressChanged',
       'MasterUpdating',
       'HostKeyRejected',
-      'NodeNameChanged',
       'ContainerRuntimeFailing',
     ],
     find: onEachMaster(({ master, kubelet: { sentence, evidence } }, { observation }) => {
@@ -158,25 +158,13 @@ export const reachabilityFindings = {
 
 /** The controllers usually bypass the endpoint, so it explains their outage only if they cannot resolve its name. */
 function explainEndpoint(server: string, masters: MasterObservation[]): Partial<Occurrence> {
-  const name = hostOf(server);
-  const lookupsBy = (program: Program) =>
-    masters.flatMap((master) =>
-      loggedBy(master, program, ({ message }) => message.includes(`lookup ${name}`)),
-    );
-  const [manager, scheduler] = [lookupsBy('kube-controller-manager'), lookupsBy('kube-scheduler')];
-  const doesNotExplain = [
-    ...(manager.length > 0 ? [] : ['SignerDown']),
-    ...(scheduler.length > 0 ? [] : ['SchedulerDown']),
-  ];
-  const errors = [...lookupsBy('kubelet'), ...manager, ...scheduler].slice(0, 1);
-  if (errors.length === 0) return { doesNotExplain };
+  const resolves = (program: Program) => failedLookups(server, masters, program).length === 0;
   return {
-    doesNotExplain,
-    errors,
-    headline: "the API endpoint's name does not resolve",
-    sentence: `the API server responds, but its clients cannot resolve ${name}`,
-    fix: 'Restore the name in DNS or in /etc/hosts. cloud-init can rewrite that file at every boot.',
-    commands: [`getent hosts ${shellWord(name)}`, 'sudoedit /etc/hosts'],
+    doesNotExplain: [
+      ...(resolves('kube-controller-manager') ? ['SignerDown'] : []),
+      ...(resolves('kube-scheduler') ? ['SchedulerDown'] : []),
+    ],
+    ...explainUnresolvedName(server, masters),
   };
 }
 

@@ -151,7 +151,7 @@ function repairableFault(cause: FaultKind, headline: string): FindingDefinition 
   const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
   // A member of a separate cluster is missing from the member list, so it appears to have been removed.
   // EtcdRecovery cannot repair a machine that cpr does not recognize.
-  const causedBy = ['EtcdSplit', 'HostKeyRejected', 'NodeNameChanged', ...expiry];
+  const causedBy = ['EtcdSplit', 'HostKeyRejected', ...expiry];
   return { headline, causedBy, program: 'etcd', find };
 }
 

@@ -52,9 +52,10 @@ export const machineFindings = {
 
   NodeNameChanged: {
     headline: 'the machine of NODE has another hostname',
+    explainsAll: true,
     find: onEachMaster(({ master }) => {
       const { name, address, kubelet } = master;
-      if (kubelet.known) return undefined;
+      if (kubelet.known) return renamed(master);
       const [, actual] = /the machine at this address is named '([^']*)'/.exec(kubelet.why) ?? [];
       if (actual === undefined) return undefined;
       return {
@@ -62,11 +63,32 @@ export const machineFindings = {
         sentence: `the machine at ${address} is named ${actual}, not ${name}. A kubelet that starts under another name cannot use the certificate or the Node of ${name}`,
         evidence: evidenceFrom(kubelet.source, [kubelet.why]),
         fix: 'If this is another machine, correct the inventory. If its hostname or --hostname-override has changed, change it back.',
-        commands: [`sudo hostnamectl set-hostname ${name}`, 'sudo systemctl restart kubelet'],
+        commands: restoreHostname(name),
       };
     }),
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** The node has verified that it is this master. A running kubelet keeps its name until it restarts. */
+function renamed(master: MasterObservation): Occurrence | undefined {
+  const { name, host } = master;
+  const hostname = configurationOf(master)?.nodeName ?? name;
+  if (hostname === name) return undefined;
+  return {
+    severity: severityOf(master),
+    misconfiguration: { kind: 'node-name-changed', unit: 'kubelet', name, hostname },
+    sentence: `the hostname of ${name} changed to ${hostname}. A kubelet that starts under that name cannot use its certificate or its Node`,
+    evidence: evidenceFrom(host?.source ?? '', [
+      `${hostname} has the kubelet certificate, the etcd member and the address of ${name}`,
+    ]),
+    fix: 'Change the hostname back, and keep cloud-init or DHCP from setting it.',
+    commands: restoreHostname(name),
+  };
+}
+
+function restoreHostname(name: string): string[] {
+  return [`sudo hostnamectl set-hostname ${name}`, 'sudo systemctl restart kubelet'];
+}
 
 function severityOf({ node }: MasterObservation): Occurrence['severity'] {
   return valueOf(node)?.ready === 'True' ? 'warning' : 'critical';

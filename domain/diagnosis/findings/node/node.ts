@@ -7,6 +7,7 @@ import { existing, factOf, valueOf } from '../../../cluster/reading.ts';
 import { isAnotherStarting } from '../../../cluster/starting.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { checkOtherMasters } from '../../../run/preflight/masters.ts';
+import { explainCutOff } from '../../configuration/endpoint.ts';
 import { explainStoppedUnit } from '../../configuration/units.ts';
 import {
   type DiagnosisContext,
@@ -65,7 +66,7 @@ export const nodeFindings = {
     }),
   },
 
-  /** Has no runbook, because a restart does not help a kubelet that cannot reach the API. */
+  /** A restart does not help a kubelet that cannot reach the API. */
   KubeletCutOff: {
     headline: "NODE's kubelet cannot reach the API",
     causedBy: [...apiOutages, 'MasterUpdating'],
@@ -73,7 +74,11 @@ export const nodeFindings = {
     find: onEachMaster((observed, { observation }) => {
       if (!isCutOff(observed) || lacksOwnApiServer(observed, observation)) return undefined;
       // The node's network may be down, so do not list it as healthy.
-      return { ...kubeletOutage(observed, observation), working: healthyComponents(observation) };
+      return {
+        ...kubeletOutage(observed, observation),
+        working: healthyComponents(observation),
+        ...explainCutOff(observed.master, observation.masters.length === 1),
+      };
     }),
   },
 
