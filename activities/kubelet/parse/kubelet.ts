@@ -81,7 +81,8 @@ export function parseNodeObservation(values: Values): NodeObservation {
 
 export function parseNodeHealth(values: Values): NodeHealth {
   const apiServer = healthOf(values, 'api', (body) => body.trim() === 'ok');
-  if (values['externalEtcd'] === undefined) return { etcd: parseEtcd(values), apiServer };
+  if (values['externalEtcd'] === undefined)
+    return { etcd: unlessStalled(parseEtcd(values), apiServer, values), apiServer };
   // An API server is ready only while it can read from etcd.
   const detail = `external, and the API server is ${apiServer.healthy ? 'ready' : 'not ready'}`;
   return { etcd: { healthy: apiServer.healthy, detail, isExternal: true }, apiServer };
@@ -213,6 +214,14 @@ function parseEtcd(values: Values): Health {
   const sidecar = healthOf(values, 'etcd', () => true);
   if (sidecar.detail !== 'connection refused') return sidecar;
   return healthOf(values, 'metrics', (body) => /"health"\s*:\s*"true"/.test(body));
+}
+
+/** A single member that has lost its WAL elects itself and passes its health check, but never begins to serve. */
+function unlessStalled(etcd: Health, apiServer: Health, values: Values): Health {
+  const timesOut = ['status', 'read'].every((query) => values[`member.${query}.code`] === '000 exit 28');
+  return etcd.healthy && timesOut && !apiServer.healthy
+    ? { healthy: false, detail: 'it passes its health check, but does not respond to clients' }
+    : etcd;
 }
 
 /** Parses the HTTP status, and curl's exit code if it failed: `200`, `000 exit 7`. */
