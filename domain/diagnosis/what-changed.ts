@@ -1,3 +1,4 @@
+import { faultsIn } from './repairs/faults.ts';
 import type { FileChange, HostChanges, MachineFacts, PackageChange } from '../cluster/changes.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components, type Program } from '../cluster/programs.ts';
@@ -130,19 +131,9 @@ function programsOf(difference: Difference): Program[] {
   return /^(runtime|containerd|cri-|docker|runc|crun)/.test(difference.name) ? ['runtime'] : [];
 }
 
-function blames(
-  { code, misconfiguration, sentence }: Finding,
-  program: Program,
-  { host }: MasterObservation,
-): boolean {
-  if (misconfiguration && 'component' in misconfiguration) return misconfiguration.component === program;
-  if (
-    program === 'runtime' &&
-    misconfiguration &&
-    'unit' in misconfiguration &&
-    misconfiguration.unit === valueOf(host)?.units.runtime.name
-  )
-    return true;
+function blames(finding: Finding, program: Program, master: MasterObservation): boolean {
+  const { code, misconfiguration, sentence } = finding;
+  if (misconfiguration) return faultsIn(finding, master).some((fault) => fault.program === program);
   // A finding that covers several components names the one that failed.
   const named = components.find((name) =>
     sentence.replaceAll('-', ' ').includes(name.replace('kube-', '').replace('-', ' ')),

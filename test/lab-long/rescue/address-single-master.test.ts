@@ -58,3 +58,21 @@ test('a change that was begun by hand is completed', async (t) => {
   await expectRescued(t, ada, terminal);
   await expectOldAddressGone();
 });
+
+test('an abort restores the files, and the next run completes the change', async (t) => {
+  const { expectOldAddressGone } = await rebootAtNewAddress(lab, node);
+  const files = () => sh(node, 'find /etc/kubernetes /etc/hosts -type f | sort | xargs sha256sum');
+  const [ada, before] = [await admin(), await files()];
+  const first = ada.start(`cpr rescue ${host()}`);
+  await approve(first, 'AddressChange');
+  await first.expect(/▸ +\d+ +Verify/);
+  first.type('\u0003');
+  await first.exits(exitCodes.usage);
+  t.diagnostic((await ada.sh(`cpr rescue ${host()} --resolve abort`)).stdout);
+  assert.equal(await files(), before);
+
+  const second = ada.start(`cpr rescue ${host()}`);
+  await approve(second, 'AddressChange');
+  await expectRescued(t, ada, second);
+  await expectOldAddressGone();
+});
