@@ -1,10 +1,10 @@
-import { faultsIn } from './repairs/faults.ts';
 import type { FileChange, HostChanges, MachineFacts, PackageChange } from '../cluster/changes.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components, type Program } from '../cluster/programs.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { platformOf } from '../platform/index.ts';
 import { findings as definitions, type Finding } from './finding.ts';
+import { faultsIn } from './repairs/faults.ts';
 
 export interface WhatChanged {
   /** Related changes first, then the latest. */

@@ -19,13 +19,12 @@ export function explainAddressChange(
   const [change, ...more] = lostAddresses(master);
   if (!change) return undefined;
   const { file, from, candidates } = change;
-  const { addresses = [], idleInterfaces = [] } = configurationOf(master)!;
+  const { addresses = [] } = configurationOf(master)!;
   const [to] = candidates.length === 1 && more.length === 0 ? candidates : [];
   const isOnlyOne = masters.every((other) => other === master || lostAddresses(other).length === 0);
-  const lacking = idleInterfaces.length > 0 ? `no address on ${listOf(idleInterfaces)}` : 'no usable address';
   const found = {
     ...(to && { misconfiguration: { kind: 'address-changed', file, from, to } as const }),
-    sentence: `the address of ${master.name} changed: it has ${listOf(candidates) || lacking}, but ${file} still uses ${from}, so etcd cannot start`,
+    sentence: `the address of ${master.name} changed: it has ${listOf(candidates) || describeMissingAddress(master)}, but ${file} still uses ${from}, so etcd cannot start`,
     evidence: evidenceFrom(master.host?.source ?? '', [
       `addresses of ${master.name}: ${addresses.join(', ')}`,
     ]),
@@ -37,4 +36,9 @@ export function explainAddressChange(
     commands: ['ip -brief address'],
     commandsOn: master.name,
   };
+}
+
+function describeMissingAddress(master: MasterObservation): string {
+  const { idleInterfaces = [] } = configurationOf(master)!;
+  return idleInterfaces.length > 0 ? `no address on ${listOf(idleInterfaces)}` : 'no usable address';
 }

@@ -24,8 +24,8 @@ test("the endpoint's name is added to /etc/hosts, and to the template that repla
   await breakAll({
     inject: `sed -i '/server:/s#//.*:#//${name}:#' /etc/kubernetes/*.conf; mkdir -p /etc/cloud/templates
       { echo '# a.) make changes to the master file in ${template}'; grep -v ${name} /etc/hosts; } >${template}
-      mkdir -p /etc/systemd/system/containerd.service.d
-      printf '%s\\n' [Service] 'ExecStartPre=cp ${template} /etc/hosts' >/etc/systemd/system/containerd.service.d/hosts.conf`,
+      mkdir -p /etc/systemd/system/kubelet.service.d
+      printf '%s\\n' [Service] 'ExecStartPre=cp ${template} /etc/hosts' >/etc/systemd/system/kubelet.service.d/zz-hosts.conf`,
     cause: new RegExp(`cannot resolve ${name}`),
   });
   await expectRepaired(t, 'ConfigurationRepair');

@@ -1,5 +1,4 @@
 import { isAboutConnection } from '../../../cluster/error-classes.ts';
-import { hostOf } from '../../../cluster/etcd/addresses.ts';
 import { type Connection, controlPlanePorts, type PortRole } from '../../../cluster/host.ts';
 import { isReached } from '../../../cluster/kubelet/classification/classify.ts';
 import { isLeaseFresh } from '../../../cluster/kubelet/identity.ts';
@@ -8,7 +7,6 @@ import type { MasterObservation, Observation } from '../../../cluster/observatio
 import type { Program } from '../../../cluster/programs.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
-import { shellWord } from '../../../shell.ts';
 import { listOf } from '../../../text.ts';
 import { explainUnresolvedName, failedLookups } from '../../configuration/endpoint.ts';
 import {
@@ -19,7 +17,6 @@ import {
 } from '../../definition.ts';
 import { apiServerFacts } from '../../health.ts';
 import { impactSummary } from '../../impact.ts';
-import { loggedBy } from '../../own-errors.ts';
 import {
   apiOutages,
   etcdMemberFaults,
