@@ -79,7 +79,7 @@ function breakable(observation: Observation, name: string) {
       kubelet.identity = { accepted: 'unknown', detail: error };
       kubelet.apiFaults!.dns = 9;
       master.node = known(unresponsiveNode(), '');
-      logError(observation, 'kubelet', error, { node: name });
+      logError(observation, 'kubelet', `Failed to make webhook authorizer request: ${error}`, { node: name });
     },
     stop(unit: 'kubelet' | 'runtime', unitFile: string) {
       reboot();

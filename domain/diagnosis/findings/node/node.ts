@@ -227,8 +227,8 @@ function hasSpecificFinding(observed: ObservedMaster): boolean {
 function isCutOff(observed: ObservedMaster): boolean {
   const { master, kubelet } = observed;
   if (kubelet.fault !== 'cut-off' || isKubeletCrashLooping(observed)) return false;
-  // An error that admission returns has come from the API server.
-  if (loggedBy(master, 'kubelet', ({ message }) => message.includes('webhook')).length > 0) return false;
+  // An error that admission returns has come from the API server. The kubelet's own authorizer is a webhook too.
+  if (loggedBy(master, 'kubelet', ({ message }) => /webhook(?! auth)/.test(message)).length > 0) return false;
   if (!master.programs?.known || valueOf(master.kubelet)?.identity.accepted !== 'yes') return true;
   return loggedBy(master, 'kubelet', ({ message }) => isAboutConnection(message)).length > 0;
 }
