@@ -29,6 +29,7 @@ const aboutWorkload = [
 const errorClasses = {
   conversion: { programs: ['kube-apiserver', ...controllers], pattern: /conversion webhook for / },
   webhook: { programs: ['kube-apiserver'], pattern: /Failed calling webhook, failing closed/ },
+  webhookFailingOpen: { programs: ['kube-apiserver'], pattern: /Failed calling webhook, failing open/ },
   storage: {
     programs: ['kube-apiserver'],
     pattern: /cacher \(.*\): unexpected ListAndWatch error|unable to transform key|failed to decrypt/,
