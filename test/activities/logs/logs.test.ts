@@ -85,6 +85,14 @@ describe('the recent errors of a log', () => {
     klog('E', `attempt at ${seconds}`),
   ]);
 
+  it('keep a slow webhook among the timeouts that it causes', () => {
+    const [log, at] = [createErrorLog('kube-apiserver'), new Date(0).toISOString()];
+    for (let line = 0; line < 20; line++)
+      recordError(log, at, klog('E', 'Handler timeout', `writers.go:${line}`));
+    recordError(log, at, klog('W', 'Failed calling webhook, failing open a.test'));
+    assert.match(recentErrors(log, { fromMs: 0, untilMs: 1000 })[0]!.message, /a\.test/);
+  });
+
   it('merge the lines of one statement, within the window', () => {
     const errors = errorsAt(30, [...retries, [27, klog('I', 'fine', 'other.go:1')]]);
     assert.deepEqual(
