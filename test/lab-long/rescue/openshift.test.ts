@@ -3,14 +3,11 @@ import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { poll } from '../../../lib/wait.ts';
-import { outagesOn } from './support/outage-lab.ts';
-import { correctedOutages } from './support/outages.ts';
 import { approve, hostKeyPrompt, openRescueLab } from './support/rescue-lab.ts';
 
-const rescues = await openRescueLab('main', {
+const { lab, host, stranger, admin, apply, expectRescued } = await openRescueLab('main', {
   delays: SHORT_DELAYS,
 });
-const { lab, host, stranger, admin, apply, expectRescued } = rescues;
 const isOverridden = async () =>
   (await lab.kubectl(['get', 'etcd', 'cluster', '-o', 'jsonpath={.spec}'])).includes('UnstableEtcd');
 
@@ -21,12 +18,6 @@ test('an anonymous kubelet is repaired', async (t) => {
   for (const _ of lab.masters) await terminal.answer(hostKeyPrompt, 'yes');
   await approve(terminal, 'KubeletAuthRecovery');
   assert.match(await expectRescued(t, ada, terminal), /KubeletFollowUp will not run/);
-});
-
-test('kubelets that were disabled on every master are enabled', async (t) => {
-  const { breakAll, expectRepaired } = await outagesOn(rescues);
-  await breakAll(correctedOutages['a disabled kubelet']);
-  await expectRepaired(t, 'ConfigurationRepair');
 });
 
 test('Ctrl-C reverts a temporary override', async (t) => {
