@@ -65,7 +65,7 @@ test('an abort restores the files, and the next run completes the change', async
   const [ada, before] = [await admin(), await files()];
   const first = ada.start(`cpr rescue ${host()}`);
   await approve(first, 'AddressChange');
-  await first.expect(/▸ +\d+ +Verify/);
+  await first.expect(/▸ +\d+ +Update the ConfigMaps/);
   first.type('\u0003');
   await first.exits(exitCodes.usage);
   t.diagnostic((await ada.sh(`cpr rescue ${host()} --resolve abort`)).stdout);
