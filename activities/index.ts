@@ -7,6 +7,7 @@ import { findAddressesInCluster } from './connections/node/moved-master.ts';
 import { createSshTransport } from './connections/node/ssh-transport.ts';
 import type { NodeTransport } from './connections/node/transport.ts';
 import { createPodTransport } from './connections/pod/pod-transport.ts';
+import { createNewMachineActivities } from './new-machine/activities.ts';
 import { createOverrideActivities } from './overrides/activities.ts';
 import { createRenewalActivities } from './runbooks/control-plane-certificates/activities.ts';
 import { createQuorumActivities } from './runbooks/etcd-quorum-restore/activities.ts';
@@ -14,6 +15,8 @@ import { createEtcdActivities } from './runbooks/etcd-recovery/activities.ts';
 import { createEtcdSpaceActivities } from './runbooks/etcd-space/activities.ts';
 import { createKubeletActivities } from './runbooks/kubelet-auth-recovery/activities.ts';
 import { createKubeletRestartActivities } from './runbooks/kubelet-restart/activities.ts';
+import { createReplacementActivities } from './runbooks/master-replacement/activities.ts';
+import type { SaveMaster } from './runbooks/master-replacement/record-master.ts';
 import { createNodeCertificateActivities } from './runbooks/node-certificates/activities.ts';
 import { createRepairActivities } from './scripted/repair-activities.ts';
 
@@ -22,7 +25,7 @@ export function transportTo(cluster: ClusterConnection): NodeTransport {
   if (cluster.session) return cluster.session.transportTo(cluster);
   if (cluster.nodeAccess === 'pod') return createPodTransport(cluster);
   // Worker node addresses were just read from their Node objects, so there are no others to try.
-  if (cluster.ssh.settingsOf !== undefined) return createSshTransport(cluster);
+  if (cluster.ssh.settingsOf !== undefined || cluster.ssh.isExact) return createSshTransport(cluster);
   const findAddresses = findAddressesInCluster(cluster, createSshTransport(cluster));
   return createSshTransport(cluster, { findAddresses });
 }
@@ -31,6 +34,7 @@ export function transportTo(cluster: ClusterConnection): NodeTransport {
 export function createClusterActivities(
   inventory: InventoryLookup,
   transportOf: ClusterRegistry['transportOf'] = transportTo,
+  saveMaster: SaveMaster = () => Promise.reject(new Error('this worker has no inventory file')),
 ) {
   const registry = { inventory, transportOf };
   return {
@@ -45,6 +49,8 @@ export function createClusterActivities(
     ...createQuorumActivities(registry),
     ...createRenewalActivities(registry),
     ...createRepairActivities(registry),
+    ...createNewMachineActivities(registry),
+    ...createReplacementActivities(registry, saveMaster),
     ...createBackupActivities(registry),
   };
 }

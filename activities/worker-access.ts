@@ -59,7 +59,7 @@ export function withWorkers(
 ): ClusterAccess {
   const { cluster, transport } = access;
   const [master] = Object.keys(cluster.masters);
-  const settings = master === undefined ? {} : { settingsOf: master };
+  const settings = master === undefined ? {} : { settingsOf: cluster.masters[master]?.sshHost ?? master };
   const toWorkers = approvedOnly(
     transportOf({ ...cluster, masters: workers, ssh: { ...cluster.ssh, ...settings } }),
     scripts,

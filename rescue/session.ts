@@ -6,6 +6,7 @@ import { defaultEtcdPolicy, defaultPolicy } from '../domain/run/policy/policy.ts
 import { adminKubeconfigOn, type Credential, hostOf, targetThrough } from './discovery/credential.ts';
 import { describeLoginFailure, type Discovery } from './discovery/discover.ts';
 import { bestCredential, inspectMachine, type Machine } from './discovery/machine.ts';
+import { reachNewMachine } from './discovery/new-machine.ts';
 import { reachNode } from './discovery/reach-node.ts';
 import type { Login } from './ssh/login.ts';
 import { labelOf } from './ssh/routes.ts';
@@ -16,6 +17,8 @@ export interface RescueSession extends Session {
   responding(): string[];
   /** Runs before each script of an approved plan, and throws to prevent it. */
   beforeChange?: () => Promise<void>;
+  /** Stores the list of masters, after a run has changed it. */
+  saveMasters?: () => Promise<void>;
 }
 
 export type DiscoveredCluster = ClusterConnection & { session: RescueSession };
@@ -59,7 +62,10 @@ function isCurrent({ expiresAt, server }: Credential, machines: Machine[]): bool
   return expiresAt > Date.now() && (isIn('addresses') || !isIn('possiblePeers'));
 }
 
-function createSession({ first, reached, unreachable, sudo }: Discovery, signal: AbortSignal): RescueSession {
+function createSession(
+  { first, reached, masters, unreachable, sudo }: Discovery,
+  signal: AbortSignal,
+): RescueSession {
   const machines = new Map(reached.map((machine) => [machine.name, machine]));
   const lost = new Set<string>();
   let rereadAt = performance.now() + CREDENTIAL_MS;
@@ -80,6 +86,14 @@ function createSession({ first, reached, unreachable, sudo }: Discovery, signal:
     return attempt.result.finally(() => (attempt.until = performance.now()));
   }
 
+  const newMachines = new Map<string, Machine>();
+  async function reachNew(destination: string): Promise<Machine> {
+    const machine =
+      newMachines.get(destination) ?? (await reachNewMachine(first, destination, { signal, sudo }));
+    newMachines.set(destination, machine);
+    return machine;
+  }
+
   const sendIn =
     (cluster: ClusterConnection): SendScript =>
     async ({ node, approved }, script, limits) => {
@@ -87,6 +101,9 @@ function createSession({ first, reached, unreachable, sudo }: Discovery, signal:
         await session.beforeChange?.();
         rereadAt = 0;
       }
+      const { sshHost } = cluster.masters[node] ?? {};
+      // Until it has replaced the old master, it must not be taken for that.
+      if (sshHost !== undefined) return (await reachNew(sshHost)).login.send(script, limits);
       const machine = machines.get(node) ?? (await reach(masterOf(cluster, node)));
       if (typeof machine === 'string') return { code: 255, stdout: '', stderr: machine };
       machines.set(node, machine);
@@ -121,6 +138,13 @@ function createSession({ first, reached, unreachable, sudo }: Discovery, signal:
     async apiTarget() {
       const { login, credential } = await session.credential();
       return targetThrough(login, credential);
+    },
+    async replaceMaster(old, name) {
+      const { sshHost } = masters[name] ?? {};
+      if (old !== name) machines.delete(old);
+      if (sshHost !== undefined) machines.set(name, { ...(await reachNew(sshHost)), name });
+      lost.delete(name);
+      await session.saveMasters?.();
     },
     responding: () => responding().map(({ name }) => name),
   };

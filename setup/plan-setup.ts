@@ -67,7 +67,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   });
   const isOwnSsh = !pods && !keepsSsh(written, paths.sshConfig, request);
   const ssh = isOwnSsh
-    ? await sshSteps(paths, masters, { ...request, workers: seen.workers })
+    ? await sshSteps(paths, masters, { ...request, workers: seen.workers, listed: written?.masters })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
   const backups = await planBackups(request, written);
   const entry: Entry = {

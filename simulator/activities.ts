@@ -23,6 +23,7 @@ import { describeMisconfigurations } from './runbooks/configuration.ts';
 import { simulatedRenewal, withCertificates } from './runbooks/control-plane-certificates.ts';
 import { simulatedEtcdSpace } from './runbooks/etcd-space.ts';
 import { simulatedKubeletRestart } from './runbooks/kubelet-restart.ts';
+import { describeBlankMasters, simulatedReplacement } from './runbooks/master-replacement.ts';
 import { simulatedNodeCertificate } from './runbooks/node-certificates.ts';
 import { simulatedRepairs } from './runbooks/outage.ts';
 import type { SimulatedCluster } from './state.ts';
@@ -43,6 +44,7 @@ export function activitiesOn(
     const observation = withCertificates(withFunctionalChecks(observationOf(cluster, clock())), cluster);
     describeMisconfigurations(observation, cluster);
     describeMovedMasters(observation, cluster);
+    describeBlankMasters(observation, cluster);
     return observation;
   };
   return {
@@ -66,6 +68,7 @@ export function activitiesOn(
     ...simulatedRenewal(cluster, clock),
     ...simulatedRepairs(cluster, observeWithHosts),
     ...simulatedQuorumActions(etcd, clock),
+    ...simulatedReplacement(etcd, clock),
     surveyEtcd: async () => inspectionOf(etcd(), clock()),
   };
 }

@@ -6,6 +6,7 @@ import { newCsr } from './kubelet/actions.ts';
 import { moveMaster } from './runbooks/address-change.ts';
 import { misconfigureKubelet } from './runbooks/configuration.ts';
 import { withKubeadmPki } from './runbooks/control-plane-certificates.ts';
+import { reinstallMaster } from './runbooks/master-replacement.ts';
 import { breakKubelet, healthyNode, nodeIn, type SimulatedCluster } from './state.ts';
 
 /** A fault of a practice cluster. Where the lab has the same fault, it has the same name. */
@@ -118,6 +119,12 @@ export const practiceFaults = {
     sentence: 'The cluster was installed with kubeadm, and the master returned with a new address.',
     runbook: 'AddressChange',
     inject: moveMaster,
+  },
+  'master-reinstalled': {
+    onlySimulated: true,
+    sentence: 'The cluster was installed with kubeadm, and the master returned with an empty disk.',
+    runbook: 'MasterReplacement',
+    inject: reinstallMaster,
   },
   'node-off': {
     sentence: 'The master lost power: nothing runs on it, and its address is unreachable.',

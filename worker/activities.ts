@@ -14,6 +14,7 @@ import { createScriptedActivities } from '../activities/scripted/activities.ts';
 import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { checkSimulated, createSimulatedActivities, simulatedTransport } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
+import { saveMaster } from './config/save-master.ts';
 import { approvalPageOf, approvalPagesOf } from './config/site.ts';
 import { beforeChanges, type ChangeGuard } from './interceptors/before-changes.ts';
 import { loadRunbooks } from './load-runbooks.ts';
@@ -77,7 +78,9 @@ function lockMasters(inventory: Inventory): ChangeGuard {
 /** Routes each call to the real or the simulated activity, depending on the cluster's inventory entry. */
 function createRoutedActivities(inventory: Inventory) {
   const fileOf = (name: string) => lookupIn(inventory.clusters)(name)?.simulated;
-  const real = createClusterActivities(lookupIn(realClusters(inventory)));
+  const real = createClusterActivities(lookupIn(realClusters(inventory)), transportTo, (change) =>
+    saveMaster(inventory.file, change),
+  );
   const simulated = createSimulatedActivities((name) => fileOf(name) ?? '');
   const names = Object.keys(simulated) as (keyof typeof simulated)[];
   const either = names.map((name) => {

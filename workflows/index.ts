@@ -6,6 +6,7 @@ export { EtcdRecovery } from './runbooks/etcd-recovery.ts';
 export { EtcdSpace } from './runbooks/etcd-space.ts';
 export { KubeletAuthRecovery } from './runbooks/kubelet-auth-recovery.ts';
 export { KubeletRestart } from './runbooks/kubelet-restart.ts';
+export { MasterReplacement } from './runbooks/master-replacement.ts';
 export { NodeCertificates } from './runbooks/node-certificates.ts';
 export { AddressChange, ConfigurationRepair, ConfigurationRollback } from './runbooks/outage.ts';
 // oxlint-disable-next-line import/no-default-export -- Temporal runs it for every other type: the custom runbooks.
@@ -20,6 +21,7 @@ export { KubeletFollowUp } from './watchdogs/kubelet-follow-up.ts';
 export { Notification } from './notification.ts';
 export { OldMemberGuard } from './watchdogs/old-member-guard.ts';
 export { OverrideLease } from './watchdogs/override-lease.ts';
+export { ReplacedMasterGuard } from './watchdogs/replaced-master-guard.ts';
 export { ReportCopy } from './report-copy.ts';
 export { SharedQueues } from './shared-queues.ts';
 export { TerminationWatch } from './watchdogs/termination-watch.ts';

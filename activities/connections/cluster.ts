@@ -1,4 +1,5 @@
 import type { BackupPolicy, Retention } from '../../domain/backups/backup.ts';
+import type { MasterEntry } from '../../domain/cluster/master-entry.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
 import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { failure } from '../failure.ts';
@@ -13,15 +14,16 @@ export interface ClusterConnection extends OnPlatform {
   api: { kubeconfig: string; context?: string };
   /**
    * `config` is passed to `ssh -F`; without it, ssh reads its default files. `settingsOf` is never in the inventory: it
-   * names the host whose SSH settings also apply to worker nodes.
+   * names the host whose SSH settings also apply to worker nodes. Nor is `isExact`, with which no other address of a
+   * master is tried.
    */
-  ssh: { user: string; config?: string; settingsOf?: string };
+  ssh: { user: string; config?: string; settingsOf?: string; isExact?: true };
   /** How scripts reach a master. Defaults to SSH. */
   nodeAccess?: 'ssh' | 'pod';
   /** `image` is pinned by digest. Defaults to the image of the etcd pods. */
   nodePod?: { image: string };
-  /** By Node name. `apiPort` is the port of the master's own API server, if it is not the default. */
-  masters: Record<string, { address: string; apiPort?: number }>;
+  /** By Node name. MasterReplacement changes this object in place. */
+  masters: Record<string, MasterEntry>;
   /** Scheduled health checks keep the last known good configuration on each master. */
   recordConfiguration?: boolean;
   policy: Policy;
@@ -40,6 +42,8 @@ export interface ClusterConnection extends OnPlatform {
 export interface Session {
   transportTo(cluster: ClusterConnection): NodeTransport;
   apiTarget(): Promise<ApiTarget>;
+  /** Called after the new machine `name` has taken the place of `old` among the masters. */
+  replaceMaster(old: string, name: string): Promise<void>;
 }
 
 /** Files on the worker's host with the keys of a cluster's approvers. */

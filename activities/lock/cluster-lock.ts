@@ -48,7 +48,8 @@ const SCRIPT_TIMEOUT_MS = 15_000;
 type Access = Pick<ClusterAccess, 'cluster' | 'transport'>;
 
 export function createClusterLock(access: Access, holder: LockHolder): ClusterLock {
-  const masters = Object.keys(access.cluster.masters);
+  // A run may replace a master.
+  const masters = () => Object.keys(access.cluster.masters);
   const locked = new Set<string>();
   let responding: string[] = [];
   let rounds = 0;
@@ -67,7 +68,7 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
     responding = [];
     // Waiting for a dead master in every round would delay the steps, and with the pod transport create many pods.
     const asksAll = recent.length === 0 || ++rounds % ASK_ALL_EVERY === 0;
-    const readings = await send(access, holder, how, asksAll ? masters : recent);
+    const readings = await send(access, holder, how, asksAll ? masters() : recent);
     responding = readings.map(({ node }) => node);
     const nodesThatWere = (wanted: string) =>
       readings.flatMap(({ node, state }) => (state === wanted ? node : []));
@@ -86,15 +87,15 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
   }
 
   return {
-    check: () => send(access, holder, 'check', masters),
+    check: () => send(access, holder, 'check', masters()),
     acquire,
     confirm: async () => (Math.abs(Date.now() - renewedAt) < TRUSTED_MS ? undefined : acquire()),
     async release() {
       // A renewal that arrived after the release would take the lock again.
       await pending?.catch(() => {});
       renewedAt = -Infinity;
-      await releaseOn(masters);
-      return [...locked];
+      await releaseOn(masters());
+      return masters().filter((node) => locked.has(node));
     },
   };
 }

@@ -74,6 +74,16 @@ export const nodeScripts = [
   'configure-containerd.sh',
   'restore-files.sh',
   'check-changes.sh',
+  'inspect-machine.sh',
+  'probe-ports.sh',
+  'install-files.sh',
+  'export-files.sh',
+  'delete-node.sh',
+  'update-roles.sh',
+  'join-token.sh',
+  'join-master.sh',
+  'reset-join.sh',
+  'fence-master.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];

@@ -13,7 +13,9 @@ import { viewOf } from './run-view.ts';
 import type { StartOptions } from './start-options.ts';
 import { watchRun } from './watch-run.ts';
 
-type RunOptions = StartOptions & Pick<RecoveryRequest, 'restore'> & Omit<ChosenRecovery, 'runbook'>;
+type RunOptions = StartOptions &
+  Pick<RecoveryRequest, 'restore' | 'replace'> &
+  Omit<ChosenRecovery, 'runbook'>;
 
 /** Starts the runbook or joins the open run, and follows it until it needs approval or, with `--wait`, finishes. */
 export async function startRun(
@@ -22,7 +24,7 @@ export async function startRun(
   cluster: string,
   options: RunOptions,
 ): Promise<ExitCode> {
-  const { node, by, dryRun, breakGlass, restore, unrepairable } = options;
+  const { node, by, dryRun, breakGlass, restore, replace, unrepairable } = options;
   const request: RecoveryRequest = {
     cluster,
     requester: claimedName(context, by),
@@ -31,6 +33,7 @@ export async function startRun(
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
     ...(restore && { restore }),
+    ...(replace && { replace }),
     ...(unrepairable && { unrepairable }),
   };
   const gateway = await context.connect();

@@ -42,6 +42,8 @@ export const kubeadm: Platform = {
     raiseQuota: () =>
       'The quota can be raised (--quota-backend-bytes in the etcd manifest, the same on every member, one master at a time); etcd advises against more than 8 GiB.',
     onKeptData: () => '',
+    afterTotalLoss:
+      'Rebuild the control plane from a backup with `cpr rescue HOST --from BACKUP --backup-key FILE`.',
     onQuarantinedManifest:
       'leave it there and run `cpr recover`, because without its data it can start a second cluster',
     stopSplitMember: [

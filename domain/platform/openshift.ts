@@ -53,6 +53,7 @@ export const openshift: Platform = {
         : '',
     onChangedFiles:
       "Operators own these files. Revert the MachineConfig or the operator's resource that changed them, or undo a manual edit.",
+    afterTotalLoss: 'A restore needs one of the original masters. Without one, reinstall the cluster.',
     onQuarantinedManifest: 'move it back to /etc/kubernetes/manifests before deleting anything',
     nodeShell: 'oc debug node/NAME -- chroot /host',
     gatherCommands: (master) => ({

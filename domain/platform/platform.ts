@@ -82,6 +82,8 @@ export interface Advice {
   /** A sentence to append if the platform's own tools would destroy this directory. */
   onKeptData: (directory: string) => string;
   onQuarantinedManifest: string;
+  /** What to do if no master is left. */
+  afterTotalLoss: string;
   /** Set if a master's configuration files must not be edited there. */
   onChangedFiles?: string;
   /** Stops a member that has formed its own cluster, so that EtcdRecovery can replace it. */

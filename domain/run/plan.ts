@@ -87,5 +87,6 @@ export type RunbookName =
   | 'EtcdSpace'
   | 'EtcdRecovery'
   | 'EtcdQuorumRestore'
+  | 'MasterReplacement'
   | 'ControlPlaneCertificates'
   | 'Cleanup';

@@ -11,6 +11,7 @@ import { etcdRecovery } from './etcd-recovery/runbook.ts';
 import { etcdSpace } from './etcd-space/runbook.ts';
 import { kubeletAuthRecovery } from './kubelet-auth-recovery/runbook.ts';
 import { kubeletRestart } from './kubelet-restart/runbook.ts';
+import { masterReplacement } from './master-replacement/runbook.ts';
 import { nodeCertificates } from './node-certificates/runbook.ts';
 
 /**
@@ -29,6 +30,7 @@ export const runbooks: readonly Runbook[] = [
   etcdSpace,
   etcdRecovery,
   etcdQuorumRestore,
+  masterReplacement,
   controlPlaneCertificates,
   cleanup,
 ];

@@ -3,9 +3,9 @@ import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import type { ApiTarget } from '../../activities/connections/api/kubeconfig.ts';
 import { DialedAgent } from '../../activities/connections/api/route.ts';
+import { isHostName } from '../../domain/cluster/master-entry.ts';
 import { perPlatform } from '../../domain/platform/index.ts';
 import type { Login } from '../ssh/login.ts';
-import { isHostName } from '../ssh/routes.ts';
 
 /** The admin kubeconfig that names the cluster's API endpoint. */
 export const adminKubeconfigOn = perPlatform({

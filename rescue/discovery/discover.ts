@@ -2,10 +2,11 @@ import { clientFor } from '../../activities/connections/api/kubernetes.ts';
 import { internalAddress } from '../../activities/connections/objects/node-address.ts';
 import type { NodeObject } from '../../activities/connections/objects/objects.ts';
 import { messageOf } from '../../activities/failure.ts';
+import { isHostName } from '../../domain/cluster/master-entry.ts';
 import { type Managed, managerOf } from '../../domain/platform/cluster-api.ts';
 import { RescueError } from '../error.ts';
 import { logIn, type LoginContext } from '../ssh/login.ts';
-import { isHostName, labelOf, type Route } from '../ssh/routes.ts';
+import { labelOf, type Route } from '../ssh/routes.ts';
 import { targetThrough } from './credential.ts';
 import { bestCredential, inspectMachine, isNode, type Machine, type NodeAddress } from './machine.ts';
 import {

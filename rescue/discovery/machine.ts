@@ -7,11 +7,12 @@ import {
 } from '../../activities/connections/node/script-values.ts';
 import { isFailure, messageOf } from '../../activities/failure.ts';
 import { jsonFields } from '../../domain/approvals/input.ts';
+import { isHostName } from '../../domain/cluster/master-entry.ts';
 import { supportedPlatforms } from '../../domain/platform/installation.ts';
 import { type PlatformName, platformNames } from '../../domain/platform/platform.ts';
 import { RescueError } from '../error.ts';
 import type { Login } from '../ssh/login.ts';
-import { isHostName, labelOf } from '../ssh/routes.ts';
+import { labelOf } from '../ssh/routes.ts';
 import { adminKubeconfigOn, authoritiesIn, type Credential, hostOf, parseCredential } from './credential.ts';
 
 /** A node that the cluster refers to. Some sources have no names. */

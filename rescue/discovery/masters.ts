@@ -1,13 +1,11 @@
 import { isIP } from 'node:net';
+import type { MasterEntry } from '../../domain/cluster/master-entry.ts';
 import { RescueError } from '../error.ts';
 import { labelOf } from '../ssh/routes.ts';
 import { isNode, type Machine, type NodeAddress, sharesAuthority } from './machine.ts';
 
 /** As in the inventory, except that `address` is only for the other masters, and not for SSH. */
-export interface Master {
-  address: string;
-  apiPort?: number;
-}
+export type Master = MasterEntry;
 
 /**
  * The registered Nodes and the members in the most recent etcd database. Neither is enough: a Node may have been

@@ -124,7 +124,7 @@ function loginError(route: Route, { stdout, stderr, cut }: CommandResult): Rescu
     return new RescueError(
       'RescueRefused',
       `Host key verification failed: the key of ${host} has changed.`,
-      `It may be another machine. Run ${ssh}, and compare the fingerprint with the one on the machine's console before you remove the old key.`,
+      `It may be another machine. Run ${ssh}, and compare the fingerprint with the one on the machine's console before you remove the old key with \`${/ssh-keygen -f .* -R \S+/.exec(stderr)?.[0] ?? `ssh-keygen -R ${host}`}\`.`,
     );
   if (stderr.includes('Host key verification failed'))
     return new RescueError(

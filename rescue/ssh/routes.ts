@@ -5,6 +5,7 @@ import {
   createControlSockets,
 } from '../../activities/connections/node/control-sockets.ts';
 import { sshOptions } from '../../activities/connections/node/ssh-transport.ts';
+import { isHostName } from '../../domain/cluster/master-entry.ts';
 import { shellCommand } from '../../domain/shell.ts';
 import { RescueError } from '../error.ts';
 
@@ -26,11 +27,6 @@ export interface Route extends SshFlags {
 }
 
 let sockets: ControlSockets | undefined;
-
-/** Names from a cluster are untrusted, and ssh may pass them to a shell. */
-export function isHostName(text: string): boolean {
-  return /^[\w:][\w.:-]{0,252}$/.test(text);
-}
 
 /** Accepts `[user@]host` and `ssh://[user@]host[:port]`. */
 export function parseDestination(text: string, flags: SshFlags): Route {

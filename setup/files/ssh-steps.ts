@@ -1,7 +1,9 @@
 import { resolve } from 'node:path';
+import { fingerprint, type HostKey, hostKeysIn } from '../../activities/connections/node/host-key.ts';
+import type { MasterEntry } from '../../domain/cluster/master-entry.ts';
 import { foreignFile, setupRefused } from '../error.ts';
 import { type Step, upToDate, writeStep } from '../step.ts';
-import { collectHostKeys, fingerprint, type HostKey, hostKeysIn, knownHostsText } from './host-keys.ts';
+import { collectHostKeys, knownHostsText } from './host-keys.ts';
 import type { ClusterPaths } from './paths.ts';
 import { changeFile, readIfExists } from './replace-file.ts';
 import { isOwnSshConfig, settingsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
@@ -9,6 +11,8 @@ import { isOwnSshConfig, settingsIn, sshConfigText, type SshSettings } from './s
 interface SshRequest extends SshSettings {
   cluster: string;
   workers: Record<string, string>;
+  /** The masters in the inventory. Those that MasterReplacement added keep their `hostKey` and `sshHost`. */
+  listed?: Record<string, MasterEntry> | undefined;
   signal: AbortSignal;
 }
 
@@ -26,7 +30,7 @@ export interface SshPlan {
 export async function sshSteps(
   paths: ClusterPaths,
   masters: Record<string, string>,
-  { cluster, signal, workers, ...given }: SshRequest,
+  { cluster, signal, workers, listed = {}, ...given }: SshRequest,
 ): Promise<SshPlan> {
   const { sshConfig, knownHosts } = paths;
   const written = (await readIfExists(sshConfig))?.toString('utf8');
@@ -41,13 +45,17 @@ export async function sshSteps(
     identity: given.identity === undefined ? before.identity : resolve(given.identity),
     jump: given.jump ?? before.jump,
   };
-  const text = sshConfigText(cluster, Object.keys(masters), { ...settings, knownHosts });
+  const hosts = new Set(Object.keys(masters).flatMap((name) => [name, listed[name]?.sshHost ?? name]));
+  const text = sshConfigText(cluster, [...hosts], { ...settings, knownHosts });
   const recorded = hostKeysIn((await readIfExists(knownHosts))?.toString('utf8') ?? '');
   // Skip worker nodes with a recorded key: they are replaced often, and a changed key must not block setup.
   const newWorkers = Object.entries(workers).filter(([name]) => !recorded.some((key) => key.name === name));
   const isWorker = ({ name }: { name: string }) => Object.hasOwn(workers, name);
   const { found, missing } = await collectHostKeys(
-    { ...masters, ...Object.fromEntries(newWorkers) },
+    Object.fromEntries([
+      ...Object.entries(masters).filter(([name]) => !listed[name]?.hostKey),
+      ...newWorkers,
+    ]),
     recorded,
     settings,
     signal,

@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { PlatformName } from '../../domain/platform/platform.ts';
 import { valueAt } from '../../worker/config/defaults.ts';
+import { deleteIn, setIn, type Value } from '../../worker/config/edit-yaml.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
+import { type WrittenText, writtenTextOf } from '../../worker/config/written-text.ts';
 import { parseYaml, valuesOf } from '../../worker/config/yaml.ts';
 import { setupRefused } from '../error.ts';
-import { deleteIn, setIn, type Value } from './edit-yaml.ts';
-import { type WrittenText, writtenTextOf } from './written-text.ts';
 
 /** The keys that setup manages in a cluster's entry. All other keys are left untouched. */
 export interface Entry {

@@ -8,10 +8,10 @@ import {
   requireInventorySize,
 } from '../../worker/config/inventory.ts';
 import { isInventoryError } from '../../worker/config/schema/problems.ts';
+import { writtenTextOf } from '../../worker/config/written-text.ts';
 import { entryMatchesCluster, type Identity } from '../cluster/same-cluster.ts';
 import { setupRefused } from '../error.ts';
 import { readIfExists } from '../files/replace-file.ts';
-import { writtenTextOf } from './written-text.ts';
 
 /** Returns the inventory's clusters, or none if the file is missing or empty. Throws `InventoryError` if invalid. */
 export async function readClusters(file: string): Promise<Record<string, RealCluster>> {

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { runCommandLine } from '../../client/command-line.ts';
 import { run, type RunResult } from '../../lib/process.ts';
-import { writtenTextOf } from '../../setup/inventory/written-text.ts';
+import { writtenTextOf } from '../../worker/config/written-text.ts';
 import { fakeConsole } from '../client/support/console.ts';
 import { removeAccount, restoreAccount, writeAdminKubeconfig } from './support/administrator.ts';
 import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';

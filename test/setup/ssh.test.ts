@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fingerprint, hostKeysIn } from '../../setup/files/host-keys.ts';
+import { fingerprint, hostKeysIn } from '../../activities/connections/node/host-key.ts';
 import { hopsIn, settingsIn, sshConfigText } from '../../setup/files/ssh-config.ts';
 
 const settings = { identity: '/etc/cpr/100% ours/id', jump: 'core@bastion.example:2222' };

@@ -1,4 +1,5 @@
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
+import { type ReplaceChoices, validateReplaceChoices } from '../../domain/run/replace-choices.ts';
 import { type RestoreChoices, validateRestoreChoices } from '../../domain/run/restore-choices.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
@@ -36,7 +37,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
       throw invalidRequest(`"${flag}" must be true or false`);
     if (value !== undefined) request[flag] = value;
   }
-  return { ...request, ...choicesIn(fields), ...unrepairableIn(fields) };
+  return { ...request, ...choicesIn(fields), ...replacementIn(fields), ...unrepairableIn(fields) };
 }
 
 function sanitized(value: unknown, length: number): string {
@@ -54,6 +55,16 @@ function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 
   const fault = validateRestoreChoices(restore, (field) => `"restore.${field}"`);
   if (fault !== undefined) throw invalidRequest(fault);
   return { restore: restore as RestoreChoices };
+}
+
+function replacementIn({ replace, node }: Record<string, unknown>): Pick<RecoveryRequest, 'replace'> {
+  if (replace === undefined) return {};
+  const fault =
+    node === undefined
+      ? '"replace" requires "node"'
+      : validateReplaceChoices(replace, (field) => `"replace.${field}"`);
+  if (fault !== undefined) throw invalidRequest(fault);
+  return { replace: replace as ReplaceChoices };
 }
 
 function nameIn(fields: Record<string, unknown>, field: string): string {

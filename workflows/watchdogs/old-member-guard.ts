@@ -1,5 +1,7 @@
 import {
+  condition,
   continueAsNew,
+  defineSignal,
   isCancellation,
   setCurrentDetails,
   setHandler,
@@ -12,6 +14,7 @@ import { upTo } from '../../domain/run/context.ts';
 import {
   joining,
   joiningLater,
+  masterReplacedSignalName,
   type QuorumActivityInput,
 } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { listOf } from '../../domain/text.ts';
@@ -28,7 +31,10 @@ export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Guar
     throw badRequest('This workflow is started only by EtcdQuorumRestore.');
   const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
   setHandler(guardStateQuery, () => watch, { description: 'The masters that have not rejoined, as JSON.' });
-  while (watch.silent.length + watch.fenced.length > 0) {
+  setHandler(defineSignal<[unknown]>(masterReplacedSignalName), (node) => forget(watch, node), {
+    description: 'Stops waiting for a master that was replaced.',
+  });
+  while (!isOver(watch)) {
     if (workflowInfo().continueAsNewSuggested)
       return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
     show(watch);
@@ -45,20 +51,34 @@ export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Guar
   return watch.told;
 }
 
+function isOver({ silent, fenced }: GuardState): boolean {
+  return silent.length + fenced.length === 0;
+}
+
+function forget(watch: GuardState, node: unknown): void {
+  const name = [...watch.silent, ...watch.fenced].find((one) => one === node);
+  if (name === undefined) return;
+  watch.silent = watch.silent.filter((other) => other !== name);
+  watch.fenced = watch.fenced.filter((other) => other !== name);
+  watch.told.push(`${name} was replaced.`);
+}
+
 async function fenceReturnedMasters(approved: QuorumActivityInput, watch: GuardState): Promise<void> {
   const { change } = clusterActivities(approved.cluster);
-  const { back, over } = await change.awaitOldMembers.executeWithOptions(
+  const waiting = change.awaitOldMembers.executeWithOptions(
     { ...labelled(`Wait for ${listOf(watch.silent)}`), ...upTo(35) },
     [{ ...approved, nodes: watch.silent, forMs: watch.fenced.length > 0 ? 0 : 30 * 60_000 }],
   );
+  const { back = [], over } = (await Promise.race([waiting, condition(() => isOver(watch))])) ?? {};
   if (over !== undefined) Object.assign(watch, { silent: [], told: [...watch.told, over] });
   for (const node of back) {
+    if (!watch.silent.includes(node)) continue;
     const { sentence } = await change.fenceOldMember.executeWithOptions(
       { ...labelled(`Fence ${node}`), ...upTo(6) },
       [{ ...approved, node }],
     );
+    if (watch.silent.includes(node)) watch.fenced.push(node);
     watch.silent = watch.silent.filter((other) => other !== node);
-    watch.fenced.push(node);
     watch.told.push(sentence);
   }
 }

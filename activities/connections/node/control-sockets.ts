@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isAlive } from '../../../lib/process.ts';
@@ -21,6 +21,8 @@ export interface ControlSockets {
   pathFor(destination: SshDestination): string;
   /** Makes the next call open a new connection, after a call has hung. */
   discard(destination: SshDestination): void;
+  /** The path of a file with this content, in the same private directory. */
+  fileWith(content: string): string;
   remove(): void;
 }
 
@@ -36,10 +38,12 @@ export interface SshDestination {
   user: string;
   /** The configuration file. */
   config?: string | undefined;
+  hostKey?: string;
+  sshHost?: string;
 }
 
-function keyOf({ cluster, node, address, user, config }: SshDestination): string {
-  const parts = JSON.stringify([cluster, node, address, user, config ?? null]);
+function keyOf({ cluster, node, address, user, config, hostKey, sshHost }: SshDestination): string {
+  const parts = JSON.stringify([cluster, node, address, user, config, hostKey, sshHost]);
   return createHash('sha256').update(parts).digest('hex').slice(0, HASH_CHARACTERS);
 }
 
@@ -76,6 +80,11 @@ export function createControlSockets(parents = candidates()): ControlSockets {
     discard(destination) {
       const key = keyOf(destination);
       generations.set(key, ((generations.get(key) ?? 0) + 1) % 100);
+    },
+    fileWith(content) {
+      const path = join(directory, createHash('sha256').update(content).digest('hex'));
+      if (!existsSync(path)) writeFileSync(path, content);
+      return path;
     },
     remove: () => {
       inUse.delete(directory);

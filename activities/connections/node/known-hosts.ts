@@ -15,7 +15,13 @@ export async function withoutHostKey(
   // Worker nodes use the SSH settings of the first master.
   const [master = ''] = Object.keys(masters);
   const config = ssh.config ? ['-F', ssh.config] : [];
-  const { code, stdout, stderr } = await run('ssh', '-G', ...config, '--', master);
+  const { code, stdout, stderr } = await run(
+    'ssh',
+    '-G',
+    ...config,
+    '--',
+    masters[master]?.sshHost ?? master,
+  );
   if (code !== 0) throw new Error(`ssh -G failed: ${lastLine(stderr)}`);
   if (/^knownhostscommand /m.test(stdout)) return [];
   // ssh prints the paths unquoted, and one may contain spaces.

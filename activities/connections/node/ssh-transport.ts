@@ -32,7 +32,7 @@ export function createSshTransport(
   const { ssh = 'ssh', sockets = (ownSockets ??= createControlSockets()) } = options;
   const addresses = createMasterAddresses(cluster, options);
   const commandFor = (node: string, address: string, what: Parameters<typeof sshArguments>[3]) => {
-    const destination = { cluster: cluster.name, node, address, ...cluster.ssh };
+    const destination = { cluster: cluster.name, node, ...cluster.masters[node], address, ...cluster.ssh };
     const controlPath = sockets.pathFor(destination);
     const argv = [ssh, ...sshArguments(cluster, { name: node, address }, controlPath, what)];
     return { argv, destination };
@@ -71,8 +71,10 @@ export function sshArguments(
   controlPath: string,
   what: { command: string } | { port: number },
 ): string[] {
+  const { hostKey, sshHost = name } = cluster.masters[name] ?? {};
   const options = {
     HostName: address,
+    ...(hostKey !== undefined && pinHostKey(hostKey)),
     // A worker node has no entry in the SSH configuration. Like a master's, its host key is stored under its name.
     ...(cluster.ssh.settingsOf === undefined ? {} : { HostKeyAlias: name }),
     // A forwarded port may use a shared connection, but does not open one.
@@ -86,9 +88,20 @@ export function sshArguments(
     '-l',
     cluster.ssh.user,
     '--',
-    cluster.ssh.settingsOf ?? name,
+    cluster.ssh.settingsOf ?? sshHost,
     ...('command' in what ? [what.command] : []),
   ];
+}
+
+/** Unlike KnownHostsCommand, a file works with every version of OpenSSH. Jump hosts keep their own known_hosts. */
+function pinHostKey(hostKey: string): Record<string, string> {
+  const file = (ownSockets ??= createControlSockets()).fileWith(`* ${hostKey}\n`);
+  return {
+    UserKnownHostsFile: `"${file}"`,
+    GlobalKnownHostsFile: '/dev/null',
+    UpdateHostKeys: 'no',
+    CheckHostIP: 'no',
+  };
 }
 
 /** The `-o` flags of every connection to a node, with `overrides`. */

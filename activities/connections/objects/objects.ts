@@ -23,7 +23,7 @@ export interface Condition {
 
 export interface NodeObject {
   metadata?: ObjectMeta;
-  spec?: { unschedulable?: boolean };
+  spec?: { unschedulable?: boolean; taints?: { key?: string }[] };
   status?: { conditions?: Condition[]; addresses?: Address[]; nodeInfo?: { osImage?: string } };
 }
 

@@ -1,6 +1,6 @@
 # discover-master.sh ADMIN_KUBECONFIG: returns who this machine is, what it knows of the other masters, and that file.
 # Read-only, and works without jq and crictl. The result has a credential, so no activity may return it.
-# uses: etcd-files etcd-quorum
+# uses: etcd-files etcd-quorum machine-identity
 
 node::read_kubelet_settings
 cpr::report name "$ACTUAL_NODE_NAME"
@@ -10,11 +10,9 @@ if [ -e "$API_MANIFEST" ] || [ -e "$ETCD_MANIFEST" ] || { [ -e "$MEMBER_DIR" ] &
 elif [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$BOOTSTRAP_KUBECONFIG" ]; then
     cpr::report role worker
 fi
-cpr::report addresses "$(ip -o address show scope global | awk '{ sub("/.*", "", $4); print $4 }' || :)"
+cpr::report addresses "$(machine::addresses || :)"
 cpr::report apiPort "${LOCAL_API_URL##*:}"
-# A cloned cluster has the same CA and node names, but other machines.
-cpr::report machine "$({ cat "$ROOT"/etc/ssh/ssh_host_*_key.pub "$ROOT/sys/class/dmi/id/product_uuid" || :; } |
-    sha256sum | cut -c-64)"
+cpr::report machine "$(machine::id)"
 
 cpr::report admin "$(cat "$ROOT$1" || :)"
 # Without the kubelet's credential.

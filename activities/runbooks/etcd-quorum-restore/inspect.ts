@@ -1,9 +1,10 @@
 import { known, type Reading } from '../../../domain/cluster/reading.ts';
-import { onPlatform } from '../../../domain/platform/index.ts';
+import { onPlatform, platformOf } from '../../../domain/platform/index.ts';
 import {
   type EtcdNodeState,
   type Inspection,
   mayReadEmptyCluster,
+  withoutBlankMasters,
 } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { readingOf } from '../../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
@@ -41,7 +42,11 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
   access.signal.throwIfAborted();
   const copy = stored.known ? stored.value : undefined;
   const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
-  const masters = accessOn(access.cluster).matchPeers(inspected, all);
+  const matched = accessOn(access.cluster).matchPeers(inspected, all);
+  // An operator installs etcd on a blank master by itself.
+  const masters = platformOf(access.cluster).members.promotesLearners
+    ? matched
+    : withoutBlankMasters(matched);
   return {
     ...onPlatform(access.cluster),
     cluster,

@@ -1,6 +1,7 @@
 import type {
   EtcdActivityInput,
   EtcdParameters,
+  MemberParameters,
   SnapshotTaken,
 } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { bindToCluster, type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
@@ -16,11 +17,13 @@ import { quarantineEtcd, removeMember, restoreEtcd, updateMember } from './chang
 import { copySnapshot } from './copy.ts';
 import { forceRedeployment, readQuorumGuard } from './redeploy.ts';
 
+type MemberInput = EtcdActivityInput<MemberParameters>;
+
 export function createEtcdActivities(access: ClusterRegistry) {
   /** For actions on masters. Runs only the approved scripts. */
   function onMasters<T>(
-    { cluster, pins }: EtcdActivityInput,
-    work: (session: ClusterAccess, params: EtcdParameters) => Promise<T>,
+    { cluster, pins }: MemberInput,
+    work: (session: ClusterAccess, params: MemberParameters) => Promise<T>,
   ): Promise<T> {
     const { target, executor, survivors, scripts } = pins;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
@@ -39,12 +42,12 @@ export function createEtcdActivities(access: ClusterRegistry) {
       ),
     /** The latest revision, and whether the operator's quorum guard blocks the next one. */
     readEtcdGate: onCluster(readQuorumGuard),
-    takeSnapshot: (input: EtcdActivityInput) => onMasters(input, takeSnapshot),
-    copySnapshot: (input: EtcdActivityInput & { snapshot: SnapshotTaken }) =>
+    takeSnapshot: (input: MemberInput) => onMasters(input, takeSnapshot),
+    copySnapshot: (input: MemberInput & { snapshot: SnapshotTaken }) =>
       onMasters(input, (session, params) => copySnapshot(session, params, input.snapshot)),
     quarantineEtcd: (input: EtcdActivityInput) => onMasters(input, quarantineEtcd),
     restoreEtcd: (input: EtcdActivityInput) => onMasters(input, restoreEtcd),
-    removeMember: (input: EtcdActivityInput) => onMasters(input, removeMember),
+    removeMember: (input: MemberInput) => onMasters(input, removeMember),
     /** Adds a learner at the plan's peer URL, starts it on the target and promotes it. */
     addMember: (input: EtcdActivityInput) =>
       onMasters(input, (session, { runId, clusterId, executor, target: { node, newPeerUrl = '' } }) =>

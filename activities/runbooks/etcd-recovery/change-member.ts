@@ -6,7 +6,10 @@ import {
   membershipOf,
   type MembersSeen,
 } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
-import { type EtcdParameters, survivorsIn } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import {
+  type MemberParameters,
+  survivorsIn,
+} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { poll } from '../../../lib/wait.ts';
 import { readAllMembers } from '../../etcd/observe/read-members.ts';
 import { type Command, type NodeAccess, runScript } from '../../etcd/run-script.ts';
@@ -23,7 +26,7 @@ const CHANGE_MS = 60_000;
 const QUARANTINE_MS = 330_000;
 
 /** Removes only the approved member, and returns once no surviving member lists it. */
-export async function removeMember(access: NodeAccess, params: EtcdParameters): Promise<ActivityResult> {
+export async function removeMember(access: NodeAccess, params: MemberParameters): Promise<ActivityResult> {
   const { member, node } = params.target;
   if (!member) return { changed: false, sentence: `${node} had no member, so there is nothing to remove` };
   const from = member.peerUrls;
@@ -38,7 +41,7 @@ export async function removeMember(access: NodeAccess, params: EtcdParameters): 
 /** Sets the approved member's peer URLs to `to`: either the planned URL or, for a rollback, the original URLs. */
 export async function updateMember(
   access: NodeAccess,
-  params: EtcdParameters,
+  params: MemberParameters,
   to: string[],
 ): Promise<ActivityResult> {
   const { member, newPeerUrl } = params.target;
@@ -67,7 +70,7 @@ interface Change {
  */
 async function change(
   access: NodeAccess,
-  params: EtcdParameters,
+  params: MemberParameters,
   { how, from, to, wanted }: Change,
 ): Promise<boolean> {
   const { executor, target, clusterId, runId } = params;
@@ -112,7 +115,7 @@ function membershipUnclearError(id: string, seen: MembersSeen[]): Error {
 /** Moves the target member's data to quarantine. The data stays there after the run, and the report gives the path. */
 export async function quarantineEtcd(
   access: NodeAccess,
-  { target: { node }, runId }: EtcdParameters,
+  { target: { node }, runId }: MemberParameters,
 ): Promise<ActivityResult & { directory: string }> {
   reportWaiting([`for the etcd pod on ${node} to stop`]);
   const values = await runScript(access, node, ['quarantine-etcd.sh'], QUARANTINE_MS, runId);
@@ -130,7 +133,7 @@ export async function quarantineEtcd(
  * restored: in that case this restores only the manifest, which the operator's replacement member needs, and throws
  * `MemberRemoved`. Throws `MembershipUnclear` if a surviving member does not respond.
  */
-export async function restoreEtcd(access: NodeAccess, params: EtcdParameters): Promise<ActivityResult> {
+export async function restoreEtcd(access: NodeAccess, params: MemberParameters): Promise<ActivityResult> {
   const { target, runId } = params;
   const { node } = target;
   const membership = membershipOf(await readAllMembers(access, params), params);

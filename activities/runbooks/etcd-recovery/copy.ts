@@ -2,7 +2,7 @@ import { copiesToRemove } from '../../../domain/backups/backup.ts';
 import { type CopyRecord, shownRecipient } from '../../../domain/backups/record.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type {
-  EtcdParameters,
+  MemberParameters,
   SnapshotTaken,
 } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
@@ -23,7 +23,7 @@ const STREAM_MS = 7_200_000;
  */
 export async function copySnapshot(
   access: ClusterAccess,
-  params: EtcdParameters,
+  params: MemberParameters,
   snapshot: SnapshotTaken,
 ): Promise<ActivityResult & { path: string }> {
   const { name } = access.cluster;
@@ -47,7 +47,12 @@ export async function copySnapshot(
   }
 }
 
-function describeCopy(path: string, { recipient }: EtcdParameters, isNew: boolean, removed: number): string {
+function describeCopy(
+  path: string,
+  { recipient }: MemberParameters,
+  isNew: boolean,
+  removed: number,
+): string {
   const retention =
     removed === 0
       ? ''
@@ -58,7 +63,7 @@ function describeCopy(path: string, { recipient }: EtcdParameters, isNew: boolea
 
 function destinationOf(
   { name, snapshots }: ClusterConnection,
-  { recipient }: EtcdParameters,
+  { recipient }: MemberParameters,
 ): SnapshotStorage {
   if (!snapshots)
     throw failure('PreconditionFailed', `this worker's inventory has no \`snapshots\` for ${name}`);
@@ -73,7 +78,7 @@ function destinationOf(
 async function findExistingCopy(
   store: ObjectStore,
   copies: CopyRecord[],
-  { runId, recipient }: EtcdParameters,
+  { runId, recipient }: MemberParameters,
   { sha256 }: SnapshotTaken,
 ): Promise<CopyRecord | undefined> {
   // A run that waited a long time may have taken several snapshots.
@@ -86,7 +91,7 @@ async function findExistingCopy(
 function makeCopy(
   { cluster, transport, signal }: ClusterAccess,
   store: ObjectStore,
-  { executor: { node }, runId, recipient }: EtcdParameters,
+  { executor: { node }, runId, recipient }: MemberParameters,
   { sha256, bytes, revision }: SnapshotTaken,
 ): Promise<CopyRecord> {
   const key = {

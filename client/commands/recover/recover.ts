@@ -1,5 +1,6 @@
 import type { Declare } from '../../declare-command.ts';
 import { addStartOptions } from '../../runs/start-options.ts';
+import { addReplaceOptions } from './replace-options.ts';
 import { addRestoreOptions } from './restore-options.ts';
 import type { RecoverOptions } from './start-recovery.ts';
 import { addSupersedeOptions } from './supersede-options.ts';
@@ -21,7 +22,11 @@ export const declareRecover: Declare = (parent) => {
       '--break-glass',
       'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',
     );
-  addRestoreOptions(addSupersedeOptions(command))
+  addReplaceOptions(addSupersedeOptions(command)).option(
+    '--host-key <fingerprint>',
+    "The new machine's SSH host key, as shown on its console: SHA256:…",
+  );
+  addRestoreOptions(command)
     .examples(
       ['cpr recover prod-eu-1', 'Start a recovery and show its plan for approval'],
       ['cpr recover prod-eu-1 --dry-run', 'Show the plan only'],
@@ -30,6 +35,10 @@ export const declareRecover: Declare = (parent) => {
         'Recover master-1 and follow the recovery until it finishes',
       ],
       ['cpr recover prod-eu-1 --runbook EtcdRecovery', 'Use a specific runbook, regardless of the diagnosis'],
+      [
+        'cpr recover prod-eu-1 --replace master-2 --with 10.0.0.24',
+        'Replace a dead master with a blank machine',
+      ],
       [
         'cpr recover prod-eu-1 --way snapshot --dry-run',
         'Show what restoring the latest snapshot would lose',

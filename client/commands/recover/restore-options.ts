@@ -59,6 +59,6 @@ export function restoreChoices(options: RestoreChoices & { runbook?: string }): 
   });
 }
 
-function flagOf(field: string): string {
+export function flagOf(field: string): string {
   return `--${field.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
 }

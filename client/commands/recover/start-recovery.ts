@@ -15,9 +15,10 @@ import type { StartOptions } from '../../runs/start-options.ts';
 import { startRun } from '../../runs/start-run.ts';
 import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
+import { replacementOf, type ReplaceOptions } from './replace-options.ts';
 import { restoreChoices, restoreRunbook } from './restore-options.ts';
 
-export interface RecoverOptions extends StartOptions, RestoreChoices {
+export interface RecoverOptions extends StartOptions, RestoreChoices, ReplaceOptions {
   runbook?: string;
   supersede?: boolean;
   reason?: string;
@@ -34,18 +35,18 @@ export async function startRecovery(
   await requireRunbook(context, cluster, options.runbook);
   requireReason(options);
   const restore = restoreChoices(options);
+  const chosen = replacementOf(options) ?? (restore && { runbook: restoreRunbook, restore });
   const gateway = await connectFor(context, cluster);
-  const named = restore ? restoreRunbook : options.runbook;
-  const { runbook, ...found } = named
-    ? { runbook: named }
-    : await chooseRunbook(context, gateway, cluster, options);
+  const named = chosen ?? (options.runbook && { runbook: options.runbook });
+  const { runbook, ...found } = named || (await chooseRunbook(context, gateway, cluster, options));
+  const { replace: replaced, ...common } = options;
   // The inventory lists only masters. The run itself checks whether a worker node exists.
   const errorSuffix = named ? '' : ', and no worker node with that name is known to need recovery';
   if (!runbookNamed(runbook)?.includesWorkers)
-    await requireKnown(context, cluster, options.node, errorSuffix);
+    await requireKnown(context, cluster, replaced ?? options.node, errorSuffix);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
-  else if (restore) await requireNoneOpen(gateway, cluster);
-  return startRun(context, runbook, cluster, { ...options, ...found, ...(restore && { restore }) });
+  else if (chosen) await requireNoneOpen(gateway, cluster);
+  return startRun(context, runbook, cluster, { ...common, ...found });
 }
 
 /** The runbook for `cpr recover`: that of the open recovery, if any, or else the one that matches the findings. */
@@ -66,7 +67,7 @@ async function chooseRunbook(
   );
 }
 
-/** Joining an open run would show a plan that ignores the given restore options. */
+/** Joining an open run would show a plan that ignores the given options. */
 export async function requireNoneOpen(gateway: Gateway, cluster: string): Promise<void> {
   const open = await gateway.newestRun(cluster);
   if (open?.status !== 'RUNNING') return;

@@ -53,7 +53,18 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   };
 }
 
-function planFlags({ runbook, node, way, snapshot, intact, setBack, off }: RescueOptions): string[] {
-  const values = Object.entries({ runbook, node, way, snapshot, intact, 'set-back': setBack, off });
+function planFlags(options: RescueOptions): string[] {
+  const { runbook, node, way, snapshot, intact, setBack, off, replace } = options;
+  const values = Object.entries({
+    runbook,
+    node,
+    way,
+    snapshot,
+    intact,
+    'set-back': setBack,
+    off,
+    replace,
+    with: options.with,
+  });
   return values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]));
 }

@@ -4,8 +4,9 @@ import { formatDuration, listOf } from '../../../domain/text.ts';
 import { exists } from '../../../lib/files.ts';
 import { liveLine } from '../../../lib/live-line.ts';
 import { discover, type Discovery } from '../../../rescue/discovery/discover.ts';
-import type { Terminal } from '../../../rescue/ssh/login.ts';
-import { parseDestination } from '../../../rescue/ssh/routes.ts';
+import { addReplacement } from '../../../rescue/discovery/new-machine.ts';
+import type { LoginContext, Terminal } from '../../../rescue/ssh/login.ts';
+import { parseDestination, type Route } from '../../../rescue/ssh/routes.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import { joinNonEmpty, labeled } from '../../render/text.ts';
@@ -13,12 +14,26 @@ import { isText, printNote, styleOf } from '../../terminal/output.ts';
 import type { RescueOptions } from './options.ts';
 
 /** Logs in to the hosts and finds the other masters, with progress and any prompts that this needs. */
-export async function findMasters(
+export function findMasters(
+  context: Context,
+  hosts: string[],
+  options: RescueOptions,
+  recall?: Parameters<typeof discover>[2],
+): Promise<Discovery> {
+  return withLogins(context, hosts, options, async (routes, logins) => {
+    const discovery = await discover(routes, logins, recall);
+    if (options.replace !== undefined && options.with !== undefined)
+      await addReplacement(discovery, options.replace, options.with, logins);
+    return discovery;
+  });
+}
+
+export async function withLogins<T>(
   context: Context,
   hosts: string[],
   { identity, sshConfig, jump, port, local }: RescueOptions,
-  recall?: Parameters<typeof discover>[2],
-): Promise<Discovery> {
+  work: (routes: Route[], logins: LoginContext) => Promise<T>,
+): Promise<T> {
   const { io } = context;
   const flags = { identity, sshConfig, jump, port };
   const routes = [
@@ -49,11 +64,7 @@ export async function findMasters(
   // Child processes must not inherit it.
   delete io.env['CPR_SUDO_PASSWORD'];
   try {
-    return await discover(
-      routes,
-      { signal: io.signal, sudo, terminal: io.interactive ? terminal : undefined },
-      recall,
-    );
+    return await work(routes, { signal: io.signal, sudo, terminal: io.interactive ? terminal : undefined });
   } finally {
     stop();
   }

@@ -12,10 +12,11 @@ import { viewOf } from '../../runs/run-view.ts';
 import { showProgress } from '../../terminal/show-progress.ts';
 import { exitCodeOf } from '../diagnose/diagnose.ts';
 import { renderHealth } from '../diagnose/render.ts';
+import { replacementOf } from '../recover/replace-options.ts';
 import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
 import { type Rescue, show } from './rescue-context.ts';
 
-export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'breakGlass'> {
+export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'replace' | 'breakGlass'> {
   runbook: string;
   /** Identifies the finding to repair. Absent if the diagnosis did not choose the runbook. */
   fault?: string;
@@ -68,7 +69,9 @@ function uncertainRepair(
   { options: { node }, runs }: Rescue,
   diagnosis: HealthCheckResult,
 ): Repair | undefined {
-  const hasManualFix = diagnosis.findings[0]?.fix !== undefined;
+  const [first] = diagnosis.findings;
+  // Unreachable masters may have cost quorum, whatever is done about them.
+  const hasManualFix = first?.fix !== undefined && first.code !== 'NodeUnreachable';
   if (runs.length > 0 || hasManualFix || isHealthy(diagnosis)) return undefined;
   const runbook = relatedRunbook(diagnosis, node);
   return runbook === undefined ? undefined : { runbook, ...(node && { node }) };
@@ -90,7 +93,9 @@ export function chooseRepair(
   const given = runs.length === 0 ? options : {};
   const restore = restoreChoices(given);
   const named = restore ? restoreRunbook : given.runbook;
-  const repair = named === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: named };
+  const repair: Repair | undefined =
+    replacementOf(given) ??
+    (named === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: named });
   // A repair that did not help would otherwise be proposed indefinitely.
   if (!repair || (repair.fault !== undefined && attempted.has(repair.fault))) return undefined;
   return {

@@ -1,10 +1,11 @@
 import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
 import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import { type CprCommand, parsePort } from '../../declare-command.ts';
+import type { ReplaceOptions } from '../recover/replace-options.ts';
 
 export const resolutions = ['retry', 'skip', 'abort', 'discard'] as const;
 
-export interface RescueOptions extends SshFlags, RestoreChoices {
+export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions {
   local?: boolean;
   name?: string;
   dryRun?: boolean;

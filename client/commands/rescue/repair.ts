@@ -81,8 +81,8 @@ async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<
   // A later diagnosis may name the node that the run has since found by itself.
   const request = JSON.stringify([
     runbook,
-    options.node,
-    choices.restore,
+    options.replace ?? options.node,
+    choices.replace ?? choices.restore,
     choices.breakGlass,
     Object.keys(cluster.masters),
   ]);

@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { type Declare, durationOption } from '../../declare-command.ts';
+import { addReplaceOptions } from '../recover/replace-options.ts';
 import { addRestoreOptions } from '../recover/restore-options.ts';
 import { addSshOptions, type RescueOptions, resolutions } from './options.ts';
 
@@ -43,11 +44,15 @@ export const declareRescue: Declare = (parent) => {
         '10s',
       ),
     );
-  addRestoreOptions(addSshOptions(command))
+  addRestoreOptions(addReplaceOptions(addSshOptions(command)))
     .examples(
       ['cpr rescue ubuntu@10.0.0.11', 'Repair the cluster that this master belongs to'],
       ['cpr rescue -i ~/.ssh/prod -J bastion core@master-0', 'Use a key and a jump host'],
       ['cpr rescue --local', 'Run on the master itself'],
+      [
+        'cpr rescue master-0 --replace master-2 --with new-host',
+        'Replace a dead master with a blank machine',
+      ],
       ['cpr rescue master-0 --dry-run', 'In a script, show the plan first'],
       ['cpr rescue master-0 --digest 3f9a0b12c4d5', 'Then approve exactly that plan'],
     )

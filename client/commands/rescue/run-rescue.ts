@@ -46,12 +46,15 @@ export async function runRescue(outer: Context, hosts: string[], options: Rescue
     });
   using state = await openState(env, discovery, proposedName);
   validateResume(state.record, options);
+  const listMasters = () =>
+    Object.entries(discovery.masters).map(([name, { address }]) => ({ name, address }));
   await state.update({
     name: options.name ?? state.record.name,
-    masters: Object.entries(discovery.masters).map(([name, { address }]) => ({ name, address })),
+    masters: listMasters(),
     ssh: await sshSettingsOf(discovery.first.login.route),
   });
   using cluster = clusterFrom(discovery, state.record.name);
+  cluster.session.saveMasters = () => state.update({ masters: listMasters() });
   showMasters(context, cluster.name, discovery);
   const advice = adviceFor(cluster.name, hosts, options);
   const rescue: Rescue = {

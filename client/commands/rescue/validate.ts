@@ -4,6 +4,7 @@ import type { RescueRecord } from '../../../rescue/state.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
+import { replacementOf } from '../recover/replace-options.ts';
 import { restoreChoices } from '../recover/restore-options.ts';
 import { requireName } from '../setup/options.ts';
 import type { RescueOptions } from './options.ts';
@@ -35,6 +36,7 @@ export function validateOptions(hosts: string[], options: RescueOptions): void {
     );
   if (name !== undefined) requireName(name);
   restoreChoices(options);
+  replacementOf(options);
 }
 
 /** Checks the options against what an earlier command left. */

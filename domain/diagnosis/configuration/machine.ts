@@ -1,6 +1,8 @@
 import { addressAdvice, lostAddresses } from '../../cluster/address-change.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { evidenceFrom } from '../../cluster/reading.ts';
+import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
+import { replaceCommand } from '../../run/replace-choices.ts';
 import { listOf } from '../../text.ts';
 import type { Occurrence } from '../definition.ts';
 import { configurationOf } from './units.ts';
@@ -9,6 +11,18 @@ import { configurationOf } from './units.ts';
 export function isReset(master: MasterObservation): boolean {
   const { hasState, manifests = [] } = configurationOf(master) ?? {};
   return hasState === false && !manifests.some(({ component, error }) => component ?? error);
+}
+
+/** The next step for a master that may never come back. */
+export function adviceOnLoss(node: string, observation: Observation, condition: string): string {
+  const { cluster, masters } = observation;
+  const isRunning = (master: MasterObservation) =>
+    master.name !== node && master.kubelet.known && !isReset(master);
+  if (!masters.some(isRunning)) return `${condition}: ${platformOf(observation).advice.afterTotalLoss}`;
+  if (masters.some(({ etcd }) => valueOf(etcd)?.healthy))
+    return `${condition}, replace it: \`${replaceCommand(cluster, node)}\`.`;
+  const lost = masters.flatMap((master) => (isRunning(master) ? [] : master.name));
+  return `${condition}, restore etcd first: \`cpr recover ${cluster} --off ${lost.join(',')}\`.`;
 }
 
 /** Compares the addresses in etcd's manifest with those of the machine's interfaces. */

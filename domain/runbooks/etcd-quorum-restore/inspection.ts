@@ -1,7 +1,7 @@
 import { includesHost } from '../../cluster/etcd/addresses.ts';
 import { defaultDataDirectory } from '../../cluster/etcd/names.ts';
 import type { EtcdHost } from '../../cluster/etcd/observation.ts';
-import type { Reading } from '../../cluster/reading.ts';
+import { type Reading, unknown } from '../../cluster/reading.ts';
 import type { OnPlatform } from '../../platform/platform.ts';
 
 /** The state of etcd, read directly on the masters. Times are ISO 8601; IDs are as in `EtcdMember`. */
@@ -196,4 +196,32 @@ export function lastWriteIn(inspection: Inspection): string | undefined {
 export function mayReadEmptyCluster(masters: Inspection['masters']): boolean {
   const states = masters.flatMap(({ seen }) => (seen.known ? [seen.value] : []));
   return states.length === masters.length && states.some(({ leadsEmptyCluster }) => leadsEmptyCluster);
+}
+
+export const blankMasterReason = 'it was reset or reinstalled';
+
+/**
+ * A blank machine has nothing to fence, and only MasterReplacement can join it. The machine that it replaced may still
+ * exist, so it counts as unreachable.
+ */
+export function withoutBlankMasters(masters: Inspection['masters']): Inspection['masters'] {
+  if (!masters.some(({ seen }) => seen.known && !isBlank(seen.value))) return masters;
+  return masters.map(({ name, seen }) => ({
+    name,
+    seen:
+      seen.known && isBlank(seen.value) ? unknown(blankMasterReason, seen.source, 'NodeUnreachable') : seen,
+  }));
+}
+
+function isBlank({
+  installed,
+  hasApiServer,
+  listening,
+  unmounted,
+  directories,
+  snapshots,
+}: EtcdNodeState): boolean {
+  return (
+    !installed && !hasApiServer && !listening && !unmounted && directories.length + snapshots.length === 0
+  );
 }

@@ -2,7 +2,7 @@ import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment
 import type { EtcdMember, EtcdObservation, MemberView } from '../../cluster/etcd/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
-import type { EtcdParameters, EtcdPlan, MemberRef } from './plan/parameters.ts';
+import type { EtcdParameters, EtcdPlan, MemberParameters, MemberRef } from './plan/parameters.ts';
 import { checkQuorum, checkRemediation, checkRequiredReadings } from './preflight/cluster.ts';
 import { checkEtcdCluster, type PreflightOptions } from './preflight/index.ts';
 
@@ -21,14 +21,14 @@ export interface MembersSeen {
   view: Pick<MemberView, 'self' | 'members'>;
 }
 
-export function membershipOf(masters: MembersSeen[], params: EtcdParameters): Membership {
+export function membershipOf(masters: MembersSeen[], params: MemberParameters): Membership {
   if (!params.target.member) return 'removed';
   const results = new Set(params.survivors.map((survivor) => membershipBy(survivor, masters, params)));
   const [only] = results;
   return only !== undefined && results.size === 1 ? only : 'unclear';
 }
 
-function membershipBy(survivor: MemberRef, masters: MembersSeen[], params: EtcdParameters): Membership {
+function membershipBy(survivor: MemberRef, masters: MembersSeen[], params: MemberParameters): Membership {
   const members = trustedMemberList(survivor, masters, params.clusterId);
   const { member: planned, newPeerUrl = '' } = params.target;
   if (!members || !planned) return 'unclear';

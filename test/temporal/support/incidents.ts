@@ -57,6 +57,10 @@ export const incidents: Record<string, Record<string, Incident>> = {
     rollback: { cluster: withFault('kubelet-config-edited'), abortAt: 'verifyRepair' },
   },
   AddressChange: { 'one of three': { cluster: withFault('master-address-change') } },
+  MasterReplacement: {
+    'reinstalled master': { cluster: withFault('master-reinstalled') },
+    'failed join': { cluster: withFault('master-reinstalled'), abortAt: 'joinMaster' },
+  },
   KubeletAuthRecovery: {
     'new bootstrap token': { cluster: brokenCluster },
     'relinked certificate': { cluster: changed(brokenCluster, (cluster) => (master(cluster).kept = true)) },

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { hostKeyPattern, isHostName } from '../../../domain/cluster/master-entry.ts';
 import { platformNames } from '../../../domain/platform/platform.ts';
 import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { accessKeys, defaultKeys } from '../defaults.ts';
@@ -85,6 +86,11 @@ const master = z.strictObject({
     .int('expected a port number')
     .refine((port) => port >= 1 && port <= 65_535, 'expected a port number')
     .exactOptional(),
+  hostKey: z
+    .string('expected a public key')
+    .regex(hostKeyPattern, 'expected a key type and a public key, such as `ssh-ed25519 AAAA…`')
+    .exactOptional(),
+  sshHost: z.string('expected a host name').refine(isHostName, 'expected a host name').exactOptional(),
 });
 
 const platform = z.enum(platformNames, 'expected `openshift` or `kubeadm`');

@@ -41,12 +41,16 @@ export function etcdContext(
       },
       bringRevision: () => ensureNewRevision(etcdRun, line),
       verifyQuorumGuardRestored: () => verifyQuorumGuardRestored(plan.cluster, label),
-      withdraw: (reason, because, fact) => {
-        const evidence = [{ fact, source: `the snapshot taken on ${plan.pins.executor.node}` }];
-        run.withdrawn = { verdict: refuseFor({ reason, because, evidence }), faultGone: false };
-        return postpone(fact);
-      },
+      withdraw: snapshotWithdrawal(run, plan.pins.executor.node),
     };
+  };
+}
+
+export function snapshotWithdrawal(run: Run, executor: string): EtcdContext['withdraw'] {
+  return (reason, because, fact) => {
+    const evidence = [{ fact, source: `the snapshot taken on ${executor}` }];
+    run.withdrawn = { verdict: refuseFor({ reason, because, evidence }), faultGone: false };
+    return postpone(fact);
   };
 }
 

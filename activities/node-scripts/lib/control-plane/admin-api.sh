@@ -28,3 +28,11 @@ admin_api::connect() {
 admin_api::request() {
     curl -q -sS --noproxy '*' -m 30 --unix-socket "$WORK_DIR/api" "${@:2}" "http://localhost$1"
 }
+
+# Runs kubectl against the local API server. Needs no proxy.
+# Arguments: ARGUMENT...
+admin_api::kubectl() {
+    platform::find_admin_access
+    "$(command -v kubectl || command -v oc)" --kubeconfig="$ADMIN_KUBECONFIG" "${ADMIN_FLAGS[@]}" \
+        --cache-dir="$WORK_DIR/kubectl" --request-timeout=20s "$@"
+}

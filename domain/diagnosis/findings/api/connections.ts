@@ -9,6 +9,7 @@ import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/r
 import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
 import { explainUnresolvedName, failedLookups } from '../../configuration/endpoint.ts';
+import { adviceOnLoss } from '../../configuration/machine.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -127,7 +128,11 @@ export const reachabilityFindings = {
       const headline = `${master.name} is not Ready and cannot be inspected`;
       return {
         severity: 'critical',
-        ...(isReached(master) ? { headline } : {}),
+        ...(isReached(master)
+          ? { headline }
+          : {
+              fix: `Check its power, network and console. ${adviceOnLoss(master.name, observation, 'If it is gone for good')}`,
+            }),
         sentence:
           errors.length === 0 ? sentence : `${sentence}, and the other masters cannot reach it either`,
         evidence,

@@ -1,6 +1,7 @@
 import type { MasterObservation } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
-import { isReset } from '../../configuration/machine.ts';
+import { platformOf } from '../../../platform/index.ts';
+import { adviceOnLoss, isReset } from '../../configuration/machine.ts';
 import { configurationOf } from '../../configuration/units.ts';
 import { type FindingDefinition, type Occurrence, onEachMaster } from '../../definition.ts';
 
@@ -9,7 +10,7 @@ export const machineFindings = {
   MasterReset: {
     headline: 'NODE was reset or reinstalled',
     explainsAll: true,
-    find: ({ observation: { masters } }) => {
+    find: ({ observation, observation: { masters } }) => {
       const reset = masters.filter(isReset);
       const survivor = masters.find(({ apiServer }) => valueOf(apiServer)?.healthy);
       const state =
@@ -21,22 +22,29 @@ export const machineFindings = {
           headline: `${which} was reset or reinstalled`,
           sentence: `${which} ${state}`,
           evidence: reset.flatMap(missingFiles),
-          fix: 'Restore its files and data from a backup.',
+          fix: platformOf(observation).advice.afterTotalLoss,
         };
       }
-      return reset.map((master): Occurrence => ({
-        severity: 'critical',
-        node: master.name,
-        sentence: `${master.name} ${state}, and must join the cluster again`,
-        evidence: missingFiles(master),
-        fix: `${survivor ? 'Remove' : 'Once the API works, remove'} its old etcd member and Node, then join it as a control plane node.`,
-      }));
+      return reset.map((master): Occurrence => {
+        const found: Occurrence = {
+          severity: 'critical',
+          node: master.name,
+          sentence: `${master.name} ${state}, and must join the cluster again`,
+          evidence: missingFiles(master),
+        };
+        return Object.assign(
+          found,
+          survivor
+            ? { remedy: { runbook: 'MasterReplacement', target: master.name } }
+            : { fix: adviceOnLoss(master.name, observation, 'To join it again') },
+        );
+      });
     },
   },
 
   HostKeyRejected: {
     headline: 'the SSH host key of NODE has changed or is unknown',
-    find: onEachMaster(({ master }) => {
+    find: onEachMaster(({ master }, { observation }) => {
       const { name, address, kubelet } = master;
       if (kubelet.known || !kubelet.why.includes('Host key verification failed')) return undefined;
       return {
@@ -44,7 +52,7 @@ export const machineFindings = {
         sentence: `an SSH server responds at ${address}, but not with a host key that is known for ${name}. The machine may have been reinstalled or replaced, or another one may have its address`,
         evidence: [],
         errors: evidenceFrom(kubelet.source, [kubelet.why]),
-        fix: "Read the key's fingerprint on the machine's console before you trust the new key.",
+        fix: `Read the key's fingerprint on the machine's console before you trust the new key. ${adviceOnLoss(name, observation, 'If it was reinstalled')}`,
         commands: ['ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub'],
       };
     }),

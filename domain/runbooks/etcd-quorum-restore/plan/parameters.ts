@@ -108,6 +108,9 @@ export function guardWorkflowId(cluster: string, runId: string): string {
   return `guard/${cluster}/${runId}`;
 }
 
+/** Tells OldMemberGuard the name of a master that MasterReplacement has removed. */
+export const masterReplacedSignalName = 'masterReplaced';
+
 export interface QuorumActivityInput {
   cluster: string;
   pins: QuorumParameters;

@@ -1,4 +1,5 @@
 import { toleranceOf } from '../../../cluster/topology.ts';
+import { replaceCommand } from '../../../run/replace-choices.ts';
 import type { PlanResult, PlanSummary } from '../../../run/runbook.ts';
 import { listOf } from '../../../text.ts';
 import { restoreOn } from '../platforms.ts';
@@ -82,7 +83,7 @@ export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
         `workflow ${guardWorkflowId(cluster, pins.runId)}`,
         pins.silent.length === 0
           ? 'Each master joins once its kubelet has a client certificate.'
-          : 'Replace each unreachable master, or power it on while a cpr worker is running, one at a time. The fencing workflow quarantines its old data and lets it rejoin.',
+          : `If ${pins.silent[0]} is gone for good, replace it: \`${replaceCommand(cluster, pins.silent[0]!)}\`. Otherwise, power it on while a cpr worker is running, one master at a time. The fencing workflow quarantines its old data and lets it rejoin.`,
       ]
     : ['the health check', `"cpr recover ${cluster}" replaces that member once its master is reachable.`];
   return { sentence, serving: true, owed: { what, keptBy }, handOver: nextStep };

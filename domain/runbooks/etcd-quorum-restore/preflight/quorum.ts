@@ -6,6 +6,7 @@ import { listOf } from '../../../text.ts';
 import { restoredAt } from '../data-directories.ts';
 import { timeText } from '../facts.ts';
 import {
+  blankMasterReason,
   highestRevision,
   type Inspection,
   lastWriteIn,
@@ -85,7 +86,8 @@ export function signOfLife(inspection: Inspection, off: string[]): string | unde
     const ports = new Set(peers.filter(({ node }) => node === name).map(({ port }) => port));
     if (ports.has('open')) return `SSH to ${name} fails, but etcd is running there and cannot be fenced`;
     const isOn = ports.has('refused') || /Connection refused|Permission denied|Host key/.test(seen.why);
-    if (isOn && off.includes(name)) return `${name} is not powered off: its address responds`;
+    if (isOn && seen.why !== blankMasterReason && off.includes(name))
+      return `${name} is not powered off: its address responds`;
   }
   return undefined;
 }

@@ -41,6 +41,12 @@ export interface EtcdParameters extends RunParameters, QuarantineParameters {
   recipient: string;
 }
 
+/** The subset for taking a snapshot and removing a member, which MasterReplacement does too. */
+export interface MemberParameters
+  extends RunParameters, Pick<EtcdParameters, 'clusterId' | 'executor' | 'survivors' | 'recipient'> {
+  target: Pick<EtcdParameters['target'], 'node' | 'member' | 'newPeerUrl'>;
+}
+
 /** The subset of the parameters needed to check whether a goal is reached. */
 export interface GoalParameters extends Pick<
   EtcdParameters,
@@ -56,14 +62,14 @@ export interface MemberRef {
   peerUrls: string[];
 }
 
-export function survivorsIn({ survivors }: EtcdParameters, separator: string): string {
+export function survivorsIn({ survivors }: MemberParameters, separator: string): string {
   return survivors.map(({ node }) => node).join(separator);
 }
 
 /** Every activity receives the approved plan parameters and derives nothing itself. */
-export interface EtcdActivityInput {
+export interface EtcdActivityInput<Params = EtcdParameters> {
   cluster: string;
-  pins: EtcdParameters;
+  pins: Params;
 }
 
 export interface SnapshotTaken {

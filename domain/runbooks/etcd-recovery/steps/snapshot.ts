@@ -2,8 +2,11 @@ import { shownRecipient } from '../../../backups/record.ts';
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
-import type { StepText } from '../../../run/step.ts';
-import { deletionHint, type EtcdStep } from '../context.ts';
+import type { Step, StepText } from '../../../run/step.ts';
+import { deletionHint, type SnapshotContext } from '../context.ts';
+import type { MemberParameters } from '../plan/parameters.ts';
+
+type SnapshotStep = Step<{ pins: MemberParameters }, SnapshotContext>;
 
 /**
  * Reading, writing or sending a full database takes minutes and loads the healthy members, so attempts are few and
@@ -59,7 +62,7 @@ export function snapshotNote(
   return `${path} on ${node}: etcd snapshot at ${details}. It contains every Secret in the cluster. ${deletionHint(node, snapshotDirectory(runId))}`;
 }
 
-export const snapshot: EtcdStep = {
+export const snapshot: SnapshotStep = {
   id: 'snapshot',
   title: 'Take an etcd snapshot',
   text: ({ pins }) => snapshotText(pins, 'the whole cluster', 'when the snapshot was started'),
@@ -86,7 +89,7 @@ export const snapshot: EtcdStep = {
     `Check that etcd on ${executor.node} responds and has enough disk space, then retry. Only this run’s snapshot directory has been changed.`,
 };
 
-export const copyOffNode: EtcdStep = {
+export const copyOffNode: SnapshotStep = {
   id: 'copy-off-node',
   title: 'Copy the snapshot off the cluster',
   text: ({ pins: { executor, recipient } }) => ({

@@ -1,0 +1,49 @@
+import { perPlatform } from '../../../domain/platform/index.ts';
+import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import {
+  hasNoEtcd,
+  type ReplacementObservation,
+} from '../../../domain/runbooks/master-replacement/observation.ts';
+import type { ClusterRegistry } from '../../cluster-registry.ts';
+import { readingOf } from '../../cluster/readings.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import { observeEtcd } from '../../etcd/observe/observe-etcd.ts';
+import { inspectInstallation } from '../../platform/read-installation.ts';
+import { findNode, inspectJoin } from './inspect-join.ts';
+
+export type InspectInput = Pick<RecoveryRequest, 'cluster' | 'node' | 'replace'>;
+
+const inspectOn = perPlatform<
+  (...args: Parameters<typeof inspectJoin>) => Promise<Partial<ReplacementObservation>>
+>({
+  kubeadm: inspectJoin,
+  openshift: async () => ({}),
+});
+
+/** Unreadable values are returned as unknown. Without `node`, the first blank master is the one to replace. */
+export async function inspectReplacement(
+  registry: ClusterRegistry,
+  access: ClusterAccess,
+  { node, replace }: InspectInput,
+): Promise<ReplacementObservation> {
+  const { cluster, signal } = access;
+  const observing = observeEtcd(access);
+  const name = node ?? (await observing).masters.find(hasNoEtcd)?.name ?? '';
+  const entry = Object.hasOwn(cluster.masters, name) ? cluster.masters[name] : undefined;
+  const isRescue = cluster.session !== undefined;
+  if (!entry) return { ...(await observing), isRescue };
+  const [etcd, nodeUid, own] = await Promise.all([
+    observing,
+    readingOf(
+      findNode(access, name).then((found) => ({ ...(found?.metadata?.uid && { uid: found.metadata.uid }) })),
+      `GET nodes/${name}`,
+    ),
+    inspectOn(cluster)(registry, access, { name, entry }, replace),
+  ]);
+  const others = etcd.masters.flatMap((master) =>
+    master.name === name ? [] : { name: master.name, reading: master.host },
+  );
+  const installation = await inspectInstallation(access, others, etcd.api.known);
+  signal.throwIfAborted();
+  return { ...etcd, ...installation, ...own, old: { name, entry, nodeUid }, isRescue };
+}

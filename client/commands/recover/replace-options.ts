@@ -1,0 +1,43 @@
+import { Option } from 'commander';
+import { type ReplaceChoices, validateReplaceChoices } from '../../../domain/run/replace-choices.ts';
+import type { CprCommand } from '../../declare-command.ts';
+import { failure } from '../../failure.ts';
+import { flagOf } from './restore-options.ts';
+
+export interface ReplaceOptions extends ReplaceChoices {
+  replace?: string;
+}
+
+/** The options that select or configure a repair. */
+export const repairOptions = ['runbook', 'node', 'way', 'snapshot', 'intact', 'setBack', 'off'];
+
+/** Leaves the group open for the command's own options. */
+export function addReplaceOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup('Replacement options (for MasterReplacement):')
+    .addOption(
+      new Option('--replace <master>', 'Master that is gone for good, or was reinstalled').conflicts(
+        repairOptions,
+      ),
+    )
+    .option(
+      '--with <host>',
+      "The blank machine, which joins under its hostname (default: the machine at the master's address, under the master's name)",
+    );
+}
+
+/** Returns undefined without `--replace`. */
+export function replacementOf({ replace: node, with: host, hostKey }: ReplaceOptions) {
+  const replace: ReplaceChoices = {
+    ...(host !== undefined && { with: host }),
+    ...(hostKey !== undefined && { hostKey }),
+  };
+  const [first] = Object.keys(replace);
+  if (node === undefined && first === undefined) return undefined;
+  const fault = node ? validateReplaceChoices(replace, flagOf) : '--replace must name a master';
+  if (node && fault === undefined) return { runbook: 'MasterReplacement', node, replace };
+  throw failure('BadUsage', {
+    what: `${fault}.`,
+    next: 'See `cpr explain MasterReplacement` for these options.',
+  });
+}

@@ -1,0 +1,94 @@
+import { spaceForCopy } from '../../backups/source.ts';
+import { type MasterSettings, minorOf, type NewMachine } from '../../cluster/new-machine.ts';
+import { evidenceFrom } from '../../cluster/reading.ts';
+import { formatDuration, listOf, sizeOf } from '../../text.ts';
+import { type PreflightFailure, preflightFailure, type Refusal } from '../refusals.ts';
+
+export const newMachineRefusals = {
+  MachineNotBlank: {
+    handOver:
+      'Check that you named the right machine. Only if nothing on it is needed, run `sudo kubeadm reset` there, empty its etcd data directory, and try again.',
+  },
+  VersionMismatch: {
+    handOver: 'Install kubeadm and the kubelet of that version on the machine, then try again.',
+  },
+  ImageMissing: {
+    handOver: 'Give the machine access to the registry, or import the images. Then try again.',
+  },
+  MachineNotPrepared: { handOver: 'Correct that on the machine, then try again.', reobserve: 'was-shown' },
+} satisfies Record<string, Refusal>;
+
+type Failure = PreflightFailure<keyof typeof newMachineRefusals>;
+
+/** Working clusters often ignore these. The plan shows them instead. */
+const advisoryChecks = new Set(['SystemVerification', 'NumCPU', 'Mem']);
+/** kubeadm backdates certificates by five minutes. */
+const MAX_SKEW_MS = 4 * 60_000;
+
+/** Whether the machine can run a control plane with these settings, and a database of this size. */
+export function checkNewMachine(
+  machine: NewMachine,
+  settings: MasterSettings,
+  databaseBytes: number,
+): Failure | undefined {
+  const name = `the machine ${machine.hostname}`;
+  const outdated = Object.entries(machine.versions).filter(
+    ([, version]) => minorOf(version) !== minorOf(settings.version),
+  );
+  const checks: [Failure['reason'], string, string[]][] = [
+    ['MachineNotBlank', 'belongs to a cluster or holds etcd data', machine.state],
+    [
+      'MachineNotPrepared',
+      `lacks ${listOf(machine.missingPrograms)}`,
+      machine.missingPrograms.map((program) => `${program} is not installed`),
+    ],
+    [
+      'VersionMismatch',
+      `does not have the cluster's Kubernetes version, ${settings.version}`,
+      outdated.map(([program, version]) => `${program} is ${version || 'of an unknown version'}`),
+    ],
+    ['ImageMissing', 'lacks images of the control plane', machine.missingImages],
+    ['MachineNotPrepared', 'cannot run the control plane', problemsOf(machine, settings, databaseBytes)],
+  ];
+  const [reason, because, facts = []] = checks.find((check) => check[2].length > 0) ?? [];
+  return (
+    reason &&
+    preflightFailure(
+      reason,
+      `${name} ${because}`,
+      evidenceFrom(`${machine.hostname}: inspect-machine.sh`, facts),
+    )
+  );
+}
+
+function problemsOf(machine: NewMachine, settings: MasterSettings, databaseBytes: number): string[] {
+  const { runtimeError, cgroupDriver = settings.cgroupDriver, freeBytes, clockAheadMs } = machine;
+  const needed = 2 * spaceForCopy(databaseBytes);
+  return [
+    runtimeError !== undefined && `the container runtime does not respond: ${runtimeError}`,
+    cgroupDriver !== settings.cgroupDriver &&
+      `the cluster's kubelets use the ${settings.cgroupDriver} cgroup driver: set SystemdCgroup = ${settings.cgroupDriver === 'systemd'} in /etc/containerd/config.toml, and restart containerd`,
+    machine.hasSwap &&
+      !settings.allowsSwap &&
+      'swap is on: run `sudo swapoff -a`, and remove it from /etc/fstab',
+    freeBytes < needed &&
+      `${settings.directories.data} has ${sizeOf(freeBytes)} free, and needs ${sizeOf(needed)}`,
+    Math.abs(clockAheadMs) > MAX_SKEW_MS && `its clock is off by ${formatDuration(Math.abs(clockAheadMs))}`,
+    machine.ports[settings.endpoint] === 'unresolved' &&
+      `the API endpoint ${settings.endpoint} does not resolve: add it to DNS or /etc/hosts`,
+    ...machine.missingPaths.map((path) => `${path} is missing`),
+    ...machine.preflight
+      .filter(({ check }) => !isIgnored(check))
+      .map(({ check, message }) => `kubeadm's check ${check} fails: ${message}`),
+  ].filter((problem) => problem !== false);
+}
+
+/** cpr's own check of the directories accepts `lost+found`. */
+function isIgnored(check: string): boolean {
+  return advisoryChecks.has(check) || check.startsWith('DirAvailable-');
+}
+
+export function preflightWarnings({ preflight }: NewMachine): string[] {
+  const names = new Set(preflight.map(({ check }) => check)).intersection(advisoryChecks);
+  return [...names].map((check) => `The machine fails kubeadm's ${check} check, which is ignored.`);
+}

@@ -1,0 +1,132 @@
+import { factOf, valueOf } from '../../cluster/reading.ts';
+import { describeQuorumImpact } from '../../cluster/topology.ts';
+import { onPlatform } from '../../platform/index.ts';
+import { remediatorsToPause } from '../../run/remediators/pausing.ts';
+import { planSteps, scriptsOf } from '../../run/step.ts';
+import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
+import type { ReplacementDecision } from './context.ts';
+import { checkOldMachine, findMembership, type Membership } from './membership.ts';
+import type { OldMaster, ReplacementObservation } from './observation.ts';
+import type { JoinParameters, ReplacementParameters, ReplacementPlan } from './parameters.ts';
+import { replacementOn } from './platforms.ts';
+import { refuse } from './refusals.ts';
+
+export function decideReplacement(input: ReplacementDecision): Decision<ReplacementPlan> {
+  const { observation, request } = input;
+  const { cluster, masters, old } = observation;
+  const master = masters.find(({ name }) => name === old?.name);
+  if (!old || !master)
+    return request.node === undefined
+      ? refuse('NoMasterLost', 'no master was named, and none is blank', [])
+      : refuse('UnknownNode', `${cluster} has no master ${request.node}`, []);
+  const membership = findMembership(masters, old);
+  if ('kind' in membership) return membership;
+  const common =
+    checkOldMachine(master, masters, membership.member, isReinstalled(observation)) ??
+    commonParameters(input, old, membership);
+  const pins = 'kind' in common ? common : replacementOn(observation).plan(input, common, membership);
+  if ('kind' in pins) return pins;
+  const evidence = [factOf(master.kubelet, `the kubelet of ${old.name}`, ({ detail }) => detail)];
+  if (!master.kubelet.known)
+    return refuse('EvidenceIncomplete', `the Lease of ${old.name} is unknown`, evidence);
+  if (master.kubelet.value.authenticates)
+    return wait(
+      'KubeletRecentlySeen',
+      `the kubelet of ${old.name} was running a moment ago, so its Lease must expire first`,
+      evidence,
+    );
+  return propose(buildPlan(cluster, pins, membership), evidence);
+}
+
+function isReinstalled({ old, join }: ReplacementObservation): boolean {
+  const candidate = valueOf(join?.candidate);
+  return (
+    candidate !== undefined &&
+    'machine' in candidate &&
+    candidate.entry.address === old?.entry.address &&
+    candidate.machine.state.length === 0
+  );
+}
+
+function commonParameters(
+  { observation, runId, scripts }: ReplacementDecision,
+  { name, entry, nodeUid }: OldMaster,
+  { clusterId, survivors, member, remaining }: Membership,
+): Omit<ReplacementParameters, 'summary'> | Refuse {
+  const { api, remediators, copies, isRescue } = observation;
+  if (!api.known)
+    return refuse('ApiUnreachable', 'the API does not respond', [{ fact: api.why, source: api.source }]);
+  if (!nodeUid.known || !remediators.known || !copies.known) {
+    const evidence = [nodeUid, remediators, copies].flatMap((one) =>
+      one.known ? [] : { fact: one.why, source: one.source },
+    );
+    return refuse('EvidenceIncomplete', 'the cluster could not be read completely', evidence);
+  }
+  return {
+    runId,
+    scripts: Object.fromEntries(
+      scriptsOf(replacementOn(observation).steps).map((script) => [script, scripts[script] ?? '']),
+    ),
+    ...onPlatform(observation),
+    clusterId,
+    target: { node: name, ...(member && { member: { id: member.id, peerUrls: member.peerUrls } }) },
+    executor: survivors[0],
+    survivors,
+    recipient: copies.value.recipient,
+    old: { entry, ...nodeUid.value },
+    remediators: remediatorsToPause(remediators.value),
+    remaining,
+    isRescue,
+  };
+}
+
+function buildPlan(
+  cluster: string,
+  pins: ReplacementParameters,
+  { member, survivors }: Membership,
+): ReplacementPlan {
+  const { node } = pins.target;
+  const steps = planSteps(replacementOn(pins).steps, { pins }, node);
+  const isVoter = member?.learner === false;
+  const count = { voters: survivors.length + Number(isVoter), healthy: survivors.length };
+  return {
+    runbook: 'MasterReplacement',
+    cluster,
+    target: node,
+    because: `${node} no longer runs a control plane, and ${member ? 'its etcd member is still listed' : 'has no etcd member'}.`,
+    steps,
+    proof: steps.filter(({ id }) => id.startsWith('verify')).map(({ proof }) => proof),
+    residualRisk: describeQuorumImpact(count, isVoter ? 'remove' : 'removed').filter((line) =>
+      line.startsWith('Until '),
+    ),
+    pins,
+  };
+}
+
+/** Whether a new plan concerns the same machines and members. The run may already have removed the old ones. */
+export function isSameReplacement(approved: ReplacementParameters, now: ReplacementParameters): boolean {
+  const { member = approved.target.member } = now.target;
+  const { uid = approved.old.uid } = now.old;
+  return (
+    identityOf(approved) === identityOf(now) &&
+    member?.id === approved.target.member?.id &&
+    uid === approved.old.uid
+  );
+}
+
+function identityOf({
+  clusterId,
+  survivors,
+  target,
+  machine,
+  source,
+}: ReplacementParameters & Partial<JoinParameters>): string {
+  return JSON.stringify([
+    clusterId,
+    survivors.map(({ memberId }) => memberId).toSorted(),
+    target.node,
+    machine?.id,
+    machine?.address,
+    source?.sha256,
+  ]);
+}

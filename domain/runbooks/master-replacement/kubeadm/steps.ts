@@ -1,0 +1,179 @@
+import { upTo } from '../../../run/context.ts';
+import { newMasterProof } from '../../../run/postconditions/new-master.ts';
+import { replaceCommand } from '../../../run/replace-choices.ts';
+import type { ReplacementContext, ReplacementStep } from '../context.ts';
+import { isGuarded, type JoinParameters } from '../parameters.ts';
+import { pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
+
+type JoinStep = ReplacementStep<JoinParameters>;
+
+const inputOf = ({ plan: { cluster, pins } }: ReplacementContext<JoinParameters>) => ({ cluster, pins });
+
+const abortMeans =
+  'a machine that has not finished joining is made blank again, and the other masters keep quorum; the old member and Node stay removed';
+/** After a crash, attempts wait in turn for the kubeadm that is still running. */
+const joinTimeouts = { ...upTo(20), retry: { maximumInterval: '5s', maximumAttempts: 40 } } as const;
+
+const removeMaster: JoinStep = {
+  id: 'remove-master',
+  title: 'Remove the old member and Node',
+  text: ({
+    pins: {
+      target: { node, member },
+      old,
+      executor,
+      clusterId,
+    },
+  }) => ({
+    sentence: `Remove the old member and Node of ${node} through ${executor.node}`,
+    changes: [
+      ...(member
+        ? [
+            {
+              what: `member ${member.id} of cluster ${clusterId}, peer URL ${member.peerUrls.join(', ')}`,
+              from: 'listed, not responding',
+              to: 'removed; its ID is never reused',
+            },
+          ]
+        : []),
+      {
+        what: `Node ${node}`,
+        from: old.uid ? `UID ${old.uid}` : 'absent',
+        to: 'deleted, with its labels and taints',
+      },
+    ],
+    risk: 'irreversible',
+    pointOfNoReturn: true,
+    proof: 'no member lists the old one, and the Node is gone',
+  }),
+  script: 'change-member.sh',
+  alsoRuns: ['delete-node.sh', 'fence-master.sh'],
+  async run(context) {
+    await context.recheck();
+    // If no worker takes it in time, a retry rechecks first.
+    const timeouts = { startToCloseTimeout: '4m', scheduleToCloseTimeout: '6m' } as const;
+    const result = await context.pastPointOfNoReturn(
+      () => context.activities.removeMaster(inputOf(context), timeouts),
+      abortMeans,
+    );
+    if (isGuarded(context.plan.pins)) await context.startGuard();
+    return result;
+  },
+};
+
+const recordMaster: JoinStep = {
+  id: 'record-master',
+  title: "Update cpr's list of masters",
+  text: ({
+    pins: {
+      target,
+      old,
+      machine: { name, entry },
+      isRescue,
+    },
+  }) => ({
+    sentence: "Update cpr's list of masters, and the names in its roles",
+    changes: {
+      what: isRescue ? "this rescue's state" : 'the inventory',
+      from: `${target.node} at ${old.entry.address}`,
+      to: `${name} at ${entry.address}${entry.hostKey ? `, host key ${entry.hostKey}` : ''}`,
+    },
+    undo: 'not needed: a later run continues with this machine',
+    proof: 'the worker uses the new entry',
+  }),
+  script: 'update-roles.sh',
+  async run(context) {
+    const { unsaved, ...result } = await context.activities.recordMaster(inputOf(context));
+    const {
+      cluster,
+      pins: {
+        machine: { name, entry },
+        isRescue,
+      },
+    } = context.plan;
+    // Without its member and Node, a rescue would not find the machine again.
+    const again = replaceCommand(cluster, name, isRescue ? { with: entry.sshHost ?? entry.address } : {});
+    context.keep('inventory', unsaved);
+    context.keep('missing', `${name} has not joined. After an abort, start again with \`${again}\`.`);
+    return result;
+  },
+};
+
+const copyFiles: JoinStep = {
+  id: 'copy-files',
+  title: 'Copy the CAs and shared files',
+  text: ({ pins: { executor, machine, source } }) => ({
+    sentence: `Copy the CAs and shared files from ${executor.node} to ${machine.name}, in memory`,
+    target: machine.name,
+    changes: {
+      what: source.shared.join(', '),
+      from: 'as on the blank machine',
+      to: `as on ${executor.node}`,
+    },
+    undo: 'the copies are removed',
+    proof: 'the files have the approved hash',
+  }),
+  script: 'install-files.sh',
+  alsoRuns: ['export-files.sh'],
+  run: (context) => context.activities.copySharedFiles(inputOf(context)),
+  rollback: (context) => context.activities.removeInstalledFiles(inputOf(context)),
+  alwaysRollBack: true,
+};
+
+const join: JoinStep = {
+  id: 'join',
+  title: ({ pins }) => `Join ${pins.machine.name} with kubeadm`,
+  text: ({ pins: { executor, machine, peerUrl } }) => ({
+    sentence: `Join ${machine.name} with kubeadm, using a temporary bootstrap token and the static pod settings of ${executor.node}`,
+    target: machine.name,
+    changes: [
+      { what: `member at ${peerUrl}`, from: 'absent', to: 'a learner, then a voter' },
+      { what: `Node ${machine.name}`, from: 'absent', to: 'a control plane node' },
+    ],
+    undo: 'the member of an unfinished join is removed, and then its Node and files',
+    proof: 'kubeadm succeeds, and the token is deleted',
+  }),
+  script: 'join-master.sh',
+  alsoRuns: ['join-token.sh', 'reset-join.sh'],
+  async run(context) {
+    const result = await context.activities.joinMaster(inputOf(context), joinTimeouts);
+    context.keep('missing', undefined);
+    return result;
+  },
+  rollback: (context) => context.activities.rollBackJoin(inputOf(context), joinTimeouts),
+  alwaysRollBack: true,
+  advice: ({ pins }) =>
+    `Fix what the error reports, then retry. Both a retry and an abort first remove the unfinished member, so etcd keeps quorum. Do not power off or reset ${pins.machine.name} before that.`,
+};
+
+const verify: JoinStep = {
+  id: 'verify-join',
+  title: 'Verify the new master',
+  verifies: true,
+  text: ({ pins: { machine } }) => ({
+    sentence: `Verify the new master ${machine.name}`,
+    target: machine.name,
+    proof: newMasterProof,
+  }),
+  run(context) {
+    const { soakMs, plan } = context;
+    const others = plan.pins.survivors.map(({ node }) => node);
+    return context.activities.verifyNewMaster(
+      { ...inputOf(context), others, soakMs },
+      upTo(12 + Math.ceil(soakMs / 60_000)),
+    );
+  },
+  advice: () =>
+    'The master has joined. Run `cpr diagnose` to see what it lacks, such as a network plugin, then retry.',
+};
+
+export const joinSteps: readonly JoinStep[] = [
+  ...snapshotSteps,
+  pauseRemediators,
+  removeMaster,
+  recordMaster,
+  copyFiles,
+  join,
+  verify,
+  resumeRemediators,
+];

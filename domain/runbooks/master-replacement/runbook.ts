@@ -1,0 +1,43 @@
+import { platformNames } from '../../platform/platform.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
+import { replaceCommand } from '../../run/replace-choices.ts';
+import type { PlanResult } from '../../run/runbook.ts';
+import { listOf } from '../../text.ts';
+import { decideReplacement } from './decide.ts';
+import type { ReplacementPlan } from './parameters.ts';
+import { replacementOn } from './platforms.ts';
+import { replacementRefusals } from './refusals.ts';
+
+/** Replaces a master that is gone for good, while the others have quorum. */
+export const masterReplacement = defineRunbook({
+  name: 'MasterReplacement',
+  title: 'Replace a master',
+  purpose: 'removes its old etcd member and Node, and joins the machine again',
+  refusals: replacementRefusals,
+  healthyRefusal: 'NoMasterLost',
+  decide: decideReplacement,
+  needsLocalEtcd: true,
+  steps: [...new Set(platformNames.flatMap((platformName) => replacementOn({ platformName }).steps))],
+  detailActivity: 'inspectReplacement',
+  healthCheckInput: ({ closer, ...input }) => ({ ...input, observation: closer }),
+  summary: ({ target, because, pins }) => ({
+    title: `${target} was lost`,
+    problem: because,
+    success: 'Recovered when the new master is Ready, and its etcd member is a healthy voter.',
+    ...pins.summary,
+  }),
+  achieved,
+  oneAfterAnother: true,
+});
+
+function achieved({ cluster, target, pins: { remaining, summary } }: ReplacementPlan): PlanResult {
+  const sentence = `${target} was replaced.`;
+  const [next] = remaining;
+  if (next === undefined) return { sentence, handOver: summary.afterwards };
+  return {
+    sentence,
+    serving: true,
+    owed: { what: `A replacement for ${listOf(remaining)}`, keptBy: 'the health check' },
+    handOver: `Replace ${next} next: \`${replaceCommand(cluster, next)}\`. ${summary.afterwards}`,
+  };
+}

@@ -1,0 +1,27 @@
+import { pausingSteps } from '../../run/remediators/steps.ts';
+import { copyOffNode, snapshot } from '../etcd-recovery/steps/snapshot.ts';
+import type { ReplacementStep } from './context.ts';
+import type { ReplacementParameters } from './parameters.ts';
+
+/** The steps that both platforms have. */
+
+export const snapshotSteps: ReplacementStep[] = [
+  { ...snapshot, alsoRuns: ['read-members.sh'] },
+  // No data is moved or deleted, so a cluster without storage for copies is not refused.
+  { ...copyOffNode, when: ({ pins }) => pins.recipient !== '' },
+];
+
+export const { pauseRemediators, resumeRemediators } = pausingSteps<{ pins: ReplacementParameters }>({
+  paused: 'paused by this run',
+  pause: () => ({
+    sentence: 'Pause health checks that might start the old machine or reboot the new one',
+    undo: 'resume only these health checks',
+    proof: 'each health check is paused',
+  }),
+  resume: () => ({
+    sentence: 'Resume health checks that this run paused',
+    undo: 'not needed: they were active before',
+    proof: 'no health check is still paused by this run',
+    skipMeans: 'the health checks stay paused until you resume them',
+  }),
+});
