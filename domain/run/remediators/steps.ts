@@ -8,7 +8,7 @@ interface PausingPlanInput {
   pins: RunParameters & { remediators?: PlannedRemediator[] };
 }
 
-interface PausingContext {
+export interface PausingContext {
   plan: { cluster: string; pins: PausingPlanInput['pins'] };
   activities: RemediatorActivities;
 }

@@ -35,6 +35,7 @@ export async function bootBlankMachine(
 
 /** As the Kubernetes documentation describes it: in the manifests, so that kubeadm's ConfigMap does not know of it. */
 export async function encryptSecrets(lab: Lab): Promise<void> {
+  if (await lab.kubectl(['get', 'secret', 'drill', '--ignore-not-found'])) return;
   const providers = [
     { aescbc: { keys: [{ name: 'drill', secret: btoa('0123456789abcdef') }] } },
     { identity: {} },
@@ -70,7 +71,7 @@ export async function encryptSecrets(lab: Lab): Promise<void> {
     'master-0',
     'bash',
     '-c',
-    `${localKubectl} get secret drill || ${localKubectl} create secret generic drill --from-literal=key=value`,
+    `${localKubectl} create secret generic drill --from-literal=key=value`,
   );
 }
 
