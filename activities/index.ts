@@ -10,6 +10,7 @@ import { createPodTransport } from './connections/pod/pod-transport.ts';
 import { createNewMachineActivities } from './new-machine/activities.ts';
 import { createOverrideActivities } from './overrides/activities.ts';
 import { createRenewalActivities } from './runbooks/control-plane-certificates/activities.ts';
+import { createRebuildActivities } from './runbooks/control-plane-rebuild/activities.ts';
 import { createQuorumActivities } from './runbooks/etcd-quorum-restore/activities.ts';
 import { createEtcdActivities } from './runbooks/etcd-recovery/activities.ts';
 import { createEtcdSpaceActivities } from './runbooks/etcd-space/activities.ts';
@@ -51,6 +52,7 @@ export function createClusterActivities(
     ...createRepairActivities(registry),
     ...createNewMachineActivities(registry),
     ...createReplacementActivities(registry, saveMaster),
+    ...createRebuildActivities(registry),
     ...createBackupActivities(registry),
   };
 }

@@ -21,6 +21,7 @@ import { simulatedOverrides } from './overrides.ts';
 import { describeMovedMasters } from './runbooks/address-change.ts';
 import { describeMisconfigurations } from './runbooks/configuration.ts';
 import { simulatedRenewal, withCertificates } from './runbooks/control-plane-certificates.ts';
+import { simulatedRebuild } from './runbooks/control-plane-rebuild.ts';
 import { simulatedEtcdSpace } from './runbooks/etcd-space.ts';
 import { simulatedKubeletRestart } from './runbooks/kubelet-restart.ts';
 import { describeBlankMasters, simulatedReplacement } from './runbooks/master-replacement.ts';
@@ -65,6 +66,7 @@ export function activitiesOn(
     ...simulatedKubeletRestart(cluster, clock),
     ...simulatedNodeCertificate(cluster, clock),
     ...simulatedEtcdSpace(cluster),
+    ...simulatedRebuild(etcd, clock),
     ...simulatedRenewal(cluster, clock),
     ...simulatedRepairs(cluster, observeWithHosts),
     ...simulatedQuorumActions(etcd, clock),

@@ -82,8 +82,8 @@ export interface SimulatedNode {
   pki?: SimulatedPki;
   /** Why the kubelet exits: swap is on, or its configuration was edited. */
   misconfigured?: { fault: 'swap' | 'edit'; isRepaired: boolean };
-  /** How far MasterReplacement has come on a reinstalled master. */
-  blank?: { hasNode: boolean; hasFiles: boolean };
+  /** How far a run has come on a reinstalled master. */
+  blank?: { hasNode: boolean; hasFiles: boolean; hasData?: boolean; isRenewed?: boolean };
   /** A kubeadm master's new address, and the scripts of AddressChange that have run. */
   moved?: { from: string; to: string; done: string[] };
 }

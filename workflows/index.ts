@@ -1,6 +1,7 @@
 /** The workflow types, named as in the Web UI. See README.md. */
 export { Cleanup } from './runbooks/cleanup.ts';
 export { ControlPlaneCertificates } from './runbooks/control-plane-certificates.ts';
+export { ControlPlaneRebuild } from './runbooks/control-plane-rebuild.ts';
 export { EtcdQuorumRestore } from './runbooks/etcd-quorum-restore.ts';
 export { EtcdRecovery } from './runbooks/etcd-recovery.ts';
 export { EtcdSpace } from './runbooks/etcd-space.ts';

@@ -3,6 +3,7 @@ import type { MasterEntry } from '../../domain/cluster/master-entry.ts';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
 import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { failure } from '../failure.ts';
+import type { OpenBackup } from '../runbooks/control-plane-rebuild/backup.ts';
 import type { ApiTarget } from './api/kubeconfig.ts';
 import type { NodeTransport } from './node/transport.ts';
 import type { Bucket } from './storage/object-store.ts';
@@ -42,6 +43,8 @@ export interface ClusterConnection extends OnPlatform {
 export interface Session {
   transportTo(cluster: ClusterConnection): NodeTransport;
   apiTarget(): Promise<ApiTarget>;
+  /** Set by `cpr rescue --from`. */
+  backup?: OpenBackup;
   /** Called after the new machine `name` has taken the place of `old` among the masters. */
   replaceMaster(old: string, name: string): Promise<void>;
 }

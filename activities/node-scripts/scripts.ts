@@ -77,6 +77,8 @@ export const nodeScripts = [
   'inspect-machine.sh',
   'probe-ports.sh',
   'install-files.sh',
+  'restore-data.sh',
+  'commit-rebuild.sh',
   'export-files.sh',
   'delete-node.sh',
   'update-roles.sh',

@@ -89,4 +89,5 @@ export type RunbookName =
   | 'EtcdQuorumRestore'
   | 'MasterReplacement'
   | 'ControlPlaneCertificates'
+  | 'ControlPlaneRebuild'
   | 'Cleanup';

@@ -24,7 +24,7 @@ export interface Runbook<
   /** The workflow type, and the heading of the runbook's page in docs/runbooks/. */
   name: P['runbook'];
   /** The command that starts the runbook. `recover` inspects the cluster to choose one. */
-  command: 'recover' | 'clean';
+  command: 'recover' | 'clean' | 'rescue';
   /** Shown in the Web UI for a run of this runbook. */
   title: string;
   /** Completes "<name> …" in the prompt to start the runbook. */

@@ -6,6 +6,7 @@ import { cleanup } from './cleanup/runbook.ts';
 import { configurationRepair } from './configuration-repair/runbook.ts';
 import { configurationRollback } from './configuration-rollback/runbook.ts';
 import { controlPlaneCertificates } from './control-plane-certificates/runbook.ts';
+import { controlPlaneRebuild } from './control-plane-rebuild/runbook.ts';
 import { etcdQuorumRestore } from './etcd-quorum-restore/runbook.ts';
 import { etcdRecovery } from './etcd-recovery/runbook.ts';
 import { etcdSpace } from './etcd-space/runbook.ts';
@@ -32,6 +33,7 @@ export const runbooks: readonly Runbook[] = [
   etcdQuorumRestore,
   masterReplacement,
   controlPlaneCertificates,
+  controlPlaneRebuild,
   cleanup,
 ];
 

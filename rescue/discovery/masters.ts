@@ -116,6 +116,6 @@ function notAMaster({ login, name, role, server }: Machine): RescueError {
     role === 'none'
       ? `No kubeadm or OpenShift installation was found on ${who}.`
       : `${who} is a worker node: it has no control plane manifests.${hint}`,
-    'Name a master (a control plane node) instead: `cpr rescue user@master`.',
+    `Name a master (a control plane node) instead: \`cpr rescue user@master\`.${role === 'none' ? ' If none is left, add `--from BACKUP --backup-key FILE` to rebuild a kubeadm control plane on this machine.' : ''}`,
   );
 }

@@ -1,7 +1,9 @@
+import { type BackupContents, nodeNameFor } from '../../domain/runbooks/control-plane-rebuild/observation.ts';
 import { logIn, type LoginContext } from '../ssh/login.ts';
-import { parseDestination } from '../ssh/routes.ts';
+import { parseDestination, type Route } from '../ssh/routes.ts';
 import type { Discovery } from './discover.ts';
 import { inspectMachine, type Machine } from './machine.ts';
+import { mastersOf } from './masters.ts';
 
 /** Logs in to a machine that is not part of the cluster yet, by default as on the master `known`. */
 export async function reachNewMachine(
@@ -30,4 +32,23 @@ export async function addReplacement(
     addresses: [address],
   } = await reachNewMachine(first, destination, context);
   if (role === 'none' && address && Object.keys(masters).length % 2 === 0) masters[old] ??= { address };
+}
+
+/** For a rebuild, the one machine is the whole cluster. The runbook checks that it is blank. */
+export async function discoverForRebuild(
+  route: Route,
+  backup: BackupContents,
+  context: LoginContext,
+): Promise<Discovery> {
+  const machine = await inspectMachine(await logIn(route, context), context.signal);
+  const first = {
+    ...machine,
+    name: nodeNameFor(backup, machine.name, machine.addresses),
+    apiPort: backup.settings.ports.api,
+  };
+  const masters = mastersOf(
+    [first],
+    backup.members.filter(({ name }) => name === first.name),
+  );
+  return { first, reached: [first], masters, unreachable: new Map(), sudo: context.sudo, warnings: [] };
 }

@@ -22,6 +22,7 @@ const allowedWhilePaused: readonly (keyof Activities)[] = [
   'measureEtcdSpace',
   'surveyEtcd',
   'inspectCertificates',
+  'inspectRebuild',
   'readEtcdGate',
   'readLease',
   'recordCsrs',

@@ -1,3 +1,4 @@
+import { createReadStream } from 'node:fs';
 import { Decrypter } from 'age-encryption';
 import {
   clustersIn,
@@ -12,14 +13,16 @@ import { type ObjectStore, StorageError } from '../../activities/connections/sto
 import {
   createSnapshotReader,
   type FileChunk,
+  type SnapshotDigest,
 } from '../../activities/connections/storage/snapshot-reader.ts';
 import { type Location, openStore } from '../../activities/connections/storage/stores.ts';
-import { keyOf } from '../../domain/backups/record.ts';
+import { type CopyRecord, keyOf } from '../../domain/backups/record.ts';
 
 /** Reads encrypted copies for the `cpr` command, which needs neither Temporal nor a worker for that. */
 
 export { newestFirst } from '../../activities/connections/storage/copies.ts';
 export { allLocations } from '../../activities/connections/storage/stores.ts';
+export { type OpenBackup, readBackup } from '../../activities/runbooks/control-plane-rebuild/backup.ts';
 export type { Location, OnProgress };
 
 export interface OpenCopy extends StoredCopy {
@@ -54,35 +57,57 @@ export class CopyFault extends Error {}
  * Yields the files in a copy, chunk by chunk. Throws at the end unless the snapshot matches its record and its trailer,
  * so nothing may be used before then. `onProgress` may throw to stop it.
  */
-export async function* decryptFiles(
+export function decryptFiles(
   { store, record }: OpenCopy,
   identities: string[],
   onProgress: OnProgress,
 ): AsyncGenerator<FileChunk> {
+  return decrypt(() => store.read(nameOf(record)), identities, onProgress, record);
+}
+
+/** Like `decryptFiles`, for a backup that was downloaded without its record. */
+export function decryptBackupFile(
+  path: string,
+  identities: string[],
+  onProgress: OnProgress,
+): AsyncGenerator<FileChunk> {
+  return decrypt(() => createReadStream(path), identities, onProgress);
+}
+
+async function* decrypt(
+  read: () => AsyncIterable<Uint8Array>,
+  identities: string[],
+  onProgress: OnProgress,
+  record?: CopyRecord,
+): AsyncGenerator<FileChunk> {
   const decrypter = new Decrypter();
   for (const identity of identities) decrypter.addIdentity(identity);
   const ready: FileChunk[] = [];
-  const reader = createSnapshotReader(keyOf(record).kind, (chunk) => ready.push(chunk));
+  const reader = createSnapshotReader(record ? keyOf(record).kind : 'backup', (chunk) => ready.push(chunk));
   let done = 0;
   try {
-    for await (const plain of await decrypter.decrypt(ReadableStream.from(store.read(nameOf(record))))) {
+    for await (const plain of await decrypter.decrypt(ReadableStream.from(read()))) {
       await reader.write(plain);
       onProgress((done += plain.length));
       yield* ready.splice(0);
     }
-    const { bytes, sha256, trailerMatches } = await reader.finish();
+    const faults = faultsOf(await reader.finish(), record);
     yield* ready.splice(0);
-    const faults = [
-      bytes !== record.bytes && `the snapshot has ${bytes} bytes, expected ${record.bytes}`,
-      sha256 !== record.sha256 && 'the snapshot’s SHA-256 does not match the verified hash',
-      !trailerMatches && 'the snapshot’s integrity trailer does not match',
-    ].filter(Boolean);
     if (faults.length > 0) throw new CopyFault(faults.join('; '));
   } catch (error) {
     if (error instanceof StorageError || error instanceof CopyFault || (error as Error).name === 'AbortError')
       throw error;
     throw new CopyFault(`the file cannot be decrypted: ${(error as Error).message}`);
   }
+}
+
+function faultsOf(digest: SnapshotDigest, expected: Pick<CopyRecord, 'bytes' | 'sha256'> = digest): string[] {
+  const { bytes, sha256, trailerMatches } = digest;
+  return [
+    bytes !== expected.bytes && `the snapshot has ${bytes} bytes, expected ${expected.bytes}`,
+    sha256 !== expected.sha256 && 'the snapshot’s SHA-256 does not match the verified hash',
+    !trailerMatches && 'the snapshot’s integrity trailer does not match',
+  ].filter((fault) => fault !== false);
 }
 
 export interface CopyCheck {

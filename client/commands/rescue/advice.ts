@@ -8,6 +8,8 @@ export interface Advice {
   command: string;
   /** The same, with the options that determine the first plan. */
   planCommand: string;
+  /** The command that resumes an unfinished repair. */
+  resumeCommand: string;
   inText: (text: string) => string;
   /** For data that has yet to be wrapped into lines, which may split a command. */
   inData: <T>(data: T) => T;
@@ -19,7 +21,8 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   const words = ['cpr', 'rescue', ...(local ? ['--local'] : []), ...hosts, ...flagsOf(options), ...wait];
   if (options.breakGlass) words.push('--break-glass');
   const command = shellCommand(words);
-  const planCommand = shellCommand([...words, ...planFlags(options)]);
+  const planCommand = shellCommand([...words, ...planFlags(options), ...backupFlags(options)]);
+  const resumeCommand = shellCommand([...words, ...backupFlags(options)]);
   const [host, another] = hosts;
   const url = host?.replace(/^(ssh:\/\/)?/, 'ssh://');
   const dryRun = `${planCommand} --dry-run`;
@@ -29,8 +32,8 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
         ? dryRun
         : shellCommand(['cpr', 'diagnose', url, ...flagsOf(options)]),
     status: dryRun,
-    resolve: `${command} --resolve`,
-    abort: `${command} --resolve abort`,
+    resolve: `${resumeCommand} --resolve`,
+    abort: `${resumeCommand} --resolve abort`,
   };
   const name = `(?:${cluster.replaceAll('.', String.raw`\.`)}|<cluster>)(?![\\w-])`;
   const suggested = new RegExp(
@@ -45,6 +48,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   return {
     command,
     planCommand,
+    resumeCommand,
     inText,
     inData: <T>(data: T) =>
       JSON.parse(JSON.stringify(data), (_, value: unknown) =>
@@ -55,7 +59,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
 
 function planFlags(options: RescueOptions): string[] {
   const { runbook, node, way, snapshot, intact, setBack, off, replace } = options;
-  const values = Object.entries({
+  return asFlags({
     runbook,
     node,
     way,
@@ -66,5 +70,14 @@ function planFlags(options: RescueOptions): string[] {
     replace,
     with: options.with,
   });
-  return values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]));
+}
+
+function backupFlags({ from, backupKey, name, run, endpoint, region }: RescueOptions): string[] {
+  return from === undefined ? [] : asFlags({ from, 'backup-key': backupKey, name, run, endpoint, region });
+}
+
+function asFlags(values: Record<string, string | string[] | undefined>): string[] {
+  return Object.entries(values).flatMap(([flag, value]) =>
+    value === undefined ? [] : [`--${flag}`, String(value)],
+  );
 }

@@ -13,6 +13,9 @@ import { joinNonEmpty, labeled } from '../../render/text.ts';
 import { isText, printNote, styleOf } from '../../terminal/output.ts';
 import type { RescueOptions } from './options.ts';
 
+/** A rebuild logs in twice. */
+const passwords = new WeakMap<Context['io'], LoginContext['sudo']>();
+
 /** Logs in to the hosts and finds the other masters, with progress and any prompts that this needs. */
 export function findMasters(
   context: Context,
@@ -60,7 +63,8 @@ export async function withLogins<T>(
     say: (sentence) => io.err(`${sentence}\n`),
     askSecret: (question) => io.askSecret(question, io.signal),
   };
-  const sudo = { password: io.env['CPR_SUDO_PASSWORD'] || undefined };
+  const sudo = passwords.get(io) ?? { password: io.env['CPR_SUDO_PASSWORD'] || undefined };
+  passwords.set(io, sudo);
   // Child processes must not inherit it.
   delete io.env['CPR_SUDO_PASSWORD'];
   try {

@@ -100,12 +100,16 @@ function renderNextStep({ context, advice, runs, state }: Rescue, digest: string
   const { command, planCommand } = advice;
   if (digest !== undefined)
     return `This plan was not executed. To approve exactly this plan:\n  ${runs.length === 1 ? planCommand : command} --digest ${digest.slice(0, SHORT_DIGEST)}`;
-  if (state.record.isRepairing) return wrapKeepingCode(unfinished(command));
+  if (state.record.isRepairing) return wrapKeepingCode(unfinished(advice.resumeCommand));
   const { handOver = '', sentence = '' } = runs.at(-1)?.state.outcome ?? {};
   const inventory = /inventory|clusters\.yaml/.test(sentence + handOver)
     ? 'A rescue has no inventory: name every master on the command line. '
     : '';
-  return labeled('Then', `${inventory}To continue after a manual repair, run:`, styleOf(context), [command]);
+  const { runbook, outcome } = runs.at(-1)?.state ?? {};
+  const isAsked = runs.length === 1 && outcome?.status === 'refused' && runbook === 'MasterReplacement';
+  return labeled('Then', `${inventory}To continue after a manual repair, run:`, styleOf(context), [
+    isAsked ? planCommand : advice.resumeCommand,
+  ]);
 }
 
 function unfinished(command: string): string {
@@ -123,12 +127,12 @@ export function rescueFailure(
   const canceled = {
     what: isRepairing ? 'Interrupted.' : `Canceled. Nothing ${runs.length === 0 ? '' : 'more '}was changed.`,
     next: isRepairing
-      ? unfinished(advice.command)
+      ? unfinished(advice.resumeCommand)
       : `Run \`${runs.length === 0 ? advice.planCommand : advice.command}\` to continue.`,
   };
   const { what, next = '' } = code === 'Cancelled' ? canceled : text;
   const isKept = isRepairing && code !== 'Cancelled' && code !== 'AnotherRecoveryOpen';
-  const lines = [what, ...(isKept ? [unfinished(advice.command)] : []), ...unattended];
+  const lines = [what, ...(isKept ? [unfinished(advice.resumeCommand)] : []), ...unattended];
   return failure(code, { ...text, what: advice.inText(lines.join('\n')), next: advice.inText(next) });
 }
 

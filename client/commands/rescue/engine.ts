@@ -56,7 +56,7 @@ export async function withEngine(
     stop.abort(
       failure('RescueFailed', {
         what,
-        next: `Correct that, then run \`${rescue.advice.command}\` again.`,
+        next: `Correct that, then run \`${rescue.advice.resumeCommand}\` again.`,
         cause: error,
       }),
     );

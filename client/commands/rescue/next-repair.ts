@@ -14,6 +14,7 @@ import { exitCodeOf } from '../diagnose/diagnose.ts';
 import { renderHealth } from '../diagnose/render.ts';
 import { replacementOf } from '../recover/replace-options.ts';
 import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
+import { rebuildRunbook } from './options.ts';
 import { type Rescue, show } from './rescue-context.ts';
 
 export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'replace' | 'breakGlass'> {
@@ -32,6 +33,8 @@ export async function findNextRepair(
 ): Promise<Repair | undefined> {
   const { context, cluster, advice } = rescue;
   const { signal } = context.io;
+  // A blank machine has nothing to diagnose, and afterwards the masters are discovered again.
+  if (cluster.session.backup) return rescue.runs.length === 0 ? { runbook: rebuildRunbook } : undefined;
   // This rescue holds the lock, so no other run is making changes.
   const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
   const diagnosis = await showProgress(context, `Inspecting ${cluster.name}`, (report) =>

@@ -1,11 +1,14 @@
+import { Option } from 'commander';
 import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
 import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import { type CprCommand, parsePort } from '../../declare-command.ts';
-import type { ReplaceOptions } from '../recover/replace-options.ts';
+import { repairOptions, type ReplaceOptions } from '../recover/replace-options.ts';
+import type { CopyOptions } from '../snapshots/find-copies.ts';
 
 export const resolutions = ['retry', 'skip', 'abort', 'discard'] as const;
 
-export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions {
+export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions, CopyOptions {
+  backupKey?: string;
   local?: boolean;
   name?: string;
   dryRun?: boolean;
@@ -29,5 +32,23 @@ export function addSshOptions(command: CprCommand): CprCommand {
     .option('-F, --ssh-config <file>', 'Configuration file (default: ~/.ssh/config)')
     .option('-J, --jump <host>', 'Jump host')
     .option('-p, --port <port>', 'Port', (value) => String(parsePort(value)))
+    .optionsGroup('Options:');
+}
+
+export const rebuildRunbook = 'ControlPlaneRebuild';
+
+export function addRebuildOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup(`Total loss options (for ${rebuildRunbook}, on one blank machine):`)
+    .addOption(
+      new Option(
+        '--from <backup>',
+        'Backup file, or the directory or s3://bucket/prefix that has it',
+      ).conflicts([...repairOptions, 'replace', 'saveKubeconfig']),
+    )
+    .option('--backup-key <file>', "The backup's private key, which stays on this machine")
+    .option('--run <id>', 'Use the backup made by this run (default: the latest)')
+    .option('--endpoint <url>', 'S3 endpoint (default: AWS_ENDPOINT_URL, or Amazon S3)')
+    .option('--region <name>', 'S3 region (default: as for the AWS CLI, or us-east-1)')
     .optionsGroup('Options:');
 }

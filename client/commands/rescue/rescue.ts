@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import { type Declare, durationOption } from '../../declare-command.ts';
 import { addReplaceOptions } from '../recover/replace-options.ts';
 import { addRestoreOptions } from '../recover/restore-options.ts';
-import { addSshOptions, type RescueOptions, resolutions } from './options.ts';
+import { addRebuildOptions, addSshOptions, type RescueOptions, resolutions } from './options.ts';
 
 export const declareRescue: Declare = (parent) => {
   const command = parent
@@ -44,7 +44,7 @@ export const declareRescue: Declare = (parent) => {
         '10s',
       ),
     );
-  addRestoreOptions(addReplaceOptions(addSshOptions(command)))
+  addRebuildOptions(addRestoreOptions(addReplaceOptions(addSshOptions(command))))
     .examples(
       ['cpr rescue ubuntu@10.0.0.11', 'Repair the cluster that this master belongs to'],
       ['cpr rescue -i ~/.ssh/prod -J bastion core@master-0', 'Use a key and a jump host'],
@@ -52,6 +52,10 @@ export const declareRescue: Declare = (parent) => {
       [
         'cpr rescue master-0 --replace master-2 --with new-host',
         'Replace a dead master with a blank machine',
+      ],
+      [
+        'cpr rescue new-host --from s3://backups/etcd --backup-key prod.age-key',
+        'Rebuild the control plane after losing every master',
       ],
       ['cpr rescue master-0 --dry-run', 'In a script, show the plan first'],
       ['cpr rescue master-0 --digest 3f9a0b12c4d5', 'Then approve exactly that plan'],

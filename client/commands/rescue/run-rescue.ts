@@ -3,6 +3,7 @@ import { messageOf } from '../../../domain/text.ts';
 import { adminKubeconfigOn, kubeconfigText } from '../../../rescue/discovery/credential.ts';
 import type { Discovery } from '../../../rescue/discovery/discover.ts';
 import { bestCredential } from '../../../rescue/discovery/machine.ts';
+import { discoverForRebuild } from '../../../rescue/discovery/new-machine.ts';
 import { holdLock } from '../../../rescue/lock.ts';
 import { clusterFrom, clusterNameOf } from '../../../rescue/session.ts';
 import { sshSettingsOf } from '../../../rescue/setup-defaults.ts';
@@ -14,12 +15,17 @@ import { wrap } from '../../render/text.ts';
 import { printNote, printResult } from '../../terminal/output.ts';
 import { claimedName } from '../../user-name.ts';
 import { adviceFor } from './advice.ts';
-import { findMasters, showMasters } from './connect.ts';
+import { findMasters, showMasters, withLogins } from './connect.ts';
 import { endRescue, rescueFailure } from './ending.ts';
 import { findNextRepair } from './next-repair.ts';
 import type { RescueOptions } from './options.ts';
 import type { Rescue } from './rescue-context.ts';
-import { validateOptions, validateResume } from './validate.ts';
+import { validateOptions, validateRebuildResume, validateResume } from './validate.ts';
+
+interface Invocation extends Pick<Rescue, 'context' | 'options' | 'runs'> {
+  hosts: string[];
+  stop: AbortController;
+}
 
 export async function runRescue(outer: Context, hosts: string[], options: RescueOptions): Promise<ExitCode> {
   validateOptions(hosts, options);
@@ -29,23 +35,64 @@ export async function runRescue(outer: Context, hosts: string[], options: Rescue
     pollMs: outer.pollMs / 2,
     io: { ...outer.io, signal: AbortSignal.any([outer.io.signal, stop.signal]) },
   };
-  const { env } = context.io;
+  const invocation = { context, hosts, options, stop, runs: [] };
+  return await (options.from === undefined ? rescueCluster(invocation) : rebuildCluster(invocation));
+}
+
+async function rescueCluster(invocation: Invocation): Promise<ExitCode> {
+  const { context, hosts, options } = invocation;
   const discovery = await findMasters(context, hosts, options, async (named) => {
-    const { record } = (await findRescue(env, named)) ?? {};
+    const { record } = (await findRescue(context.io.env, named)) ?? {};
     return record?.isRepairing || (record?.isWatching && options.resolve !== 'discard')
       ? record.masters
       : undefined;
   });
-  const proposedName = options.name ?? clusterNameOf(discovery);
+  const name = options.name ?? clusterNameOf(discovery);
   if (options.saveKubeconfig !== undefined)
-    return saveKubeconfig(context, discovery, proposedName, options.saveKubeconfig);
+    return saveKubeconfig(context, discovery, name, options.saveKubeconfig);
+  using stack = new DisposableStack();
+  const rescue = await openRescue(invocation, discovery, name, stack);
+  await underLock(rescue, invocation.stop);
+  return await endRescue(rescue, discovery);
+}
+
+/** Once the control plane runs, this continues as an ordinary rescue, which finds the masters that are still missing. */
+async function rebuildCluster(invocation: Invocation): Promise<ExitCode> {
+  const { context, hosts, options, runs } = invocation;
+  const { openBackup } = await import('./open-backup.ts');
+  using stack = new DisposableStack();
+  const backup = await openBackup(context, options, stack);
+  const discovery = await withLogins(context, hosts, options, ([route = {}], logins) =>
+    discoverForRebuild(route, backup.contents, logins),
+  );
+  const rescue = await openRescue(
+    invocation,
+    discovery,
+    options.name ?? backup.cluster ?? clusterNameOf(discovery),
+    stack,
+  );
+  rescue.cluster.session.backup = backup;
+  await underLock(rescue, invocation.stop);
+  if (runs.at(-1)?.state.outcome?.status !== 'healed') return await endRescue(rescue, discovery);
+  stack.dispose();
+  const { from: _from, digest: _digest, resolve: _resolve, ...remaining } = options;
+  return await rescueCluster({ ...invocation, options: remaining });
+}
+
+async function openRescue(
+  { context, hosts, options, runs }: Invocation,
+  discovery: Discovery,
+  proposedName: string,
+  stack: DisposableStack,
+): Promise<Rescue> {
   if (Object.hasOwn(discovery.masters, proposedName))
     throw failure('BadUsage', {
       what: `${proposedName} is the name of a master.`,
       next: 'Choose another --name.',
     });
-  using state = await openState(env, discovery, proposedName);
+  const state = stack.use(await openState(context.io.env, discovery, proposedName));
   validateResume(state.record, options);
+  if (options.from !== undefined) validateRebuildResume(state.record, options);
   const listMasters = () =>
     Object.entries(discovery.masters).map(([name, { address }]) => ({ name, address }));
   await state.update({
@@ -53,22 +100,20 @@ export async function runRescue(outer: Context, hosts: string[], options: Rescue
     masters: listMasters(),
     ssh: await sshSettingsOf(discovery.first.login.route),
   });
-  using cluster = clusterFrom(discovery, state.record.name);
+  const cluster = stack.use(clusterFrom(discovery, state.record.name));
   cluster.session.saveMasters = () => state.update({ masters: listMasters() });
   showMasters(context, cluster.name, discovery);
   const advice = adviceFor(cluster.name, hosts, options);
-  const rescue: Rescue = {
+  return {
     context,
     cluster,
     state,
     advice,
     options: { ...options },
-    runs: [],
+    runs,
     attempted: new Set(),
     unattended: [],
   };
-  await underLock(rescue, stop);
-  return await endRescue(rescue, discovery);
 }
 
 async function underLock(rescue: Rescue, stop: AbortController): Promise<void> {

@@ -7,7 +7,7 @@ import { SHORT_DIGEST } from '../../render/view.ts';
 import { replacementOf } from '../recover/replace-options.ts';
 import { restoreChoices } from '../recover/restore-options.ts';
 import { requireName } from '../setup/options.ts';
-import type { RescueOptions } from './options.ts';
+import { rebuildRunbook, type RescueOptions } from './options.ts';
 
 function badUsage(what: string, next: string): Error {
   return failure('BadUsage', { what, next });
@@ -37,6 +37,35 @@ export function validateOptions(hosts: string[], options: RescueOptions): void {
   if (name !== undefined) requireName(name);
   restoreChoices(options);
   replacementOf(options);
+  validateRebuild(hosts, options);
+}
+
+function validateRebuild(
+  hosts: string[],
+  { from, backupKey, run, endpoint, region, local }: RescueOptions,
+): void {
+  const usage = 'Run `cpr rescue user@new-host --from BACKUP --backup-key FILE`.';
+  if (from === undefined) {
+    if ((backupKey ?? run ?? endpoint ?? region) !== undefined)
+      throw badUsage('No backup was named with --from.', usage);
+  } else if (backupKey === undefined) throw badUsage('--from requires --backup-key.', usage);
+  else if (hosts.length + (local ? 1 : 0) > 1)
+    throw badUsage(
+      '--from takes one machine.',
+      'Rebuild one master first. Then add the others with --replace.',
+    );
+}
+
+/** A rebuild knows only one master, so it must not resume another repair. */
+export function validateRebuildResume(
+  { isRepairing, planned }: RescueRecord,
+  { resolve }: RescueOptions,
+): void {
+  if (isRepairing && resolve !== 'discard' && !planned?.request.includes(`"${rebuildRunbook}"`))
+    throw badUsage(
+      'Another repair of this machine is unfinished.',
+      'Remove --from and its options to resume it, or add `--resolve discard`.',
+    );
 }
 
 /** Checks the options against what an earlier command left. */

@@ -146,11 +146,11 @@ export async function chooseCopy(found: FoundCopies, run?: string, identities?: 
   });
 }
 
-export async function readIdentities(file: string): Promise<string[]> {
+export async function readIdentities(file: string, flag = '--identity'): Promise<string[]> {
   try {
     return identitiesIn(await readFile(file), file);
   } catch (error) {
-    throw failure('BadUsage', { what: `--identity: ${oneLine((error as Error).message)}` });
+    throw failure('BadUsage', { what: `${flag}: ${oneLine((error as Error).message)}` });
   }
 }
 

@@ -1,7 +1,7 @@
 import { spaceForCopy } from '../../backups/source.ts';
 import { type MasterSettings, minorOf, type NewMachine } from '../../cluster/new-machine.ts';
 import { evidenceFrom } from '../../cluster/reading.ts';
-import { formatDuration, listOf, sizeOf } from '../../text.ts';
+import { formatDuration, sizeOf } from '../../text.ts';
 import { type PreflightFailure, preflightFailure, type Refusal } from '../refusals.ts';
 
 export const newMachineRefusals = {
@@ -39,7 +39,7 @@ export function checkNewMachine(
     ['MachineNotBlank', 'belongs to a cluster or holds etcd data', machine.state],
     [
       'MachineNotPrepared',
-      `lacks ${listOf(machine.missingPrograms)}`,
+      'lacks programs',
       machine.missingPrograms.map((program) => `${program} is not installed`),
     ],
     [
@@ -55,10 +55,16 @@ export function checkNewMachine(
     reason &&
     preflightFailure(
       reason,
-      `${name} ${because}`,
+      withFacts(`${name} ${because}`, facts),
       evidenceFrom(`${machine.hostname}: inspect-machine.sh`, facts),
     )
   );
+}
+
+/** A refusal's evidence is not shown by default, and these facts say what to correct. */
+export function withFacts(sentence: string, facts: string[]): string {
+  const more = facts.length > 3 ? `; and ${facts.length - 3} more` : '';
+  return `${sentence}: ${facts.slice(0, 3).join('; ')}${more}`;
 }
 
 function problemsOf(machine: NewMachine, settings: MasterSettings, databaseBytes: number): string[] {

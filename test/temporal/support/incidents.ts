@@ -49,6 +49,13 @@ const withFault = (fault: PracticeFaultName) => (name: string) => {
   return cluster;
 };
 
+export function afterTotalLoss(name: string) {
+  const cluster = withFault('master-reinstalled')(name);
+  for (const node of ['master-0', 'master-2'])
+    practiceFaults['master-reinstalled'].inject(cluster, node, new Date());
+  return cluster;
+}
+
 /** Faults on simulated clusters, by runbook. The crash test requires that together they call every mutating activity. */
 export const incidents: Record<string, Record<string, Incident>> = {
   ConfigurationRepair: { swap: { cluster: withFault('swap-on') } },
@@ -76,6 +83,10 @@ export const incidents: Record<string, Record<string, Incident>> = {
       request: { breakGlass: true },
     },
     rollback: { cluster: brokenCluster, abortAt: 'recordCsrs' },
+  },
+  ControlPlaneRebuild: {
+    'total loss': { cluster: afterTotalLoss },
+    rollback: { cluster: afterTotalLoss, abortAt: 'renewRestoredCertificates' },
   },
   NodeCertificates: { 'cluster was off': { cluster: (name) => afterLongShutdown(name, []) } },
   KubeletRestart: {

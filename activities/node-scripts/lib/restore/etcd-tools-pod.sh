@@ -3,8 +3,6 @@
 
 # The manifest of the temporary pod.
 TOOLS_MANIFEST=$MANIFEST_DIR/cpr-etcd-tools.yaml
-# The program that can restore a snapshot. See platform::find_restore_tool.
-declare RESTORE_TOOL
 
 # Starts the static pod on standard input. Sets ETCD_CONTAINER.
 etcd_tools::start_pod() {

@@ -7,6 +7,8 @@
 TOOLS_DIR=$WORK_DIR/tools
 # The directory in which the tools work, as this script sees it and as they do.
 declare SCRATCH_DIR SCRATCH_DIR_FOR_TOOLS
+# The program that can restore a snapshot. See platform::find_restore_tool.
+declare RESTORE_TOOL
 
 # Prints the path of each program; fails if the container has exited.
 # Arguments: CONTAINER

@@ -1,7 +1,7 @@
 import { hostsOf, includesHost } from '../../../cluster/etcd/addresses.ts';
 import { hostAndPort } from '../../../cluster/new-machine.ts';
 import { evidenceFrom, type Unknown } from '../../../cluster/reading.ts';
-import { checkNewMachine, preflightWarnings } from '../../../run/preflight/new-machine.ts';
+import { checkNewMachine, preflightWarnings, withFacts } from '../../../run/preflight/new-machine.ts';
 import { replaceCommand } from '../../../run/replace-choices.ts';
 import type { Refuse } from '../../../run/verdict.ts';
 import { listOf } from '../../../text.ts';
@@ -60,14 +60,14 @@ function findMachines(
   if (!source.known)
     return refuse(
       'EvidenceIncomplete',
-      'the settings of the other masters could not be read',
+      `the settings of the other masters could not be read: ${source.why}`,
       factsOf(source),
     );
   if (source.value.obstacle) return refuse('JoinNotPossible', source.value.obstacle, []);
   if (!candidate.known)
     return refuse(
       'NewMachineUnreachable',
-      `the new machine for ${target.node} could not be inspected`,
+      `no new machine was found: ${candidate.why.replace(/\.$/, '')}`,
       factsOf(candidate),
     );
   if ('fingerprint' in candidate.value) return refuseHostKey(input, target.node, candidate.value);
@@ -114,7 +114,7 @@ function checkPlaceInCluster(
   if (problems.length === 0) return undefined;
   return refuse(
     'MachineNotPrepared',
-    `the machine ${machine.hostname} cannot join`,
+    withFacts(`the machine ${machine.hostname} cannot join`, problems),
     evidenceFrom(`${machine.hostname} and ${node}`, problems),
   );
 }

@@ -1,0 +1,68 @@
+import { hostOf } from '../../cluster/etcd/addresses.ts';
+import { defineRunbook } from '../../run/define-runbook.ts';
+import type { PlanSummary } from '../../run/runbook.ts';
+import { timeText } from '../etcd-quorum-restore/facts.ts';
+import { decideRebuild, rebuildRefusals } from './decide.ts';
+import { isMoved, type RebuildParameters, type RebuildPlan } from './parameters.ts';
+import { rebuildSteps } from './steps.ts';
+
+/** Turns a blank machine into a kubeadm control plane. Only a rescue can run it, because no worker has the backup's key. */
+export const controlPlaneRebuild = defineRunbook({
+  name: 'ControlPlaneRebuild',
+  command: 'rescue',
+  title: 'Rebuild the control plane from a backup',
+  purpose: 'rebuilds the control plane from a backup',
+  refusals: rebuildRefusals,
+  healthyRefusal: 'OldControlPlaneResponds',
+  decide: decideRebuild,
+  steps: rebuildSteps,
+  summary,
+  achieved: ({ target, pins }) => ({
+    sentence: `The control plane runs on ${target} again. ${lossOf(pins)}`,
+    handOver: afterwards(pins),
+  }),
+});
+
+function summary({ because, target, pins }: RebuildPlan): Omit<PlanSummary, 'steps'> {
+  const { backup, machine, hostname, warnings } = pins;
+  return {
+    title: 'every master was lost',
+    problem: because,
+    plan: `Restore the data and files in ${backup.name}, and start the machine${hostname === target ? '' : ` ${hostname}`} as the master ${target} at ${machine.address}.`,
+    done: `Control plane restored on ${target} from ${backup.name}.`,
+    impact: [
+      lossOf(pins),
+      'Pods that were created since then are stopped.',
+      'By approving, you confirm that every old master is erased, or is off and will stay off: it would run a second cluster.',
+      ...addressAdvice(pins),
+      ...warnings,
+    ].join(' '),
+    success: 'Recovered when the API and the controllers work, and the Node is Ready.',
+    afterwards: afterwards(pins),
+  };
+}
+
+function lossOf({ backup }: RebuildParameters): string {
+  return `Every change after ${timeText(backup.time)} is lost.`;
+}
+
+function addressAdvice(pins: RebuildParameters): string[] {
+  const {
+    endpoint,
+    oldAddress,
+    machine: { address },
+  } = pins;
+  if (!isMoved(pins)) return [];
+  return hostOf(`https://${endpoint}`) === oldAddress
+    ? [
+        `Worker nodes reconnect only after you replace ${oldAddress} with ${address} in their /etc/kubernetes/kubelet.conf, and restart their kubelets.`,
+      ]
+    : [`${endpoint} must lead to ${address}.`];
+}
+
+function afterwards(pins: RebuildParameters): string {
+  return [
+    ...addressAdvice(pins),
+    'Restart the kubelet of any node that joined after the backup, and take a new backup.',
+  ].join(' ');
+}
