@@ -18,7 +18,7 @@ export interface RescueSession extends Session {
   /** Runs before each script of an approved plan, and throws to prevent it. */
   beforeChange?: () => Promise<void>;
   /** Stores the list of masters, after a run has changed it. */
-  saveMasters?: () => Promise<void>;
+  saveMasters?: (newMaster: string) => Promise<void>;
 }
 
 export type DiscoveredCluster = ClusterConnection & { session: RescueSession };
@@ -144,7 +144,7 @@ function createSession(
       if (old !== name) machines.delete(old);
       if (sshHost !== undefined) machines.set(name, { ...(await reachNew(sshHost)), name });
       lost.delete(name);
-      await session.saveMasters?.();
+      await session.saveMasters?.(name);
     },
     responding: () => responding().map(({ name }) => name),
   };

@@ -17,6 +17,8 @@ const recordSchema = z.object({
   authorities: z.array(z.string()),
   machines: z.array(z.string()),
   masters: z.array(z.object({ name: z.string(), address: z.string() })),
+  /** The last replacement, until the cluster is healthy. If it has not joined, neither the API nor etcd lists it. */
+  newMaster: z.string().optional(),
   /** The defaults for `cpr setup`. */
   ssh: z.object({ user: z.string(), identity: z.string(), jump: z.string() }).partial(),
   lockId: z.uuid(),

@@ -37,7 +37,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   };
   const name = `(?:${cluster.replaceAll('.', String.raw`\.`)}|<cluster>)(?![\\w-])`;
   const suggested = new RegExp(
-    `cpr (diagnose(?! '?ssh:)|status|resolve|abort|recover|clean|approve|watch)\\b(?: ${name})?`,
+    `cpr (diagnose(?!\\s+'?ssh:)|status|resolve|abort|recover|clean|approve|watch)\\b(?: ${name})?`,
     'g',
   );
   const inText = (text: string) =>

@@ -24,7 +24,7 @@ export async function endRescue(rescue: Rescue, discovery: Discovery): Promise<E
   const digest = last?.phase === 'waiting-for-approval' ? last.digest : undefined;
   const isDone = isHealthy(diagnosis) && (last === undefined || last.outcome !== undefined);
   const copies = await findSnapshotCopies(state);
-  if (isDone) await deleteSnapshotCopies(state);
+  if (isDone) await Promise.all([deleteSnapshotCopies(state), state.update({ newMaster: undefined })]);
   const data = {
     cluster: cluster.name,
     platform: platformOf(cluster).name,

@@ -45,7 +45,7 @@ async function rescueCluster(invocation: Invocation): Promise<ExitCode> {
     const { record } = (await findRescue(context.io.env, named)) ?? {};
     return record?.isRepairing || (record?.isWatching && options.resolve !== 'discard')
       ? record.masters
-      : undefined;
+      : record?.masters.filter(({ name }) => name === record.newMaster);
   });
   const name = options.name ?? clusterNameOf(discovery);
   if (options.saveKubeconfig !== undefined)
@@ -101,7 +101,7 @@ async function openRescue(
     ssh: await sshSettingsOf(discovery.first.login.route),
   });
   const cluster = stack.use(clusterFrom(discovery, state.record.name));
-  cluster.session.saveMasters = () => state.update({ masters: listMasters() });
+  cluster.session.saveMasters = (newMaster) => state.update({ masters: listMasters(), newMaster });
   showMasters(context, cluster.name, discovery);
   const advice = adviceFor(cluster.name, hosts, options);
   return {

@@ -44,7 +44,7 @@ test('after kubeadm reset: bad machines are refused, a failed join is aborted, a
   const failing = person.start(rescue);
   await approve(failing, 'MasterReplacement');
   await failing.answer(/or quit: /, 'abort');
-  const screen = await failing.exits(exitCodes.usage);
+  await failing.exits(exitCodes.usage);
   t.diagnostic(failing.screen());
   assert.equal((await members()).length, 2);
   assert.equal(
@@ -53,7 +53,7 @@ test('after kubeadm reset: bad machines are refused, a failed join is aborted, a
   );
   await undo();
 
-  const terminal = person.start(commandIn(screen, /--replace master-2/));
+  const terminal = person.start(rescue);
   await approve(terminal, 'MasterReplacement');
   await expectRescued(t, person, terminal);
   await expectMaster('master-2');

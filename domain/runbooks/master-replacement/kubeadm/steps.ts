@@ -1,6 +1,5 @@
 import { upTo } from '../../../run/context.ts';
 import { newMasterProof } from '../../../run/postconditions/new-master.ts';
-import { replaceCommand } from '../../../run/replace-choices.ts';
 import type { ReplacementContext, ReplacementStep } from '../context.ts';
 import { isGuarded, type JoinParameters } from '../parameters.ts';
 import { pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
@@ -84,17 +83,7 @@ const recordMaster: JoinStep = {
   script: 'update-roles.sh',
   async run(context) {
     const { unsaved, ...result } = await context.activities.recordMaster(inputOf(context));
-    const {
-      cluster,
-      pins: {
-        machine: { name, entry },
-        isRescue,
-      },
-    } = context.plan;
-    // Without its member and Node, a rescue would not find the machine again.
-    const again = replaceCommand(cluster, name, isRescue ? { with: entry.sshHost ?? entry.address } : {});
     context.keep('inventory', unsaved);
-    context.keep('missing', `${name} has not joined. After an abort, start again with \`${again}\`.`);
     return result;
   },
 };
@@ -135,11 +124,7 @@ const join: JoinStep = {
   }),
   script: 'join-master.sh',
   alsoRuns: ['join-token.sh', 'reset-join.sh'],
-  async run(context) {
-    const result = await context.activities.joinMaster(inputOf(context), joinTimeouts);
-    context.keep('missing', undefined);
-    return result;
-  },
+  run: (context) => context.activities.joinMaster(inputOf(context), joinTimeouts),
   rollback: (context) => context.activities.rollBackJoin(inputOf(context), joinTimeouts),
   alwaysRollBack: true,
   advice: ({ pins }) =>
