@@ -27,7 +27,7 @@ export async function checkClusterAccess(
     checkBucket(access),
   ]);
   const { cluster } = access;
-  const { mismatch, externalEtcd } = installation;
+  const { mismatch, externalEtcd, systemdEtcd } = installation;
   // The other checks would name the wrong programs and permissions.
   if (mismatch)
     return [
@@ -38,6 +38,7 @@ export async function checkClusterAccess(
       ),
     ];
   const checks = [...checkInstallation(installation), ...masters, ...workers, ...api, ...version];
+  if (systemdEtcd) return [...checks, await checkSnapshotStorage(cluster, []), ...bucket];
   if (externalEtcd) return checks;
   const etcd = await checkEtcd(
     access,
@@ -62,13 +63,15 @@ async function checkKubernetesVersion(access: ClusterAccess): Promise<Check[]> {
   ];
 }
 
-function checkInstallation({ externalEtcd, upgrade, manifestErrors }: Installation): Check[] {
+function checkInstallation({ externalEtcd, systemdEtcd, upgrade, manifestErrors }: Installation): Check[] {
   const checks = [
     externalEtcd &&
       warning(
         'external-etcd',
-        'etcd is external, so the etcd runbooks do not apply',
-        'Monitor and back up etcd separately. The other runbooks work.',
+        `etcd ${systemdEtcd ? 'runs under systemd' : 'is external'}, so the etcd runbooks do not apply`,
+        systemdEtcd
+          ? 'Backups and the other runbooks work. To restore a backup, see `cpr explain systemd-etcd`.'
+          : 'Monitor and back up etcd separately. The other runbooks work.',
       ),
     manifestErrors &&
       warning(

@@ -55,6 +55,7 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
     units: {
       kubelet: parseHostUnit(values, 'kubelet', 'kubelet', endedMs),
       runtime: parseHostUnit(values, 'runtime', runtime, endedMs),
+      ...(values['etcdUnit'] !== undefined && { etcd: parseHostUnit(values, 'etcdUnit', 'etcd', endedMs) }),
     },
     ports,
     listening: Object.keys(ports)

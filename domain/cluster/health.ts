@@ -2,6 +2,6 @@ export interface Health {
   healthy: boolean;
   /** The response, shortened: `ok`, `connection refused`. */
   detail: string;
-  /** etcd does not run on this master, so this is the health of the API server that uses it. */
+  /** etcd is not a static pod. Unless it runs under systemd here, this is the health of the API server that uses it. */
   isExternal?: true;
 }

@@ -16,7 +16,8 @@ export interface HostState {
   pressure: string[];
   /** The Node could not be read, so `pressure` is empty. */
   hasUnknownPressure?: true;
-  units: { kubelet: HostUnit; runtime: HostUnit };
+  /** `etcd`: only if it runs under systemd. */
+  units: { kubelet: HostUnit; runtime: HostUnit; etcd?: HostUnit };
   /** The health endpoints of the controller manager and the scheduler. */
   health: Partial<Record<Component, Health>>;
   /** The failing checks of the API server's `/readyz`. */

@@ -31,7 +31,7 @@ function having<T>(
     : reading;
 }
 
-export function hasLocalEtcd({ installation }: Observation): boolean {
+function hasEtcdPods({ installation }: Observation): boolean {
   return !installation?.externalEtcd;
 }
 
@@ -69,7 +69,7 @@ export const kubelets = onMasters(({ name, node, kubelet, host }, { origin }) =>
 
 export const staticPods = onMasters((master, observation) => {
   const expected = components.filter((component) =>
-    component === 'etcd' ? hasLocalEtcd(observation) : !valueOf(master.node)?.isArbiter,
+    component === 'etcd' ? hasEtcdPods(observation) : !valueOf(master.node)?.isArbiter,
   );
   if (observation.origin && !valueOf(master.programs)?.containers) return [undefined];
   const missing = observation.installation?.missingPrograms?.find(({ node }) => node === master.name);
@@ -92,7 +92,7 @@ export const staticPods = onMasters((master, observation) => {
 });
 
 export const connections = onMasters(({ name, host, node, podLogs }, observation) => {
-  const hasPeers = observation.masters.length > 1 && hasLocalEtcd(observation);
+  const hasPeers = observation.masters.length > 1 && hasEtcdPods(observation);
   // An arbiter has no API server to connect to.
   const isArbiter = (to: string) =>
     observation.masters.some((one) => one.name === to && valueOf(one.node)?.isArbiter);

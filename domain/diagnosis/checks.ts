@@ -2,6 +2,7 @@ import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components } from '../cluster/programs.ts';
 import { timedOut, unknown, valueOf } from '../cluster/reading.ts';
 import { platformOf } from '../platform/index.ts';
+import { seesEtcdMembers } from '../platform/installation.ts';
 import * as evidence from './check-evidence.ts';
 import type { Finding, FindingCode } from './finding.ts';
 import { etcdMemberFaults } from './possible-causes.ts';
@@ -83,7 +84,7 @@ const definitions = {
     needs: evidence.certificates,
   },
   etcd: {
-    appliesTo: evidence.hasLocalEtcd,
+    appliesTo: seesEtcdMembers,
     failsWith: [
       ...etcdMemberFaults,
       'EtcdMemberUnhealthy',
@@ -98,7 +99,7 @@ const definitions = {
     needs: evidence.etcd,
   },
   'etcd members': {
-    appliesTo: evidence.hasLocalEtcd,
+    appliesTo: seesEtcdMembers,
     failsWith: [
       'EtcdMemberWithoutNode',
       'EtcdMemberNotRejoined',

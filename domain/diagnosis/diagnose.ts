@@ -11,6 +11,7 @@ import { type Finding, type FindingCode, findingCodes, findings } from './findin
 import { etcdClusterFindings } from './findings/etcd/cluster.ts';
 import { etcdMemberFindings } from './findings/etcd/member.ts';
 import { observedMembers } from './findings/etcd/members.ts';
+import { forSystemdEtcd, systemdEtcdFindings } from './findings/etcd/systemd.ts';
 import { mismatchFindings } from './findings/installation.ts';
 import { mergeAcrossMasters } from './merge.ts';
 import { commandsFor, ownErrorsOf } from './own-errors.ts';
@@ -46,6 +47,7 @@ export function diagnose(
       .flatMap((code) =>
         occurrencesOf(findings[code].find, context)
           .filter((one) => !isDueToTimeout(one))
+          .map((one) => (observation.installation?.systemdEtcd ? forSystemdEtcd(code, one) : one))
           .map((one) => toFinding(code, one, observation)),
       ),
   );
@@ -56,6 +58,7 @@ export function diagnose(
 
 function applies(code: FindingCode, { installation }: Observation): boolean {
   if (installation?.mismatch) return code in mismatchFindings;
+  if (installation?.systemdEtcd?.membersAreMasters && systemdEtcdFindings.has(code)) return true;
   return !installation?.externalEtcd || !(code in etcdClusterFindings || code in etcdMemberFindings);
 }
 

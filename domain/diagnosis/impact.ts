@@ -4,6 +4,7 @@ import { missingMirrorPods } from '../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { span } from '../pages/markdown.ts';
+import { seesEtcdMembers } from '../platform/installation.ts';
 import type { Occurrence } from './definition.ts';
 
 /** A short summary of the impact of a failed kubelet. The evidence has the details. */
@@ -45,10 +46,11 @@ export const operatorNames = {
 };
 
 /** Lists healthy control plane components. `fault` excludes a faulty component whose health check may still pass. */
-export function healthyComponents({ api, masters, installation }: Observation, fault?: 'etcd'): string[] {
+export function healthyComponents(observation: Observation, fault?: 'etcd'): string[] {
+  const { api, masters } = observation;
   const allHealthy = (part: 'etcd' | 'apiServer') =>
     masters.every((master) => valueOf(master[part])?.healthy);
-  const isEtcdHealthy = fault !== 'etcd' && !installation?.externalEtcd && allHealthy('etcd');
+  const isEtcdHealthy = fault !== 'etcd' && seesEtcdMembers(observation) && allHealthy('etcd');
   return [
     isEtcdHealthy ? `etcd (${masters.length} of ${masters.length} healthy)` : '',
     allHealthy('apiServer') ? 'API servers' : '',

@@ -17,6 +17,7 @@ import {
   isUnitCrashLooping,
   isUnitStopped,
   mainContainerOf,
+  unitOf,
 } from './programs.ts';
 
 /** What a failing program reports about itself, most relevant first. This needs no rule for the specific fault. */
@@ -25,7 +26,8 @@ export function ownErrorsOf(
   program: Program,
   observation: Observation,
 ): Evidence[] {
-  if (isComponent(program))
+  const unit = unitOf(master, program);
+  if (isComponent(program) && !unit)
     return isWaitingForUnit(master, program)
       ? []
       : withServerSide(
@@ -33,7 +35,6 @@ export function ownErrorsOf(
           program,
           fatalErrorOf(master, program) ?? componentErrors(master, program, observation),
         );
-  const unit = valueOf(master.host)?.units[program];
   // At boot, the kubelet often exits once, before its runtime is ready.
   const hasRecovered = unit?.subState === 'running' && !isUnitCrashLooping(unit, master);
   if (!unit?.recentFailures || unit.error === undefined || hasRecovered) return loggedBy(master, program);
@@ -147,10 +148,13 @@ export function eventsIn({ functions }: Observation, matches: (event: WarningEve
 
 /** The commands that show a program's state and log on its node. */
 export function commandsFor(master: MasterObservation | undefined, program: Program): string[] {
-  if (isComponent(program))
+  if (isComponent(program) && !unitOf(master, program))
     return [`sudo crictl ps -a --name ${program}`, `sudo sh -c 'tail /var/log/pods/*/${program}/*.log'`];
   const runtime =
     valueOf(master?.host)?.units.runtime.name ?? valueOf(master?.kubelet)?.runtimeUnit ?? 'crio';
-  const unit = program === 'kubelet' ? program : runtime;
+  return unitCommands(program === 'runtime' ? runtime : program);
+}
+
+export function unitCommands(unit: string): string[] {
   return [`systemctl status ${unit}`, `sudo journalctl -u ${unit} -n 50`];
 }

@@ -12,6 +12,7 @@ import {
   type ContainerState,
   type Exit,
   type LoggedError,
+  type Program,
 } from '../cluster/programs.ts';
 import { valueOf } from '../cluster/reading.ts';
 
@@ -23,6 +24,12 @@ function containersOf({ name, programs }: MasterObservation, component: Componen
 
 export function mainContainerOf(master: MasterObservation, component: Component): ContainerState | undefined {
   return containersOf(master, component).find(({ name }) => name === component);
+}
+
+/** Undefined for a program in a static pod. */
+export function unitOf(master: MasterObservation | undefined, program: Program): HostUnit | undefined {
+  const units: Partial<Record<Program, HostUnit>> = valueOf(master?.host)?.units ?? {};
+  return units[program];
 }
 
 /** The result of cpr's own probe on the master. Undefined if it is unknown. */
@@ -81,6 +88,8 @@ export function hasOwnCrash(container: ContainerState | undefined): boolean {
 
 /** Completes "etcd on master-0 …". Undefined if the pod's containers run, or nothing is known about them. */
 export function failureOf(master: MasterObservation, component: Component): string | undefined {
+  const unit = unitOf(master, component);
+  if (unit) return unitFailureOf(unit);
   const main = mainContainerOf(master, component);
   const failed = failedContainerOf(master, component);
   if (!valueOf(master.programs)?.containers || (main?.running && !failed)) return undefined;
@@ -90,6 +99,10 @@ export function failureOf(master: MasterObservation, component: Component): stri
     return failed === main ? stateOf(failed) : `has a container, ${failed.name}, that ${stateOf(failed)}`;
   // An archive may lack the pod.
   return main || master.kubelet.known ? 'is not running' : undefined;
+}
+
+function unitFailureOf({ name, activeState, subState }: HostUnit): string | undefined {
+  return subState === 'running' ? undefined : `is down: ${name}.service is ${activeState} (${subState})`;
 }
 
 function lacksManifest({ kubelet }: MasterObservation, component: Component): boolean {

@@ -8,8 +8,10 @@ import { type OnPlatform, platformNames } from './platform.ts';
 export interface NodeInstallation {
   /** The node has the files of the inventory's platform. */
   isRecognized: boolean;
-  /** The API server's `--etcd-servers`, if the node has no member. */
+  /** The API server's `--etcd-servers`, if the node has no etcd pod. */
   externalEtcd?: string;
+  /** One of those servers is this node's etcd.service, which is configured for this many members. */
+  systemdEtcd?: { members: number };
   /** The images in the manifests of the API server, the controller manager and the scheduler. */
   images: string[];
   /** `kubeadm upgrade` is running. */
@@ -28,7 +30,10 @@ export interface InspectedMaster {
 export interface Installation {
   /** The cluster does not run the inventory's platform, so everything else in the observation is misread. */
   mismatch?: Detection;
+  /** etcd is not a static pod, so no runbook changes it. */
   externalEtcd?: Evidence[];
+  /** It runs under systemd on a master, and can be backed up. Diagnosing quorum needs the members to be the masters. */
+  systemdEtcd?: { membersAreMasters: boolean };
   upgrade?: Evidence[];
   manifestErrors?: (Evidence & { node: string })[];
   missingPrograms?: MissingPrograms[];
@@ -63,7 +68,7 @@ function limitsOn(masters: InspectedMaster[]): Installation {
     return missing ? { node: name, ...missing, source: node.source } : [];
   });
   return {
-    ...(externalEtcd && { externalEtcd }),
+    ...(externalEtcd && { externalEtcd, ...systemdEtcdOn(masters) }),
     ...(upgrade && { upgrade }),
     ...(manifestErrors.length > 0 && { manifestErrors }),
     ...(missingPrograms.length > 0 && { missingPrograms }),
@@ -95,9 +100,23 @@ function externalEtcdOn(masters: InspectedMaster[]): Evidence[] | undefined {
   if (inspected.length === 0 || inspected.some(({ value }) => value.externalEtcd === undefined))
     return undefined;
   return inspected.map(({ name, value, source }) => ({
-    fact: `${name} has no etcd manifest, and its API server uses ${value.externalEtcd}`,
+    fact: `${name} ${value.systemdEtcd ? 'runs etcd as etcd.service' : 'has no etcd manifest'}, and its API server uses ${value.externalEtcd}`,
     source,
   }));
+}
+
+function systemdEtcdOn(masters: InspectedMaster[]): Pick<Installation, 'systemdEtcd'> {
+  const units = masters.flatMap(({ node }) => (node.known ? [node.value.systemdEtcd] : []));
+  if (!units.some(Boolean)) return {};
+  return { systemdEtcd: { membersAreMasters: units.every((unit) => unit?.members === masters.length) } };
+}
+
+export const systemdEtcdAdvice =
+  'cpr does not repair etcd under systemd. To repair or restore it manually, see `cpr explain systemd-etcd`.';
+
+/** Whether the diagnosis covers etcd's members. */
+export function seesEtcdMembers({ installation }: WithInstallation): boolean {
+  return !installation?.externalEtcd || installation.systemdEtcd?.membersAreMasters === true;
 }
 
 /**

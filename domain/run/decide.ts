@@ -1,5 +1,10 @@
 import { pauseConfirmation } from '../platform/cluster-api.ts';
-import { describeMismatch, supportedPlatforms, type WithInstallation } from '../platform/installation.ts';
+import {
+  describeMismatch,
+  supportedPlatforms,
+  systemdEtcdAdvice,
+  type WithInstallation,
+} from '../platform/installation.ts';
 import { describeMissingPrograms, installAdvice, missingProgramFacts } from '../platform/missing-programs.ts';
 import type { Plan } from './plan.ts';
 import { checkObservationAge } from './preflight/observation.ts';
@@ -85,17 +90,15 @@ function checkInstallation(
   { name, needsLocalEtcd }: Runbook,
   { observation }: AnyDecisionInput,
 ): Refuse | undefined {
-  const { mismatch, externalEtcd } = observation.installation ?? {};
+  const { mismatch, externalEtcd, systemdEtcd } = observation.installation ?? {};
   if (mismatch) {
     const reason = mismatch.platformName ? 'WrongPlatform' : 'UnsupportedPlatform';
     return refuse(reason, describeMismatch(observation.cluster, observation, mismatch), mismatch.evidence);
   }
   if (!externalEtcd || !needsLocalEtcd) return undefined;
-  return refuse(
-    'ExternalEtcd',
-    `${name} does not apply, because etcd does not run on the masters`,
-    externalEtcd,
-  );
+  const where = systemdEtcd ? 'runs under systemd' : 'does not run on the masters';
+  const refusal = refuse('ExternalEtcd', `${name} does not apply, because etcd ${where}`, externalEtcd);
+  return systemdEtcd ? { ...refusal, handOver: systemdEtcdAdvice } : refusal;
 }
 
 /**

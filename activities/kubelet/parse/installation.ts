@@ -5,6 +5,7 @@ import { redact, verbatim } from '../../redact.ts';
 export function parseInstallation({
   installed,
   externalEtcd,
+  systemdEtcd,
   images = '',
   upgrading,
   manifestErrors,
@@ -17,6 +18,7 @@ export function parseInstallation({
     // Older scripts do not say.
     isRecognized: installed !== '',
     ...(externalEtcd !== undefined && { externalEtcd: redact(externalEtcd, 300) }),
+    ...(systemdEtcd !== undefined && { systemdEtcd: { members: countMembers(systemdEtcd) } }),
     images: linesOf(images).map((image) => verbatim(image, 300)),
     ...(manifestErrors && { manifestErrors: linesOf(manifestErrors).map((line) => redact(line, 300)) }),
     ...(programs.length > 0 && {
@@ -24,4 +26,9 @@ export function parseInstallation({
     }),
     ...(upgrading === 'yes' && { isUpgrading: true }),
   };
+}
+
+/** `--initial-cluster` repeats a member's name for each of its peer URLs. */
+function countMembers(initialCluster: string): number {
+  return new Set(initialCluster.split(',').map((entry) => entry.split('=')[0])).size;
 }

@@ -83,6 +83,8 @@ export function parseNodeHealth(values: Values): NodeHealth {
   const apiServer = healthOf(values, 'api', (body) => body.trim() === 'ok');
   if (values['externalEtcd'] === undefined)
     return { etcd: unlessStalled(parseEtcd(values), apiServer, values), apiServer };
+  if (values['systemdEtcd'] !== undefined)
+    return { etcd: { ...unlessStalled(parseEtcd(values), apiServer, values), isExternal: true }, apiServer };
   // An API server is ready only while it can read from etcd.
   const detail = `external, and the API server is ${apiServer.healthy ? 'ready' : 'not ready'}`;
   return { etcd: { healthy: apiServer.healthy, detail, isExternal: true }, apiServer };

@@ -11,7 +11,7 @@ witness=${5:-}
 cpr::expect_node "$NODE"
 backup::lock 30 || cpr::abort busy 'another backup is running on this node'
 backup::require_manifests
-etcd::find_container "$NODE"
+etcd_unit::is_used || etcd::find_container "$NODE"
 member::expect_identity "$cluster" "$own"
 platform::find_backup_scratch
 if [ "$(stat -fc %T "${SCRATCH_DIR%/*}")" = tmpfs ]; then

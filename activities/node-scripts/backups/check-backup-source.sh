@@ -10,7 +10,7 @@ if backup::lock 2; then
     rm -rf "$SCRATCH_DIR"
 fi
 exec 8>&-
-if [ -z "$ETCD_CONTAINER" ]; then
+if [ -z "$ETCD_CONTAINER" ] && ! etcd_unit::is_used; then
     etcd::find_container "$NODE"
 fi
 

@@ -29,9 +29,12 @@ probing=$!
 
 cpr::report runtimeName "$runtime"
 host::report_unit kubelet kubelet "$KUBELET_PROPERTIES"
-runtime_properties=$(exec systemctl show "$runtime" \
-    -p LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null) || :
+properties=LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID
+runtime_properties=$(exec systemctl show "$runtime" -p "$properties" 2>/dev/null) || :
 host::report_unit runtime "$runtime" "$runtime_properties"
+if etcd_unit::is_used; then
+    host::report_unit etcdUnit etcd "$(exec systemctl show etcd -p "$properties" 2>/dev/null)"
+fi
 host::recent_journal "$runtime" >"$WORK_DIR/journal"
 cpr::report_file journal "$WORK_DIR/journal"
 if [ -r "$ROOT/proc/meminfo" ]; then

@@ -13,6 +13,9 @@ OBSERVING_RUN=${3:-}
 cpr::expect_node "$NODE" "${4:-}"
 cpr::report installed "$INSTALLED_PLATFORM"
 platform::report_installation
+if etcd_unit::is_used; then
+    cpr::report systemdEtcd "${ETCD_UNIT_FLAGS["initial-cluster"]:-}"
+fi
 
 # Reports the programs that a Kubernetes node often lacks, and the package manager that would install them.
 report_missing_programs() {
@@ -36,8 +39,19 @@ if [ "$window" = installation ]; then
 fi
 
 http::queue api "$LOCAL_API_URL/readyz" insecure
-http::queue etcd "$ETCD_READYZ_URL" insecure
-http::queue metrics "$ETCD_HEALTH_URL"
+if etcd_unit::is_used; then
+    # Kubespray configures no metrics port, and the client port requires a certificate.
+    platform::find_etcd_gateway
+    credential=(insecure)
+    if [ -e "$ETCD_CERT" ] && [ -e "$ETCD_KEY" ]; then
+        credential+=("cert = \"$ETCD_CERT\"" "key = \"$ETCD_KEY\"")
+    fi
+    http::queue etcd "$ETCD_GATEWAY/health?exclude=NOSPACE" "${credential[@]}"
+    http::queue metrics "$ETCD_GATEWAY/health" "${credential[@]}"
+else
+    http::queue etcd "$ETCD_READYZ_URL" insecure
+    http::queue metrics "$ETCD_HEALTH_URL"
+fi
 
 # Reports the responses to these requests.
 # Arguments: NAME...

@@ -27,7 +27,8 @@ probes::run_all() {
     mkdir "$WORK_DIR"
     : >"$WORK_DIR/values"
     platform::find_etcd_gateway
-    if [ -e "$ETCD_KEY" ]; then
+    # Under systemd, members are not named after their Nodes, and some may not be on masters.
+    if [ -e "$ETCD_KEY" ] && ! etcd_unit::is_used; then
         CURL_AS_ETCD=("cacert = \"$ETCD_CA\"" "cert = \"$ETCD_CERT\"" "key = \"$ETCD_KEY\"")
         # Not linearizable, so that a member without quorum also names its peers.
         http::queue members "$ETCD_GATEWAY/v3/cluster/member/list" "${CURL_AS_ETCD[@]}" 'data = "{}"' 'max-time = 2'

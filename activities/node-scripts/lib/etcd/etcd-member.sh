@@ -37,9 +37,11 @@ etcd::choose_container() {
         END { if ("etcdctl" in id) print id["etcdctl"]; else if ("etcd" in id) print id["etcd"] }'
 }
 
-# Refuses if etcd does not run on the masters.
+# Refuses if etcd does not run in a static pod.
 etcd::refuse_external() {
-    if [ -n "$EXTERNAL_ETCD" ]; then
+    if etcd_unit::is_used; then
+        cpr::refuse 'etcd runs under systemd, so cpr does not change it'
+    elif [ -n "$EXTERNAL_ETCD" ]; then
         cpr::refuse "etcd is external ($EXTERNAL_ETCD), which cpr does not support"
     fi
 }

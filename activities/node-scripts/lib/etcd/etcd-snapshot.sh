@@ -34,6 +34,9 @@ snapshot::check_pages() {
         if [ "$code" = 0 ] && [[ $status != *'"totalKey"'* ]]; then
             SNAPSHOT_PAGES_OK=unchecked
             echo "the etcd image ${ETCD_POD[image]:+${ETCD_POD[image]} }has no etcdutl" >"$WORK_DIR/pages-error"
+            if etcd_unit::is_used; then
+                echo "${ETCD_UNIT_BIN#"$ROOT"} has no etcdutl" >"$WORK_DIR/pages-error"
+            fi
         fi
     fi
     case $code in

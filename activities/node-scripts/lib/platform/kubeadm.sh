@@ -16,9 +16,11 @@ kubeadm::find_layout() {
     ETCD_MANIFEST=$MANIFEST_DIR/etcd.yaml
     API_MANIFEST=$MANIFEST_DIR/kube-apiserver.yaml
     ETCD_NAMESPACE=kube-system
-    if [ ! -e "$ETCD_MANIFEST" ] && [ ! -e "$LAST_ETCD_MANIFEST" ] &&
-        [[ ! ${POD_FLAGS["etcd-servers"]:-//localhost:} =~ //(127\.0\.0\.1|localhost|\[::1\]): ]]; then
-        EXTERNAL_ETCD=${POD_FLAGS["etcd-servers"]}
+    if [ ! -e "$ETCD_MANIFEST" ] && [ ! -e "$LAST_ETCD_MANIFEST" ]; then
+        etcd_unit::detect "${POD_FLAGS["etcd-servers"]:-}"
+        if [[ ! ${POD_FLAGS["etcd-servers"]:-//localhost:} =~ //(127\.0\.0\.1|localhost|\[::1\]): ]]; then
+            EXTERNAL_ETCD=${POD_FLAGS["etcd-servers"]}
+        fi
     fi
     if [ -e "$ETCD_MANIFEST" ]; then
         file=$ETCD_MANIFEST
@@ -35,6 +37,9 @@ kubeadm::find_layout() {
     for name in "${!POD_FLAGS[@]}"; do
         ETCD_FLAGS[$name]=${POD_FLAGS[$name]}
     done
+    if etcd_unit::is_used; then
+        etcd_unit::copy_flags
+    fi
     ETCD_FLAGS["trusted-ca-file"]=${ETCD_FLAGS["trusted-ca-file"]:-/etc/kubernetes/pki/etcd/ca.crt}
     ETCD_FLAGS["listen-peer-urls"]=${ETCD_FLAGS["listen-peer-urls"]:-:2380}
     ETCD_FLAGS["peer-cert-file"]=${ETCD_FLAGS["peer-cert-file"]:-/etc/kubernetes/pki/etcd/peer.crt}
@@ -224,7 +229,11 @@ kubeadm::exec_in_etcd() {
         connection=("--endpoints=${ETCD_ENDPOINTS:-$ETCD_URL}" "--cacert=${ETCD_FLAGS["trusted-ca-file"]}"
             "--cert=${ETCD_FLAGS["peer-cert-file"]}" "--key=${ETCD_FLAGS["peer-key-file"]}")
     fi
-    container::exec_without_shell "$ETCD_CONTAINER" "$1" "$2" "${connection[@]}" "${@:3}"
+    if etcd_unit::is_used; then
+        etcd_unit::run "$1" "$2" "${connection[@]}" "${@:3}"
+    else
+        container::exec_without_shell "$ETCD_CONTAINER" "$1" "$2" "${connection[@]}" "${@:3}"
+    fi
 }
 
 # No operator reports on this member, and its pod status in the API is outdated while the member is down.
@@ -380,7 +389,11 @@ kubeadm::ensure_tools_pod_starts() {
 }
 
 kubeadm::use_running_etcd_tools() {
-    etcd_tools::link "$ETCD_CONTAINER"
+    if etcd_unit::is_used; then
+        etcd_unit::link_tools "$TOOLS_DIR"
+    else
+        etcd_tools::link "$ETCD_CONTAINER"
+    fi
 }
 
 # Many etcd 3.5 images have no etcdutl, but their etcdctl can restore. etcdctl 3.6 only prints its help, and succeeds.
@@ -434,6 +447,9 @@ kubeadm::_list_resources() {
             esac
         done
     done
+    if etcd_unit::is_used; then
+        etcd_unit::list_files
+    fi
     ls -d "$ROOT"/etc/kubernetes/* "$ROOT${KUBELET_FLAGS[config]:-/var/lib/kubelet/config.yaml}" \
         "$ROOT"/var/lib/kubelet/{kubeadm-flags.env,instance-config.yaml} 2>/dev/null || :
 }

@@ -23,7 +23,7 @@ ETCD_GATEWAY=''
 declare ETCD_CA ETCD_CERT ETCD_KEY
 # See platform::find_etcd_serving_certificate.
 declare ETCD_SERVING_CERT ETCD_SERVING_KEY
-# The servers, if etcd is external.
+# The servers, if etcd is external or runs under systemd.
 EXTERNAL_ETCD=''
 # Key prefixes that only an empty cluster lacks. None if the platform never starts an empty cluster.
 INSTALLER_KEYS=()

@@ -1,7 +1,7 @@
 # Follows the prelude in every node script. Each platform::NAME calls the function NAME in the platform's own library.
 # Both libraries are always sent, so that a script has one hash. A script that calls one of these functions must use the
 # libraries that its implementations need.
-# uses: node manifests layout openshift kubeadm
+# uses: node manifests layout etcd-unit openshift kubeadm
 
 # The platform according to the inventory, and according to the node's files (empty if they do not show it).
 PLATFORM=${CPR_PLATFORM:-openshift}

@@ -102,7 +102,8 @@ export const backupFindings = {
     headline: 'there is no recent etcd snapshot',
     find: ({ observation: { newestSnapshot, backups, cluster, at, installation } }) => {
       const snapshot = valueOf(newestSnapshot);
-      if (!newestSnapshot || snapshot === undefined || installation?.externalEtcd) return undefined;
+      const isElsewhere = installation?.externalEtcd && !installation.systemdEtcd;
+      if (!newestSnapshot || snapshot === undefined || isElsewhere) return undefined;
       if (snapshot !== 'none' && isWithinMinutes(snapshot.takenAt, at, TWO_DAYS)) return undefined;
       if (backups && isCoveredBy(backups, at)) return undefined;
       const newest =

@@ -58,9 +58,9 @@ export function temporaryDirectory(): string {
   return directory;
 }
 
-/** The first `sh` code block under a heading of docs/backups.md, or a later one. */
-export function documented(heading: string, index = 0): string {
-  const page = readFileSync(new URL('../../../../docs/backups.md', import.meta.url), 'utf8');
+/** The first `sh` code block under a heading of a page in docs/, or a later one. */
+export function documented(heading: string, index = 0, name = 'backups'): string {
+  const page = readFileSync(new URL(`../../../../docs/${name}.md`, import.meta.url), 'utf8');
   const blocks = [...page.slice(page.indexOf(`# ${heading}\n`)).matchAll(/```sh\n(.*?)```/gs)];
   return blocks[index]![1]!;
 }

@@ -1,0 +1,35 @@
+import { systemdEtcdAdvice } from '../../../platform/installation.ts';
+import type { Occurrence } from '../../definition.ts';
+import { unitCommands } from '../../own-errors.ts';
+import { kubeletOutages, runtimeOutages } from '../../possible-causes.ts';
+
+/** The findings that need only the members' responses, and so also apply to etcd under systemd. */
+export const systemdEtcdFindings = new Set([
+  'EtcdDataInconsistent',
+  'EtcdSplit',
+  'EtcdStartedEmpty',
+  'EtcdQuorumLost',
+  'EtcdNoLeader',
+  'EtcdMemberUnhealthy',
+  'EtcdMemberWithoutNode',
+  'EtcdOutOfSpace',
+  'EtcdDatabaseLarge',
+]);
+
+/** These stop a static pod, but not a unit with its own certificates. */
+const unrelated = new Set([
+  ...kubeletOutages,
+  ...runtimeOutages,
+  'ControlPlaneCertificatesExpired',
+  'StaticPodMisconfigured',
+  'NodeNotReady',
+]);
+
+/** Replaces the runbooks, commands and causes that assume a static pod. */
+export function forSystemdEtcd(code: string, found: Occurrence): Occurrence {
+  if (unrelated.has(code))
+    return { ...found, doesNotExplain: [...(found.doesNotExplain ?? []), ...systemdEtcdFindings] };
+  if (!systemdEtcdFindings.has(code)) return found;
+  const { remedy: _, repairFirst: __, ...manual } = found;
+  return { ...manual, fix: systemdEtcdAdvice, commands: unitCommands('etcd') };
+}
