@@ -13,7 +13,11 @@ import { viewOf } from './run-view.ts';
 import type { StartOptions } from './start-options.ts';
 import { watchRun } from './watch-run.ts';
 
-type RunOptions = StartOptions & Pick<RecoveryRequest, 'restore'> & Omit<ChosenRecovery, 'runbook'>;
+interface RunOptions
+  extends StartOptions, Pick<RecoveryRequest, 'restore' | 'staged'>, Omit<ChosenRecovery, 'runbook'> {
+  /** Not called for a run that was only joined. */
+  onStarted?: () => void;
+}
 
 /** Starts the runbook or joins the open run, and follows it until it needs approval or, with `--wait`, finishes. */
 export async function startRun(
@@ -22,8 +26,18 @@ export async function startRun(
   cluster: string,
   options: RunOptions,
 ): Promise<ExitCode> {
-  const { node, by, dryRun, breakGlass, restore, unrepairable } = options;
-  const request: RecoveryRequest = {
+  const request = requestOf(context, cluster, options);
+  const gateway = await context.connect();
+  const follow = () => startAndFollow(context, gateway, runbook, request, options);
+  let { run, last } = await follow();
+  // We joined another user's dry run, which held the cluster lock and has now finished.
+  if (last.outcome?.status === 'dry-run' && !options.dryRun) ({ run, last } = await follow());
+  return printRun(context, gateway, run, last, options);
+}
+
+export function requestOf(context: Context, cluster: string, options: RunOptions): RecoveryRequest {
+  const { node, by, dryRun, breakGlass, restore, staged, unrepairable } = options;
+  return {
     cluster,
     requester: claimedName(context, by),
     origin: 'cli',
@@ -31,13 +45,18 @@ export async function startRun(
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
     ...(restore && { restore }),
+    ...(staged && { staged }),
     ...(unrepairable && { unrepairable }),
   };
-  const gateway = await context.connect();
-  const follow = () => startAndFollow(context, gateway, runbook, request, options);
-  let { run, last } = await follow();
-  // We joined another user's dry run, which held the cluster lock and has now finished.
-  if (last.outcome?.status === 'dry-run' && !dryRun) ({ run, last } = await follow());
+}
+
+export async function printRun(
+  context: Context,
+  gateway: Gateway,
+  run: StartedRun,
+  last: RunState,
+  options: RunOptions,
+): Promise<ExitCode> {
   const view = viewOf(context, gateway, run);
   const { workflowId, runId, started } = run;
   const data = { workflowId, runId, started, page: view.page, state: last };
@@ -58,9 +77,10 @@ async function startAndFollow(
   gateway: Gateway,
   runbook: string,
   request: RecoveryRequest,
-  { wait, timeout, dryRun, diagnosis }: RunOptions,
+  { wait, timeout, dryRun, diagnosis, onStarted }: RunOptions,
 ): Promise<{ run: StartedRun; last: RunState }> {
   const run = await gateway.startRecovery(request, runbook);
+  if (run.started) onStarted?.();
   if (!run.started) printNote(context, `Joined the open recovery of ${request.cluster}.`);
   else if (!diagnosis) printNote(context, `Planning ${runbook} (workflow ${run.workflowId}).`);
   const last = await watchRun(context, gateway, run, {

@@ -54,3 +54,28 @@ function contradictionIn(
   const both = intact?.find((name) => setBack?.includes(name));
   return both && `${both} cannot be both ${label('intact')} and ${label('setBack')}`;
 }
+
+/** The file in `restore.snapshot` is a decrypted copy that `cpr snapshots restore` sends to the request's node. */
+export interface StagedSnapshot {
+  /** Its directory in /var/lib/etcd-recovery, which belongs to this request alone. The run removes it when it ends. */
+  id: string;
+  /** It has not been sent yet. A dry run plans from this description, to run every check that does not need the file. */
+  expected?: { bytes: number; revision: number };
+}
+
+export function isStagedSnapshot(input: unknown): input is StagedSnapshot {
+  const { id, expected } = fieldsOf(input) ?? {};
+  const { bytes, revision } = fieldsOf(expected) ?? {};
+  const isDescribed = Number.isSafeInteger(bytes) && Number.isSafeInteger(revision);
+  return (
+    typeof id === 'string' && /^staged-[0-9a-f]{12}$/.test(id) && (expected === undefined || isDescribed)
+  );
+}
+
+export function stagedPath(id: string): string {
+  return `/var/lib/etcd-recovery/${id}/snapshot.db`;
+}
+
+export function describeLeftSnapshot(node: string, id: string, why: string): string {
+  return `The decrypted snapshot may still be on ${node} (${why}). It contains every Secret, so run \`sudo rm -rf /var/lib/etcd-recovery/${id}\` there.`;
+}

@@ -3,7 +3,7 @@ import type { AuthoredMessage, VerifiedSigner } from '../approvals/signed-fields
 import type { Evidence } from '../cluster/reading.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy/policy.ts';
-import type { RestoreChoices } from './restore-choices.ts';
+import type { RestoreChoices, StagedSnapshot } from './restore-choices.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface RecoveryRequest {
@@ -17,6 +17,7 @@ export interface RecoveryRequest {
   breakGlass?: boolean;
   /** The user's input and choices for when etcd has lost quorum. */
   restore?: RestoreChoices;
+  staged?: StagedSnapshot;
   /** The requester's diagnosis, if no runbook repairs its cause. The run makes no plan, and refuses with this text. */
   unrepairable?: { cause: string; next: string };
   /** The requester's reason. */

@@ -39,6 +39,7 @@ export function simulatedQuorumActions(
       restores()[pins.runId] = 'prepared';
       return change(load(), `prepare ${pins.first}`, 'The new data is ready.');
     },
+    discardStagedSnapshot: async () => {},
     noteLoss: async () => ({
       changed: true,
       sentence: 'The practice cluster has no writes to lose.',

@@ -48,6 +48,7 @@ const allowedWhilePaused: readonly (keyof Activities)[] = [
   'resumeRemediators',
   'restoreLease',
   'discardBackup',
+  'discardStagedSnapshot',
 ];
 
 export function isBlockedByPause(activityType: string): boolean {

@@ -3,6 +3,7 @@ import type { ClusterConnection } from '../../activities/connections/cluster.ts'
 import { count, requireValue, type Values } from '../../activities/connections/node/script-values.ts';
 import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
 import type { NodeScriptCall } from '../../activities/connections/node/transport.ts';
+import { discardStaged } from '../../activities/etcd/discard-staged.ts';
 import { type CopyRecord, isSameCluster } from '../../domain/backups/record.ts';
 import { spaceForCopy } from '../../domain/backups/source.ts';
 import { sizeOf } from '../../domain/text.ts';
@@ -16,24 +17,21 @@ export type Destination =
   | { node: string; path: string; isThere: boolean }
   | { node: string; unfit: 'other-cluster' | 'other'; reason: string };
 
-function run(
-  cluster: ClusterConnection,
-  { run: runId }: CopyRecord,
-  call: Omit<NodeScriptCall, 'script' | 'runId'>,
-) {
+function run(cluster: ClusterConnection, runId: string, call: Omit<NodeScriptCall, 'script' | 'runId'>) {
   const args = [call.node, ...(call.args ?? [])];
   return createSshTransport(cluster).run({ ...call, script: 'stage-snapshot.sh', runId, args });
 }
 
-/** Whether this master can take the snapshot. Read-only. */
+/** Whether this master can take the snapshot. Read-only. `id` names its directory there. */
 export async function checkDestination(
   cluster: ClusterConnection,
   node: string,
   record: CopyRecord,
   signal: AbortSignal,
+  id = record.run,
 ): Promise<Destination> {
   try {
-    const values = await run(cluster, record, { node, args: ['check'], timeoutMs: 120_000, signal });
+    const values = await run(cluster, id, { node, args: ['check'], timeoutMs: 120_000, signal });
     return destinationIn(values, node, record);
   } catch (error) {
     signal.throwIfAborted();
@@ -64,11 +62,18 @@ export async function stageSnapshot(
   node: string,
   copy: OpenCopy,
   { identities, onProgress, signal }: { identities: string[]; onProgress: OnProgress; signal: AbortSignal },
+  id = copy.record.run,
 ): Promise<void> {
   async function* upload() {
     for await (const { isSnapshot, bytes } of decryptFiles(copy, identities, onProgress))
       if (isSnapshot) yield bytes;
   }
   const args = ['write', copy.record.sha256, new Date(copy.record.time).toISOString()];
-  await run(cluster, copy.record, { node, args, upload, timeoutMs: UPLOAD_MS, signal });
+  await run(cluster, id, { node, args, upload, timeoutMs: UPLOAD_MS, signal });
+}
+
+/** Not cancelable, because it also runs after Ctrl-C. */
+export function unstageSnapshot(cluster: ClusterConnection, node: string, id: string): Promise<void> {
+  const { signal } = new AbortController();
+  return discardStaged({ transport: createSshTransport(cluster), signal }, node, id);
 }

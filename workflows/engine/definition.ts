@@ -4,7 +4,7 @@ import type { StepContext } from '../../domain/run/context.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import type { Run } from './run.ts';
+import type { Ending, Run } from './run.ts';
 
 /** How a workflow obtains its plan. */
 export interface Planner<P extends Plan = Plan> {
@@ -20,6 +20,8 @@ export interface WorkflowDefinition<P extends Plan, Extra> extends Planner<P> {
   runbook: Runbook<P, never, NoInfer<StepContext<P, Activities> & Extra>>;
   /** Called once per plan execution, so the result can hold state that the steps share. */
   context?: (run: Run, plan: P) => (label: ActivityOptions) => Extra;
+  /** Called for every ending, while the run still holds the cluster's lock. Must not throw. */
+  cleanUp?: (run: Run, ending: Ending) => Promise<Ending>;
 }
 
 export interface Pace {

@@ -1,5 +1,9 @@
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
-import { type RestoreChoices, validateRestoreChoices } from '../../domain/run/restore-choices.ts';
+import {
+  isStagedSnapshot,
+  type RestoreChoices,
+  validateRestoreChoices,
+} from '../../domain/run/restore-choices.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
 import { recoveryWorkflowId } from '../messages.ts';
@@ -36,7 +40,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
       throw invalidRequest(`"${flag}" must be true or false`);
     if (value !== undefined) request[flag] = value;
   }
-  return { ...request, ...choicesIn(fields), ...unrepairableIn(fields) };
+  return { ...request, ...choicesIn(fields), ...stagedIn(fields), ...unrepairableIn(fields) };
 }
 
 function sanitized(value: unknown, length: number): string {
@@ -54,6 +58,12 @@ function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 
   const fault = validateRestoreChoices(restore, (field) => `"restore.${field}"`);
   if (fault !== undefined) throw invalidRequest(fault);
   return { restore: restore as RestoreChoices };
+}
+
+function stagedIn({ staged, node, dryRun }: Record<string, unknown>): Pick<RecoveryRequest, 'staged'> {
+  if (staged === undefined) return {};
+  if (isStagedSnapshot(staged) && node !== undefined && (dryRun || !staged.expected)) return { staged };
+  throw invalidRequest('"staged" is reserved for `cpr snapshots restore`');
 }
 
 function nameIn(fields: Record<string, unknown>, field: string): string {

@@ -49,7 +49,8 @@ export async function runRunbook<P extends Plan, Extra>(
     const reached = await recover({ ...definition, executorFor }, run);
     // Close first, so that an abort whose signature is still being verified is not acknowledged.
     run.state.phase = 'closed';
-    const ending = await withNextRunbook(run, reached);
+    const cleaned = definition.cleanUp ? await definition.cleanUp(run, reached) : reached;
+    const ending = await withNextRunbook(run, cleaned);
     await copyReport(run);
     await condition(allHandlersFinished);
     const result = close(run, ending);
@@ -82,9 +83,11 @@ function endBeforeApproval({ name, steps }: Runbook, run: Run, proposal: Proceed
   const unknownStep = proposal.plan.steps.find(({ id }) => findStep(steps, id) === undefined);
   if (unknownStep) return unsupportedPlan(`the step ${unknownStep.id}`);
   if (proposal.plan.runbook !== name) return unsupportedPlan(`the runbook ${proposal.plan.runbook}`);
-  if (run.request.dryRun) return dryRun(proposal);
-  if (run.policy.approvals === 'none') return approvalsNotConfigured(run.state, proposal);
-  return undefined;
+  const { request, policy } = run;
+  // A snapshot must not be sent for a plan that nobody can approve.
+  if (policy.approvals === 'none' && (!request.dryRun || request.staged))
+    return approvalsNotConfigured(run.state, proposal);
+  return request.dryRun ? dryRun(proposal) : undefined;
 }
 
 /** Returns when the plan has been executed, or when a new plan needs its own approval. */

@@ -1,6 +1,7 @@
-import { type ActivityOptions, ApplicationFailure, sleep } from '@temporalio/workflow';
+import { type ActivityOptions, ApplicationFailure, patched, sleep } from '@temporalio/workflow';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { RunbookContext } from '../../domain/run/context.ts';
+import { describeLeftSnapshot } from '../../domain/run/restore-choices.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { QuorumContext } from '../../domain/runbooks/etcd-quorum-restore/context.ts';
 import type { QuorumDecision } from '../../domain/runbooks/etcd-quorum-restore/decide.ts';
@@ -14,10 +15,11 @@ import { etcdQuorumRestore } from '../../domain/runbooks/etcd-quorum-restore/run
 import { listOf } from '../../domain/text.ts';
 import { postpone } from '../engine/execute/point-of-no-return.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
-import { logEvent, now, type Run, setPolicy } from '../engine/run.ts';
+import { type Ending, logEvent, now, type Run, setPolicy } from '../engine/run.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { withOverride } from '../overrides/override.ts';
 import { clusterActivities, decisionOf, labelled } from '../temporal/activities.ts';
+import { describeFailure } from '../temporal/failures.ts';
 import { startDetached } from '../temporal/start-detached.ts';
 
 /** Maximum duration of the temporary override. */
@@ -31,7 +33,26 @@ export function EtcdQuorumRestore(input: RecoveryInput): Promise<RecoveryResult>
     // Longer than any wait that the inventory can configure for the decision.
     pace: () => ({ everyMs: 20_000, atMostMs: 2 * 3_600_000 }),
     context: quorumContext,
+    cleanUp: discardStagedSnapshot,
   });
+}
+
+/** The run removes the file, because the command that sent it exits long before an approval or an expiry. */
+async function discardStagedSnapshot(run: Run, ending: Ending): Promise<Ending> {
+  const { cluster, node, staged } = run.request;
+  if (!staged || staged.expected || node === undefined || !patched('discard-staged-snapshot')) return ending;
+  try {
+    await clusterActivities(cluster).change.discardStagedSnapshot.executeWithOptions(
+      // An unreachable master must not hold up the next recovery.
+      { ...labelled(`Remove the decrypted snapshot from ${node}`), scheduleToCloseTimeout: '1m' },
+      [{ cluster, node, id: staged.id }],
+    );
+    logEvent(run, `Removed the decrypted snapshot from ${node}.`);
+    return ending;
+  } catch (error) {
+    const left = describeLeftSnapshot(node, staged.id, describeFailure(error).message);
+    return { ...ending, handOver: `${ending.handOver ?? ''} ${left}`.trim() };
+  }
 }
 
 /** Queries only the masters, because the standard observation would wait for an API that is down. */

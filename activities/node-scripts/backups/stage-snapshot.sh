@@ -1,5 +1,6 @@
 # stage-snapshot.sh NODE check: returns the CAs that etcd trusts, and the free space for a snapshot. Read-only.
 # stage-snapshot.sh NODE write SHA256 TIME: stores the snapshot that follows the script in the run's directory.
+# stage-snapshot.sh NODE discard: removes that directory.
 # uses: etcd-gateway etcd-member
 
 NODE=$1
@@ -7,6 +8,13 @@ phase=$2
 expected=${3:-}
 time=${4:-}
 cpr::expect_node "$NODE"
+if [ "$phase" = discard ]; then
+    # The directory of a recovery may have the only copy of its snapshot.
+    [[ $CPR_RUN =~ ^staged-[0-9a-f]+$ ]] || cpr::refuse "${RUN_DIR#"$ROOT"} is not a staged snapshot"
+    rm -rf "$RUN_DIR"
+    cpr::log "removed ${RUN_DIR#"$ROOT"}"
+    cpr::finish ok
+fi
 etcd::refuse_external
 final=$RUN_DIR/snapshot.db
 cpr::report path "${final#"$ROOT"}"

@@ -1,6 +1,7 @@
 import { onPlatform } from '../../../domain/platform/index.ts';
 import type { QuorumActivityInput } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { bindTo, bindToCluster, type ClusterRegistry } from '../../cluster-registry.ts';
+import { discardStaged } from '../../etcd/discard-staged.ts';
 import { inspectInstallation } from '../../platform/read-installation.ts';
 import { admitNext } from './admit.ts';
 import type { RestoreContext } from './context.ts';
@@ -25,6 +26,9 @@ export function createQuorumActivities(registry: ClusterRegistry) {
       const found = await inspectInstallation(session, masters, inspection.apiReads);
       return { ...inspection, ...onPlatform(session.cluster), ...found };
     }),
+    discardStagedSnapshot: bindToCluster(registry)((access, { node, id }: { node: string; id: string }) =>
+      discardStaged(access, node, id),
+    ),
     prepareRestore: on(prepareRestore),
     noteLoss: on(noteLoss),
     fenceMasters: on(fenceMasters),

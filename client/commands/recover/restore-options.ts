@@ -14,7 +14,7 @@ const collect = (value: string, before: string[] = []) => [
 ];
 
 export function addRestoreOptions(command: CprCommand): CprCommand {
-  return command
+  command
     .optionsGroup(`Quorum loss options (each selects ${restoreRunbook}):`)
     .option(
       '--way <way>',
@@ -25,7 +25,12 @@ export function addRestoreOptions(command: CprCommand): CprCommand {
       '--intact <masters>',
       'Masters whose etcd data has not been reverted to an earlier state',
       collect,
-    )
+    );
+  return addLostMasterOptions(command).optionsGroup('Options:');
+}
+
+export function addLostMasterOptions(command: CprCommand): CprCommand {
+  return command
     .option(
       '--set-back <masters>',
       'Masters whose etcd data may have been reverted (restored disk or VM, copied directory)',
@@ -35,8 +40,7 @@ export function addRestoreOptions(command: CprCommand): CprCommand {
       '--off <masters>',
       'Masters that are powered off and will stay off; the approvers sign off on this',
       collect,
-    )
-    .optionsGroup('Options:');
+    );
 }
 
 /** Returns undefined if none of these options was given. */

@@ -110,7 +110,7 @@ export function requireReason({ supersede, reason, key }: RecoverOptions): void 
  * Ends the open recovery, if any, and waits for it to close. The recovery must be waiting for approval: one that has
  * made changes must finish or roll back.
  */
-async function supersedeOpenRun(
+export async function supersedeOpenRun(
   context: Context,
   gateway: Gateway,
   cluster: string,

@@ -1,4 +1,5 @@
 import { type CprCommand, type Declare, durationOption } from '../../declare-command.ts';
+import { addLostMasterOptions } from '../recover/restore-options.ts';
 import { addSupersedeOptions } from '../recover/supersede-options.ts';
 import type { CopyOptions } from './find-copies.ts';
 import type { RestoreOptions } from './restore.ts';
@@ -109,10 +110,10 @@ const declareRestore: Declare = (snapshots) => {
     .option('--by <name>', 'Name of the requester (default: CPR_USER, or you@this-host)')
     .option('--wait', 'Follow the run until it finishes, not only until it needs approval')
     .addOption(durationOption('--timeout <duration>', 'Stop following after this time; the run continues'));
-  addSupersedeOptions(command)
+  addSupersedeOptions(addLostMasterOptions(command))
     .summary('Plan a restore from a backup and request approval')
     .description(
-      'Decrypt a backup on this machine, send its snapshot to a master over SSH, and start EtcdQuorumRestore with it. The key is not sent anywhere. etcd is not changed until the plan is approved.\n\nLike `cpr recover`, the command returns when the recovery is waiting for approval (exit code 6) or is refused (exit code 5).',
+      'Check that the cluster can be restored. Then decrypt a backup on this machine, send its snapshot to a master over SSH, and start EtcdQuorumRestore with it. The key is not sent anywhere. etcd is not changed until the plan is approved. The run removes the snapshot when it ends.\n\nLike `cpr recover`, the command returns when the recovery is waiting for approval (exit code 6) or is refused (exit code 5).',
     )
     .examples(
       ['cpr snapshots restore prod-eu-1 --identity identity.txt', 'Restore the latest backup'],

@@ -20,7 +20,7 @@ import { checkMasterNames, checkMasters } from './preflight/masters.ts';
 import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
 import { checkComparable } from './preflight/source.ts';
 import { checkTopology } from './preflight/topology.ts';
-import { type QuorumPreflightFailure, refuse } from './refusals.ts';
+import { type QuorumPreflightFailure, refuse, withBackupAdvice } from './refusals.ts';
 import { quorumScripts } from './steps/index.ts';
 
 export interface QuorumDecision extends DecisionInput<Inspection> {
@@ -48,8 +48,11 @@ export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPl
   const { observation: inspection, request, firstSeen = inspection.at } = decision;
   const evidence = inspectionFacts(inspection, request.restore ?? {});
   const chosen = firstPreflightFailure(decision) ?? chooseMethod(inspection, request);
-  if (Array.isArray(chosen)) return refuse(...chosen, evidence);
-  const early = reasonToWait(inspection, firstSeen, decision.etcdPolicy);
+  if (Array.isArray(chosen)) return withBackupAdvice(refuse(...chosen, evidence), request);
+  // The run that follows the upload does the waiting.
+  const early = request.staged?.expected
+    ? undefined
+    : reasonToWait(inspection, firstSeen, decision.etcdPolicy);
   if (early !== undefined) return wait('QuorumMayReturn', early.because, evidence, early.untilMs);
   // EtcdRecovery takes an empty cluster for a quorum.
   if (decision.recoveryRefuses === false && !reachedIn(inspection).some((one) => one.leadsEmptyCluster))

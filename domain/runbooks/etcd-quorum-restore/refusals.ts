@@ -1,4 +1,6 @@
 import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals.ts';
+import type { RecoveryRequest } from '../../run/run.ts';
+import type { Refuse } from '../../run/verdict.ts';
 import { etcdRefusals } from '../etcd-recovery/refusals.ts';
 
 /** Reasons to refuse a quorum restore, each with the next step to take. */
@@ -92,3 +94,11 @@ export const quorumRefusals = {
 export type QuorumPreflightFailure = [reason: keyof typeof quorumRefusals, because: string];
 
 export const { refuse } = createRefusers(quorumRefusals);
+
+/** Someone who brings a backup to a healthy cluster usually wants a deleted object back. */
+export function withBackupAdvice(refusal: Refuse, { restore }: RecoveryRequest): Refuse {
+  if (refusal.reason !== 'EtcdHasQuorum' || restore?.snapshot === undefined) return refusal;
+  const advice =
+    'Recovering single objects from a backup is out of scope for cpr. Apply them again from their source, or read them from an isolated copy of the backup: see `cpr explain EtcdHasQuorum`.';
+  return { ...refusal, handOver: `${refusal.handOver} ${advice}` };
+}

@@ -34,6 +34,8 @@ const sh = (script: string) => kubeadm.sh('master-0', script);
 const untilHooked = () =>
   waitUntil('the hook runs', () => sh('rm /tmp/hooked').then(() => true), { withinMs: 60_000 });
 const waitInHook = 'touch /tmp/hooked; for _ in {1..600}; do [ ! -e /tmp/resume ] || break; sleep 0.1; done';
+const staged = () => sh('ls -d /var/lib/etcd-recovery/staged-* 2>/dev/null || :');
+const restore = ['snapshots', 'restore', lab.name, `--identity=${identityOf(lab)}`, '--by=ada'];
 const revision = async () =>
   JSON.parse(await lab.etcdctl('master-0', ['endpoint', 'status', '-w', 'json']))[0].Status.header.revision;
 
@@ -106,7 +108,17 @@ test("another cluster's backup is not sent to the master", async (t) => {
     `--from=${from}`,
   ]);
   assert.deepEqual([code, /another\s+cluster/.test(stderr)], [exitCodes.refused, true], stderr);
-  assert.equal(await sh('ls -d /var/lib/etcd-recovery/eb-* 2>/dev/null || :'), '');
+  assert.equal(await staged(), '');
+});
+
+test('nothing is sent to a healthy cluster', async (t) => {
+  await backUp(fixture);
+  const { code, stdout, stderr } = await runCpr(fixture, restore);
+  t.diagnostic(stderr + stdout);
+  assert.equal(code, exitCodes.refused);
+  assert.match(stdout.replaceAll(/\s+/g, ' '), /single objects from a backup is out of scope/);
+  assert.doesNotMatch(await sh('journalctl -t control-plane-recovery'), /stored a snapshot/);
+  assert.equal(await staged(), '');
 });
 
 test('after all data is lost, one command and an approval restore a scheduled backup from S3', async (t) => {
@@ -116,7 +128,12 @@ test('after all data is lost, one command and an approval restore a scheduled ba
     await waitUntil('an empty cluster', () => isApiServerReady(lab, 'master-0'), { withinMs: 180_000 });
     assert.match((await runCreate(fixture)).stderr.replaceAll(/\s+/g, ' '), /has lost its data/);
   });
+  const superseded = await staged();
+  assert.match(superseded, /staged-/);
+  await cpr(fixture, [...restore, '--supersede', '--reason=again'], exitCodes.waiting);
+  assert.ok(!(await staged()).includes(superseded));
   await kubeadm.complete(t);
+  assert.equal(await staged(), '');
   await assertRestored(fixture);
   await assertHealthyAndClean(fixture);
 });

@@ -57,7 +57,7 @@ test("a corrupt database is reported with the unit's error, and every repair is 
     assert.equal(code, exitCodes.refused);
     assert.match(stdout, /cpr\s+explain\s+systemd-etcd/);
   }
-  assert.equal(await sh('ls -d /var/lib/etcd-recovery/eb-* 2>/dev/null || :'), '');
+  assert.equal(await sh('ls -d /var/lib/etcd-recovery/staged-* 2>/dev/null || :'), '');
 });
 
 test("the documented restore works, also after etcd's configuration and certificates are lost", async () => {

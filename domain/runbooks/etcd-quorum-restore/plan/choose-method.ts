@@ -1,5 +1,5 @@
 import { platformOf } from '../../../platform/index.ts';
-import type { RestoreChoices } from '../../../run/restore-choices.ts';
+import { type RestoreChoices, stagedPath } from '../../../run/restore-choices.ts';
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf, sentenceCase } from '../../../text.ts';
 import {
@@ -42,7 +42,7 @@ export function chooseMethod(
   const way = choices.snapshot === undefined ? choices.way : 'snapshot';
   if (quorum.length > 0) return asTheyAre(inspection, quorum, { ...choices, ...(way && { way }) });
 
-  const all = sourcesIn(inspection);
+  const all = [...expectedSource(inspection, request), ...sourcesIn(inspection)];
   const source = all.find((one) => one.way === (way ?? one.way) && one.node === (node ?? one.node));
   const encrypted = way === undefined ? checkEncryptedCopy(inspection, source) : undefined;
   if (encrypted) return encrypted;
@@ -53,6 +53,14 @@ export function chooseMethod(
     checkDiskSpace(inspection, source) ??
     restoreFrom(inspection, source, all)
   );
+}
+
+/** Stands in for a snapshot that is sent only if this dry run makes a plan. */
+function expectedSource(inspection: Inspection, { staged, node }: RecoveryRequest): SizedSource[] {
+  const [reached] = mastersWhere(inspection, ({ name }) => name === node);
+  if (!staged?.expected || reached === undefined) return [];
+  const { bytes, revision } = staged.expected;
+  return [{ way: 'snapshot', node: reached, path: stagedPath(staged.id), identity: '', bytes, revision }];
 }
 
 function asTheyAre(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { discardStaged } from '../../../../activities/etcd/discard-staged.ts';
 import { sha256, snapshotOf } from '../../../support/backups/backups.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';
@@ -48,6 +49,18 @@ describe('staging a snapshot', { concurrency: 4 }, () => {
     await assert.rejects(stage(node, truncated), fails('NodeScriptFailed', /did not arrive intact/));
     await assert.rejects(stage(node, failing), /cannot be decrypted/);
     assert.deepEqual(readdirSync(join(node.root, 'var/lib/etcd-recovery')), []);
+  });
+
+  it("removes only its own staged copy, and never a recovery's snapshot", async (t) => {
+    const node = fakeNode(t);
+    for (const id of ['er-1', 'staged-a', 'staged-b'])
+      node.write(`var/lib/etcd-recovery/${id}/snapshot.db`, '');
+    const discard = (id: string) =>
+      discardStaged({ transport: node.transport, signal: t.signal }, 'master-1', id);
+    await discard('staged-a');
+    await discard('staged-a');
+    await assert.rejects(discard('er-1'), fails('PreconditionFailed'));
+    assert.deepEqual(readdirSync(join(node.root, 'var/lib/etcd-recovery')), ['er-1', 'staged-b']);
   });
 
   it('discards the upload if the script refuses', async (t) => {
