@@ -1,20 +1,30 @@
 import { writeFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import type { Bucket } from '../activities/connections/storage/object-store.ts';
 import { decodeTextFile } from '../domain/text-file.ts';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import { parseDuration } from '../worker/config/schema/duration.ts';
+import type { Location } from '../worker/storage/copies.ts';
 import { createIdentity, identitiesIn, recipientsOf } from '../worker/storage/identities.ts';
-import { setupFailed } from './error.ts';
+import { reuseAdvice, signInStorage } from './earlier-backups.ts';
+import { setupFailed, setupRefused } from './error.ts';
 import { readIfExists } from './files/replace-file.ts';
 import type { Entry } from './inventory/entry.ts';
 import { type Step, writeStep } from './step.ts';
 
+const defaultDirectory = './snapshots';
+
 export interface BackupRequest {
   cluster: string;
+  inventory: string;
+  signal: AbortSignal;
   /** A duration, as written in the inventory. */
   backupEvery?: string | undefined;
   /** An age public key, a file with a public or private key, or a file to create. */
   backupKey?: string | undefined;
+  /** Allows creating a key although the cluster may have backups. */
+  newBackupKey?: boolean | undefined;
+  bucket?: Bucket | undefined;
 }
 
 export interface BackupPlan {
@@ -26,28 +36,64 @@ export interface BackupPlan {
   newKey?: string;
 }
 
-/** Without either option, the entry's settings stay as they are. */
+type Key = Pick<BackupPlan, 'steps' | 'newKey'> & { recipient: string };
+
+/**
+ * Without any backup option, the entry's settings stay as they are. `earlier`: why the cluster may have backups that
+ * are not visible from here.
+ */
 export async function planBackups(
-  { cluster, backupEvery, backupKey }: BackupRequest,
+  request: BackupRequest,
   written: RealCluster | undefined,
+  earlier?: string,
 ): Promise<BackupPlan> {
-  const backups = backupEvery === undefined ? {} : { backups: { every: backupEvery } };
-  const everyMs = backupEvery === undefined ? written?.backups?.everyMs : parseDuration(backupEvery);
-  const needsKey = backupEvery !== undefined && !written?.snapshots;
-  if (backupKey === undefined && !needsKey) return { steps: [], everyMs, entry: backups };
-  const { recipient, ...key } = await findKey(backupKey ?? `${cluster}.age-key`);
-  const snapshots = { ...(!written?.snapshots && { directory: './snapshots' }), recipient };
+  const { backupEvery: every, backupKey, bucket } = request;
+  const settings = { ...(every !== undefined && { every }), ...(bucket && { s3: bucket }) };
+  const backups = Object.keys(settings).length > 0 ? { backups: settings } : undefined;
+  const everyMs = every === undefined ? written?.backups?.everyMs : parseDuration(every);
+  const needsKey = backups && !written?.snapshots;
+  if (backupKey === undefined && !needsKey) return { steps: [], everyMs, entry: { ...backups } };
+  const { recipient, ...key } = (await findKey(request)) ?? (await planKey(request, written, earlier));
+  const snapshots = { ...(!written?.snapshots && { directory: defaultDirectory }), recipient };
   return { ...key, everyMs, entry: { snapshots, ...backups } };
 }
 
-async function findKey(given: string): Promise<Pick<BackupPlan, 'steps' | 'newKey'> & { recipient: string }> {
+async function findKey({
+  cluster,
+  backupKey: given = `${cluster}.age-key`,
+}: BackupRequest): Promise<Key | undefined> {
   if (/^age1[a-z0-9]+$/.test(given)) return { steps: [], recipient: given };
   if (given.startsWith('AGE-SECRET-KEY-'))
     throw setupFailed('--backup-key is a private key.', 'Pass its file, or the public key (age1…).');
   const file = resolve(given);
   const bytes = await readIfExists(file);
-  if (bytes) return { steps: [], recipient: await recipientIn(bytes, file) };
+  return bytes && { steps: [], recipient: await recipientIn(bytes, file) };
+}
+
+function locationsOf({ inventory, bucket }: BackupRequest, written: RealCluster | undefined): Location[] {
+  const { snapshots, backups } = written ?? {};
+  const directory = snapshots?.directory ?? resolve(dirname(inventory), defaultDirectory);
+  return [directory, bucket ? { ...backups?.s3, ...bucket } : backups?.s3].filter((one) => one !== undefined);
+}
+
+async function planKey(
+  request: BackupRequest,
+  written: RealCluster | undefined,
+  earlier?: string,
+): Promise<Key> {
+  const { cluster, backupKey, newBackupKey, signal } = request;
+  const sign = newBackupKey
+    ? undefined
+    : ((await signInStorage(locationsOf(request, written), cluster, signal)) ?? earlier);
+  if (sign !== undefined)
+    throw setupRefused(
+      `${cluster} may have backups that a new key could not decrypt: ${sign}.`,
+      `${reuseAdvice} To create another key, pass --new-backup-key, and keep the old one for the older backups.`,
+      backupKey && `${resolve(backupKey)} does not exist`,
+    );
   const { text, recipient } = await createIdentity();
+  // A later key has its own name, so that nobody saves it over the first.
+  const file = resolve(backupKey ?? `${cluster}${newBackupKey ? `-${recipient.slice(-8)}` : ''}.age-key`);
   const create = () =>
     writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }).catch((error: Error) => {
       throw setupFailed(`Cannot create the key: ${error.message}`, 'Name another file with --backup-key.');

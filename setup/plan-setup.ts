@@ -10,6 +10,7 @@ import { chooseAddresses, type ClusterInfo, inspectCluster, readChangedApiPorts 
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { identifyPlatform } from './cluster/platform.ts';
+import { signInCluster } from './earlier-backups.ts';
 import { credentialStep } from './files/kubeconfig.ts';
 import { type ClusterPaths, clusterPaths } from './files/paths.ts';
 import { changeFile, readIfExists } from './files/replace-file.ts';
@@ -21,10 +22,8 @@ import { type BackupRequest, planBackups } from './plan-backups.ts';
 import { type Step, upToDate, writeStep } from './step.ts';
 
 export interface SetupRequest extends SshSettings, BackupRequest {
-  inventory: string;
   user?: string | undefined;
   recordConfiguration?: boolean | undefined;
-  signal: AbortSignal;
 }
 
 export interface SetupPlan extends SshPlan {
@@ -40,6 +39,8 @@ export interface SetupPlan extends SshPlan {
   backupEveryMs: number | undefined;
   /** The private key file that the plan creates. */
   newKey: string | undefined;
+  /** The cluster may have backups that the inventory does not know of. */
+  mayHaveBackups: boolean;
 }
 
 const defaultUser = 'core';
@@ -58,7 +59,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const pods = written?.nodeAccess === 'pod';
   const names = ownNamesOf(Object.keys(masters), seen.healthChecks);
   const manifests = [...readManifests(names, { pods, platformName }).values()].flat();
-  const objects = stepsForObjects(api, await compareObjects(api, cluster, manifests));
+  const objects = await compareObjects(api, cluster, manifests);
   const credential = await credentialStep(api, paths.kubeconfig, {
     cluster,
     uid: seen.uid,
@@ -69,7 +70,8 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const ssh = isOwnSsh
     ? await sshSteps(paths, masters, { ...request, workers: seen.workers })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
-  const backups = await planBackups(request, written);
+  const earlier = await signInCluster(api, objects, listed);
+  const backups = await planBackups(request, written, earlier);
   const entry: Entry = {
     ...platformIn(platformName, written),
     managedBy: seen.managedBy,
@@ -92,7 +94,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     ...assumedUserOn(platform, request, listed, written),
     masters,
     steps: [
-      ...objects,
+      ...stepsForObjects(api, objects),
       credential,
       ...ssh.steps,
       ...backups.steps,
@@ -101,6 +103,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     approvals: written?.policy.approvals ?? 'none',
     backupEveryMs: backups.everyMs,
     newKey: backups.newKey,
+    mayHaveBackups: earlier !== undefined && !written?.snapshots,
   };
 }
 

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { Bucket } from '../../activities/connections/storage/object-store.ts';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { PlatformName } from '../../domain/platform/platform.ts';
 import { valueAt } from '../../worker/config/defaults.ts';
@@ -21,7 +22,7 @@ export interface Entry {
   /** By node name. */
   apiPorts?: Record<string, number>;
   snapshots?: { directory?: string; recipient: string };
-  backups?: { every: string };
+  backups?: { every?: string; s3?: Pick<Bucket, keyof Bucket> };
   recordConfiguration?: boolean | undefined;
 }
 

@@ -3,15 +3,23 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
+import { directoryStore } from '../../activities/connections/storage/directory.ts';
+import { bucketIn } from '../../client/commands/setup/options.ts';
+import type { ObjectChange } from '../../setup/cluster/objects.ts';
+import { signInCluster } from '../../setup/earlier-backups.ts';
+import { withEntry } from '../../setup/inventory/entry.ts';
+import { readClusters } from '../../setup/inventory/read-entry.ts';
 import { planBackups } from '../../setup/plan-backups.ts';
 import type { RealCluster } from '../../worker/config/inventory.ts';
 import { identitiesIn, recipientsOf } from '../../worker/storage/identities.ts';
-import { identity, recipient } from '../support/backups/backups.ts';
+import { identity, recipient, storeSample } from '../support/backups/backups.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cpr-keys-'));
 after(() => rmSync(directory, { recursive: true }));
-const plan = (request: object, written?: object) =>
-  planBackups({ cluster: 'prod', ...request }, written as RealCluster);
+const inventory = join(directory, 'clusters.yaml');
+const { signal } = new AbortController();
+const plan = (request: object, written?: object, earlier?: string) =>
+  planBackups({ cluster: 'prod', inventory, signal, ...request }, written as RealCluster, earlier);
 
 describe('setting up backups', () => {
   it('creates a private key only when the plan is applied, and reuses it afterwards', async () => {
@@ -49,5 +57,65 @@ describe('setting up backups', () => {
   it('refuses a private key as the argument, and a file that is no key', async () => {
     await assert.rejects(plan({ backupKey: identity }), (error: Error) => !error.message.includes(identity));
     await assert.rejects(plan({ backupKey: import.meta.filename }), /no age private key/);
+  });
+});
+
+function signWith(change: string, resourceVersion: string, listed?: object) {
+  const api = { get: async <T>() => ({ metadata: { resourceVersion } }) as T };
+  return signInCluster(
+    api,
+    [{ manifest: { kind: 'ServiceAccount' }, change } as ObjectChange],
+    listed as RealCluster,
+  );
+}
+
+describe('a cluster that may have backups', () => {
+  const backupEvery = '6h';
+
+  it('gets no new key if the storage has a copy, even for a mistyped key file', async () => {
+    using store = directoryStore(join(directory, 'snapshots'));
+    await storeSample(store, { run: 'er-1', time: '2026-11-28T06:00:00.000Z' });
+    for (const backupKey of [undefined, join(directory, 'typo')])
+      await assert.rejects(plan({ cluster: 'lab', backupEvery, backupKey }), {
+        kind: 'refused',
+        message: new RegExp(recipient),
+      });
+    assert.match((await plan({ backupEvery })).newKey ?? '', /\/prod\.age-key$/);
+  });
+
+  it('gets no new key if the storage cannot be read', async () => {
+    const bucket = {
+      bucket: 'backups',
+      prefix: '',
+      endpoint: 'http://127.0.0.1:0',
+      credentials: join(directory, 'none'),
+    };
+    await assert.rejects(plan({ backupEvery, bucket }), /could not be checked.*no S3 credentials/);
+  });
+
+  it('is recognized after its inventory was lost or rewritten', async () => {
+    assert.equal(await signWith('create', '1000000500'), undefined);
+    assert.equal(await signWith('already so', '500', {}), undefined);
+    assert.match((await signWith('already so', '500')) ?? '', /not in this inventory/);
+    assert.match((await signWith('already so', '1000000500', {})) ?? '', /restored/);
+    assert.match((await signWith('create', '500', { snapshots: { recipient } })) ?? '', /has the key/);
+  });
+
+  it('gets another key only on request, with another name', async () => {
+    await assert.rejects(plan({ backupEvery }, undefined, 'it was restored'), /it was restored/);
+    const { newKey, entry } = await plan({ backupEvery, newBackupKey: true }, undefined, 'it was restored');
+    assert.ok(newKey?.endsWith(`/prod-${entry.snapshots?.recipient.slice(-8)}.age-key`), newKey);
+  });
+
+  it('continues with its key and bucket, in a new or an existing entry', async () => {
+    const bucket = bucketIn({ backupBucket: 's3://backups', s3Region: 'eu', s3Credentials: 'aws' }, {});
+    const { steps, entry } = await plan({ backupEvery, backupKey: recipient, bucket }, undefined, 'restored');
+    const base = { api: { kubeconfig: 'k' }, ssh: {}, masters: { one: '192.0.2.1' } };
+    for (const before of [undefined, withEntry(inventory, undefined, 'prod', base)]) {
+      writeFileSync(inventory, withEntry(inventory, before, 'prod', { ...base, ...entry })!);
+      const { snapshots, backups } = (await readClusters(inventory))['prod']!;
+      assert.deepEqual([steps, snapshots?.recipient, backups?.s3], [[], recipient, bucket]);
+    }
+    assert.throws(() => bucketIn({ s3Region: 'eu' }, {}), /--backup-bucket/);
   });
 });

@@ -8,7 +8,11 @@ import {
   type StoredCopy,
   type UnusableCopy,
 } from '../../activities/connections/storage/copies.ts';
-import { type ObjectStore, StorageError } from '../../activities/connections/storage/object-store.ts';
+import {
+  type Bucket,
+  type ObjectStore,
+  StorageError,
+} from '../../activities/connections/storage/object-store.ts';
 import {
   createSnapshotReader,
   type FileChunk,
@@ -20,7 +24,7 @@ import { keyOf } from '../../domain/backups/record.ts';
 
 export { newestFirst } from '../../activities/connections/storage/copies.ts';
 export { allLocations } from '../../activities/connections/storage/stores.ts';
-export type { Location, OnProgress };
+export type { Bucket, Location, OnProgress };
 
 export interface OpenCopy extends StoredCopy {
   store: ObjectStore;

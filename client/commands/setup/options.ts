@@ -1,6 +1,9 @@
+import { resolve } from 'node:path';
 import { inventoryFileToWrite } from '../../../worker/config/find.ts';
+import type { Bucket } from '../../../worker/storage/copies.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
+import { bucketAt } from '../snapshots/find-copies.ts';
 
 export interface SetupOptions {
   kubeconfig?: string;
@@ -11,6 +14,11 @@ export interface SetupOptions {
   every?: number;
   backupEvery?: string;
   backupKey?: string;
+  newBackupKey?: boolean;
+  backupBucket?: string;
+  s3Endpoint?: string;
+  s3Region?: string;
+  s3Credentials?: string;
   recordConfiguration?: boolean;
   dryRun?: boolean;
   yes?: boolean;
@@ -30,4 +38,17 @@ export function requireName(cluster: string): void {
     what: `'${cluster}' is not a valid name for a real cluster.`,
     next: 'Use at most 63 lowercase letters, digits, dots and dashes. The name must not start with `simulated-`.',
   });
+}
+
+export function bucketIn(
+  { backupBucket, s3Endpoint, s3Region, s3Credentials }: SetupOptions,
+  env: NodeJS.ProcessEnv,
+): Bucket | undefined {
+  if ((backupBucket ?? s3Endpoint ?? s3Region ?? s3Credentials) === undefined) return undefined;
+  if (!backupBucket?.startsWith('s3://'))
+    throw failure('BadUsage', { what: 'Name the bucket with --backup-bucket s3://BUCKET/PREFIX.' });
+  return {
+    ...bucketAt(backupBucket, s3Endpoint, s3Region, env, '--backup-bucket'),
+    ...(s3Credentials !== undefined && { credentials: resolve(s3Credentials) }),
+  };
 }

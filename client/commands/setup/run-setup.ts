@@ -1,6 +1,7 @@
 import { exists } from '../../../lib/files.ts';
 import { rescuedWith } from '../../../rescue/setup-defaults.ts';
 import { connectAsAdmin } from '../../../setup/cluster/admin.ts';
+import { reuseAdvice } from '../../../setup/earlier-backups.ts';
 import { readClusters, readInherited } from '../../../setup/inventory/read-entry.ts';
 import { planSetup, type SetupPlan } from '../../../setup/plan-setup.ts';
 import { needsChange, type Step } from '../../../setup/step.ts';
@@ -11,20 +12,30 @@ import { labeled, wrapKeepingCode } from '../../render/text.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { applySteps, confirm } from './apply-steps.ts';
-import { inventoryFor, type SetupOptions } from './options.ts';
+import { bucketIn, inventoryFor, type SetupOptions } from './options.ts';
 import { renderCluster, renderSteps, stepData, summary, userNote } from './render.ts';
 import { temporalSteps } from './temporal-steps.ts';
 
 export async function runSetup(context: Context, cluster: string, options: SetupOptions): Promise<ExitCode> {
   const { env, signal } = context.io;
   const inventory = await inventoryFor(context, cluster);
+  const bucket = bucketIn(options, env);
   const admin = await connectAsAdmin({ ...options, env, signal });
   try {
     const backupEvery = options.backupEvery ?? (await offerBackups(context, cluster, inventory, options));
     const recordConfiguration =
       options.recordConfiguration ?? (await offerRecord(context, cluster, inventory, options));
     const ssh = await sshFromRescue(context, admin.endpoint.authorities, cluster, inventory);
-    const request = { ...ssh, ...options, backupEvery, recordConfiguration, cluster, inventory, signal };
+    const request = {
+      ...ssh,
+      ...options,
+      backupEvery,
+      bucket,
+      recordConfiguration,
+      cluster,
+      inventory,
+      signal,
+    };
     const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
     return await confirmAndApply(context, cluster, options, plan);
   } finally {
@@ -139,7 +150,7 @@ async function tryTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; ope
 }
 
 function renderEnd(
-  { approvals, assumedUser, newKey, backupEveryMs }: SetupPlan,
+  { approvals, assumedUser, newKey, backupEveryMs, mayHaveBackups }: SetupPlan,
   cluster: string,
   steps: Step[],
   open: string[],
@@ -167,7 +178,7 @@ function renderEnd(
     'Start or restart `cpr worker`: it reads the inventory only at startup.',
     `Run \`cpr doctor ${cluster}\` to check that everything is ready.`,
     backupEveryMs === undefined
-      ? `Run \`cpr setup ${cluster} --backup-every ${offeredInterval}\` to schedule etcd backups.`
+      ? `Run \`cpr setup ${cluster} --backup-every ${offeredInterval}\` to schedule etcd backups.${mayHaveBackups ? ` ${reuseAdvice}` : ''}`
       : `Run \`cpr snapshots create ${cluster}\` to take a backup now.`,
   ];
   return [

@@ -40,6 +40,14 @@ export const declareSetup: Declare = (parent) => {
       '--backup-key <key>',
       'age public key or key file for encrypting backups and snapshot copies; a missing file is created (default: the current key, or ./<cluster>.age-key)',
     )
+    .option('--new-backup-key', 'Allow creating a key although the cluster may already have backups')
+    .option('--backup-bucket <url>', 'Store backups in s3://BUCKET/PREFIX (default: keep the setting)')
+    .option('--s3-endpoint <url>', 'Server of that bucket (default: AWS_ENDPOINT_URL, or Amazon S3)')
+    .option('--s3-region <name>', 'Region of that bucket')
+    .option(
+      '--s3-credentials <file>',
+      "AWS credentials file for that bucket (default: the worker's environment)",
+    )
     .option(
       '--record-configuration',
       "Record each master's last known good configuration (default: ask for a new cluster, or keep the setting)",

@@ -6,6 +6,7 @@ import type { RealCluster } from '../../../worker/config/inventory.ts';
 import { asPrefix, bucketName } from '../../../worker/config/schema/storage-schema.ts';
 import {
   allLocations,
+  type Bucket,
   CopyFault,
   type FoundCopy,
   type Location,
@@ -94,16 +95,17 @@ async function locationsOf(
   });
 }
 
-function bucketAt(
+export function bucketAt(
   url: string,
   given: string | undefined,
   region: string | undefined,
   env: NodeJS.ProcessEnv,
-): Location {
+  flag = '--from',
+): Bucket {
   const [bucket = '', ...path] = url.slice('s3://'.length).split('/');
   const endpoint = given ?? env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'];
   if (!bucketName.test(bucket))
-    throw failure('BadUsage', { what: `--from: '${bucket}' is not a valid bucket name.` });
+    throw failure('BadUsage', { what: `${flag}: '${bucket}' is not a valid bucket name.` });
   if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint) && URL.canParse(endpoint)))
     throw failure('BadUsage', {
       what: 'The S3 endpoint must be a URL that starts with https:// or http://.',

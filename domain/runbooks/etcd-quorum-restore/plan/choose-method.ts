@@ -30,7 +30,7 @@ export interface ChosenMethod extends Pick<
 }
 
 /** Matches the platform's scripts: more than ten days of writes at a thousand per second. */
-const revisionBump = 1_000_000_000;
+export const revisionBump = 1_000_000_000;
 
 /** The method with the least data loss, or the one requested. Never restores if the old members can form a quorum. */
 export function chooseMethod(
