@@ -51,7 +51,7 @@ async function discardStagedSnapshot(run: Run, ending: Ending): Promise<Ending> 
     return ending;
   } catch (error) {
     const left = describeLeftSnapshot(node, staged.id, describeFailure(error).message);
-    return { ...ending, handOver: `${ending.handOver ?? ''} ${left}`.trim() };
+    return { ...ending, handOver: `${left} ${ending.handOver ?? ''}`.trim() };
   }
 }
 

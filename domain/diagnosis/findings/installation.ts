@@ -30,7 +30,7 @@ export const installationFindings = {
           'this cluster uses external etcd, so cpr does not check its members and the etcd runbooks do not apply',
         ...(installation.systemdEtcd && {
           headline: 'etcd runs under systemd',
-          sentence: `etcd runs under systemd, so cpr can back it up, but the etcd runbooks do not apply${installation.systemdEtcd.membersAreMasters ? '' : '. Its members are not checked, because they are not exactly the masters'}`,
+          sentence: `this cluster runs etcd under systemd, so cpr can back it up, but the etcd runbooks do not apply${installation.systemdEtcd.membersAreMasters ? '' : '. Its members are not checked, because they are not exactly the masters'}`,
         }),
         evidence: installation.externalEtcd,
       },

@@ -99,6 +99,6 @@ export const { refuse } = createRefusers(quorumRefusals);
 export function withBackupAdvice(refusal: Refuse, { restore }: RecoveryRequest): Refuse {
   if (refusal.reason !== 'EtcdHasQuorum' || restore?.snapshot === undefined) return refusal;
   const advice =
-    'Recovering single objects from a backup is out of scope for cpr. Apply them again from their source, or read them from an isolated copy of the backup: see `cpr explain EtcdHasQuorum`.';
-  return { ...refusal, handOver: `${refusal.handOver} ${advice}` };
+    'Recovering single objects from a backup is out of scope for cpr. Apply them again from their source, or read them from an isolated copy of the backup.';
+  return { ...refusal, handOver: `${advice} ${refusal.handOver}` };
 }

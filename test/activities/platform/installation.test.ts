@@ -140,3 +140,41 @@ describe('the installation of a master', { concurrency: 2 }, () => {
     assert.match(etcd.detail, /^external/);
   });
 });
+
+describe('etcd under systemd', { concurrency: 2 }, () => {
+  const unit = 'etc/systemd/system/etcd.service';
+  const own = 'https://192.0.2.1:2379';
+  const env = `ETCD_DATA_DIR=/data\nETCD_ADVERTISE_CLIENT_URLS="${own}"\nETCD_INITIAL_CLUSTER=etcd1=a`;
+  const files = {
+    ...kubeadm,
+    ...manifest('kube-apiserver', 'v1.34.3', `--etcd-servers=${own}`),
+    [unit]: '[Service]\nExecStart=/usr/local/bin/etcd\n',
+    'etc/etcd.env': env,
+  };
+  const cases: [string, Record<string, string>, boolean | undefined][] = [
+    ['is recognized', {}, true],
+    ['may have members that are not masters', { 'etc/etcd.env': `${env},etcd2=b,etcd3=c` }, false],
+    [
+      'is ignored if the API server uses another',
+      manifest('kube-apiserver', 'v1.34.3', '--etcd-servers=https://192.0.2.9:2379'),
+      undefined,
+    ],
+    ['is ignored behind a wrapper', { 'usr/local/bin/etcd': '#!/bin/bash\n' }, undefined],
+    [
+      'is ignored if flags override its settings',
+      { [`${unit}.d/own.conf`]: 'ExecStart=\nExecStart=/usr/local/bin/etcd --data-dir /srv/etcd' },
+      undefined,
+    ],
+    [
+      'is ignored if a file overrides its settings',
+      { 'etc/etcd.env': `${env}\nETCD_CONFIG_FILE=/etc/etcd.yaml` },
+      undefined,
+    ],
+  ];
+  for (const [name, more, membersAreMasters] of cases)
+    it(name, async (t) => {
+      const { installation } = await masterWith(t, 'kubeadm', { ...files, ...more });
+      assert.ok(installation?.externalEtcd, 'its repair is refused');
+      assert.equal(installation.systemdEtcd?.membersAreMasters, membersAreMasters);
+    });
+});

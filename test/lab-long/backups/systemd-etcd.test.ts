@@ -26,9 +26,15 @@ test('etcd under systemd passes the checks', async (t) => {
   await kubeadm.expectCauses();
   const shown = await cpr(fixture, ['diagnose', lab.name, '-o', 'wide']);
   t.diagnostic(shown);
-  assert.match(shown, /etcd runs under systemd/);
+  assert.match(shown, /runs etcd under systemd/);
   assert.match(shown, /etcd\s+members/);
   assert.match((await runCpr(fixture, ['doctor', lab.name])).stdout, /etcd runs under systemd/);
+});
+
+test('a stopped kubelet is still repaired', async (t) => {
+  await sh('systemctl stop kubelet');
+  await kubeadm.propose(t, 'KubeletRestart');
+  await kubeadm.complete(t);
 });
 
 test('its backup is tested', async () => {

@@ -39,6 +39,8 @@ for prefix in ETCD ETCD_PEER; do
     printf "${prefix}_%s\n" CLIENT_CERT_AUTH=true TRUSTED_CA_FILE=$ssl/ca.pem CERT_FILE=$ssl/member-master-0.pem \
         KEY_FILE=$ssl/member-master-0-key.pem >>/etc/etcd.env
 done
+# The lab's image has Debian's unit, masked.
+rm -f /etc/systemd/system/{,multi-user.target.wants/}etcd.service /etc/init.d/etcd
 cat >/etc/systemd/system/etcd.service <<UNIT
 [Service]
 Type=notify

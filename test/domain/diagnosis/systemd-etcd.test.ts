@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { known } from '../../../domain/cluster/reading.ts';
+import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { apiUnreachable, healthyObservation } from '../../../simulator/observations/control-plane.ts';
+
+function etcdFindings(down: number, membersAreMasters = true) {
+  const observation = down > 1 ? apiUnreachable(healthyObservation()) : healthyObservation();
+  observation.installation = { externalEtcd: [], systemdEtcd: { membersAreMasters } };
+  for (const [at, master] of observation.masters.entries()) {
+    master.etcd = known({ healthy: at >= down, detail: 'probed', isExternal: true }, 'ssh');
+    delete master.member;
+  }
+  return diagnose(observation, known({ runs: [], leaseWatched: false }, '')).filter(({ code }) =>
+    code.startsWith('Etcd'),
+  );
+}
+
+for (const [down, code] of [
+  [1, 'EtcdMemberUnhealthy'],
+  [2, 'EtcdQuorumLost'],
+] as const)
+  test(`${code} under systemd names the unit, and no runbook`, () => {
+    assert.deepEqual(
+      etcdFindings(down).map((one) => [one.code, 'runbook' in one.remedy, one.commands?.[0]]),
+      [[code, false, 'systemctl status etcd']],
+    );
+  });
+
+test('quorum is not judged from the masters if there are other members', () => {
+  assert.deepEqual(etcdFindings(2, false), []);
+});
