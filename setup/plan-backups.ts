@@ -47,15 +47,19 @@ export async function planBackups(
   written: RealCluster | undefined,
   earlier?: string,
 ): Promise<BackupPlan> {
-  const { backupEvery: every, backupKey, bucket } = request;
-  const settings = { ...(every !== undefined && { every }), ...(bucket && { s3: bucket }) };
-  const backups = Object.keys(settings).length > 0 ? { backups: settings } : undefined;
+  const { backupEvery: every, backupKey } = request;
+  const backups = settingsIn(request);
   const everyMs = every === undefined ? written?.backups?.everyMs : parseDuration(every);
   const needsKey = backups && !written?.snapshots;
   if (backupKey === undefined && !needsKey) return { steps: [], everyMs, entry: { ...backups } };
   const { recipient, ...key } = (await findKey(request)) ?? (await planKey(request, written, earlier));
   const snapshots = { ...(!written?.snapshots && { directory: defaultDirectory }), recipient };
   return { ...key, everyMs, entry: { snapshots, ...backups } };
+}
+
+function settingsIn({ backupEvery: every, bucket }: BackupRequest): Pick<Entry, 'backups'> | undefined {
+  if (every === undefined && !bucket) return undefined;
+  return { backups: { ...(every !== undefined && { every }), ...(bucket && { s3: bucket }) } };
 }
 
 async function findKey({

@@ -39,7 +39,6 @@ export interface SetupPlan extends SshPlan {
   backupEveryMs: number | undefined;
   /** The private key file that the plan creates. */
   newKey: string | undefined;
-  /** The cluster may have backups that the inventory does not know of. */
   mayHaveBackups: boolean;
 }
 
@@ -103,7 +102,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     approvals: written?.policy.approvals ?? 'none',
     backupEveryMs: backups.everyMs,
     newKey: backups.newKey,
-    mayHaveBackups: earlier !== undefined && !written?.snapshots,
+    mayHaveBackups: earlier !== undefined,
   };
 }
 
