@@ -52,6 +52,7 @@ const allowedWhilePaused: readonly (keyof Activities)[] = [
   'resumeRemediators',
   'restoreLease',
   'discardBackup',
+  'discardStagedSnapshot',
 ];
 
 export function isBlockedByPause(activityType: string): boolean {

@@ -1,6 +1,10 @@
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
 import { type ReplaceChoices, validateReplaceChoices } from '../../domain/run/replace-choices.ts';
-import { type RestoreChoices, validateRestoreChoices } from '../../domain/run/restore-choices.ts';
+import {
+  isStagedSnapshot,
+  type RestoreChoices,
+  validateRestoreChoices,
+} from '../../domain/run/restore-choices.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
 import { recoveryWorkflowId } from '../messages.ts';
@@ -37,7 +41,13 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
       throw invalidRequest(`"${flag}" must be true or false`);
     if (value !== undefined) request[flag] = value;
   }
-  return { ...request, ...choicesIn(fields), ...replacementIn(fields), ...unrepairableIn(fields) };
+  return {
+    ...request,
+    ...choicesIn(fields),
+    ...replacementIn(fields),
+    ...stagedIn(fields),
+    ...unrepairableIn(fields),
+  };
 }
 
 function sanitized(value: unknown, length: number): string {
@@ -65,6 +75,12 @@ function replacementIn({ replace, node }: Record<string, unknown>): Pick<Recover
       : validateReplaceChoices(replace, (field) => `"replace.${field}"`);
   if (fault !== undefined) throw invalidRequest(fault);
   return { replace: replace as ReplaceChoices };
+}
+
+function stagedIn({ staged, node, dryRun }: Record<string, unknown>): Pick<RecoveryRequest, 'staged'> {
+  if (staged === undefined) return {};
+  if (isStagedSnapshot(staged) && node !== undefined && (dryRun || !staged.expected)) return { staged };
+  throw invalidRequest('"staged" is reserved for `cpr snapshots restore`');
 }
 
 function nameIn(fields: Record<string, unknown>, field: string): string {
