@@ -8,6 +8,7 @@ import { measureArchives } from './bench/archive.ts';
 import { backupTable, measureBackups } from './bench/backup.ts';
 import { measureChecks } from './bench/checks.ts';
 import { measureDiagnosis } from './bench/diagnosis.ts';
+import { measureDrill } from './bench/drills.ts';
 import { fleetTable, measureFleet } from './bench/fleet.ts';
 import {
   printArchives,
@@ -46,7 +47,7 @@ const { values, positionals } = parseArgs({
   },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|start|checks|fleet|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|replacement|rebuild|start|checks|fleet|archive] [-- -o json]
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -74,6 +75,9 @@ from the installed package.
 
 repairs: On one rebooted kubeadm master, repair common outages with a script and with a runbook, and time each
 from the approval until the API server is ready. Leaves a running lab at another address.
+
+replacement, rebuild: Reinstall one of three kubeadm masters, or the only one. Bring it back with a script of the
+manual steps and with \`cpr rescue\`, and time each until it serves.
 
 checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
@@ -159,6 +163,12 @@ try {
   } else if (positionals[0] === 'repairs') {
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 1 });
     printRepairs(values.output, await measureRepairs(lab, log));
+  } else if (positionals[0] === 'replacement' || positionals[0] === 'rebuild') {
+    const masters = positionals[0] === 'rebuild' ? 1 : 3;
+    printRepairs(
+      values.output,
+      await measureDrill(await labUp({ progress, signal, platform: 'kubeadm', masters }), log),
+    );
   } else if (incident) {
     const lab = await labUp({ progress, signal, worker: true });
     printRunbook(values.output, await measureRunbook(incident, lab, log));

@@ -42,6 +42,9 @@ export const unreleasedTypes = new Set([
   'AddressChange',
   'ConfigurationRepair',
   'ConfigurationRollback',
+  'ControlPlaneRebuild',
   'default',
   'ListRunbooks',
+  'MasterReplacement',
+  'ReplacedMasterGuard',
 ]);

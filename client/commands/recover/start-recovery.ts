@@ -18,7 +18,7 @@ import { showWaiting } from '../../terminal/show-progress.ts';
 import { replacementOf, type ReplaceOptions } from './replace-options.ts';
 import { restoreChoices, restoreRunbook } from './restore-options.ts';
 
-export interface RecoverOptions extends StartOptions, RestoreChoices, ReplaceOptions {
+export interface RecoverOptions extends StartOptions, RestoreChoices {
   runbook?: string;
   supersede?: boolean;
   reason?: string;
@@ -30,7 +30,7 @@ const CLOSE_TIMEOUT_MS = 10_000;
 export async function startRecovery(
   context: Context,
   cluster: string,
-  options: RecoverOptions,
+  options: RecoverOptions & ReplaceOptions,
 ): Promise<ExitCode> {
   await requireRunbook(context, cluster, options.runbook);
   requireReason(options);

@@ -76,6 +76,17 @@ function backupFlags({ from, backupKey, name, run, endpoint, region }: RescueOpt
   return from === undefined ? [] : asFlags({ from, 'backup-key': backupKey, name, run, endpoint, region });
 }
 
+/** After a rebuild, `cpr setup` must continue with the existing key and bucket. */
+export function setupFlags({ rebuiltFrom, backupKey, endpoint, region }: RescueOptions): string[] {
+  if (rebuiltFrom === undefined) return [];
+  const bucket = rebuiltFrom.startsWith('s3://') && {
+    'backup-bucket': rebuiltFrom,
+    's3-endpoint': endpoint,
+    's3-region': region,
+  };
+  return asFlags({ 'backup-every': '6h', 'backup-key': backupKey, ...bucket });
+}
+
 function asFlags(values: Record<string, string | string[] | undefined>): string[] {
   return Object.entries(values).flatMap(([flag, value]) =>
     value === undefined ? [] : [`--${flag}`, String(value)],

@@ -3,6 +3,7 @@ import { labelOf } from '../../../domain/pages/labels.ts';
 import { headingOf } from '../../../domain/pages/summaries.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
 import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
+import { shellCommand } from '../../../domain/shell.ts';
 import { adminKubeconfigOn } from '../../../rescue/discovery/credential.ts';
 import type { Discovery } from '../../../rescue/discovery/discover.ts';
 import { deleteSnapshotCopies, findSnapshotCopies } from '../../../rescue/snapshots.ts';
@@ -13,6 +14,7 @@ import { joinNonEmpty, labeled, wrapKeepingCode } from '../../render/text.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
+import { setupFlags } from './advice.ts';
 import { isHealthy } from './next-repair.ts';
 import { hasFaultEnded, type Rescue } from './rescue-context.ts';
 
@@ -79,7 +81,7 @@ function renderCopies({ context }: Rescue, directory: string, areDeleted: boolea
       );
 }
 
-function renderHandOver({ context, cluster, advice }: Rescue, { reached }: Discovery): string {
+function renderHandOver({ context, cluster, advice, options }: Rescue, { reached }: Discovery): string {
   const style = styleOf(context);
   const file = `${cluster.name}.conf`;
   const sudo = reached.some(({ login }) => login.needsPassword) ? ', which need sudo without a password' : '';
@@ -91,7 +93,7 @@ function renderHandOver({ context, cluster, advice }: Rescue, { reached }: Disco
       [`${advice.command} --save-kubeconfig ${file}`],
     ),
     labeled('Protect', `Set up scheduled health checks and etcd backups${sudo}:`, style, [
-      `cpr setup ${cluster.name} --kubeconfig ${file}`,
+      shellCommand(['cpr', 'setup', cluster.name, '--kubeconfig', file, ...setupFlags(options)]),
     ]),
   ].join('\n');
 }

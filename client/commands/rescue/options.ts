@@ -9,6 +9,8 @@ export const resolutions = ['retry', 'skip', 'abort', 'discard'] as const;
 
 export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions, CopyOptions {
   backupKey?: string;
+  /** Not a flag: the value of `from`, once the rebuild is complete. */
+  rebuiltFrom?: string;
   local?: boolean;
   name?: string;
   dryRun?: boolean;

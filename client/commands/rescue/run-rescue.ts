@@ -75,8 +75,8 @@ async function rebuildCluster(invocation: Invocation): Promise<ExitCode> {
   await underLock(rescue, invocation.stop);
   if (runs.at(-1)?.state.outcome?.status !== 'healed') return await endRescue(rescue, discovery);
   stack.dispose();
-  const { from: _from, digest: _digest, resolve: _resolve, ...remaining } = options;
-  return await rescueCluster({ ...invocation, options: remaining });
+  const { from: rebuiltFrom = '', digest: _digest, resolve: _resolve, ...remaining } = options;
+  return await rescueCluster({ ...invocation, options: { ...remaining, rebuiltFrom } });
 }
 
 async function openRescue(

@@ -159,13 +159,13 @@ async function chooseMaster(
   if (foreign)
     throw failure('OtherClustersBackup', {
       what: `${path} is a backup of another cluster, or of ${entry.name} before it was reinstalled: ${foreign.reason}.`,
-      next: 'Select another backup with --run. If the master was rebuilt, first restore its certificates from the backup: see `cpr explain backups`.',
+      next: 'Select another backup with --run. To rebuild a lost control plane, see `cpr explain ControlPlaneRebuild`.',
     });
   const chosen = checked.find((one) => 'path' in one);
   if (chosen) return chosen;
   const obstacle = failure('NotStaged', {
     what: `No master can take the snapshot: ${unfit.map(({ reason }) => reason).join('; ')}.`,
-    next: "This command logs in to a master from this machine, with the inventory's `ssh` settings. Without that access, use `cpr snapshots decrypt` and `cpr recover --snapshot`.",
+    next: "This command logs in to a master from this machine, with the inventory's `ssh` settings. Without that access, use `cpr snapshots decrypt` and `cpr recover --snapshot`. If every master is blank, use `cpr rescue HOST --from`.",
   });
   return { node: nodes[0]!, obstacle };
 }

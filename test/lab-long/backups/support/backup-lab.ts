@@ -65,13 +65,16 @@ export function documented(heading: string, index = 0, name = 'backups'): string
   return blocks[index]![1]!;
 }
 
-/** Fetches the newest backup and unpacks it with the real age, as documented. Returns the directory of its files. */
-export async function unpackWithAge(fixture: LabFixture): Promise<string> {
-  const cwd = temporaryDirectory();
-  await ensureCommands(
+export const ensureAge = () =>
+  ensureCommands(
     [{ command: 'age', package: 'age', why: 'to decrypt a backup without cpr' }],
     silentProgress(),
   );
+
+/** Fetches the newest backup and unpacks it with the real age, as documented. Returns the directory of its files. */
+export async function unpackWithAge(fixture: LabFixture): Promise<string> {
+  const cwd = temporaryDirectory();
+  await ensureAge();
   await cpr(fixture, ['snapshots', 'fetch', fixture.lab.name, `--out=${cwd}`]);
   await mustRun(['cp', identityOf(fixture.lab), 'identity.txt'], { cwd });
   await mustRun(['bash', '-eo', 'pipefail', '-c', documented('Restore without cpr')], { cwd });
