@@ -28,12 +28,11 @@ test('two masters are gone for good: a restore and two replacements, each naming
   const person = await admin();
   const site = await openSite(t, person, host());
   const expectNoLoss = await startWriting(t);
-  await site.until('cpr diagnose prod', /prod is healthy|prod: healthy/);
+  await site.until('cpr diagnose prod', /prod: healthy/);
   await powerOff(lab, ['master-1', 'master-2']);
-  await site.run(
-    commandIn(await site.until('cpr diagnose prod', /--off master-1,master-2/), /--off/),
-    waiting,
-  );
+  await site.until('cpr diagnose prod', /etcd has lost quorum.* cpr recover prod/);
+  assert.match(await site.run('cpr recover prod', refused), /`--off <master>` for each/);
+  await site.run('cpr recover prod --off master-1 --off master-2', waiting);
   await site.approve();
   let screen = await site.run('cpr watch prod', findings);
   for (const node of ['master-1', 'master-2']) {

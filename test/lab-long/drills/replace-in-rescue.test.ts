@@ -71,7 +71,7 @@ test('two masters are gone for good: a join is retried with one survivor, and cp
   await person.sh(commandIn(refusal.text, /^ssh-keygen .*-R/));
 
   const undo = await intercept('master-1', 'kubeadm', failAfterJoining);
-  const first = person.start(`${commandIn(refusal.text, /--off master-1,master-2/)} --confirmation-wait 10s`);
+  const first = person.start(`${rescue} --off master-1,master-2 --confirmation-wait 10s`);
   await first.answer(hostKeyPrompt, 'yes');
   await approve(first, 'EtcdQuorumRestore');
   await approve(first, 'MasterReplacement');

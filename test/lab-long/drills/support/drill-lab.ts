@@ -118,7 +118,7 @@ export async function openSite(t: TestContext, person: Person, host: string, set
     async until(command: string, pattern: RegExp) {
       let last = { text: '', stdout: '' };
       const matches = async () => pattern.test((last = await person.sh(atSite(command))).text) || last.text;
-      await waitUntil(`${command} shows ${pattern}`, matches, { withinMs: 240_000, everyMs: 3000 });
+      await waitUntil(`${command} shows ${pattern}`, matches, { withinMs: 120_000, everyMs: 3000 });
       t.diagnostic(`$ ${command}\n${last.stdout}`);
       return last.text;
     },
