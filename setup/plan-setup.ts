@@ -54,7 +54,8 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const identity = { uid: seen.uid, endpoint, masters: seen.masters };
   const listed = await findEntry(inventory, cluster, identity);
   const written = listed ?? (await readInherited(inventory));
-  const masters = chooseAddresses(seen.masters, listed?.masters);
+  const entries = listed?.masters;
+  const masters = chooseAddresses(seen.masters, entries);
   const pods = written?.nodeAccess === 'pod';
   const names = ownNamesOf(Object.keys(masters), seen.healthChecks);
   const manifests = [...readManifests(names, { pods, platformName }).values()].flat();
@@ -67,7 +68,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   });
   const isOwnSsh = !pods && !keepsSsh(written, paths.sshConfig, request);
   const ssh = isOwnSsh
-    ? await sshSteps(paths, masters, { ...request, workers: seen.workers, listed: written?.masters })
+    ? await sshSteps(paths, masters, { ...request, workers: seen.workers, listed: entries })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
   const earlier = await signInCluster(api, objects, listed);
   const backups = await planBackups(request, written, earlier);

@@ -3,7 +3,6 @@ import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
-import { repairResult } from '../scripted/repair-activities.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 import { accessTo, bindToMachine, type MachineInput, resultOf, runOnMachine } from './access.ts';
 
@@ -37,7 +36,7 @@ async function verify({ cluster, transport, signal }: ClusterAccess, { pins, oth
   const masters = Object.fromEntries(
     Object.entries(cluster.masters).filter(([node]) => [name, ...others].includes(node)),
   );
-  const result = await waitUntilStable(
+  const { proofs } = await waitUntilStable(
     async () =>
       verifyNewMaster(
         await observeControlPlane({ ...cluster, masters }, transport, signal, { withHosts: true }),
@@ -52,5 +51,5 @@ async function verify({ cluster, transport, signal }: ClusterAccess, { pins, oth
       signal,
     },
   );
-  return repairResult(result);
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
 }

@@ -10,7 +10,7 @@ export async function unpackFiles(tar: Buffer): Promise<Files> {
   const archive = extract();
   archive.end(tar);
   for await (const entry of archive) {
-    const { name, type, mode = 0o600, uid = 0, gid = 0 } = entry.header;
+    const { name, type, mode, uid, gid } = entry.header;
     if ((type !== 'file' && type !== 'directory') || /^\/|(^|\/)\.\.(\/|$)|\n/.test(name))
       throw new Error(`the archive has an unexpected entry: ${name}`);
     // The library's types leave the chunks unknown.

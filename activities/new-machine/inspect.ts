@@ -91,7 +91,7 @@ function preflightConfiguration(settings: MasterSettings): string {
   return documents.map((document) => JSON.stringify(document)).join('\n---\n');
 }
 
-export function parseNewMachine(values: Values, ports: string[], nowMs: number): NewMachine {
+function parseNewMachine(values: Values, ports: string[], nowMs: number): NewMachine {
   const get = (key: string) => redact(requireValue(values, key), 300);
   const list = (key: string) => linesOf(requireValue(values, key)).map((line) => redact(line, 400));
   const { runtimeError, runtime = '', systemdCgroup = '', preflight = '' } = values;

@@ -24,9 +24,9 @@ const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
 export function requiredPrograms({ name }: Platform): string[] {
   const unused = platformNames.filter((other) => other !== name).map((other) => `lib/platform/${other}.sh`);
-  return programsIn(
-    ...[...sources].flatMap(([file, text]) => (unused.includes(file) ? [] : text)),
-  ).toSorted();
+  // A blank machine's programs are checked when it is inspected.
+  const isUnused = (file: string, text: string) => unused.includes(file) || text.includes('blank::');
+  return programsIn(...[...sources].flatMap(([file, text]) => (isUnused(file, text) ? [] : text))).toSorted();
 }
 
 /** The external commands that a script made of these files calls by name. */

@@ -45,7 +45,8 @@ export function wrapKeepingCode(
   longest = LONGEST_CODE,
 ): string {
   const whole = text.replace(/`[^`]*`/g, (code) =>
-    code.length > longest ? code : code.replaceAll(' ', GLUE),
+    // A command that starts a repair must survive being copied.
+    code.length > longest && !/^`cpr (recover|rescue) /.test(code) ? code : code.replaceAll(' ', GLUE),
   );
   return wrap(whole, indent, width, first).replaceAll(GLUE, ' ');
 }

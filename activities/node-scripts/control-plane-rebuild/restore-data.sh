@@ -8,6 +8,7 @@ scratch=$ETCD_DATA_DIR/.cpr-restore-$CPR_RUN
 
 # Removes the temporary pod, and any that a killed attempt has left.
 remove_tools_pod() {
+    local pod
     container::crictl 8 pods --quiet --name '^cpr-etcd-tools$' | while read -r pod; do
         container::crictl 30 rmp --force "$pod" >/dev/null
     done

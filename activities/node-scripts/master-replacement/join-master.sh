@@ -29,7 +29,7 @@ cd "$WORK_DIR" || cpr::fail 'the work directory is missing'
 mkdir patches
 base64 -d <<<"$CPR_INPUT" >files.json
 for file in $(jq -r 'keys[]' files.json); do
-    jq --arg file "$file" '.[$file]' files.json >"$file"
+    jq ".[\"$file\"]" files.json >"$file"
 done
 cpr::write_file "$attempt" "$CPR_NONCE"
 systemctl enable kubelet

@@ -35,7 +35,7 @@ export async function withLogins<T>(
   context: Context,
   hosts: string[],
   { identity, sshConfig, jump, port, local }: RescueOptions,
-  work: (routes: Route[], logins: LoginContext) => Promise<T>,
+  connect: (routes: Route[], logins: LoginContext) => Promise<T>,
 ): Promise<T> {
   const { io } = context;
   const flags = { identity, sshConfig, jump, port };
@@ -68,7 +68,11 @@ export async function withLogins<T>(
   // Child processes must not inherit it.
   delete io.env['CPR_SUDO_PASSWORD'];
   try {
-    return await work(routes, { signal: io.signal, sudo, terminal: io.interactive ? terminal : undefined });
+    return await connect(routes, {
+      signal: io.signal,
+      sudo,
+      terminal: io.interactive ? terminal : undefined,
+    });
   } finally {
     stop();
   }

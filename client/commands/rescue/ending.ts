@@ -107,11 +107,20 @@ function renderNextStep({ context, advice, runs, state }: Rescue, digest: string
   const inventory = /inventory|clusters\.yaml/.test(sentence + handOver)
     ? 'A rescue has no inventory: name every master on the command line. '
     : '';
-  const { runbook, outcome } = runs.at(-1)?.state ?? {};
-  const isAsked = runs.length === 1 && outcome?.status === 'refused' && runbook === 'MasterReplacement';
   return labeled('Then', `${inventory}To continue after a manual repair, run:`, styleOf(context), [
-    isAsked ? planCommand : advice.resumeCommand,
+    commandAfter(runs, advice),
   ]);
+}
+
+/** A refused replacement is tried again with the same machine. */
+function commandAfter(
+  [first, second]: Rescue['runs'],
+  { planCommand, resumeCommand }: Rescue['advice'],
+): string {
+  const { runbook, outcome } = first?.state ?? {};
+  return !second && runbook === 'MasterReplacement' && outcome?.status === 'refused'
+    ? planCommand
+    : resumeCommand;
 }
 
 function unfinished(command: string): string {

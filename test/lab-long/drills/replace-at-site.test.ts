@@ -51,7 +51,7 @@ test('two masters are gone for good: a restore and two replacements, each naming
 
 test('a dead master is replaced under another name and address despite a crash, and is fenced when it returns', async (t) => {
   const person = await admin();
-  const site = await openSite(t, person, host(), '--backup-every 6h');
+  const site = await openSite(t, person, host(), '--backup-every 6h --new-backup-key');
   const expectNoLoss = await startWriting(t);
   assert.match(await site.run('cpr recover prod --replace master-2', refused), /NoMasterLost/);
   await powerOff(lab, ['master-2']);

@@ -49,7 +49,7 @@ const withFault = (fault: PracticeFaultName) => (name: string) => {
   return cluster;
 };
 
-export function afterTotalLoss(name: string) {
+function afterTotalLoss(name: string) {
   const cluster = withFault('master-reinstalled')(name);
   for (const node of ['master-0', 'master-2'])
     practiceFaults['master-reinstalled'].inject(cluster, node, new Date());

@@ -7,7 +7,7 @@ import { toleranceOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { RunbookName } from '../../../run/plan.ts';
 import { shellWord } from '../../../shell.ts';
-import { explainAddressChange } from '../../configuration/machine.ts';
+import { adviceOnLoss, explainAddressChange } from '../../configuration/machine.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -139,6 +139,12 @@ const changedAddresses = onEachMaster(({ master }, { observation }) => {
 });
 
 function faultsOf(cause: FaultKind, context: DiagnosisContext): Occurrence[] {
+  const master = context.observation.masters.find(({ name }) => name === context.etcd?.fault?.node);
+  // No member can be added on a machine that is down.
+  if (cause === 'not-rejoined' && master && !master.kubelet.known && valueOf(master.node)?.ready !== 'True') {
+    const fix = `Start ${master.name}. ${adviceOnLoss(master.name, context.observation, 'If it is gone for good')}`;
+    return memberFault(context, [cause]).map((found) => Object.assign(found, { fix }));
+  }
   const isRepairable = !needsManualRepair(cause, context.observation);
   return [
     ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),

@@ -10,6 +10,7 @@ import { openRescueLab } from '../../rescue/support/rescue-lab.ts';
 import { encryptSecrets, localKubectl } from './machines.ts';
 
 const PORT = 7398;
+const atSite = (command: string) => `env TEMPORAL_ADDRESS=127.0.0.1:${PORT} ${command}`;
 
 /** A kubeadm lab with Secrets encrypted at rest. */
 export async function openDrillLab(options: Parameters<typeof openRescueLab>[1]) {
@@ -63,7 +64,6 @@ export async function expectNoKeys(person: Person): Promise<void> {
 
 /** Sets the cluster up as `prod`, and runs `cpr dev` until the test ends. */
 export async function openSite(t: TestContext, person: Person, host: string, setupFlags = '') {
-  const atSite = (command: string) => `env TEMPORAL_ADDRESS=127.0.0.1:${PORT} ${command}`;
   await person.sh(`cpr rescue ${host} --save-kubeconfig admin.conf`);
   const setup = await person.sh(atSite(`cpr setup prod --kubeconfig admin.conf --yes ${setupFlags}`));
   assert.match(setup.text, /Temporal is not responding/);

@@ -23,6 +23,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     'back',
     'silent',
     'returns',
+    'replaced',
     'manifest',
     'stuck',
     'unproved',
@@ -125,6 +126,16 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     ]);
     assert.deepEqual(ours(cluster), ['fence master-2', 'release master-2']);
     await recordHistory(guardOf(state.plan), 'quorum-guard');
+  });
+
+  it('ends the guard when its master is replaced, and ignores any other signal', async () => {
+    const { outcome, state } = await untilFinished(
+      await approvedRun(afterOutage('replaced', 'runs', 'lost', 'off')),
+    );
+    assert.match(outcome.handOver ?? '', /`cpr recover replaced --replace master-2`/);
+    for (const node of [null, 'master-0', 'master-2'])
+      await guardOf(state.plan).signal('masterReplaced', node);
+    assert.deepEqual(await guardOf(state.plan).result(), ['master-2 was replaced.']);
   });
 
   it('restores nothing if the unreachable master returns after fencing; an abort rolls everything back and ends the guard', async () => {
