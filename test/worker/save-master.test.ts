@@ -7,7 +7,7 @@ import { sshArguments } from '../../activities/connections/node/ssh-transport.ts
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import { saveMaster } from '../../worker/config/save-master.ts';
 
-const entry = { address: '10.0.0.9', hostKey: 'ssh-ed25519 AAAA', sshHost: 'b' };
+const entry = { sshHost: 'b', address: '10.0.0.9', hostKey: 'ssh-ed25519 AAAA' };
 const inventory = (masters: string) =>
   `# Ours.\nclusters:\n  prod:\n    api: {kubeconfig: k}\n    masters:${masters}\n`;
 const flow = ' {a: {address: 10.0.0.1}, b: {address: 10.0.0.2}}';

@@ -113,7 +113,7 @@ function insertLines(text: WrittenText, at: number, lines: string): WrittenText 
 function inBlock(value: Value, column: number, indent: number): string {
   const document = new Document(value);
   // Use flow style, as in the docs: `master-0: { address: 10.0.0.11 }`.
-  visit(document, { Map: (_, map) => void (map.flow = map.has('address')) });
+  visit(document, { Map: (_, map) => void (map.flow = map !== document.contents && map.has('address')) });
   const lines = document.toString({ lineWidth: 0, indent }).trimEnd().split('\n');
   return lines.map((line) => `${' '.repeat(column)}${line}\n`).join('');
 }
