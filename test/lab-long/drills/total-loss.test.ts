@@ -59,6 +59,7 @@ test(
     await expectRefusal(command('master-1'), /old control plane still responds/);
     await sh('master-1', 'crictl rmi $(crictl images | awk "/kube-scheduler/ { print \\$3 }")');
     await expectRefusal(command('master-1'), /lacks images .*kube-scheduler/);
+    await person.sh('rm -r .local/state');
 
     await bootBlankMachine(lab, 'master-0');
     const killed = person.start(command('master-0'));
@@ -80,7 +81,9 @@ test(
     await expectNewPodOnWorker();
     await expectNoKeys(person);
     assert.equal(await sh('master-0', 'ls -A /var/lib/etcd; crictl pods -q --name cpr-'), 'member\n');
-    await expectNoLoss((revision) => revision > record.revision && revision < 1_000_000_000);
+    await expectNoLoss(
+      (revision) => revision > record.revision && revision < record.revision + 1_000_000_000,
+    );
   },
 );
 

@@ -7,7 +7,7 @@ import { toleranceOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { RunbookName } from '../../../run/plan.ts';
 import { shellWord } from '../../../shell.ts';
-import { adviceOnLoss, explainAddressChange } from '../../configuration/machine.ts';
+import { explainAddressChange } from '../../configuration/machine.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -140,11 +140,9 @@ const changedAddresses = onEachMaster(({ master }, { observation }) => {
 
 function faultsOf(cause: FaultKind, context: DiagnosisContext): Occurrence[] {
   const master = context.observation.masters.find(({ name }) => name === context.etcd?.fault?.node);
-  // No member can be added on a machine that is down.
-  if (cause === 'not-rejoined' && master && !master.kubelet.known && valueOf(master.node)?.ready !== 'True') {
-    const fix = `Start ${master.name}. ${adviceOnLoss(master.name, context.observation, 'If it is gone for good')}`;
-    return memberFault(context, [cause]).map((found) => Object.assign(found, { fix }));
-  }
+  // No member can be added on a machine that is down, which is a finding of its own.
+  if (cause === 'not-rejoined' && master && !master.kubelet.known && valueOf(master.node)?.ready !== 'True')
+    return [];
   const isRepairable = !needsManualRepair(cause, context.observation);
   return [
     ...memberFault(context, [cause], isRepairable ? 'EtcdRecovery' : undefined),
