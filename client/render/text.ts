@@ -45,8 +45,7 @@ export function wrapKeepingCode(
   longest = LONGEST_CODE,
 ): string {
   const whole = text.replace(/`[^`]*`/g, (code) =>
-    // A command that starts a repair must survive being copied.
-    code.length > longest && !/^`cpr (recover|rescue) /.test(code) ? code : code.replaceAll(' ', GLUE),
+    code.length > longest ? code : code.replaceAll(' ', GLUE),
   );
   return wrap(whole, indent, width, first).replaceAll(GLUE, ' ');
 }
@@ -86,7 +85,9 @@ export function joinNonEmpty(parts: readonly string[], separator = '\n'): string
  * so keep them short. Empty if there is no text and no command.
  */
 export function labeled(label: string, text: string, style: Style, commands: readonly string[] = []): string {
-  const textLines = text === '' ? [] : wrapKeepingCode(text, '', PAGE_WIDTH - INDENT.length).split('\n');
+  // A command that starts a repair must survive being copied, however long it is.
+  const glued = text.replace(/`cpr (recover|rescue) [^`]*`/g, (code) => code.replaceAll(' ', GLUE));
+  const textLines = text === '' ? [] : wrapKeepingCode(glued, '', PAGE_WIDTH - INDENT.length).split('\n');
   const lines = [...textLines, ...commands.map((command) => `  ${command}`)];
   if (lines.length === 0) return '';
   const labels = wrap(label, '', INDENT.length - 2).split('\n');

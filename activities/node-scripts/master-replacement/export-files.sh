@@ -51,7 +51,7 @@ pack() {
 list_own_files >"$WORK_DIR/own"
 mapfile -t mounts < <(list_mounts)
 find -L "${mounts[@]}" \( -path "$MANIFEST_DIR" -o -path "$ROOT/etc/kubernetes/tmp" -o -path "$ETCD_DATA_DIR" \) \
-    -prune -o -type f -print | sort -u | grep -vxFf "$WORK_DIR/own" >"$WORK_DIR/shared"
+    -prune -o -type f -not -name '*.log.gz' -print | sort -u | grep -vxFf "$WORK_DIR/own" >"$WORK_DIR/shared"
 mapfile -t shared <"$WORK_DIR/shared"
 stat -Lc '%s %n' "${shared[@]}" | sort -n >"$WORK_DIR/sizes"
 if ! awk '{ sum += $1 + 1024 } END { exit sum > 2 ^ 21 }' "$WORK_DIR/sizes"; then

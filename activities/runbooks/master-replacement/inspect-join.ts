@@ -37,7 +37,7 @@ export async function inspectJoin(
       inspectNewMachine(accessTo(registry, access, old.name, entry), old.name, settings, probe),
     );
     if (!('machine' in found)) return found;
-    const ports = [...Object.values(settings.ports), KUBELET_PORT].map((port) =>
+    const ports = [settings.ports.client, settings.ports.peer, KUBELET_PORT].map((port) =>
       hostAndPort(found.machine.sourceAddress, port),
     );
     const [inbound, namesake] = await Promise.all([

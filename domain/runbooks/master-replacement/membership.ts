@@ -22,6 +22,13 @@ const healthOf = ({ name, view }: EtcdMaster) =>
 /** Every listed member must be either a healthy voter on another master, or the old master's. */
 export function findMembership(masters: EtcdMaster[], old: OldMaster): Membership | Refuse {
   const others = masters.filter(({ name }) => name !== old.name);
+  const [alarm] = others.flatMap(({ view }) => valueOf(view.alarms) ?? []);
+  if (alarm)
+    return refuse(
+      'JoinNotPossible',
+      `etcd rejects writes until its ${alarm.type} alarm is resolved`,
+      masters.map(healthOf),
+    );
   const healthy = others.flatMap((master) => healthyVoter(master) ?? []);
   const [first, ...rest] = healthy;
   const evidence = masters.map(healthOf);
@@ -52,13 +59,7 @@ export function findMembership(masters: EtcdMaster[], old: OldMaster): Membershi
 }
 
 function healthyVoter({ name, view: { self, members, read, status, alarms } }: EtcdMaster) {
-  if (
-    !self.known ||
-    !members.known ||
-    !status.known ||
-    !valueOf(read)?.healthy ||
-    valueOf(alarms)?.length !== 0
-  )
+  if (!self.known || !members.known || !status.known || !valueOf(read)?.healthy || !alarms.known)
     return undefined;
   const own = members.value.find(({ id, learner }) => id === self.value.memberId && !learner);
   return (

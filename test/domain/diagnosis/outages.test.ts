@@ -97,7 +97,7 @@ const cases: [when: string, masters: Change[], causes: string, runbook?: string]
   ],
   ['two members are corrupt', [corrupt, corrupt, healthy], 'EtcdDataUnreadable', 'EtcdQuorumRestore'],
   ['the only master was reset', [reset], 'MasterReset'],
-  ['one master was reset', [reset, healthy, healthy], 'MasterReset on master-0'],
+  ['one master was reset', [reset, healthy, healthy], 'MasterReset on master-0', 'MasterReplacement'],
   [
     'two masters were reset',
     [reset, reset, healthy],

@@ -121,6 +121,7 @@ describe('the shared refusals', () => {
       'EtcdQuorumRestore',
       'EtcdRecovery',
       'EtcdSpace',
+      'MasterReplacement',
     ]);
   });
 

@@ -102,6 +102,11 @@ const refusals: [string, RegExp, ...Change[]][] = [
     ({ masters }) => masters.map(({ view }) => (view.reach = unknown('timed out', 'etcd'))),
   ],
   ['EvidenceIncomplete', /completely/, ({ old }) => (old!.nodeUid = unknown('Forbidden', 'GET'))],
+  [
+    'JoinNotPossible',
+    /NOSPACE/,
+    ({ masters }) => valueOf(masters[0]!.view.alarms)!.push({ memberId: '1', type: 'NOSPACE' }),
+  ],
   ['OtherMemberUnhealthy', /10.78.0.13/, thirdIsDown],
   [
     'OtherMemberUnhealthy',

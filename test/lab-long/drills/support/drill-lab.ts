@@ -16,7 +16,7 @@ const atSite = (command: string) => `env TEMPORAL_ADDRESS=127.0.0.1:${PORT} ${co
 export async function openDrillLab(options: Parameters<typeof openRescueLab>[1]) {
   const rescues = await openRescueLab('kubeadm', options);
   const { lab, sh } = rescues;
-  if (!lab.customized) await encryptSecrets(lab);
+  await encryptSecrets(lab);
   return {
     ...rescues,
     /** The machine's own API server decrypts Secrets, and no temporary credential is left. */

@@ -16,7 +16,7 @@ import { healthyCluster } from '../../../support/etcd/observations.ts';
 import { healthyObservation } from '../../../support/observations.ts';
 import { approvedRun } from './approved-run.ts';
 
-const plan = { cluster: 'lab', target: 'master-1', pins: {} } as never;
+const plan = { cluster: 'lab', target: 'master-1', pins: { executor: { node: 'master-0' } } } as never;
 const postponed = { type: 'StepPostponed', details: [{ unbegun: true }] };
 const refused = { type: 'PreconditionFailed' };
 const interruptions = ['abort', 'reset', 'withdrawal', 'rejection'] as const;
