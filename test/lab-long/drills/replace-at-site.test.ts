@@ -66,6 +66,7 @@ test('a dead master is replaced under another name and address despite a crash, 
 
   await expectMaster(WORKER);
   assert.deepEqual(Object.keys(site.masters()), ['master-0', 'master-1', 'master-3']);
+  await site.run('cpr snapshots create prod', done);
   assert.doesNotMatch(await site.run('cpr diagnose prod', done), /master-2|Forbidden/);
   assert.match(await lab.kubectl(['get', 'roles', '-A', '-o', 'yaml']), /- kube-scheduler-master-3/);
   await expectNoKeys(person);
