@@ -19,14 +19,13 @@ import { factsInAllCerts, factsOfSecret } from '../../etcd/parse/certificates.ts
 import { failure } from '../../failure.ts';
 import { patchOnce, retryOnConflict, sendOnce } from '../../platform/update-object.ts';
 
+type Renewal = Pick<EtcdParameters, 'target' | 'certificates'>;
+
 /**
  * Makes the operator renew the target's certificates by the approved method. Certificates that have become valid since
  * planning are left unchanged. Private keys never leave this activity.
  */
-export async function renewCertificates(
-  access: ClusterAccess,
-  params: EtcdParameters,
-): Promise<ActivityResult> {
+export async function renewCertificates(access: ClusterAccess, params: Renewal): Promise<ActivityResult> {
   const { cure } = params.certificates;
   if (cure === 'drop-from-all-certs') return await dropFromAllCerts(access, params);
   if (cure === 'delete-secrets') return await deleteSecrets(access, params);
@@ -35,7 +34,7 @@ export async function renewCertificates(
 
 async function dropFromAllCerts(
   access: ClusterAccess,
-  { target, certificates }: EtcdParameters,
+  { target, certificates }: Renewal,
 ): Promise<ActivityResult> {
   const key = signerTrigger(target.node);
   return await retryOnConflict(access, async (api) => {
@@ -61,7 +60,7 @@ async function dropFromAllCerts(
 
 async function deleteSecrets(
   access: ClusterAccess,
-  { target, certificates }: EtcdParameters,
+  { target, certificates }: Renewal,
 ): Promise<ActivityResult> {
   const own = certificateSecrets(target.node);
   const foreign = certificates.secrets.find((name) => !own.includes(name));
@@ -89,17 +88,22 @@ async function deleteIfStale(
     if (!secret) return false;
     const faults = await faultsNow(api, target);
     if (!faults.some((fault) => fault.where === 'secret' && fault.name === name)) return false;
-    const uid = secret.metadata?.uid;
-    if (uid === undefined) throw failure('PreconditionFailed', `secret ${name} has no UID`);
-    const preconditions = { uid, resourceVersion: versionOf(secret) };
-    const hasHappened = async () => (await readEtcdSecret(api, name))?.metadata?.uid !== uid;
-    await sendOnce(async () => {
-      await deleteObject(api, secretPath(name), preconditions).catch((error: unknown) => {
-        if (!isObjectGone(error)) throw error;
-      });
-    }, hasHappened);
+    await deleteSecret(api, name, secret);
     return true;
   });
+}
+
+/** Deletes exactly the version that was read. */
+export async function deleteSecret(api: Kubernetes, name: string, secret: SecretObject): Promise<void> {
+  const uid = secret.metadata?.uid;
+  if (uid === undefined) throw failure('PreconditionFailed', `secret ${name} has no UID`);
+  const preconditions = { uid, resourceVersion: versionOf(secret) };
+  const hasHappened = async () => (await readEtcdSecret(api, name))?.metadata?.uid !== uid;
+  await sendOnce(async () => {
+    await deleteObject(api, secretPath(name), preconditions).catch((error: unknown) => {
+      if (!isObjectGone(error)) throw error;
+    });
+  }, hasHappened);
 }
 
 /** `all`: the `etcd-all-certs` secret, if already read. Expiry is judged by the API server's clock. */

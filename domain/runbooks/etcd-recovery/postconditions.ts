@@ -74,7 +74,7 @@ function nodeIsReady({ masters }: EtcdObservation, { target }: GoalParameters) {
   };
 }
 
-function ofOperator(assessment: Assessment, params: GoalParameters) {
+export function ofOperator(assessment: Assessment, params: GoalParameters) {
   const { observation } = assessment;
   return [
     {
@@ -110,7 +110,7 @@ function clusterFault({ clusterView }: Assessment, { clusterId }: GoalParameters
   );
 }
 
-function votersFault({ clusterView, observation: { masters } }: Assessment): string | undefined {
+export function votersFault({ clusterView, observation: { masters } }: Assessment): string | undefined {
   const pending = clusterView.members.filter((member) => member.learner || !hasStarted(member));
   return faultOf([
     ...(clusterView.voters.length === masters.length ? [] : [`${clusterView.voters.length} voters`]),

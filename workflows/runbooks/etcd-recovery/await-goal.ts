@@ -1,8 +1,20 @@
 import type { AwaitEtcdInput } from '../../../activities/etcd/observe/await-etcd.ts';
+import type {
+  EtcdParameters,
+  GoalParameters,
+} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
+import type { Run } from '../../engine/run.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
-import type { EtcdRun } from './observe.ts';
+import type { Memory } from './observe.ts';
+
+/** What a run needs in order to wait for etcd and its operator. */
+export interface GoalRun {
+  run: Run;
+  plan: { cluster: string; target: string; pins: GoalParameters & Pick<EtcdParameters, 'runId' | 'cause'> };
+  memory: Pick<Memory, 'revision'>;
+}
 
 /** Added to the goal's timeout to tolerate a worker outage. */
 const workerOutageMs = 30 * 60_000;
@@ -12,7 +24,7 @@ const workerOutageMs = 30 * 60_000;
  * postpones the step. Rethrows errors from `awaitEtcd`.
  */
 export async function awaitGoal(
-  { run, plan }: EtcdRun,
+  { run, plan }: GoalRun,
   what: Pick<AwaitEtcdInput, 'goal' | 'after' | 'timeoutMs'> & { soakMs?: number },
   line: string,
 ): Promise<{ proofs: string[] }> {

@@ -55,7 +55,10 @@ export function snapshotWithdrawal(run: Run, executor: string): EtcdContext['wit
 }
 
 /** The watchdog reverts the override. This only verifies that, so that the report is accurate. */
-async function verifyQuorumGuardRestored(cluster: string, label: ActivityOptions): Promise<RollbackResult> {
+export async function verifyQuorumGuardRestored(
+  cluster: string,
+  label: ActivityOptions,
+): Promise<RollbackResult> {
   const target = 'etcd-unsafe-override';
   const reading = await overrideActivities(cluster).brief.readLease.executeWithOptions(label, [
     { cluster, target },

@@ -6,8 +6,7 @@ import { isAborted, logEvent } from '../../engine/run.ts';
 import { withOverride } from '../../overrides/override.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';
 import { describeFailure } from '../../temporal/failures.ts';
-import { awaitGoal } from './await-goal.ts';
-import type { EtcdRun } from './observe.ts';
+import { awaitGoal, type GoalRun } from './await-goal.ts';
 
 /** Maximum duration of the override. The operator was measured to create its revision 8 to 12 s after it is set. */
 const holdMs = 10 * 60_000;
@@ -21,7 +20,7 @@ const maxReadAttempts = 6;
  * until the revision exists; the rollout then proceeds regardless. Any revision created since the last observation
  * before the run's first action is sufficient.
  */
-export async function ensureNewRevision(etcdRun: EtcdRun, line: string): Promise<ActivityResult> {
+export async function ensureNewRevision(etcdRun: GoalRun, line: string): Promise<ActivityResult> {
   const { run, memory, plan } = etcdRun;
   const quorumGuard = await readQuorumGuard(etcdRun, line);
   const after = (memory.revision ??= quorumGuard.latestAvailableRevision);
@@ -41,7 +40,7 @@ export async function ensureNewRevision(etcdRun: EtcdRun, line: string): Promise
   return { changed: true, sentence };
 }
 
-async function readQuorumGuard({ run, plan }: EtcdRun, line: string): Promise<QuorumGuardStatus> {
+async function readQuorumGuard({ run, plan }: GoalRun, line: string): Promise<QuorumGuardStatus> {
   for (let tries = 1; ; tries++) {
     const quorumGuard = await clusterActivities(plan.cluster).observe.readEtcdGate.executeWithOptions(
       labelled(`${line}: check the operator’s quorum guard`),
@@ -59,7 +58,7 @@ async function readQuorumGuard({ run, plan }: EtcdRun, line: string): Promise<Qu
 
 /** Returns a result if the revision already exists or is not needed, and undefined if it must be created. */
 async function resultIfSatisfied(
-  etcdRun: EtcdRun,
+  etcdRun: GoalRun,
   { latestAvailableRevision, gate }: QuorumGuardStatus,
   after: number,
   line: string,
@@ -80,7 +79,7 @@ async function resultIfSatisfied(
 
 /** Requests a revision while the guard is inactive. Returns undefined if none appeared and the guard is now active. */
 async function requestWithoutOverride(
-  etcdRun: EtcdRun,
+  etcdRun: GoalRun,
   after: number,
   line: string,
 ): Promise<ActivityResult | undefined> {
@@ -95,7 +94,7 @@ async function requestWithoutOverride(
 }
 
 /** An address change triggers a revision automatically; any other cause needs a forced redeployment. */
-async function requestRevision(etcdRun: EtcdRun, after: number, line: string): Promise<{ proofs: string[] }> {
+async function requestRevision(etcdRun: GoalRun, after: number, line: string): Promise<{ proofs: string[] }> {
   const goal = { goal: 'revision' as const, after };
   if (etcdRun.plan.pins.cause === 'address-changed') {
     const came = await unlessNotYet(awaitGoal(etcdRun, { ...goal, timeoutMs: automaticRevisionMs }, line));
@@ -113,7 +112,7 @@ async function requestRevision(etcdRun: EtcdRun, after: number, line: string): P
  * This is the step's second action. If a pause blocks its first attempt, the step must not be reported as not started,
  * because the first action already ran.
  */
-async function force({ plan }: EtcdRun, line: string): Promise<void> {
+async function force({ plan }: GoalRun, line: string): Promise<void> {
   const { cluster, pins } = plan;
   try {
     await clusterActivities(cluster).change.forceRedeployment.executeWithOptions(
