@@ -82,6 +82,7 @@ export const nodeScripts = [
   'export-files.sh',
   'delete-node.sh',
   'update-roles.sh',
+  'read-machine-set.sh',
   'join-token.sh',
   'join-master.sh',
   'reset-join.sh',

@@ -15,6 +15,7 @@ import { change, unchanged } from '../kubelet/actions.ts';
 import { blankMachine, defaultSettings } from '../observations/new-machine.ts';
 import { nodeIn, type SimulatedCluster } from '../state.ts';
 import { withKubeadmPki } from './control-plane-certificates.ts';
+import { provisionObservationOf, simulatedProvisioning } from './master-provisioning.ts';
 
 /** Makes this a kubeadm cluster in which one master has only the packages. */
 export function reinstallMaster(cluster: EtcdModel, node: string, now = new Date()): void {
@@ -66,7 +67,16 @@ export function replacementObservationOf(
     entry: { address: etcdMasterIn(cluster, name).address },
     nodeUid: known({ ...(uid && { uid }) }, master.node.source),
   };
-  return { ...observation, old, join: joinObservationOf(cluster, name) };
+  if (!etcdMasterIn(cluster, name).ssh)
+    master.host = unknown('No route to host', master.host.source, 'NodeUnreachable');
+  if (!nodeIn(cluster, name).kubeletActive)
+    master.kubelet = known({ authenticates: false, detail: 'its Lease has expired' }, master.kubelet.source);
+  return {
+    ...observation,
+    old,
+    join: joinObservationOf(cluster, name),
+    provision: provisionObservationOf(observation),
+  };
 }
 
 function joinObservationOf(cluster: EtcdModel, name: string): JoinObservation {
@@ -103,6 +113,7 @@ export function simulatedReplacement(
   clock: () => Date,
 ): ReplacementActivities & NewMachineActivities {
   return {
+    ...simulatedProvisioning(load, clock),
     inspectReplacement: async ({ node }) => replacementObservationOf(load(), clock(), node),
     async removeMaster({ pins: { target } }) {
       const cluster = load();

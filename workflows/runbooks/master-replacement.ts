@@ -1,17 +1,21 @@
-import { ApplicationFailure } from '@temporalio/workflow';
+import { type ActivityOptions, ApplicationFailure } from '@temporalio/workflow';
 import { planOf } from '../../domain/run/plan.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { isSameReplacement } from '../../domain/runbooks/master-replacement/decide.ts';
+import { goalOf, type NewNodeInput } from '../../domain/runbooks/master-replacement/openshift/parameters.ts';
 import type { ReplacementPlan } from '../../domain/runbooks/master-replacement/parameters.ts';
 import { masterReplacement } from '../../domain/runbooks/master-replacement/runbook.ts';
 import { ensureFreshObservation, retryPreflight } from '../engine/execute/fresh-observation.ts';
 import { holdWhilePaused } from '../engine/execute/hold.ts';
+import { postpone } from '../engine/execute/point-of-no-return.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../engine/run.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
+import { unlessAborted } from '../temporal/background-task.ts';
 import { startDetached } from '../temporal/start-detached.ts';
-import { snapshotWithdrawal } from './etcd-recovery/context.ts';
+import { snapshotWithdrawal, verifyQuorumGuardRestored } from './etcd-recovery/context.ts';
+import { ensureNewRevision } from './etcd-recovery/ensure-revision.ts';
 
 /** Replaces a master that is gone for good. */
 export function MasterReplacement(input: RecoveryInput): Promise<RecoveryResult> {
@@ -20,11 +24,14 @@ export function MasterReplacement(input: RecoveryInput): Promise<RecoveryResult>
     observe,
     context: (run: Run, plan: ReplacementPlan) => {
       const memory = {};
-      return () => ({
+      return (label: ActivityOptions) => ({
         memory,
         withdraw: snapshotWithdrawal(run, plan.pins.executor.node),
         recheck: () => recheck(run, plan),
         startGuard: () => startGuard(plan),
+        abortable: <T>(wait: () => Promise<T>) => abortable(run, wait),
+        bringRevision: (found: NewNodeInput) => bringRevision(run, found, label.summary ?? ''),
+        verifyQuorumGuardRestored: () => verifyQuorumGuardRestored(plan.cluster, label),
       });
     },
   });
@@ -81,4 +88,18 @@ async function startGuard({ cluster, target, pins }: ReplacementPlan): Promise<v
     `Fence the old machine of ${target} if it returns`,
     `Watches ${pins.old.entry.address}. Terminate this workflow once that machine is erased.`,
   ]);
+}
+
+async function abortable<T>(run: Run, wait: () => Promise<T>): Promise<T> {
+  const result = await unlessAborted(run, wait);
+  if (!result) throw postpone('stopped while waiting');
+  return result.value;
+}
+
+function bringRevision(run: Run, input: NewNodeInput, line: string) {
+  const pins = { ...goalOf(input), runId: input.pins.runId, cause: 'not-rejoined' as const };
+  return ensureNewRevision(
+    { run, plan: { cluster: input.cluster, target: input.node.name, pins }, memory: {} },
+    line,
+  );
 }

@@ -4,6 +4,7 @@ import { bindToMachine, installFiles, type MachineInput } from '../../new-machin
 import { type InspectInput, inspectReplacement } from './inspect.ts';
 import { type JoinActivityInput, joinMaster, rollBackJoin } from './join.ts';
 import { awaitOldMachine, fenceOldMachine, removeMaster } from './old-machine.ts';
+import { createProvisionActivities } from './openshift/activities.ts';
 import { type RecordInput, recordMaster, type SaveMaster } from './record-master.ts';
 import { exportApproved, filesIn } from './source.ts';
 
@@ -16,6 +17,7 @@ export function createReplacementActivities(registry: ClusterRegistry, save: Sav
     scripts,
   }));
   return {
+    ...createProvisionActivities(registry),
     inspectReplacement: bindToCluster(registry)((access, input: InspectInput) =>
       inspectReplacement(registry, access, input),
     ),

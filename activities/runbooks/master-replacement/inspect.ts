@@ -10,6 +10,7 @@ import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { observeEtcd } from '../../etcd/observe/observe-etcd.ts';
 import { inspectInstallation } from '../../platform/read-installation.ts';
 import { findNode, inspectJoin } from './inspect-join.ts';
+import { inspectProvisioning } from './openshift/inspect.ts';
 
 export type InspectInput = Pick<RecoveryRequest, 'cluster' | 'node' | 'replace'>;
 
@@ -17,7 +18,7 @@ const inspectOn = perPlatform<
   (...args: Parameters<typeof inspectJoin>) => Promise<Partial<ReplacementObservation>>
 >({
   kubeadm: inspectJoin,
-  openshift: async () => ({}),
+  openshift: (_registry, access, { name }) => inspectProvisioning(access, name),
 });
 
 /** Unreadable values are returned as unknown. Without `node`, the first blank master is the one to replace. */

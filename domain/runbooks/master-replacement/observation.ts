@@ -2,12 +2,15 @@ import type { EtcdMaster, EtcdObservation } from '../../cluster/etcd/observation
 import type { MasterEntry } from '../../cluster/master-entry.ts';
 import type { MasterSettings, NewMachine } from '../../cluster/new-machine.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
+import type { ProvisionObservation } from './openshift/observation.ts';
 
 export interface ReplacementObservation extends EtcdObservation {
   /** Absent if no master was named and none is blank, or if the inventory lacks the named one. */
   old?: OldMaster;
   /** Only on kubeadm. */
   join?: JoinObservation;
+  /** Only on OpenShift. */
+  provision?: ProvisionObservation;
   /** A rescue has no inventory, and no worker that keeps running. */
   isRescue: boolean;
 }

@@ -4,8 +4,9 @@ import type { ReplacementDecision, ReplacementStep } from './context.ts';
 import { planJoin } from './kubeadm/plan.ts';
 import { joinSteps } from './kubeadm/steps.ts';
 import type { Membership } from './membership.ts';
+import { planProvisioning } from './openshift/plan.ts';
+import { provisionSteps } from './openshift/steps.ts';
 import type { ReplacementParameters } from './parameters.ts';
-import { refuse } from './refusals.ts';
 
 /** How a platform gets its new master. */
 interface PlatformReplacement {
@@ -21,5 +22,5 @@ interface PlatformReplacement {
 export const replacementOn = perPlatform<PlatformReplacement>({
   // A platform's steps run only with the parameters from its own `plan`.
   kubeadm: { plan: planJoin, steps: joinSteps as unknown as ReplacementStep[] },
-  openshift: { plan: () => refuse('JoinNotPossible', 'OpenShift is not supported', []), steps: [] },
+  openshift: { plan: planProvisioning, steps: provisionSteps as unknown as ReplacementStep[] },
 });

@@ -17,7 +17,7 @@ export const replacementRefusals = {
   },
   OtherMemberUnhealthy: {
     handOver:
-      'etcd adds no member until all others are healthy. Repair that one first or, if its machine is lost too, remove it with `etcdctl member remove`.',
+      'etcd adds no member until all others are healthy. Repair that one first or, if its machine is lost too, remove it with `etcdctl member remove`. If it runs on a master that the inventory lacks, run `cpr setup` again instead.',
     reobserve: 'always',
   },
   NewMachineUnreachable: {
@@ -28,6 +28,26 @@ export const replacementRefusals = {
   HostKeyUnconfirmed: { handOver: "The cluster's CA keys will be sent to this machine." },
   JoinNotPossible: {
     handOver: 'Correct that and try again, or add the master with the tools that installed the cluster.',
+  },
+  TopologyNotSupported: etcdRefusals.TopologyNotSupported,
+  UnsupportedRelease: etcdRefusals.UnsupportedRelease,
+  OperatorUnmanaged: etcdRefusals.OperatorUnmanaged,
+  ForeignOverride: etcdRefusals.ForeignOverride,
+  RemediationInProgress: etcdRefusals.RemediationInProgress,
+  RollOutInProgress: etcdRefusals.RollOutInProgress,
+  PlatformProvidesMachine: {
+    handOver: 'Start again without `--with` and `--host-key`. The run tells you when to create the machine.',
+  },
+  MachineSetActive: {
+    handOver:
+      'The set replaces a deleted Machine. If the deletion takes more than ten minutes and the other masters are healthy, remove the `lifecycleHooks` of that Machine. When the new master is Ready, run `cpr setup` again.',
+  },
+  SeveralMastersMissing: {
+    handOver:
+      'Repair the masters that still exist with `cpr recover`. Delete the Machines and Nodes of all lost ones, then create new masters one at a time: the etcd operator adds their members. Finally, terminate any OldMemberGuard workflow of this cluster, and run `cpr setup` again.',
+  },
+  NewMasterAmbiguous: {
+    handOver: 'Delete the Machines and Nodes of all but one of these masters, then start again.',
   },
 } satisfies Record<string, Refusal>;
 

@@ -12,7 +12,7 @@ import { replacementRefusals } from './refusals.ts';
 export const masterReplacement = defineRunbook({
   name: 'MasterReplacement',
   title: 'Replace a master',
-  purpose: 'removes its old etcd member and Node, and joins the machine again',
+  purpose: 'removes its old etcd member, and adds a new machine in its place',
   refusals: replacementRefusals,
   healthyRefusal: 'NoMasterLost',
   decide: decideReplacement,

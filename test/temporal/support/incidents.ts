@@ -66,6 +66,7 @@ export const incidents: Record<string, Record<string, Incident>> = {
   AddressChange: { 'one of three': { cluster: withFault('master-address-change') } },
   MasterReplacement: {
     'reinstalled master': { cluster: withFault('master-reinstalled') },
+    'dead OpenShift master': { cluster: withFault('node-off'), request: { node: 'master-1', replace: {} } },
     'failed join': { cluster: withFault('master-reinstalled'), abortAt: 'joinMaster' },
   },
   KubeletAuthRecovery: {

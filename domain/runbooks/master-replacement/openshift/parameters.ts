@@ -1,0 +1,33 @@
+import type { EtcdParameters, GoalParameters } from '../../etcd-recovery/plan/parameters.ts';
+import type { ReplacementParameters } from '../parameters.ts';
+import type { MachineRef, NamedNode } from './observation.ts';
+
+export interface ProvisionParameters extends ReplacementParameters, Pick<EtcdParameters, 'overrides'> {
+  oldMachine?: MachineRef;
+  /** A surviving master's Machine. Absent without the Machine API. */
+  template?: MachineRef;
+}
+
+export interface ProvisionInput {
+  cluster: string;
+  pins: ProvisionParameters;
+}
+
+export interface NewNodeInput extends ProvisionInput {
+  node: NamedNode;
+}
+
+/** To the operator, a new Node is a master whose member was removed, so EtcdRecovery's goals apply. */
+export function goalOf({
+  pins: { clusterId, survivors, overrides, target },
+  node,
+}: NewNodeInput): GoalParameters {
+  return {
+    clusterId,
+    survivors,
+    overrides,
+    strategy: 'replace',
+    target: { ...target, node: node.name, addresses: node.internalIps },
+    certificates: { cure: 'none' },
+  };
+}
