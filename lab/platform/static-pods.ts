@@ -33,6 +33,7 @@ export function staticPodOperatorsFollower(): Loop {
       const masters = nodes.map(masterOf);
       for (const [kind, name] of Object.entries(OPERATORS)) {
         const operands = pods.filter(({ namespace }) => namespace === `openshift-${name}`);
+        await followNodes(api, `${collection(kind)}/cluster`, masters);
         const own = await report(
           api,
           `${collection(kind)}/cluster`,
@@ -44,6 +45,17 @@ export function staticPodOperatorsFollower(): Loop {
       }
     },
   };
+}
+
+/** Like library-go's node controller. A new master of the lab brings its pods, so it starts at the only revision. */
+async function followNodes(api: Api, path: string, masters: readonly Master[]): Promise<void> {
+  const { status } = await api.get<{ status?: { nodeStatuses?: { nodeName: string }[] } }>(path);
+  const before = status?.nodeStatuses ?? [];
+  const nodeStatuses = masters.map(
+    ({ name }) => before.find(({ nodeName }) => nodeName === name) ?? { nodeName: name, currentRevision: 1 },
+  );
+  if (!isDeepStrictEqual(before, nodeStatuses))
+    await api.send('PATCH', `${path}/status`, { status: { nodeStatuses } });
 }
 
 /** Conditions of an operator's own resource, from its masters and the mirror pods of its operand. */
