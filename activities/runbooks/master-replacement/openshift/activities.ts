@@ -40,7 +40,10 @@ export function createProvisionActivities(registry: ClusterRegistry) {
     awaitOldNodeGone: onCluster((access, { pins }: ProvisionInput) =>
       awaitPerson(access, (registered) => checkOldNodeGone(registered, pins)),
     ),
-    retireOldNode: onCluster(retireOldNode),
+    retireOldNode: onCluster(async (access, { cluster, pins }: ProvisionInput) => {
+      await releaseFromGuards(cluster, pins.target.node);
+      return await deleteUnusedSecrets(access, pins.target.node);
+    }),
     awaitNewNode: onCluster((access, { pins }: ProvisionInput) =>
       awaitPerson(access, (registered) => checkNewNode(registered, pins)),
     ),
@@ -72,12 +75,7 @@ async function awaitPerson<T>(
   }
 }
 
-async function retireOldNode(
-  access: ClusterAccess,
-  { cluster, pins }: ProvisionInput,
-): Promise<ActivityResult> {
-  const { node } = pins.target;
-  await releaseFromGuards(cluster, node);
+export async function deleteUnusedSecrets(access: ClusterAccess, node: string): Promise<ActivityResult> {
   const deleted: string[] = [];
   for (const name of certificateSecrets(node))
     await retryOnConflict(access, async (api) => {
