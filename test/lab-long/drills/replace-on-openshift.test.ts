@@ -114,3 +114,29 @@ test('a rescue replaces a master under its name at another address, although the
   assert.match(await person.start(`cpr rescue ${host()}`).exits(done), /is healthy|: healthy/);
   await expectNoLoss();
 });
+
+test('a run is aborted during the wait, and a second one accepts a master with the same name and address', async (t) => {
+  const person = await admin();
+  const site = await openSite(t, person, host());
+  const expectNoLoss = await startWriting(t);
+  const instruction = async (pattern: RegExp) =>
+    commandIn(await site.until('cpr status prod', pattern), pattern);
+  const start = () => site.run('cpr recover prod --replace master-1', waiting).then(() => site.approve());
+  const before = await operatorSpec();
+  await powerOff(lab, ['master-1']);
+  await start();
+  await deleteMachine(lab, 'master-1', await instruction(/delete machine/));
+  await instruction(/get machine/);
+  await site.until('cpr abort prod --by ada --key .ssh/id_ed25519 --reason later', /./);
+  await site.until('cpr status prod', /ada aborted the run/);
+  await start();
+  await createMachine(lab, 'master-1', await instruction(/get machine/));
+  const setup = `${commandIn(await site.run('cpr watch prod', done), /^cpr setup/)} --kubeconfig admin.conf --yes`;
+
+  assert.equal(await operatorSpec(), before);
+  const forget = commandIn(await site.until(setup, /differs from the recorded one/), /ssh-keygen -R/);
+  await person.sh(forget.replace('FILE', '$(find .config -name "*known_hosts")'));
+  await site.until(setup, /Verify these host keys/);
+  assert.doesNotMatch(await site.run('cpr diagnose prod', done), /host key/);
+  await expectNoLoss();
+});
