@@ -34,9 +34,7 @@ export async function measureDrill(lab: Lab, say: (text: string) => void): Promi
     `cpr rescue core@${lab.address('master-0')} ${backup ? '--from backup.age --backup-key key' : `--replace ${node}`}`,
   );
   await approve(terminal, runbook);
-  const runbookMs = await timeUntilServing(lab, node, () =>
-    terminal.expect(/Waiting (until|for the checks)/i),
-  );
+  const runbookMs = await timeUntilServing(lab, node, () => terminal.expect(/▸[^\n]*Verify/));
   await terminal.exits(0);
   say('The script');
   await bootBlankMachine(lab, node);
