@@ -7,6 +7,9 @@ import { decideReplacement } from './decide.ts';
 import type { ReplacementPlan } from './parameters.ts';
 import { replacementOn } from './platforms.ts';
 import { replacementRefusals } from './refusals.ts';
+import { resumeRemediators } from './steps.ts';
+
+const allSteps = platformNames.flatMap((platformName) => replacementOn({ platformName }).steps);
 
 /** Replaces a master that is gone for good, while the others have quorum. */
 export const masterReplacement = defineRunbook({
@@ -17,7 +20,7 @@ export const masterReplacement = defineRunbook({
   healthyRefusal: 'NoMasterLost',
   decide: decideReplacement,
   needsLocalEtcd: true,
-  steps: [...new Set(platformNames.flatMap((platformName) => replacementOn({ platformName }).steps))],
+  steps: [...new Set(allSteps.filter((step) => step !== resumeRemediators)), resumeRemediators],
   detailActivity: 'inspectReplacement',
   healthCheckInput: ({ closer, ...input }) => ({ ...input, observation: closer }),
   summary: ({ target, because, pins }) => ({
