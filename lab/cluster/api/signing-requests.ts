@@ -74,7 +74,7 @@ export async function approve(api: Api, { object }: Csr): Promise<void> {
 
 function mayApprove(csr: Csr, { clientsOf }: ApprovalScope): boolean {
   const { node } = csr;
-  if (node === undefined || ![...MASTERS, WORKER].includes(node)) return false;
+  if (node === undefined || ![...MASTERS, WORKER, ...clientsOf].includes(node)) return false;
   if (csr.signerName === SERVING_SIGNER) return csr.requester === `system:node:${node}`;
   return csr.signerName === CLIENT_SIGNER && csr.requester === BOOTSTRAPPER_USER && clientsOf.includes(node);
 }

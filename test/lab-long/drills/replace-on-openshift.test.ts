@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { powerOff } from '../../../lab/faults/shared/power.ts';
@@ -7,11 +9,12 @@ import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { startPlatform, stopPlatform } from '../../../lab/platform/process.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { approve, hostKeyPrompt, openRescueLab } from '../rescue/support/rescue-lab.ts';
+import { editApiServer, withAddresses } from '../support/etcd-servers.ts';
 import { commandIn, expectNoKeys, openSite } from './support/drill-lab.ts';
 import { createMachine, deleteMachine } from './support/openshift-machines.ts';
 
 const { lab, sh, host, admin } = await openRescueLab('main', { delays: SHORT_DELAYS });
-const { done, refused, waiting } = exitCodes;
+const { done, refused, waiting, findings } = exitCodes;
 const { subnet } = lab.settings;
 
 const operatorSpec = () => lab.kubectl(['get', 'etcd', 'cluster', '-o', 'jsonpath={.spec}']);
@@ -27,6 +30,16 @@ async function startWriting(t: TestContext) {
     assert.ok(acknowledged > 10);
     assert.deepEqual(lost, []);
   };
+}
+
+async function setUp(t: TestContext) {
+  const person = await admin();
+  // The kubeconfig on the masters has a host name that only they resolve.
+  writeFileSync(join(person.home, 'admin.conf'), readFileSync(join(lab.dir, 'admin.kubeconfig')));
+  const site = await openSite(t, person, host());
+  const instruction = async (pattern: RegExp) =>
+    commandIn(await site.until('cpr status prod', pattern), pattern);
+  return { person, site, instruction };
 }
 
 async function setMachineSet(state: string): Promise<void> {
@@ -52,8 +65,7 @@ async function setMachineSet(state: string): Promise<void> {
 }
 
 test('a dead master is replaced under another name and address, although the worker is killed during the wait', async (t) => {
-  const person = await admin();
-  const site = await openSite(t, person, host());
+  const { person, site, instruction } = await setUp(t);
   const expectNoLoss = await startWriting(t);
   const before = await operatorSpec();
   await powerOff(lab, ['master-2']);
@@ -65,8 +77,6 @@ test('a dead master is replaced under another name and address, although the wor
   await site.run(advised, waiting);
   await site.approve();
 
-  const instruction = async (pattern: RegExp) =>
-    commandIn(await site.until('cpr status prod', pattern), pattern);
   await deleteMachine(lab, 'master-2', await instruction(/delete machine/));
   await instruction(/get machine/);
   await site.crash();
@@ -89,6 +99,11 @@ test('a dead master is replaced under another name and address, although the wor
 });
 
 test('a rescue replaces a master under its name at another address, although the operator misses the deletion', async (t) => {
+  // In place of the kube-apiserver operator. After a second move, this API server would know only its own member.
+  const etcd = lab.masters.map((node) => lab.address(node));
+  await editApiServer(lab, 'master-0', (manifest) =>
+    withAddresses(manifest, { own: lab.address('master-0'), etcd }),
+  );
   const person = await admin();
   const expectNoLoss = await startWriting(t);
   await powerOff(lab, ['master-1']);
@@ -98,12 +113,12 @@ test('a rescue replaces a master under its name at another address, although the
     await terminal.expect(pattern);
     return commandIn(terminal.screen().replaceAll(/\s+/g, ' '), pattern);
   };
-  const deletion = await instruction(/delete machine/);
+  const deletion = await instruction(/delete\s+machine/);
   await stopPlatform(lab.settings);
   await deleteMachine(lab, 'master-1', deletion);
-  await createMachine(lab, 'master-1', await instruction(/get machine/), { address: `${subnet}.32` });
+  await createMachine(lab, 'master-1', await instruction(/get\s+machine/), { address: `${subnet}.32` });
   await startPlatform(lab);
-  await terminal.exits(done);
+  assert.match(await terminal.exits(findings), /master-1 was replaced.*SSH host key of master-1/);
   t.diagnostic(terminal.screen());
 
   assert.match(await operatorSpec(), /"forceRedeploymentReason":"control-plane-recovery/);
@@ -116,11 +131,8 @@ test('a rescue replaces a master under its name at another address, although the
 });
 
 test('a run is aborted during the wait, and a second one accepts a master with the same name and address', async (t) => {
-  const person = await admin();
-  const site = await openSite(t, person, host());
+  const { person, site, instruction } = await setUp(t);
   const expectNoLoss = await startWriting(t);
-  const instruction = async (pattern: RegExp) =>
-    commandIn(await site.until('cpr status prod', pattern), pattern);
   const start = () => site.run('cpr recover prod --replace master-1', waiting).then(() => site.approve());
   const before = await operatorSpec();
   await powerOff(lab, ['master-1']);
