@@ -79,6 +79,20 @@ export function replacementObservationOf(
   };
 }
 
+/** With `--with`, the blank machine is at that address, and the old one is off. */
+function withMachineAt(
+  observation: ReplacementObservation,
+  address: string | undefined,
+): ReplacementObservation {
+  const candidate = valueOf(observation.join?.candidate);
+  const old = observation.masters.find(({ name }) => name === observation.old?.name);
+  if (address && old && candidate && 'entry' in candidate) {
+    candidate.entry = { address };
+    old.host = unknown('No route to host', old.host.source, 'NodeUnreachable');
+  }
+  return observation;
+}
+
 function joinObservationOf(cluster: EtcdModel, name: string): JoinObservation {
   const node = Object.keys(cluster.nodes).find((other) => other !== name && serving(cluster, other)) ?? name;
   const { address, ssh } = etcdMasterIn(cluster, name);
@@ -114,7 +128,8 @@ export function simulatedReplacement(
 ): ReplacementActivities & NewMachineActivities {
   return {
     ...simulatedProvisioning(load, clock),
-    inspectReplacement: async ({ node }) => replacementObservationOf(load(), clock(), node),
+    inspectReplacement: async ({ node, replace }) =>
+      withMachineAt(replacementObservationOf(load(), clock(), node), replace?.with),
     async removeMaster({ pins: { target } }) {
       const cluster = load();
       const { blank } = nodeIn(cluster, target.node);
@@ -136,7 +151,7 @@ export function simulatedReplacement(
       const proof = `${machine.name} has a voter`;
       return { ...unchanged(`Verified: ${proof}`), proofs: [proof] };
     },
-    awaitOldMachine: async () => 'reassigned',
+    awaitOldMachine: async () => 'returned',
     fenceOldMachine: async () => unchanged('The old machine has no control plane.'),
   };
 }

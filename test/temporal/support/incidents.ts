@@ -65,7 +65,12 @@ export const incidents: Record<string, Record<string, Incident>> = {
   },
   AddressChange: { 'one of three': { cluster: withFault('master-address-change') } },
   MasterReplacement: {
-    'reinstalled master': { cluster: withFault('master-reinstalled') },
+    'another address': {
+      cluster: withFault('master-reinstalled'),
+      request: { node: 'master-1', replace: { with: '10.78.0.24' } },
+      afterwards: ({ name }, { pins }, client) =>
+        client.workflow.getHandle(`replaced/${name}/${pins.runId}`).result(),
+    },
     'dead OpenShift master': { cluster: withFault('node-off'), request: { node: 'master-1', replace: {} } },
     'failed join': { cluster: withFault('master-reinstalled'), abortAt: 'joinMaster' },
   },
