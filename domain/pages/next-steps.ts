@@ -1,4 +1,5 @@
 import { mayHaveMadeChanges, stepEffectsOf } from '../run/outcome/run-effects.ts';
+import { replaceCommand } from '../run/replace-choices.ts';
 import type { RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 import { titleOf } from './summaries.ts';
@@ -27,7 +28,12 @@ export function commandOf({
   runbook,
   cluster,
   node,
-}: Pick<RunState, 'runbook' | 'cluster' | 'node'>): string {
+  replace,
+  steps = [],
+}: Pick<RunState, 'runbook' | 'cluster'> & Partial<RunState>): string {
+  // Once the new machine is in the list of masters, a diagnosis finds it.
+  const isRecorded = steps.some(({ id, state }) => id.startsWith('record-') && state === 'done');
+  if (replace && node !== undefined && !isRecorded) return replaceCommand(cluster, node, replace);
   const builtIn = runbookNamed(runbook);
   if (builtIn && !builtIn.definition) return `cpr ${builtIn.command} ${cluster}`;
   // No diagnosis selects the runbook or the node again.

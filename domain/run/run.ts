@@ -43,6 +43,7 @@ export interface RunState {
   runbook: string;
   cluster: string;
   node?: string;
+  replace?: ReplaceChoices;
   requester: string;
   startedAt: string;
   phase: Phase;

@@ -7,7 +7,17 @@ import type { Outcome, OutcomeStatus, RunState, StepState } from '../../../domai
 import type { Wait } from '../../../domain/run/verdict.ts';
 import { cut, formatDuration, sentenceCase } from '../../../domain/text.ts';
 import { renderPaused } from '../pause.ts';
-import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, printable, table, WIDE, wrap } from '../text.ts';
+import {
+  joinNonEmpty,
+  labeled,
+  oneLine,
+  PAGE_WIDTH,
+  printable,
+  table,
+  WIDE,
+  wrap,
+  wrapKeepingCode,
+} from '../text.ts';
 import { formatTime, timeOfDay, withLocalTimes } from '../time.ts';
 import type { View } from '../view.ts';
 import { renderApprovalRequest, renderPlanOf, timeLeft } from './plan.ts';
@@ -80,7 +90,12 @@ function renderTimeline({ timeline }: RunState, view: View): string {
 }
 
 function eventLine(at: string, text: string, view: View): string {
-  return wrap(withLocalTimes(text, view.now), '            ', undefined, `  ${timeOfDay(at, view.now)}  `);
+  return wrapKeepingCode(
+    withLocalTimes(text, view.now),
+    '            ',
+    undefined,
+    `  ${timeOfDay(at, view.now)}  `,
+  );
 }
 
 /** What the run is waiting for and how to respond, or its outcome. Empty while the run is making progress. */

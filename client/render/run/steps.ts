@@ -2,7 +2,7 @@ import { labelOf } from '../../../domain/pages/labels.ts';
 import { isDangerous, summaryOf } from '../../../domain/pages/summaries.ts';
 import type { BlockedStep, ResolveAction, RunState, StepState } from '../../../domain/run/run.ts';
 import { formatDuration } from '../../../domain/text.ts';
-import { oneLine, PAGE_WIDTH, type Style, wrap } from '../text.ts';
+import { oneLine, PAGE_WIDTH, type Style, wrap, wrapKeepingCode } from '../text.ts';
 import type { View } from '../view.ts';
 
 /** Aligns text with a step's title, after the mark and number. */
@@ -40,7 +40,7 @@ function stepLines(state: RunState, step: StepState, number: number, { now, styl
   const line = paintOf(mark, style)(withRight(title, stepDuration(step, now)));
   const showsNote = step.state === 'running' || step.state === 'skipped';
   const notes = [...(showsNote && step.note ? [step.note] : []), ...waitingLines(step)];
-  return [line, ...notes.map((note) => style.dim(wrap(note, INDENT)))].join('\n');
+  return [line, ...notes.map((note) => style.dim(wrapKeepingCode(note, INDENT)))].join('\n');
 }
 
 export function waitingLines({ waitingFor = [] }: StepState): string[] {

@@ -4,6 +4,7 @@ import { digestOf } from '../../../activities/decide/digest.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import type { NewMachine } from '../../../domain/cluster/new-machine.ts';
 import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
+import { commandOf } from '../../../domain/pages/next-steps.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { isSameReplacement } from '../../../domain/runbooks/master-replacement/decide.ts';
@@ -172,5 +173,14 @@ test("a recheck accepts the run's own removal, but no other machine or Node", ()
   assert.deepEqual(
     changes.map((change) => isSameReplacement(planOf().pins, planOf(change).pins)),
     [true, false, false],
+  );
+});
+
+test('the command to start again names the machine until the inventory does', () => {
+  const run = { runbook: 'MasterReplacement', cluster: 'prod', node: 'master-1', replace: { with: 'spare' } };
+  assert.equal(commandOf(run), 'cpr recover prod --replace master-1 --with spare');
+  assert.equal(
+    commandOf({ ...run, steps: [{ id: 'record-master', sentence: '', state: 'done' }] }),
+    'cpr recover prod',
   );
 });

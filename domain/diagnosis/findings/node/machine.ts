@@ -47,12 +47,16 @@ export const machineFindings = {
     find: onEachMaster(({ master }, { observation }) => {
       const { name, address, kubelet } = master;
       if (kubelet.known || !kubelet.why.includes('Host key verification failed')) return undefined;
+      const next =
+        severityOf(master) === 'warning'
+          ? 'Then record it with `cpr setup` or, in a rescue, by connecting with `ssh`.'
+          : adviceOnLoss(name, observation, 'If it was reinstalled');
       return {
         severity: severityOf(master),
         sentence: `an SSH server responds at ${address}, but not with a host key that is known for ${name}. The machine may have been reinstalled or replaced, or another one may have its address`,
         evidence: [],
         errors: evidenceFrom(kubelet.source, [kubelet.why]),
-        fix: `Read the key's fingerprint on the machine's console before you trust the new key. ${adviceOnLoss(name, observation, 'If it was reinstalled')}`,
+        fix: `Read the key's fingerprint on the machine's console before you trust the new key. ${next}`,
         commands: ['ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub'],
       };
     }),
