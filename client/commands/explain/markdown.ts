@@ -75,11 +75,13 @@ function renderTable([head = [], , ...rows]: string[][], style: Style): string {
     .slice(0, -1)
     .map((_, column) => Math.max(...[head, ...rows].map((row) => row[column]?.length ?? 0)));
   const indent = widths.reduce((sum, width) => sum + width + 2, 0);
-  if (indent > PAGE_WIDTH / 2) return rows.map((row) => renderRow(head, row)).join('\n\n');
   const [names = '', ...lines] = [head, ...rows].map((row) => {
     const before = row.slice(0, -1).map((cell, column) => cell.padEnd((widths[column] ?? 0) + 2));
     return wrapKeepingCode(row.at(-1) ?? '', ' '.repeat(indent), PAGE_WIDTH, before.join('')).trimEnd();
   });
+  // A command is never wrapped, so it may not fit beside the other columns.
+  const overflows = lines.flatMap((text) => text.split('\n')).some((line) => line.length > PAGE_WIDTH);
+  if (overflows || indent > PAGE_WIDTH / 2) return rows.map((row) => renderRow(head, row)).join('\n\n');
   return [style.dim(names), ...lines].join('\n');
 }
 
