@@ -4,9 +4,9 @@ import { fillDatabase, mebibyte } from './etcd/database.ts';
 import { etcdMasterIn, type EtcdModel, type SimulatedMaster } from './etcd/state.ts';
 import { newCsr } from './kubelet/actions.ts';
 import { moveMaster } from './runbooks/address-change.ts';
+import { reinstallMaster } from './runbooks/blank-master.ts';
 import { misconfigureKubelet } from './runbooks/configuration.ts';
 import { withKubeadmPki } from './runbooks/control-plane-certificates.ts';
-import { reinstallMaster } from './runbooks/master-replacement.ts';
 import { breakKubelet, healthyNode, nodeIn, type SimulatedCluster } from './state.ts';
 
 /** A fault of a practice cluster. Where the lab has the same fault, it has the same name. */

@@ -10,8 +10,8 @@ import {
   nodeNameFor,
   oldPorts,
 } from '../../../domain/runbooks/control-plane-rebuild/observation.ts';
+import { reinstallMaster } from '../../../simulator/runbooks/blank-master.ts';
 import { rebuildObservationOf } from '../../../simulator/runbooks/control-plane-rebuild.ts';
-import { reinstallMaster } from '../../../simulator/runbooks/master-replacement.ts';
 import { healthyEtcd } from '../../simulator/etcd/state.ts';
 
 const now = '2026-11-28T06:00:00.000Z';

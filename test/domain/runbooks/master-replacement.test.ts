@@ -13,7 +13,8 @@ import type {
   ReplacementObservation,
 } from '../../../domain/runbooks/master-replacement/observation.ts';
 import { masterReplacement } from '../../../domain/runbooks/master-replacement/runbook.ts';
-import { reinstallMaster, replacementObservationOf } from '../../../simulator/runbooks/master-replacement.ts';
+import { reinstallMaster } from '../../../simulator/runbooks/blank-master.ts';
+import { replacementObservationOf } from '../../../simulator/runbooks/master-replacement.ts';
 import { healthyEtcd } from '../../simulator/etcd/state.ts';
 
 type Change = (seen: ReplacementObservation) => unknown;
