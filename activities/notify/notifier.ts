@@ -10,6 +10,7 @@ export interface Notifier {
   file: string;
   /** Overrides the default PagerDuty Events API URL. */
   address?: string;
+  minSeverity?: 'warning' | 'critical';
 }
 
 const pagerDuty = 'https://events.pagerduty.com/v2/enqueue';

@@ -8,6 +8,8 @@ import type { WrittenSite } from './schema/site-schema.ts';
 export interface Site {
   temporal?: { profile?: string; webUi?: string };
   notify?: Record<string, Notifier>;
+  /** The file with the URL of a dead man's switch. */
+  heartbeat?: string;
   triggers?: Triggers;
   /** `url` is an origin. `users` may sign in for the clusters that have no approvers. */
   approvalPage?: { url: string; users?: Approvers };
@@ -25,13 +27,14 @@ export type Triggers = Omit<WrittenTriggers, 'callers'> & { callers: Record<stri
 export type Caller = { token: string } | { certificate: string };
 
 export function toSite(
-  { temporal, notify, triggers, approvalPage, reports, runbooks }: WrittenSite,
+  { temporal, notify, heartbeat, triggers, approvalPage, reports, runbooks }: WrittenSite,
   baseDir: string,
 ): Site {
   const at = (path: string) => resolve(baseDir, path);
   return {
     ...(temporal && { temporal }),
     ...(notify && { notify: mapValues(notify, (written) => toNotifier(written, at)) }),
+    ...(heartbeat !== undefined && { heartbeat: at(heartbeat) }),
     ...(triggers && { triggers: toTriggers(triggers, at) }),
     ...(approvalPage && {
       approvalPage: {
@@ -65,8 +68,8 @@ type At = (path: string) => string;
 
 function toNotifier(written: NonNullable<WrittenSite['notify']>[string], at: At): Notifier {
   const kind = notifierKinds.find((each) => written[each] !== undefined)!;
-  const { address } = written;
-  return { kind, file: at(written[kind]!), ...(address === undefined ? {} : { address }) };
+  const { address, minSeverity } = written;
+  return { kind, file: at(written[kind]!), ...(address && { address }), ...(minSeverity && { minSeverity }) };
 }
 
 function toTriggers({ clientAuthorities, callers, ...written }: WrittenTriggers, at: At): Triggers {

@@ -43,6 +43,7 @@ const notifier = z
     pagerduty: file.exactOptional(),
     json: file.exactOptional(),
     address: httpUrl.exactOptional(),
+    minSeverity: z.enum(['warning', 'critical'], 'expected warning or critical').exactOptional(),
   })
   .refine((written) => notifierKinds.filter((kind) => written[kind] !== undefined).length === 1, {
     error: `expected exactly one of ${notifierKinds.join(', ')}, set to the file that contains its secret`,
@@ -98,6 +99,9 @@ const reports = z.strictObject({ directory, git: flag.default(false) });
 export const siteKeys = {
   temporal: temporal.exactOptional(),
   notify: z.record(shortName, notifier).exactOptional(),
+  heartbeat: file
+    .refine((path) => !/^https?:/.test(path), 'expected the path of a file that contains the URL')
+    .exactOptional(),
   triggers: triggers.exactOptional(),
   approvalPage: approvalPage.exactOptional(),
   reports: reports.exactOptional(),
