@@ -2,6 +2,7 @@ import { parse } from 'yaml';
 import type { KubeletEvidence, StaticPodManifest } from '../../../domain/cluster/observation.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
+import { etcdQuotaIn } from './etcd-quota.ts';
 import { podDigest } from './pod-digest.ts';
 
 /** Only their operators write these manifests. The machine-config operator rewrites its own on every update. */
@@ -13,7 +14,7 @@ const controlPlanePods = new Set([
   'openshift-kube-scheduler',
 ]);
 
-type Pod = Pick<StaticPodManifest, 'namespace' | 'podName'>;
+type Pod = Pick<StaticPodManifest, 'namespace' | 'podName' | 'etcdQuotaBytes'>;
 
 interface Sandbox {
   namespace?: string;
@@ -94,14 +95,17 @@ function isNewer(podName: string, changed: string, { createdAt }: Sandbox): bool
 /** The kubelet reads YAML and JSON, which is YAML, too. A file that is not a pod gets a name that no pod can have. */
 function parsePod(text: string): Pod {
   try {
-    const { metadata } = parse(text, { maxAliasCount: 20 }) as {
+    const { metadata, spec } = parse(text, { maxAliasCount: 20 }) as {
       metadata?: { name?: unknown; namespace?: unknown };
+      spec?: unknown;
     };
     const name = metadata?.name;
     if (typeof name === 'string') {
+      const etcdQuotaBytes = name === 'etcd' ? etcdQuotaIn(spec) : undefined;
       return {
         namespace: typeof metadata?.namespace === 'string' ? verbatim(metadata.namespace) : 'default',
         podName: verbatim(name),
+        ...(etcdQuotaBytes !== undefined && { etcdQuotaBytes }),
       };
     }
   } catch {

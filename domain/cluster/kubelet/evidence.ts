@@ -213,6 +213,8 @@ export interface StaticPodManifest {
   runningHash?: string;
   /** The file was written after the sandbox was created, and is not known to describe the same pod. */
   writtenSince?: true;
+  /** Only for etcd, which reports its own quota only from version 3.6. */
+  etcdQuotaBytes?: number;
 }
 
 /** What cpr runs have left on one node. Source: `/var/lib/kubelet-recovery` and the node script lock. */
