@@ -23,8 +23,8 @@ export interface RecoveryRequest {
   replace?: ReplaceChoices;
   /** The requester's diagnosis, if no runbook repairs its cause. The run makes no plan, and refuses with this text. */
   unrepairable?: { cause: string; next: string };
-  /** The health check that proposed the run found only warnings for it to repair. */
-  severity?: 'warning';
+  /** The finding, if the health check that proposed the run found only warnings for it to repair. */
+  warning?: string;
   /** The requester's reason. */
   reason?: string;
   /** `trigger`: requested by another program through `cpr serve`. */
