@@ -38,6 +38,8 @@ const MAX_DEPTH = 8;
  */
 export function applyDefaults(written: unknown): unknown {
   const inventory = fieldsOf(written);
+  // In YAML, a map without entries reads as null.
+  if (inventory?.['clusters'] === null) return { ...inventory, clusters: {} };
   const [defaults, clusters] = [fieldsOf(inventory?.['defaults']), fieldsOf(inventory?.['clusters'])];
   if (!defaults || !clusters) return written;
   const merged = Object.entries(clusters).map(([name, own]) => [

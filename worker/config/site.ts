@@ -68,8 +68,14 @@ type At = (path: string) => string;
 
 function toNotifier(written: NonNullable<WrittenSite['notify']>[string], at: At): Notifier {
   const kind = notifierKinds.find((each) => written[each] !== undefined)!;
-  const { address, minSeverity } = written;
-  return { kind, file: at(written[kind]!), ...(address && { address }), ...(minSeverity && { minSeverity }) };
+  const { address, minSeverity, escalations } = written;
+  return {
+    kind,
+    file: at(written[kind]!),
+    ...(address && { address }),
+    ...(minSeverity && { minSeverity }),
+    ...(escalations && { escalations }),
+  };
 }
 
 function toTriggers({ clientAuthorities, callers, ...written }: WrittenTriggers, at: At): Triggers {
@@ -77,6 +83,7 @@ function toTriggers({ clientAuthorities, callers, ...written }: WrittenTriggers,
     ...written,
     certificate: at(written.certificate),
     key: at(written.key),
+    ...(written.socket === undefined ? {} : { socket: at(written.socket) }),
     ...(clientAuthorities === undefined ? {} : { clientAuthorities: at(clientAuthorities) }),
     callers: mapValues(callers, ({ token, certificate = '' }) =>
       token === undefined ? { certificate } : { token: at(token) },

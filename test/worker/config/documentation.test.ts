@@ -15,7 +15,7 @@ const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.
 it('docs/configuration.md has exactly one row for each inventory key', () => {
   const documented = [
     ...page.matchAll(
-      /^\| `((?:clusters|defaults|temporal(?!\.toml)|notify|triggers|approvalPage|reports|runbooks)\b[^`]*)` \| \S/gm,
+      /^\| `((?:clusters|defaults|temporal(?!\.toml)|notify|heartbeat|triggers|approvalPage|reports|runbooks)\b[^`]*)` \| \S/gm,
     ),
   ].map(([, key]) => key);
   const keys = schemaKeys(inventorySchema);

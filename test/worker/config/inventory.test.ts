@@ -317,3 +317,8 @@ describe('an invalid inventory is rejected with the file, line, path and expecte
     assert.ok(problem !== undefined && !problem.includes(token.slice(0, 40)), problem);
   });
 });
+
+it('a new site can have no clusters yet, but must have the key', () => {
+  for (const text of ['clusters: {}', 'clusters:\n']) assert.deepEqual(parse(text), {});
+  assert.throws(() => parse('defaults: {}'), /clusters/);
+});

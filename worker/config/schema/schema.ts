@@ -139,7 +139,7 @@ const defaults = z.strictObject(
 
 export const inventorySchema = z
   .strictObject({
-    clusters: atLeastOne(z.record(clusterName, cluster), 'cluster').superRefine(requireSimulatedPrefix),
+    clusters: z.record(clusterName, cluster).superRefine(requireSimulatedPrefix),
     defaults: defaults.exactOptional(),
     ...siteKeys,
   })

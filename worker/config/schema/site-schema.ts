@@ -44,6 +44,7 @@ const notifier = z
     json: file.exactOptional(),
     address: httpUrl.exactOptional(),
     minSeverity: z.enum(['warning', 'critical'], 'expected warning or critical').exactOptional(),
+    escalations: flag.exactOptional(),
   })
   .refine((written) => notifierKinds.filter((kind) => written[kind] !== undefined).length === 1, {
     error: `expected exactly one of ${notifierKinds.join(', ')}, set to the file that contains its secret`,
@@ -51,6 +52,10 @@ const notifier = z
   .refine((written) => written.address === undefined || written.pagerduty !== undefined, {
     path: ['address'],
     error: 'allowed only with `pagerduty` (other notifiers read the URL from their file)',
+  })
+  .refine((written) => written.escalations === undefined || written.pagerduty !== undefined, {
+    path: ['escalations'],
+    error: 'allowed only with `pagerduty`',
   });
 
 const caller = z
@@ -63,6 +68,16 @@ export const listenAddress = z
   .string('expected IP:PORT, such as 0.0.0.0:8443')
   .regex(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/i, 'expected IP:PORT, such as 0.0.0.0:8443');
 
+const network = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
+const expectedNetwork = 'expected an IP address or network, such as 10.0.0.5 or 10.128.0.0/14';
+const proxyAddress = z
+  .string(expectedNetwork)
+  .refine((written) => network.safeParse(written).success, expectedNetwork)
+  .refine(
+    (written) => !written.endsWith('/0'),
+    'expected only the addresses of your proxies, not every address',
+  );
+
 const triggers = z
   .strictObject({
     listen: listenAddress,
@@ -70,7 +85,9 @@ const triggers = z
     key: file,
     clientAuthorities: file.exactOptional(),
     callers: z.record(shortName, caller).default({}),
+    socket: file.exactOptional(),
     fromThisHost: flag.default(false),
+    trustedProxies: z.array(proxyAddress, 'expected a list of IP addresses or networks').exactOptional(),
   })
   .superRefine(({ callers, clientAuthorities }, context) => {
     const usesClientCertificates = Object.values(callers).some(
