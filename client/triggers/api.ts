@@ -7,6 +7,10 @@ export interface Api {
   owns(path: string): boolean;
   /** A trigger's credential is neither required nor looked at. */
   isPublic?: true;
+  /** Answered even above the rate limit, so that other traffic cannot take the server out of service. */
+  isProbe?: true;
+  /** Identifies a signed-in user of a public API, who then has a separate rate limit. */
+  userOf?(headers: IncomingHttpHeaders): string | undefined;
   handle(call: ApiRequest, dependencies: ApiDependencies): Promise<ApiResponse>;
   /** Formats an error for this API's clients, including errors raised before the request is routed to it. */
   refuse(problem: Problem, sentence: string): ApiResponse;

@@ -1,39 +1,34 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { BlockList } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import type { Triggers } from '../../worker/config/site.ts';
+import type { Source } from './source.ts';
 
-export type Callers = Pick<Triggers, 'callers' | 'fromThisHost'>;
+export type Callers = Pick<Triggers, 'callers' | 'fromThisHost' | 'trustedProxies'>;
 
 /** A shorter token could be guessed. */
 const MIN_TOKEN_LENGTH = 20;
 
-const thisHost = new BlockList();
-thisHost.addSubnet('127.0.0.0', 8);
-thisHost.addAddress('::1', 'ipv6');
-
-/** Headers added by proxies, or by browsers on cross-site requests. */
-const forwardingHeaders = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via', 'origin', 'sec-fetch-site'];
-
 /** Returns the caller's name, or the reason why authentication failed. */
 export async function authenticateCaller(
   request: IncomingMessage,
+  { isForwarded, local, indirect }: Source,
   triggers: Callers,
 ): Promise<{ name: string } | { refused: string }> {
   const { authorization } = request.headers;
   if (authorization !== undefined) return authenticateToken(authorization, triggers);
-  const name = callerOfCertificate(request.socket as TLSSocket, triggers);
+  const name = isForwarded ? undefined : callerOfCertificate(request.socket as TLSSocket, triggers);
   // A browser presents its certificate for any page that triggers a request, and adds that page's origin.
   if (name !== undefined && request.headers.origin === undefined) return { name };
-  if (!isFromThisHost(request)) return { refused: authenticationRequired };
-  return triggers.fromThisHost
-    ? { name: 'this host' }
-    : {
-        refused: `${authenticationRequired} The inventory does not allow unauthenticated requests from this host.`,
-      };
+  if (!local || isForwarded) return { refused: authenticationRequired };
+  if (local === 'loopback' && !triggers.fromThisHost)
+    return {
+      refused: `${authenticationRequired} The inventory does not allow unauthenticated requests from this host.`,
+    };
+  if (indirect === undefined) return { name: 'this host' };
+  return { refused: `${authenticationRequired} This request does not count as local, because ${indirect}.` };
 }
 
 const authenticationRequired =
@@ -91,15 +86,4 @@ function callerOfCertificate(socket: TLSSocket, { callers }: Callers): string | 
     ([, caller]) => 'certificate' in caller && caller.certificate === commonName,
   );
   return named.length === 1 ? named[0]![0] : undefined;
-}
-
-function isFromThisHost({ socket, headers }: IncomingMessage): boolean {
-  const address = addressOf(socket);
-  const isLoopback = thisHost.check(address, address.includes(':') ? 'ipv6' : 'ipv4');
-  return isLoopback && forwardingHeaders.every((name) => headers[name] === undefined);
-}
-
-/** Converts an IPv4-mapped IPv6 address to plain IPv4 notation. */
-export function addressOf({ remoteAddress = '' }: { remoteAddress?: string | undefined }): string {
-  return remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '');
 }

@@ -2,10 +2,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '../../worker/logger.ts';
 import { within } from '../terminal/interruptible.ts';
 import type { Api, ApiDependencies, ApiResponse, RequestLog } from './api.ts';
-import { addressOf, authenticateCaller, type Callers } from './authenticate-caller.ts';
+import { authenticateCaller, type Callers } from './authenticate-caller.ts';
 import { type Limits, networkOf, type RateLimiter } from './limits.ts';
 import { discardBody, readBody, readTarget, type Refusal, type Target } from './read-request.ts';
 import { defaultErrorResponse, refusalFrom } from './refuse.ts';
+import type { Source } from './source.ts';
 
 /** The dependencies of the request handler. */
 export interface Service extends ApiDependencies {
@@ -14,8 +15,8 @@ export interface Service extends ApiDependencies {
   apis: readonly Api[];
   log: Logger;
   limits: Limits;
-  addressLimiter: RateLimiter;
-  callerLimiter: RateLimiter;
+  sourceOf: (request: IncomingMessage) => Source;
+  limiters: Record<'address' | 'user' | 'caller', RateLimiter>;
 }
 
 /** Never throws. */
@@ -25,14 +26,14 @@ export async function handleRequest(
   service: Service,
 ): Promise<void> {
   const startedAt = performance.now();
-  const from = addressOf(request.socket);
+  const source = service.sourceOf(request);
   const target = readTarget(request);
   const { path } = target;
   const api = service.apis.find((one) => one.owns(path));
   const requestLog: RequestLog = {};
   let answer: ApiResponse;
   try {
-    answer = await routeRequest(request, target, api, service, requestLog);
+    answer = await routeRequest(request, { ...target, source }, api, service, requestLog);
   } catch (error) {
     const { problem, sentence, because } = refusalFrom(error);
     Object.assign(requestLog, { refused: sentence, because });
@@ -45,7 +46,16 @@ export async function handleRequest(
   const { status } = answer;
   const ms = Math.round(performance.now() - startedAt);
   const { caller, refused, because } = requestLog;
-  const line = { from, caller, method, path: path.slice(0, 400), status, ms, refused, because };
+  const line = {
+    from: source.address,
+    caller,
+    method,
+    path: path.slice(0, 400),
+    status,
+    ms,
+    refused,
+    because,
+  };
   service.log[status >= 500 ? 'error' : refused === undefined ? 'info' : 'warn'](
     line,
     answer.log?.refused ?? logMessageOf(answer),
@@ -54,24 +64,18 @@ export async function handleRequest(
 
 async function routeRequest(
   request: IncomingMessage,
-  target: Target & { refusal?: Refusal },
+  target: Target & { refusal?: Refusal; source: Source },
   api: Api | undefined,
   service: Service,
   requestLog: RequestLog,
 ): Promise<ApiResponse> {
-  const from = addressOf(request.socket);
+  const { source, path, query, base } = target;
   const refuse = async (refusal: Refusal) => {
     requestLog.refused = refusal.sentence;
     await discardBody(request, service.limits);
     return refusalOf(api, refusal);
   };
-  const addressLimit = service.addressLimiter(networkOf(from));
-  if (addressLimit !== 'taken') {
-    requestLog.isRepeated = addressLimit === 'still empty';
-    return refuse(tooMany(`from ${from}`));
-  }
-  const refusal =
-    (api?.isPublic ? undefined : await admitCaller(request, service, requestLog)) ?? target.refusal;
+  const refusal = (await admit(request, source, api, service, requestLog)) ?? target.refusal;
   if (refusal) return refuse(refusal);
   if (!api) return refuse({ problem: 'NotFound', sentence: `Path not found: ${target.path}.` });
   const read = await readBody(request, service.limits);
@@ -79,35 +83,46 @@ async function routeRequest(
     requestLog.refused = read.sentence;
     return refusalOf(api, read);
   }
-  const { path, query, base } = target;
   const { method = '', headers } = request;
-  const call = { method, path, query, headers, base, caller: requestLog.caller ?? from, body: read.body };
+  const caller = requestLog.caller ?? source.address;
+  const call = { method, path, query, headers, base, caller, body: read.body };
   const { clusters, connect, limits } = service;
   const response = api.handle(call, { clusters, connect });
   return within({ timeoutMs: limits.responseTimeoutMs }, response, () => new Error('The request timed out.'));
 }
 
-/** Records the caller in `requestLog`, or returns why the request is refused. */
-async function admitCaller(
+/**
+ * Records the caller in `requestLog`, or returns why the request is refused. A request counts against one limit only, so
+ * that anonymous requests cannot lock out an alert or an approver at the same address.
+ */
+async function admit(
   request: IncomingMessage,
-  service: Service,
+  source: Source,
+  api: Api | undefined,
+  { triggers, limiters }: Service,
   requestLog: RequestLog,
 ): Promise<Refusal | undefined> {
-  const identity = await authenticateCaller(request, service.triggers);
-  if ('refused' in identity) return { problem: 'NotProved', sentence: identity.refused };
-  requestLog.caller = `${identity.name} (${addressOf(request.socket)})`;
-  const callerLimit = service.callerLimiter(identity.name);
-  if (callerLimit === 'taken') return undefined;
-  requestLog.isRepeated = callerLimit === 'still empty';
-  return tooMany(`from ${identity.name}`);
+  const take = (limiter: RateLimiter, key: string, who: string): Refusal | undefined => {
+    const result = limiter(key);
+    if (result === 'taken') return undefined;
+    requestLog.isRepeated = result === 'still empty';
+    return { problem: 'TooMany', sentence: `Too many requests from ${who}. Try again in a few seconds.` };
+  };
+  const takeAnonymous = () => take(limiters.address, networkOf(source.address), source.address);
+  if (api?.isPublic) {
+    const user = api.userOf?.(request.headers);
+    const refusal = user === undefined ? takeAnonymous() : take(limiters.user, user, 'your sign-in');
+    // For a probe, the limit only keeps the log short.
+    return api.isProbe ? undefined : refusal;
+  }
+  const identity = await authenticateCaller(request, source, triggers);
+  if ('refused' in identity) return takeAnonymous() ?? { problem: 'NotProved', sentence: identity.refused };
+  requestLog.caller = `${identity.name} (${source.address})`;
+  return take(limiters.caller, identity.name, identity.name);
 }
 
 function refusalOf(api: Api | undefined, { problem, sentence }: Refusal): ApiResponse {
   return api ? api.refuse(problem, sentence) : defaultErrorResponse(problem, sentence);
-}
-
-function tooMany(whose: string): Refusal {
-  return { problem: 'TooMany', sentence: `Too many requests ${whose}. Try again in a few seconds.` };
 }
 
 /** One request per connection, so that clients cannot hold one open and certificates are verified every time. */
@@ -119,6 +134,8 @@ function send(response: ServerResponse, { status, headers, body = '' }: ApiRespo
     'content-length': bytes.length,
     'cache-control': 'no-store',
     connection: 'close',
+    // Lets the page's script tell this server's responses from those of a proxy.
+    'cpr-response': '1',
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
     ...((status === 429 || status === 503) && { 'retry-after': '10' }),
     ...headers,

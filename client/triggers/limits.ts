@@ -8,8 +8,9 @@ export interface Limits {
   responseTimeoutMs: number;
   connections: number;
   connectionsPerAddress: number;
-  /** Rate limits per address and per caller. */
+  /** For each address of anonymous requests, and each signed-in user. */
   address: RateLimit;
+  /** For each authenticated caller. */
   caller: RateLimit;
 }
 

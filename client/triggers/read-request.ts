@@ -10,12 +10,13 @@ export interface Refusal {
 export type Target = Pick<ApiRequest, 'path' | 'query' | 'base'>;
 
 /** Never throws: an invalid path yields a refusal, formatted by the API that appears to own the path. */
-export function readTarget({ url = '', headers }: IncomingMessage): Target & { refusal?: Refusal } {
+export function readTarget({ url = '', headers, socket }: IncomingMessage): Target & { refusal?: Refusal } {
   const [rawPath = '', ...rest] = url.split('?');
   const query = new URLSearchParams(rest.join('?'));
   const { host = '' } = headers;
   const isHost = /^[\w.-]+(:\d+)?$|^\[[0-9a-f:.]+\](:\d+)?$/i.test(host);
-  const target = { path: rawPath.replaceAll(/\/{2,}/g, '/'), query, base: `https://${host}` };
+  const scheme = 'encrypted' in socket ? 'https' : 'http';
+  const target = { path: rawPath.replaceAll(/\/{2,}/g, '/'), query, base: `${scheme}://${host}` };
   const refuse = (sentence: string) => ({ ...target, refusal: { problem: 'BadRequest' as const, sentence } });
   if (!isHost) return refuse('The `Host` header must identify this server.');
   if (!rawPath.startsWith('/')) return refuse('The request path must start with `/`.');

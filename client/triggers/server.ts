@@ -1,17 +1,18 @@
 import { once } from 'node:events';
 import { createServer as createHttpServer, type Server, type ServerResponse } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Triggers } from '../../worker/config/site.ts';
-import { failure } from '../failure.ts';
-import { addressOf, unusableTokens } from './authenticate-caller.ts';
+import { unusableTokens } from './authenticate-caller.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
 import { handleRequest, type Service } from './handle-request.ts';
 import { defaultLimits, type Limits, networkOf, tokenBuckets } from './limits.ts';
+import { listenOnPort, listenOnSocket } from './listen.ts';
 import { defaultErrorResponse } from './refuse.ts';
+import { addressOf, type AddressTest, inNetworks, networkSource, socketSource } from './source.ts';
 
-type Served = Omit<Service, 'triggers' | 'limits' | 'addressLimiter' | 'callerLimiter'>;
+type Served = Omit<Service, 'triggers' | 'limits' | 'limiters' | 'sourceOf'>;
 
 export interface ServerOptions extends Served {
   triggers: Triggers;
@@ -39,21 +40,24 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
     rejectUnauthorized: false,
     handshakeTimeout: limits.readTimeoutMs,
   });
-  const stop = serve(server, { ...options, limits });
+  await using started = new AsyncDisposableStack();
+  started.defer(serve(server, { ...options, limits }));
   for (const sentence of await unusableTokens(triggers)) log.warn(sentence);
-  const port = await listen(
+  const port = await listenOnPort(
     server,
     triggers.listen,
     'Choose a different IP:PORT on this machine with `triggers.listen` or --listen.',
   );
-  const stopReloading = watchCertificate(server, triggers, { used: certificate, everyMs: rereadMs, log });
-  return {
-    port,
-    stop: () => {
-      stopReloading();
-      return stop();
-    },
-  };
+  if (triggers.socket !== undefined) {
+    const local = createHttpServer(httpOptions(limits));
+    // Without the approval page, nobody has a reason to point a proxy at the socket.
+    const apis = options.apis.filter((api) => !api.owns('/'));
+    started.defer(serve(local, { ...options, apis, limits }, socketSource));
+    await listenOnSocket(local, triggers.socket);
+  }
+  started.defer(watchCertificate(server, triggers, { used: certificate, everyMs: rereadMs, log }));
+  const running = started.move();
+  return { port, stop: () => running.disposeAsync() };
 }
 
 /** Plain HTTP for this machine. It knows no callers, so only public APIs answer. */
@@ -62,7 +66,7 @@ export async function startLoopbackServer(served: Served, port: number): Promise
   const triggers = { callers: {}, fromThisHost: false };
   const stop = serve(server, { ...served, triggers, limits: defaultLimits });
   return {
-    port: await listen(server, `127.0.0.1:${port}`, 'Choose a different port with --page-port.'),
+    port: await listenOnPort(server, `127.0.0.1:${port}`, 'Choose a different port with --page-port.'),
     stop,
   };
 }
@@ -81,16 +85,22 @@ function httpOptions({ readTimeoutMs }: Limits) {
 /** Returns the function that stops the server. */
 function serve(
   server: Server,
-  options: Omit<Service, 'addressLimiter' | 'callerLimiter'>,
+  options: Omit<Service, 'limiters' | 'sourceOf'>,
+  sourceOf = networkSource,
 ): () => Promise<void> {
-  const { limits } = options;
+  const { limits, triggers } = options;
+  const isProxy = inNetworks(triggers.trustedProxies);
   const service: Service = {
     ...options,
-    addressLimiter: tokenBuckets(limits.address),
-    callerLimiter: tokenBuckets(limits.caller),
+    sourceOf: (request) => sourceOf(request, isProxy),
+    limiters: {
+      address: tokenBuckets(limits.address),
+      user: tokenBuckets(limits.address),
+      caller: tokenBuckets(limits.caller),
+    },
   };
   server.maxConnections = limits.connections;
-  const connections = trackConnections(server, limits.connectionsPerAddress);
+  const connections = trackConnections(server, limits.connectionsPerAddress, isProxy);
   const inFlight = new Set<ServerResponse>();
   server.on('request', (request, response) => {
     inFlight.add(response);
@@ -108,29 +118,8 @@ function serve(
   };
 }
 
-/** Returns the port. */
-async function listen(server: Server, address: string, next: string): Promise<number> {
-  const colon = address.lastIndexOf(':');
-  const host = address.slice(0, colon).replaceAll(/[[\]]/g, '');
-  try {
-    server.listen({ host, port: Number(address.slice(colon + 1)) });
-    await once(server, 'listening');
-    return (server.address() as AddressInfo).port;
-  } catch (error) {
-    const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-    // An address in use may become free, such as when an old server exits. A configuration error is permanent.
-    throw failure(isTaken ? 'AddressTaken' : 'BadConfiguration', {
-      what: isTaken
-        ? `${address} is already in use by another program.`
-        : `Cannot listen on ${address}: ${(error as Error).message}.`,
-      next,
-      cause: error,
-    });
-  }
-}
-
 /** Limits connections per address. Returns all open connections, including those that have sent nothing yet. */
-function trackConnections(server: Server, maxPerAddress: number): Set<Socket> {
+function trackConnections(server: Server, maxPerAddress: number, isProxy: AddressTest): Set<Socket> {
   const open = new Set<Socket>();
   const counts = new Map<string, number>();
   server.on('connection', (socket: Socket) => {
@@ -144,7 +133,8 @@ function trackConnections(server: Server, maxPerAddress: number): Set<Socket> {
       if (left === 0) counts.delete(address);
       else counts.set(address, left);
     });
-    if (count > maxPerAddress) socket.destroy();
+    // A proxy has a connection for each of its clients.
+    if (count > maxPerAddress && !isProxy(addressOf(socket))) socket.destroy();
   });
   return open;
 }

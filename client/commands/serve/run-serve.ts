@@ -39,7 +39,10 @@ export async function runServe(context: Context, { listen }: { listen?: string }
     log,
   });
   const callers = Object.keys(triggers.callers);
-  log.info({ port: server.port, inventory: file, callers, approvalPage: approvalPage?.url }, 'server ready');
+  log.info(
+    { port: server.port, socket: triggers.socket, inventory: file, callers, approvalPage: approvalPage?.url },
+    'server ready',
+  );
   if (!io.signal.aborted) await once(io.signal, 'abort');
   await server.stop();
   log.info('server stopped');

@@ -24,3 +24,14 @@ test('/healthz needs no credential, follows Temporal, and names no hosts', async
   assert.match(await probe('POST'), /^405/);
   assert.match(await probe('GET', '/healthz/other'), /^401/);
 });
+
+test('/livez needs no Temporal, and no probe is rate limited', async (t) => {
+  const limits = { address: { burst: 0, perSecond: 0 } };
+  const { ask } = await serve(t, {
+    apis: [healthApi()],
+    limits,
+    connect: () => Promise.reject(new Error('down')),
+  });
+  assert.equal((await ask('GET', '/livez', { token: null })).status, 200);
+  assert.equal((await ask('GET', '/healthz', { token: null })).status, 503);
+});

@@ -282,9 +282,15 @@ describe('caller authentication', () => {
     await writeFile(authorities, `${ours!.pem}${unknown!.pem}`);
     const withClientCa = await serve(t, {
       apis: [echo()],
-      triggers: { clientAuthorities: authorities, callers: { script: { certificate: 'robot' } } },
+      triggers: {
+        trustedProxies: ['127.0.0.1'],
+        clientAuthorities: authorities,
+        callers: { script: { certificate: 'robot' } },
+      },
     });
     assert.equal(await authenticationResult(withClientCa, presents(ours!)), 'called by script (127.0.0.1)');
+    const fromProxy = { ...presents(ours!), headers: { 'x-forwarded-for': '192.0.2.1' } };
+    assert.equal(await authenticationResult(withClientCa, fromProxy), 'NotProved');
     const fromPage = { ...presents(ours!), headers: { origin: 'https://example.com' } };
     assert.equal(await authenticationResult(withClientCa, fromPage), 'NotProved');
     assert.equal(await authenticationResult(withClientCa, presents(unknown!)), 'NotProved');
@@ -297,7 +303,7 @@ describe('caller authentication', () => {
     const open = await serve(t, { apis: [echo()], triggers: { fromThisHost: true } });
     assert.equal(await authenticationResult(open, { token: null }), 'called by this host (127.0.0.1)');
     assert.equal(await authenticationResult(open, { token: 'wrong' }), 'NotProved');
-    for (const name of ['x-forwarded-for', 'forwarded', 'origin'])
+    for (const name of ['x-forwarded-for', 'x-forwarded-proto', 'forwarded', 'origin', 'host'])
       assert.equal(
         await authenticationResult(open, { token: null, headers: { [name]: '127.0.0.1' } }),
         'NotProved',

@@ -22,6 +22,8 @@ export interface RequestOptions {
   /** A client certificate. */
   cert?: string;
   key?: string;
+  /** Another loopback address, to be a different client. */
+  localAddress?: string;
 }
 
 interface TestResponse {
@@ -93,7 +95,7 @@ export async function sendRequest(
   ca: string,
   method: string,
   path: string,
-  { body, headers, token = portalToken, cert, key }: RequestOptions = {},
+  { body, headers, token = portalToken, cert, key, localAddress }: RequestOptions = {},
 ): Promise<TestResponse> {
   const sent = request({
     host: '127.0.0.1',
@@ -102,6 +104,7 @@ export async function sendRequest(
     method,
     path,
     agent: false,
+    localAddress,
     servername: 'localhost',
     headers: { ...(token === null ? {} : { authorization: `Bearer ${token}` }), ...headers },
     ...(cert && { cert, key }),
