@@ -50,6 +50,14 @@ export function challengeFor(message: string): Buffer {
   return Buffer.concat([MAGIC, PARAMETERS, wire(createHash('sha512').update(message).digest())]);
 }
 
+/** OpenSSH does not parse the client data. It compares this prefix byte for byte, with the origin from the signature. */
+const CLIENT_DATA_PREFIX = /^\{"type":"webauthn\.get","challenge":"[\w-]*","origin":"([^"]*)"/;
+
+/** The origin as the client wrote it, such as `https:\/\/host`. Undefined if OpenSSH cannot verify this client data. */
+export function writtenOrigin(clientData: Buffer): string | undefined {
+  return CLIENT_DATA_PREFIX.exec(clientData.toString())?.[1];
+}
+
 /** Encodes an assertion as `ssh-keygen -Y sign` would write it. */
 export function signatureOf(passkey: Passkey, origin: string, assertion: Assertion): string {
   const { authenticatorData, clientData, signature } = assertion;

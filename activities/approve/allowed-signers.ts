@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { readOnlyNamespace, signatureNamespace } from '../../domain/approvals/signed-fields.ts';
 
 /** `unusable` completes a sentence that starts with the file name. */
 export type FileText = { text: Buffer } | { unusable: string };
@@ -38,11 +39,11 @@ export function hasEntries(signers: string): boolean {
   return signers.split('\n').some((line) => isEntry(line));
 }
 
-/** The principals listed by exact name, or `any` if the file has a CA, whose certificates carry the names. */
+/** The approvers listed by exact name, or `any` if the file has a CA, whose certificates carry the names. */
 export function namesIn(signers: string): string[] | 'any' {
   const lines = signers
     .split('\n')
-    .filter(isEntry)
+    .filter((line) => isEntry(line) && allowsApprovals(line))
     .map((line) => partsOf(line.trim()));
   if (lines.some(({ rest }) => isCertAuthority(rest))) return 'any';
   const names = lines.flatMap(({ principals }) => principals).filter((name) => !/[*?!]/.test(name));
@@ -59,6 +60,34 @@ export function linesForPrincipal(signers: string, name: string): string {
     .split('\n')
     .map((line) => (isEntry(line) && canAuthenticate(line.trim(), name) ? line : ''))
     .join('\n');
+}
+
+/** Captures what precedes the value of `namespaces`, and the value. Only a line's second field holds options. */
+const NAMESPACES = /^(\s*(?:"[^"]*"|\S+)\s+(?:(?:[^\s"]|"[^"]*")*,)?namespaces=")([^"]*)(?=")/i;
+
+function namespacesOf(line: string): string[] {
+  return (NAMESPACES.exec(line)?.[2] ?? '*').split(',');
+}
+
+/** Follows PATTERNS in ssh_config(5). This only sorts lines: ssh-keygen decides whether a signature counts. */
+function allowsApprovals(line: string): boolean {
+  const matching = namespacesOf(line).filter((pattern) => {
+    const literal = pattern.replace(/^!/, '').replaceAll(/[^\w*?]/g, '\\$&');
+    return new RegExp(`^${literal.replaceAll('*', '.*').replaceAll('?', '.')}$`).test(signatureNamespace);
+  });
+  return matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
+}
+
+export function isReadOnly(line: string): boolean {
+  return namespacesOf(line).includes(readOnlyNamespace) && !allowsApprovals(line);
+}
+
+/**
+ * The line under which a sign-in is verified. Its challenge is made before the user is known, so readers too sign it in
+ * the namespace of approvals. The line's other options still apply.
+ */
+export function lineForSignIn(line: string): string {
+  return isReadOnly(line) ? line.replace(NAMESPACES, `$1${signatureNamespace}`) : line;
 }
 
 function isEntry(line: string): boolean {

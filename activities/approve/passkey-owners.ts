@@ -1,7 +1,13 @@
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { type Passkey, passkeysIn } from '../../lib/ssh-signature.ts';
 import type { Approvers } from '../connections/cluster.ts';
-import { linesForPrincipal, namesIn, readProtectedFile } from './allowed-signers.ts';
+import {
+  isReadOnly,
+  lineForSignIn,
+  linesForPrincipal,
+  namesIn,
+  readProtectedFile,
+} from './allowed-signers.ts';
 import { verify, withSignatureFiles } from './ssh-keygen.ts';
 import { keysIn } from './verify.ts';
 
@@ -9,7 +15,9 @@ import { keysIn } from './verify.ts';
 export interface ListedPasskey {
   passkey: Passkey;
   name: string;
+  /** For verifying a sign-in, never a decision. */
   line: string;
+  mayDecide: boolean;
 }
 
 export interface PasskeyList {
@@ -34,16 +42,17 @@ export async function readPasskeys(
   return { passkeys, revoked: keysIn(revoked.text) };
 }
 
-function listedIn(line: string): ListedPasskey[] {
+function listedIn(written: string): ListedPasskey[] {
+  const line = lineForSignIn(written);
   const [passkey] = passkeysIn(line);
   const names = passkey ? namesIn(line) : [];
   const [name] = names === 'any' ? [] : names;
-  return passkey && name !== undefined ? [{ passkey, name, line }] : [];
+  return passkey && name !== undefined ? [{ passkey, name, line, mayDecide: !isReadOnly(written) }] : [];
 }
 
 /** Whether ssh-keygen accepts the signature under this line now, considering its options and the revocation list. */
 export function isAccepted(
-  { name, line }: ListedPasskey,
+  { name, line }: Pick<ListedPasskey, 'name' | 'line'>,
   revoked: PasskeyList['revoked'],
   { text, signature }: { text: string; signature: string },
 ): Promise<boolean> {

@@ -143,7 +143,13 @@ async function refuseKey(
   const own = lineFault(why);
   if (own?.malformed)
     return unusable(`The allowed-signers file of ${cluster} is malformed: ${own.sentence}.`);
-  if (own) return refused('UnknownKey', `The key ${key} is not accepted: ${own.sentence}.`);
+  if (own) {
+    const isLimited = own.sentence.includes('signature namespace');
+    const advice = isLimited
+      ? ' It is read-only, or listed for another purpose: ask an approver to decide.'
+      : '';
+    return refused('UnknownKey', `The key ${key} is not accepted: ${own.sentence}.${advice}`);
+  }
   const owners = await principalsOf(signed);
   if (owners.names.length > 0) return refused('WrongSigner', wrongSigner(key, owners.names, by));
   const other = lineFault(owners.why);

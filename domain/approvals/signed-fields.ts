@@ -14,6 +14,12 @@ export type RunStatementKind = Exclude<StatementKind, 'pause' | 'resume'>;
 /** For `ssh-keygen -Y sign -n`, so that signatures made for Git or for files are not accepted. */
 export const signatureNamespace = 'control-plane-recovery';
 
+/** A key that is limited to this namespace may read the approval page. No worker accepts its signatures. */
+export const readOnlyNamespace = `${signatureNamespace}-read`;
+
+/** The first version that verifies the signatures of both SSH keys and passkeys. */
+export const OLDEST_OPENSSH = '8.4';
+
 /** What a statement must be bound to in order to be accepted. */
 export interface Subject {
   kind: StatementKind;

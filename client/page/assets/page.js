@@ -5,6 +5,9 @@ const main = /** @type {HTMLElement} */ (document.querySelector('main'));
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** The name, role and attestation of a passkey that is not yet tested. */
+let enrollment = {};
+
 /** @type {Record<string, (fields: Record<string, unknown>, form: HTMLFormElement) => Promise<void>>} */
 const actions = {
   async 'sign-in'() {
@@ -28,7 +31,14 @@ const actions = {
     const user = { ...create.user, id: decode(create.user.id) };
     const publicKey = { ...create, user, challenge: decode(create.challenge) };
     const { response } = await askPasskey('create', publicKey);
-    const { line } = await post('/enroll', { ...fields, attestation: encode(response.attestationObject) });
+    enrollment = { ...fields, attestation: encode(response.attestationObject) };
+    form.hidden = true;
+    byId('created').hidden = false;
+    byId('test-passkey').focus();
+  },
+  // A separate tap, because a browser may allow only one passkey prompt for each.
+  async 'test-passkey'(_fields, form) {
+    const { line } = await postSigned('/enroll', enrollment);
     byId('line').textContent = line;
     form.hidden = true;
     byId('enrolled').hidden = false;
@@ -61,11 +71,13 @@ async function post(path, body) {
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify(body),
   };
+  const unknown = 'so it is unknown whether this arrived. Reload the page to see.';
   const response = await fetch(path, request).catch(() => {
-    throw new Error(
-      'The server did not answer, so it is unknown whether this arrived. Reload the page to see.',
-    );
+    throw new Error(`The server did not answer, ${unknown}`);
   });
+  // Anything else is a proxy's own error page or login form.
+  if (!response.headers.has('cpr-response'))
+    throw new Error(`A proxy answered instead of the server (HTTP ${response.status}), ${unknown}`);
   if (!response.ok) throw new Error(await response.text());
   return response.json();
 }
@@ -113,18 +125,22 @@ let hasWarned = false;
 
 /**
  * Unlike `fetch`, this parses the document without an API that the Content Security Policy forbids.
- * @returns {Promise<XMLHttpRequest>}
+ * @returns {Promise<{ status: number, page: Document | null }>} Without a page if only a proxy answered.
  */
-function load() {
+async function load() {
   const request = Object.assign(new XMLHttpRequest(), { responseType: 'document', timeout: 30_000 });
   request.open('GET', location.href);
   request.send();
-  return new Promise((resolve) => request.addEventListener('loadend', () => resolve(request)));
+  await new Promise((resolve) => request.addEventListener('loadend', resolve));
+  return {
+    status: request.status,
+    page: request.getResponseHeader('cpr-response') ? request.responseXML : null,
+  };
 }
 
 async function refresh({ hasAnswered = false } = {}) {
   const thisLoad = ++newestLoad;
-  const { status, responseXML: page } = await load();
+  const { status, page } = await load();
   if (thisLoad !== newestLoad) return;
   const next = page?.querySelector('main');
   if (!page || !next || status >= 500) return warnOutdated(page);

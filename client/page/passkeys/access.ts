@@ -1,18 +1,29 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-import type { Passkey } from '../../../lib/ssh-signature.ts';
+import { OLDEST_OPENSSH } from '../../../domain/approvals/signed-fields.ts';
+import { type Passkey, publicKeyText } from '../../../lib/ssh-signature.ts';
 import type { Inventory } from '../../../worker/config/inventory.ts';
 import { isAccepted, type PasskeyList, readPasskeys } from '../../../worker/storage/passkeys.ts';
 import { Refusal } from '../refusal.ts';
 import { expiring } from './expiring.ts';
 import type { Session } from './sessions.ts';
 
+export interface User {
+  name: string;
+  /** False for read-only access. */
+  mayDecide: boolean;
+}
+
 /** Which passkey may see and act on which cluster. The files are read for each request, so a revocation is immediate. */
 export interface Access {
   /** Every listed passkey, including those that are revoked or have expired. */
   passkeys(): Promise<Passkey[]>;
-  /** The user's name for each cluster that accepts the session's passkey. With `cluster`, checks only that one. */
+  /** The user for each cluster that accepts the session's passkey. With `cluster`, checks only that one. */
+  usersOf(session: Session, cluster?: string): Promise<Map<string, User>>;
+  /** Like `usersOf`, without readers. */
   namesOf(session: Session, cluster?: string): Promise<Map<string, string>>;
+  /** Throws unless ssh-keygen would accept the proof if its passkey were listed. */
+  requireVerifiable(signed: Pick<Session, 'passkey' | 'proof'>): Promise<void>;
 }
 
 export interface AccessOptions {
@@ -44,9 +55,16 @@ export function createAccess({ inventory, relyingParty, now, warn }: AccessOptio
     return { passkeys: [] };
   }
 
-  async function nameIn(files: Files, { passkey, proof }: Session): Promise<string | undefined> {
+  function cannotCheck(error: Error): never {
+    warn(`Cannot check a passkey with ssh-keygen: ${error.message}`);
+    throw new Refusal(503, 'The server cannot run ssh-keygen to check your passkey. Its log says why.');
+  }
+
+  async function userIn(files: Files, { passkey, proof }: Session): Promise<User | undefined> {
     const { passkeys, revoked } = await read(files);
-    for (const listed of passkeys.filter((each) => each.passkey.point.equals(passkey.point))) {
+    const lines = passkeys.filter((each) => each.passkey.point.equals(passkey.point));
+    // As on the worker, one line that allows decisions is enough.
+    for (const listed of lines.toSorted((one, other) => Number(other.mayDecide) - Number(one.mayDecide))) {
       const key = createHash('sha256')
         .update(`${proof.signature}${listed.line}\n`)
         .update(revoked ?? '')
@@ -54,10 +72,9 @@ export function createAccess({ inventory, relyingParty, now, warn }: AccessOptio
       if (!verdicts.get(key)) verdicts.set(key, isAccepted(listed, revoked, proof));
       const verdict = verdicts.get(key)?.catch((error: Error) => {
         verdicts.delete(key);
-        warn(`Cannot check a passkey with ssh-keygen: ${error.message}`);
-        throw new Refusal(503, 'The server cannot run ssh-keygen to check your passkey. Its log says why.');
+        return cannotCheck(error);
       });
-      if (await verdict) return listed.name;
+      if (await verdict) return { name: listed.name, mayDecide: listed.mayDecide };
     }
     return undefined;
   }
@@ -68,11 +85,23 @@ export function createAccess({ inventory, relyingParty, now, warn }: AccessOptio
       const all = lists.flatMap(({ passkeys }) => passkeys.map(({ passkey }) => passkey));
       return [...new Map(all.map((passkey) => [passkey.point.toString('hex'), passkey])).values()];
     },
+    async requireVerifiable({ passkey, proof }) {
+      const listed = { name: 'test', line: `test ${publicKeyText(passkey)}` };
+      if (await isAccepted(listed, undefined, proof).catch(cannotCheck)) return;
+      throw new Refusal(
+        400,
+        `This browser or passkey manager is not compatible with the server's OpenSSH. Use another. If none works, ask an administrator to install OpenSSH ${OLDEST_OPENSSH} or newer.`,
+      );
+    },
     async namesOf(session, cluster) {
+      const users = [...(await this.usersOf(session, cluster))];
+      return new Map(users.flatMap(([each, { name, mayDecide }]) => (mayDecide ? [[each, name]] : [])));
+    },
+    async usersOf(session, cluster) {
       const asked = groups.filter(({ clusters }) => cluster === undefined || clusters.includes(cluster));
       const found = await limit.map(asked, async ({ files, clusters }) => {
-        const name = await nameIn(files, session);
-        return name === undefined ? [] : clusters.map((each) => [each, name] as const);
+        const user = await userIn(files, session);
+        return user === undefined ? [] : clusters.map((each) => [each, user] as const);
       });
       return new Map(found.flat());
     },

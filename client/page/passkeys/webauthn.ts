@@ -9,7 +9,8 @@ import {
   parseAuthenticatorData,
 } from '@simplewebauthn/server/helpers';
 import { z } from 'zod';
-import { challengeFor, type Passkey, signatureOf } from '../../../lib/ssh-signature.ts';
+import { challengeFor, type Passkey, signatureOf, writtenOrigin } from '../../../lib/ssh-signature.ts';
+import { Refusal } from '../refusal.ts';
 
 /** The options and results of the browser's WebAuthn calls. Binary values travel as base64url. */
 
@@ -51,13 +52,14 @@ export function creationOptions(origin: URL, name: string) {
 }
 
 /** The key of a new credential. Its attestation is not verified: enrolling grants nothing. */
-export function passkeyIn(attestation: string, origin: URL): Passkey | undefined {
+export function passkeyIn(attestation: string, origin: URL): (Passkey & { id: string }) | undefined {
   try {
     const data = decodeAttestationObject(Buffer.from(attestation, 'base64url')).get('authData');
-    const { credentialPublicKey: key, flags } = parseAuthenticatorData(data);
-    if (!key || !flags.uv) return undefined;
+    const { credentialPublicKey: key, credentialID, flags } = parseAuthenticatorData(data);
+    if (!key || !credentialID || !flags.uv) return undefined;
     if (decodeCredentialPublicKey(key).get(cose.COSEKEYS.alg) !== cose.COSEALG.ES256) return undefined;
-    return { point: Buffer.from(convertCOSEtoPKCS(key)), relyingParty: origin.hostname };
+    const id = Buffer.from(credentialID).toString('base64url');
+    return { id, point: Buffer.from(convertCOSEtoPKCS(key)), relyingParty: origin.hostname };
   } catch {
     return undefined;
   }
@@ -84,15 +86,25 @@ export function isSignedBy(
   );
 }
 
+/** Returns the client's own spelling of the origin. Throws if OpenSSH cannot verify what this client signs. */
+export function requireCompatible({ clientDataJSON }: SentAssertion, page: URL): string {
+  const written = writtenOrigin(Buffer.from(clientDataJSON, 'base64url'));
+  if (written !== undefined) return written;
+  throw new Refusal(
+    400,
+    `This browser or passkey manager is not compatible: OpenSSH cannot verify its nonstandard WebAuthn client data. Update it, or create a passkey with another at ${page.origin}/enroll.`,
+  );
+}
+
 export function sshSignature(passkey: Passkey, sent: SentAssertion, origin: URL): string {
-  return signatureOf(passkey, origin.origin, {
+  return signatureOf(passkey, requireCompatible(sent, origin), {
     authenticatorData: Buffer.from(sent.authenticatorData, 'base64url'),
     clientData: Buffer.from(sent.clientDataJSON, 'base64url'),
     signature: Buffer.from(sent.signature, 'base64url'),
   });
 }
 
-function coseKey({ point }: Passkey): Uint8Array<ArrayBuffer> {
+export function coseKey({ point }: Passkey): Uint8Array<ArrayBuffer> {
   const { kty, alg, crv, x, y } = cose.COSEKEYS;
   return isoCBOR.encode(
     new Map<number, number | Uint8Array>([

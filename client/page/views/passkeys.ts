@@ -40,7 +40,16 @@ export function enrollView(): View {
         If you already have a key there, use exactly that name, so that you count as one approver.
       </p>
       ${formError}
-      <button class="primary">Create a passkey</button>
+      <button class="primary" name="role" value="approver">Create a passkey</button>
+      <p id="read-only" class="quiet">
+        To see clusters and recoveries without approving or deciding anything:
+      </p>
+      <button name="role" value="reader" aria-describedby="read-only">Create a read-only passkey</button>
+    </form>
+    <form id="created" data-action="test-passkey" hidden>
+      <p id="why-test">The passkey was created. Use it once, to check that its signatures can be verified.</p>
+      ${formError}
+      <button id="test-passkey" class="primary" aria-describedby="why-test">Test the passkey</button>
     </form>
     <form id="enrolled" data-action="copy" hidden>
       <label for="line">Send this line to your administrator</label>

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { namesIn } from '../../../activities/approve/allowed-signers.ts';
+import { readPasskeys } from '../../../activities/approve/passkey-owners.ts';
 import { verifySignature } from '../../../activities/approve/verify.ts';
 import { type Circumstances, softwarePasskey } from '../../support/approvals/passkey.ts';
 import { allow, approval, keys, refusedAs } from './signed-statements.ts';
@@ -61,4 +63,33 @@ describe("A passkey's signature", () => {
     const revoked = keys.write('revoked-passkeys', `${passkey.publicKey}\n`);
     refusedAs(await verify(passkey.sign(approval()), { ...listed(), revoked }), 'RevokedKey', /is revoked/);
   });
+});
+
+describe('The worker, the page and cpr doctor agree on who may decide:', () => {
+  const cases: [options: string, role: 'approver' | 'reader' | 'nobody'][] = [
+    ['', 'approver'],
+    ['namespaces="control-plane-recovery"', 'approver'],
+    ['namespaces="control-plane-recovery-read,control-plane-recovery"', 'approver'],
+    ['namespaces="control-plane-recovery-read,control-?lane-*"', 'approver'],
+    ['namespaces="control-plane-recovery-read"', 'reader'],
+    ['valid-after="20200101",NameSpaces="git,control-plane-recovery-read"', 'reader'],
+    ['namespaces="*,!control-plane-recovery,control-plane-recovery-read"', 'reader'],
+    ['namespaces="git"', 'nobody'],
+    ['namespaces="control.plane.recovery"', 'nobody'],
+  ];
+  for (const [options, role] of cases)
+    it(`${options || 'no options'}: ${role}`, async () => {
+      // What follows the key is a comment.
+      const line = `anna@example.com ${options} ${passkey.publicKey} namespaces="control-plane-recovery-read"`;
+      const verdict = await verify(passkey.sign(approval()), allow(line));
+      if (role === 'approver') assert.ok(verdict.valid);
+      else refusedAs(verdict, 'UnknownKey', /It is read-only, or listed for another purpose/);
+      assert.deepEqual(namesIn(line), verdict.valid ? ['anna@example.com'] : []);
+      const list = await readPasskeys(allow(line), 'cpr.example.com');
+      assert.ok('passkeys' in list);
+      assert.deepEqual(
+        list.passkeys.map(({ mayDecide }) => mayDecide),
+        role === 'nobody' ? [] : [verdict.valid],
+      );
+    });
 });

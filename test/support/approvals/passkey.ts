@@ -1,6 +1,7 @@
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { isoCBOR } from '@simplewebauthn/server/helpers';
 import canonicalize from 'canonicalize';
-import { type SentAssertion, sshSignature } from '../../../client/page/passkeys/webauthn.ts';
+import { coseKey, type SentAssertion, sshSignature } from '../../../client/page/passkeys/webauthn.ts';
 import type { Statement } from '../../../domain/approvals/signed-fields.ts';
 import { challengeFor, publicKeyText } from '../../../lib/ssh-signature.ts';
 
@@ -10,11 +11,15 @@ export interface Circumstances {
   /** 0x01: the user was present. 0x04: the user was verified. */
   flags?: number;
   crossOrigin?: boolean;
+  /** How the client writes its data. */
+  serialize?: (clientData: Record<string, unknown>) => string;
 }
 
 export interface SoftwarePasskey {
   /** `sk-ecdsa-sha2-nistp256@openssh.com AAAA…` */
   publicKey: string;
+  /** What the browser returned when it created the passkey. */
+  attestation: string;
   /** Answers a base64url challenge as a browser does. */
   assert: (challenge: string, circumstances?: Circumstances) => SentAssertion;
   sign: (statement: Statement, circumstances?: Circumstances) => string;
@@ -27,8 +32,8 @@ export function softwarePasskey(page: string): SoftwarePasskey {
   const passkey = { point, relyingParty: new URL(page).hostname };
   const id = randomBytes(16).toString('base64url');
   const assert: SoftwarePasskey['assert'] = (challenge, circumstances = {}) => {
-    const { origin = page, flags = 0x05, crossOrigin = false } = circumstances;
-    const clientData = Buffer.from(JSON.stringify({ type: 'webauthn.get', challenge, origin, crossOrigin }));
+    const { origin = page, flags = 0x05, crossOrigin = false, serialize = JSON.stringify } = circumstances;
+    const clientData = Buffer.from(serialize({ type: 'webauthn.get', challenge, origin, crossOrigin }));
     const authenticatorData = Buffer.concat([sha256(passkey.relyingParty), Buffer.from([flags, 0, 0, 0, 0])]);
     const signature = sign('sha256', Buffer.concat([authenticatorData, sha256(clientData)]), pair.privateKey);
     return {
@@ -38,8 +43,13 @@ export function softwarePasskey(page: string): SoftwarePasskey {
       signature: signature.toString('base64url'),
     };
   };
+  // After the flags come a counter, the authenticator's model, and the length of the ID.
+  const header = Buffer.from([0x45, ...Buffer.alloc(4 + 16), 0, 16]);
+  const created = [sha256(passkey.relyingParty), header, Buffer.from(id, 'base64url'), coseKey(passkey)];
+  const attestation = isoCBOR.encode(new Map([['authData', Uint8Array.from(Buffer.concat(created))]]));
   return {
     publicKey: publicKeyText(passkey),
+    attestation: Buffer.from(attestation).toString('base64url'),
     assert,
     sign: (statement, circumstances = {}) => {
       const challenge = challengeFor(canonicalize(statement) ?? '').toString('base64url');

@@ -67,6 +67,7 @@ export async function newPhone(browser: Browser, colorScheme: 'light' | 'dark' =
       await page.goto(`${origin}/enroll`);
       await page.getByLabel('Your name').fill(name);
       await button('Create a passkey').tap();
+      await button('Test the passkey').tap();
       await button('Copy the line').waitFor();
       return page.getByLabel('Send this line').inputValue();
     },

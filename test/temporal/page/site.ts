@@ -3,9 +3,10 @@ import { appendFile, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../../../worker/local-server/ports.ts';
-import { serverCertificate } from '../../activities/support/certificates.ts';
+import { serverCertificate, servingCertificate } from '../../activities/support/certificates.ts';
 import { sendRequest } from '../../client/triggers/support/serve.ts';
 import { launchChromium } from '../../lab/support/browser.ts';
+import { documentedServer, startNginx } from '../../support/nginx.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { until } from '../support/processes.ts';
 import { type Recovery, untilApprovalRequest } from '../support/recoveries.ts';
@@ -19,19 +20,22 @@ const token = 'a-token-that-only-alertmanager-has';
 const commandLine = new URL('../../../client/main.ts', import.meta.url).pathname;
 
 /** Temporal, `cpr worker`, `cpr serve`, a chat webhook and Chromium, for practice clusters with these policies. */
-export async function startSite(policies: Record<string, object>) {
+export async function startSite(policies: Record<string, object>, { behindNginx = false } = {}) {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await mkdtempDisposable(join(tmpdir(), 'cpr-page-')));
   const file = (name: string) => join(directory, name);
   const temporal = stack.adopt(await startTestTemporal(), (each) => each.close());
   const chat = stack.adopt(await startReceiver(), (each) => each.close());
-  const [port = 0] = await freePorts(1);
+  const [port = 0, upstream = 0] = await freePorts(2);
   const origin = `https://localhost:${port}`;
   const { pem, key } = await serverCertificate();
-  const inventory = JSON.stringify(inventoryOf(policies, port));
+  const own = behindNginx ? await servingCertificate('cpr.example.com') : { pem, key };
+  const proxied = { listen: `127.0.0.1:${upstream}`, trustedProxies: ['127.0.0.2'], fromThisHost: true };
+  const inventory = JSON.stringify(inventoryOf(policies, port, behindNginx ? proxied : {}));
   const texts = {
-    'tls.crt': pem,
-    'tls.key': key,
+    'tls.crt': own.pem,
+    'tls.key': own.key,
+    ...(behindNginx && { 'public.crt': pem, 'public.key': key, 'upstream.crt': own.pem }),
     token,
     chat: chat.address,
     signers: '',
@@ -41,6 +45,7 @@ export async function startSite(policies: Record<string, object>) {
   await Promise.all(
     Object.entries(texts).map(([name, text]) => writeFile(file(name), text, { mode: 0o600 })),
   );
+  if (behindNginx) stack.use(await startNginx(directory, await documentedServer(directory, port, upstream)));
 
   const start = (command: string) => {
     const env = { TEMPORAL_ADDRESS: temporal.server.address, CPR_WEB_UI: temporal.server.uiUrl };
@@ -68,6 +73,7 @@ export async function startSite(policies: Record<string, object>) {
   const owned = stack.move();
   return {
     origin,
+    port,
     file,
     server,
     browser,
@@ -90,7 +96,7 @@ export async function startSite(policies: Record<string, object>) {
   };
 }
 
-function inventoryOf(policies: Record<string, object>, port: number) {
+function inventoryOf(policies: Record<string, object>, port: number, triggers: object) {
   const clusters = Object.entries(policies).map(([cluster, policy]) => [
     cluster,
     {
@@ -104,7 +110,13 @@ function inventoryOf(policies: Record<string, object>, port: number) {
   ]);
   const callers = { alertmanager: { token: './token' } };
   return {
-    triggers: { listen: `127.0.0.1:${port}`, certificate: './tls.crt', key: './tls.key', callers },
+    triggers: {
+      listen: `127.0.0.1:${port}`,
+      certificate: './tls.crt',
+      key: './tls.key',
+      callers,
+      ...triggers,
+    },
     approvalPage: { url: `https://localhost:${port}` },
     notify: { chat: { json: './chat' } },
     clusters: Object.fromEntries(clusters) as object,
