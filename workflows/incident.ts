@@ -21,7 +21,7 @@ import { shortHistoryLength } from './temporal/history-limits.ts';
 import { startDetached } from './temporal/start-detached.ts';
 
 /**
- * Reports each critical finding of a cluster once, and again when it clears. Health checks and the notifications of
+ * Reports each fault of a cluster once, and keeps its alert open until it clears. Health checks and the notifications of
  * recoveries start it and send it updates. It changes nothing in the cluster, and ends when nothing is left to report.
  */
 export async function Incident(input: IncidentInput): Promise<void> {

@@ -6,6 +6,7 @@ import type { Sighting } from '../domain/cluster/etcd/sighting.ts';
 import type { ObservationCost } from '../domain/cluster/observation.ts';
 import type { Check, HealthVerdict } from '../domain/diagnosis/checks.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
+import type { Overview } from '../domain/diagnosis/overview.ts';
 import type { ChangeReport } from '../domain/diagnosis/what-changed.ts';
 import type { IncidentState, IncidentUpdate } from '../domain/incidents/incident.ts';
 import type { NotifierKind, RunNotification } from '../domain/notifications/notification.ts';
@@ -150,8 +151,12 @@ export interface HealthCheckResult extends ChangeReport {
   verdict?: HealthVerdict['verdict'];
   checks?: Check[];
   findings: Finding[];
+  /** Absent if the cluster could not be observed, and in the results of earlier releases. */
+  overview?: Overview;
   /** Since when every scheduled check has found a problem this severe. Absent if healthy or unknown. */
   since?: string;
+  /** Since when every scheduled check has found an outage. */
+  outageSince?: string;
   /** Baseline for the next check. Present only if this check inspected the etcd members and the operator. */
   etcd?: { sighting?: Sighting };
   /** The open recovery, and whether this check started it. */
@@ -196,7 +201,7 @@ export interface NotificationInput {
   names?: string[];
   /** After this time, the message is stale and is no longer sent. Defaults to one day. */
   goodForMs?: number;
-  /** An earlier message may still be in flight and arrive after this one. */
+  /** Set by earlier releases, whose runs resolved their alerts: a trigger may arrive after this message. */
   mayOvertake?: true;
 }
 

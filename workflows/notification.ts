@@ -30,10 +30,11 @@ export async function Notification(input: NotificationInput): Promise<Delivery[]
   throw ApplicationFailure.nonRetryable(sentence, 'NotDelivered');
 }
 
-/** The cluster's `Incident` workflow then does not report the run's fault again, and resolves its last alert. */
+/** The cluster's `Incident` workflow updates the fault's alert, and does not report the fault again. */
 async function tellIncident(notice: RunNotification): Promise<void> {
   const { run, event, cluster } = notice;
-  if (!run || event === 'alerts-resolved' || !patched('tell-incident')) return;
+  if (!run || event === 'alert') return;
+  if (!patched(event === 'alerts-resolved' ? 'tell-wait-over' : 'tell-incident')) return;
   await incidents.reportNotice
     .executeWithOptions(labelled('Update the incident'), [{ notice, taskQueue: runbookQueue }])
     .catch((error: unknown) =>
@@ -48,12 +49,12 @@ function notifierOf(notice: RunNotification, goodForMs: number): Notify {
   const isTest = event === 'test';
   const { notify } = proxyActivities<Activities>({
     taskQueue: clusterQueue(cluster),
-    startToCloseTimeout: '30s',
+    startToCloseTimeout: '60s',
     heartbeatTimeout: '5s',
     scheduleToCloseTimeout: isTest ? test.goodForMs : goodForMs,
     retry: {
       initialInterval: '2s',
-      maximumInterval: '5m',
+      maximumInterval: '30s',
       ...(isTest && { maximumAttempts: test.maximumAttempts }),
     },
   });

@@ -1,16 +1,14 @@
 import { readFile } from 'node:fs/promises';
-import type { NotifierKind } from '../../domain/notifications/notification.ts';
+import type { Audience } from '../../domain/notifications/notification.ts';
 import { failure } from '../failure.ts';
 import { redact } from '../redact.ts';
 
 /** A notification target from the inventory. */
-export interface Notifier {
-  kind: NotifierKind;
+export interface Notifier extends Audience {
   /** The file with the secret: a webhook URL or a PagerDuty key. Reread for each notification. */
   file: string;
   /** Overrides the default PagerDuty Events API URL. */
   address?: string;
-  minSeverity?: 'warning' | 'critical';
 }
 
 const pagerDuty = 'https://events.pagerduty.com/v2/enqueue';

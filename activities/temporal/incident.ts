@@ -37,7 +37,7 @@ export async function reportCheck({
   return since ? { since } : {};
 }
 
-/** Tells the cluster's incident about a run's notification, so that the fault is not reported twice. */
+/** Tells the cluster's incident about a run's notification. */
 export async function reportNotice({
   notice,
   taskQueue,
@@ -45,8 +45,9 @@ export async function reportNotice({
   notice: RunNotification;
   taskQueue: string;
 }): Promise<void> {
-  const { cluster, needsSomebody } = notice;
-  if (needsSomebody || (await readIncident(cluster))?.isOpen) await send(cluster, taskQueue, { notice });
+  const { cluster, needsSomebody, run } = notice;
+  if (needsSomebody || run?.ownAlert || (await readIncident(cluster))?.isOpen)
+    await send(cluster, taskQueue, { notice });
 }
 
 function runDuring({ at }: CheckSummary, run: WorkflowExecutionDescription | undefined): CheckSummary['run'] {

@@ -1,6 +1,5 @@
 import { Context, getClient } from '@temporalio/activity';
 import type { WorkflowExecutionDescription } from '@temporalio/client';
-import { withTerminationAlerts } from '../../domain/notifications/alerts.ts';
 import type { RunNotification } from '../../domain/notifications/notification.ts';
 import { notificationFor, terminatedUnread } from '../../domain/notifications/text.ts';
 import { nodeRunId, recoveryWorkflowId } from '../../domain/run/run.ts';
@@ -26,11 +25,11 @@ export async function readRunEnd({
   try {
     const { state } = await readTerminated(getClient(), run);
     const notice = notificationFor(state, { event: 'ended', reminder: false, at, runId });
-    return { status: 'terminated', notice: withTerminationAlerts(notice) };
+    return { status: 'terminated', notice };
   } catch (error) {
     if (Context.current().info.attempt < STATE_ATTEMPTS) throw error;
     const notice = terminatedUnread(cluster, { runbook, workflowId, runId, firstRun }, at);
-    return { status: 'terminated', notice: withTerminationAlerts(notice) };
+    return { status: 'terminated', notice };
   }
 }
 

@@ -1,20 +1,23 @@
-import { alertOf, alertsResolved, faultCleared, faultFound } from '../notifications/faults.ts';
+import { alertOf, faultCleared, faultFound } from '../notifications/faults.ts';
 import type { RunNotification } from '../notifications/notification.ts';
+import { assignAlerts, awaitCheckMs, disruptionMs } from './assign-alerts.ts';
 import { type CheckSummary, fingerprintOf, keyOf } from './check-summary.ts';
 import {
-  applyUpdate,
+  after,
   flappingMs,
   type IncidentMemo,
   type IncidentState,
   type IncidentUpdate,
   isRepairedBy,
-  resolveRuns,
   type TrackedFault,
   type TrackedRun,
 } from './incident.ts';
+import { type Format3State, migrate } from './migrate.ts';
+import { sendAlerts } from './send-alerts.ts';
+import { applyUpdate, dropFinishedRuns, noteProgress, trackFaults } from './updates.ts';
 
 export interface AdvanceIncidentInput {
-  state: IncidentState;
+  state: IncidentState | Format3State;
   updates: IncidentUpdate[];
   now: string;
   /** The cluster's notification targets. Absent if no worker for the cluster responded. */
@@ -49,20 +52,24 @@ export function advanceIncident({
   now,
   targets,
 }: AdvanceIncidentInput): IncidentStep {
-  const state = structuredClone(before);
+  const state = migrate(structuredClone(before));
   state.resolved = state.resolved.filter(({ at }) => now < after(at, flappingMs));
   for (const update of updates) applyUpdate(state, update, now);
   // By the time a worker returns, the check is too old to report.
   if (!targets) delete state.check;
   const isHeard = targets !== undefined && targets.length > 0;
-  const notices = targets ? [...clear(state, now), ...(isHeard ? report(state, now) : [])] : [];
+  const notices = targets ? clear(state, now) : [];
+  if (isHeard) notices.push(...announce(state, now));
   const recheck = planRecheck(state, now, targets);
-  const [since = ''] = state.faults.flatMap((fault) => (fault.goneSince ? [] : fault.since)).toSorted();
+  const [since = ''] = state.faults
+    .flatMap((fault) => (fault.goneSince || fault.isWarning ? [] : fault.since))
+    .toSorted();
   const memo = {
     // Without targets, every check is sent, so that a target that is added later hears of the fault.
     fingerprint: state.check && isHeard ? fingerprintOf(state.check) : '',
     since,
     resolved: state.resolved.map(({ alert }) => alert),
+    open: state.alerts.map(({ key }) => key),
   };
   const wakeAt = nextWake(state, now);
   return { state, memo, notices: isHeard ? notices : [], recheck, ...(wakeAt && { wakeAt }) };
@@ -72,32 +79,43 @@ function clear(state: IncidentState, now: string): RunNotification[] {
   const { cluster, check } = state;
   const gone = state.faults.filter((fault) => check && fault.goneSince && clearsAt(fault) <= now);
   state.faults = state.faults.filter((fault) => !gone.includes(fault));
-  // An open recovery reports the end of its own fault.
-  const cleared = gone.filter((fault) => fault.reported === 'directly' || !openRunFor(state, fault));
-  resolveRuns(state, (run) => leftOpen(run, gone) && !leftOpen(run, state.faults));
-  const alerts = state.toResolve.splice(0);
+  // A terminated run may have left something behind, although its fault is gone.
+  const isOver = (run: TrackedRun) =>
+    run.notice?.run?.status !== 'terminated' && leftOpen(run, gone) && !leftOpen(run, state.faults);
+  state.runs = state.runs.filter((run) => !isOver(run));
   state.resolved.push(
-    ...cleared.map((fault) => ({ alert: alertOf(cluster, fault), key: keyOf(fault), at: now })),
-    ...alerts.map((alert) => ({ alert, at: now })),
+    ...gone.map((fault) => ({ alert: alertOf(cluster, fault), key: keyOf(fault), at: now })),
   );
-  return [
-    ...cleared.map((fault) => faultCleared(cluster, fault, check?.faults ?? [], now)),
-    ...(alerts.length > 0 ? [alertsResolved(cluster, alerts, now)] : []),
-  ];
+  // An open recovery reports the end of its own fault.
+  return gone
+    .filter(
+      (fault) => fault.reported === 'directly' || (fault.reported === 'by-run' && !openRunFor(state, fault)),
+    )
+    .map((fault) => faultCleared(cluster, fault, check?.faults ?? [], now));
 }
 
+function announce(state: IncidentState, now: string): RunNotification[] {
+  if (state.check) trackFaults(state, state.check);
+  for (const run of state.runs) noteProgress(state, run);
+  assignAlerts(state, now);
+  // Only now, because a run hands its alert to the fault that remains.
+  if (state.check) dropFinishedRuns(state, state.check);
+  return [...sendAlerts(state, now), ...report(state, now)];
+}
+
+/** Tells chat and webhooks about the faults that no recovery has described. */
 function report(state: IncidentState, now: string): RunNotification[] {
   const { cluster, check } = state;
   return state.faults.flatMap((fault) => {
-    const found = check?.faults.find((one) => keyOf(one) === keyOf(fault));
-    if (!check || !found || fault.reported) return [];
-    if (openRunFor(state, fault) ?? state.runs.find((run) => leftOpen(run, [fault]))) {
+    if (fault.reported || !check?.faults.some((one) => keyOf(one) === keyOf(fault))) return [];
+    const run = openRunFor(state, fault) ?? state.runs.find((one) => leftOpen(one, [fault]));
+    if (run && run.notice?.severity !== 'warning') {
       fault.reported = 'by-run';
       return [];
     }
-    if (mustWait(fault, check, now)) return [];
+    if (!fault.alert || isBeingPlanned(fault, check, now)) return [];
     fault.reported = 'directly';
-    return faultFound(cluster, fault, found.details, now);
+    return faultFound(cluster, fault, now);
   });
 }
 
@@ -105,15 +123,12 @@ function openRunFor({ runs, check }: IncidentState, fault: TrackedFault) {
   return runs.find((run) => !run.ended && run.id === check?.run?.id && isRepairedBy(run, fault));
 }
 
-/** Whether the run has ended, and its alert is about one of these faults. */
+/** Whether the run has ended, and was about one of these faults. */
 function leftOpen(run: TrackedRun, faults: TrackedFault[]): boolean {
   return faults.some((fault) => isRepairedBy(run, fault) && fault.since <= (run.checkedAt ?? ''));
 }
 
-function mustWait(fault: TrackedFault, { run, missing }: CheckSummary, now: string): boolean {
-  if (missing === 'worker' && !fault.confirmed) return true;
-  // A recovery stops and restarts components on purpose.
-  if (run?.changing) return true;
+function isBeingPlanned(fault: TrackedFault, { run }: CheckSummary, now: string): boolean {
   return run !== undefined && run.runbook === fault.runbook && now < after(fault.since, planningMs);
 }
 
@@ -141,20 +156,20 @@ function nextWake(state: IncidentState, now: string): string | undefined {
     ...state.faults.flatMap((fault) =>
       fault.reported || !state.check?.run ? [] : after(fault.since, planningMs),
     ),
+    ...state.faults.flatMap((fault) =>
+      fault.alert || !state.check?.run ? [] : after(fault.since, disruptionMs),
+    ),
+    ...state.runs.flatMap(({ waitingSince }) => (waitingSince ? after(waitingSince, awaitCheckMs) : [])),
     ...state.resolved.map(({ at }) => after(at, flappingMs)),
   ];
   return times.filter((time) => time > now).toSorted()[0];
 }
 
-function isOpen({ faults, runs, toResolve }: IncidentState): boolean {
-  return faults.length + runs.length + toResolve.length > 0;
+function isOpen({ faults, runs, alerts }: IncidentState): boolean {
+  return faults.length + runs.length + alerts.length > 0;
 }
 
 /** `goneSince` is when a check started, so it is in the past. */
 function clearsAt({ goneSince = '', flapping }: TrackedFault): string {
   return flapping ? after(goneSince, flappingMs) : goneSince;
-}
-
-function after(time: string, ms: number): string {
-  return new Date(Date.parse(time) + ms).toISOString();
 }

@@ -4,13 +4,16 @@ import { type Finding, headlineOf } from '../diagnosis/finding.ts';
 import { plain } from '../pages/markdown.ts';
 import { chooseRunbook } from '../runbooks/choose-runbook.ts';
 
-/** A root cause that is critical or has a critical effect. */
+/** A root cause that is critical or has a critical effect, unless it `isWarning`. */
 export interface Fault {
   code: string;
   node?: string;
   headline: string;
   /** The runbook that repairs it. */
   runbook?: string;
+  /** It stands for all warnings that its runbook repairs. */
+  isWarning?: true;
+  details?: string[];
 }
 
 /** What the `Incident` workflow needs to know about a health check. */
@@ -19,7 +22,9 @@ export interface CheckSummary {
   at: string;
   /** `recheck`: started by the `Incident` workflow. */
   source: 'schedule' | 'trigger' | 'recheck';
-  faults: (Fault & { details: string[] })[];
+  faults: Fault[];
+  /** One for each runbook that has only warnings to repair. */
+  warnings?: Fault[];
   /** The keys of the faults and of their critical effects. */
   critical: string[];
   /** The runbooks that repair a finding of any severity. */
@@ -45,30 +50,55 @@ export function summarizeCheck(
 ): CheckSummary {
   const { findings } = result;
   const critical = findings.filter(({ severity }) => severity === 'critical');
-  const causes = findings.filter(
-    (one) => isCause(one) && critical.some((other) => other === one || isCausedBy(other, one)),
-  );
+  const causes = criticalCauses(findings);
   const missing = missingIn(result);
   return {
     at,
     source,
     faults: causes.map((finding) => faultOf(finding, result)),
+    warnings: warningsIn(findings).map((one) => Object.assign(faultOf(one, result), { isWarning: true })),
     critical: [...new Set([...causes, ...critical].map(keyOf))],
-    runbooks: [...new Set(findings.flatMap(({ remedy }) => ('runbook' in remedy ? remedy.runbook : [])))],
+    runbooks: [...new Set(findings.flatMap((one) => runbookOf(one) ?? []))],
     ...(missing && { missing }),
     unreachableNodes: findings.flatMap(({ code, node }) => (code === 'NodeUnreachable' && node) || []),
   };
 }
 
+function criticalCauses(findings: Finding[]): Finding[] {
+  const critical = findings.filter(({ severity }) => severity === 'critical');
+  return findings.filter(
+    (one) => isCause(one) && critical.some((other) => other === one || isCausedBy(other, one)),
+  );
+}
+
+/** Whether nothing that the runbook repairs is critical or has a critical effect. */
+export function repairsOnlyWarnings(runbook: string, findings: Finding[]): boolean {
+  const causes = criticalCauses(findings);
+  return !findings.some(
+    (one) => runbookOf(one) === runbook && (one.severity === 'critical' || causes.includes(one)),
+  );
+}
+
+function warningsIn(findings: Finding[]): Finding[] {
+  return [...Map.groupBy(findings, runbookOf)].flatMap(([runbook, [first]]) =>
+    first && runbook !== undefined && repairsOnlyWarnings(runbook, findings) ? first : [],
+  );
+}
+
+function runbookOf({ remedy }: Finding): string | undefined {
+  return 'runbook' in remedy ? remedy.runbook : undefined;
+}
+
 /** Identifies a finding from one check to the next. Its text may change, for example with a restart count. */
-export function keyOf({ code, node }: Pick<Fault, 'code' | 'node'>): string {
+export function keyOf({ code, node, isWarning, runbook }: Omit<Fault, 'headline'>): string {
+  if (isWarning) return `warning/${runbook}`;
   return node === undefined ? code : `${code}/${node}`;
 }
 
 /** Equal for two checks if the second has nothing new to report. */
 export function fingerprintOf(check: CheckSummary): string {
-  const { at: _, faults, ...rest } = check;
-  return JSON.stringify([faults.map(keyOf), rest]);
+  const { at: _, faults, warnings = [], ...rest } = check;
+  return JSON.stringify([faults.map(keyOf), warnings.map(keyOf), rest]);
 }
 
 /** Whether the check would have found this fault. If not, its absence does not mean that it has cleared. */
@@ -87,7 +117,7 @@ function missingIn({ findings, verdict, cost }: CheckResult): CheckSummary['miss
   return verdict === 'inconclusive' ? 'evidence' : undefined;
 }
 
-function faultOf(finding: Finding, result: CheckResult): CheckSummary['faults'][number] {
+function faultOf(finding: Finding, result: CheckResult): Fault {
   const { code, node, sentence, errors = [], remedy } = finding;
   const details = [sentence, errors[0]?.fact ?? '', whyNoRecovery(finding, result)];
   return {
@@ -103,5 +133,5 @@ function whyNoRecovery({ remedy }: Finding, { findings, notProposed }: CheckResu
   if (!('runbook' in remedy)) return 'No runbook repairs this fault.';
   if (notProposed !== undefined && chooseRunbook(findings)?.runbook.name === remedy.runbook)
     return `${remedy.runbook} was not started: ${notProposed}`;
-  return `${remedy.runbook} repairs this fault, but has no plan for it yet.`;
+  return `${remedy.runbook} repairs this fault.`;
 }

@@ -1,16 +1,15 @@
-import type { RunNotification } from '../notifications/notification.ts';
-import { nodeRunId } from '../run/run.ts';
-import { type CheckSummary, couldSee, type Fault, keyOf } from './check-summary.ts';
+import type { AlertSeverity, RunNotification } from '../notifications/notification.ts';
+import type { CheckSummary, Fault } from './check-summary.ts';
 
 /** What is wrong with one cluster, and what has been reported. All times are ISO 8601. */
 export interface IncidentState {
   cluster: string;
   faults: TrackedFault[];
-  /** Recoveries that have sent a notification, and are open or have left an alert open. */
+  /** Recoveries that have sent a notification, and are open or have left something to do. */
   runs: TrackedRun[];
-  /** Alerts of runs that are to be resolved. */
-  toResolve: string[];
-  /** Recently resolved alerts, with the key of their fault. */
+  /** What PagerDuty was told to open, and not yet to resolve. */
+  alerts: OpenAlert[];
+  /** Recently cleared faults, with their keys. */
   resolved: { alert: string; key?: string; at: string }[];
   /** The latest check, unless a run has ended since. */
   check?: CheckSummary;
@@ -23,8 +22,12 @@ export interface IncidentState {
 
 export interface TrackedFault extends Fault {
   since: string;
-  /** `by-run`: a recovery's notification has described it. */
-  reported?: 'directly' | 'by-run';
+  /** How chat and webhooks heard of it. `by-run`: from a recovery. `repaired`: that also announced its end. */
+  reported?: 'directly' | 'by-run' | 'repaired';
+  /** The key of its alert. */
+  alert?: string;
+  /** The latest notification of a recovery for it. */
+  update?: RunNotification;
   /** More than one check has found it. */
   confirmed?: true;
   /** It came back soon after it had cleared. */
@@ -36,11 +39,26 @@ export interface TrackedRun {
   id: string;
   runbook: string;
   node?: string;
-  alerts: string[];
-  /** It ended, and the fault remained. */
+  /** Its latest notification. 0.3.0 did not store it. */
+  notice?: RunNotification;
+  /** When the first notification about its current wait arrived. */
+  waitingSince?: string;
+  /** The key of its own alert, if it needs a person and no fault's alert says so. */
+  alert?: string;
+  /** A fault's alert has covered it. */
+  hadFault?: true;
   ended?: true;
   /** The first check after its end. The run has said nothing about a fault that is found later. */
   checkedAt?: string;
+}
+
+export interface OpenAlert {
+  key: string;
+  severity: AlertSeverity;
+  escalation?: true;
+  /** Identifies the content that was last sent. */
+  version?: string;
+  sentAt?: string;
 }
 
 export type IncidentUpdate = { check: CheckSummary } | { notice: RunNotification } | { recheck: true };
@@ -52,6 +70,8 @@ export interface IncidentMemo {
   /** When the oldest fault that is still present was first found. Empty if there is none. */
   since: string;
   resolved: string[];
+  /** The keys of the alerts that should be open. */
+  open: string[];
 }
 
 /** A fault that returns within this time is flapping, and must then be absent this long before it clears. */
@@ -62,95 +82,24 @@ export function incidentWorkflowId(cluster: string): string {
 }
 
 export function newIncident(cluster: string, now: string): IncidentState {
-  return { cluster, faults: [], runs: [], toResolve: [], resolved: [], asOf: '', heardAt: now };
-}
-
-/** Changes `state`. Updates can arrive twice or out of order. */
-export function applyUpdate(state: IncidentState, update: IncidentUpdate, now: string): void {
-  if ('check' in update) applyCheck(state, update.check, now);
-  else if ('notice' in update) applyNotice(state, update.notice, now);
-  else state.recheckAt = now;
+  return { cluster, faults: [], runs: [], alerts: [], resolved: [], asOf: '', heardAt: now };
 }
 
 export function isRepairedBy(
   run: Pick<TrackedRun, 'runbook' | 'node'>,
-  { runbook, node }: Pick<Fault, 'runbook' | 'node'>,
+  { runbook, node, isWarning }: Pick<Fault, 'runbook' | 'node' | 'isWarning'>,
 ): boolean {
-  return run.runbook === runbook && (run.node === undefined || node === undefined || run.node === node);
+  return (
+    run.runbook === runbook &&
+    (isWarning ?? (run.node === undefined || node === undefined || run.node === node))
+  );
 }
 
-function applyCheck(state: IncidentState, check: CheckSummary, now: string): void {
-  if (check.at <= state.asOf) return;
-  Object.assign(state, { check, asOf: check.at }, check.source !== 'recheck' && { heardAt: now });
-  delete state.recheckAt;
-  state.faults = state.faults.flatMap((fault) => afterCheck(fault, check) ?? []);
-  for (const { details: _, ...fault } of check.faults) {
-    if (state.faults.some((known) => keyOf(known) === keyOf(fault))) continue;
-    const flapping = state.resolved.some(({ key }) => key === keyOf(fault));
-    state.faults.push({ ...fault, since: check.at, ...(flapping && { flapping }) });
-  }
-  for (const run of state.runs) if (run.ended) run.checkedAt ??= check.at;
-  resolveRuns(state, (run) => (run.ended ? isRepaired(run, check) : hasVanished(run, check)));
+/** A person may choose a runbook that the finding does not name, such as MasterReplacement for an unreachable node. */
+export function isAbout(run: TrackedRun, fault: Fault): boolean {
+  return isRepairedBy(run, fault) || (!fault.isWarning && run.node !== undefined && run.node === fault.node);
 }
 
-function afterCheck(fault: TrackedFault, check: CheckSummary): TrackedFault | undefined {
-  const { goneSince = check.at, ...present } = fault;
-  const { details: _, ...found } = check.faults.find((one) => keyOf(one) === keyOf(fault)) ?? {};
-  if ('code' in found) return { ...present, ...found, confirmed: true };
-  if (!couldSee(check, fault)) return present;
-  if (!fault.reported) return undefined;
-  const remains = check.critical.includes(keyOf(fault)) || check.faults.some((one) => continues(one, fault));
-  return remains ? present : { ...fault, goneSince };
-}
-
-/** A partial repair or new evidence can change the code of a finding, although the component is still broken. */
-function continues(found: Fault, { node, runbook, headline }: Fault): boolean {
-  if (found.node !== node) return false;
-  return found.headline === headline || (runbook !== undefined && found.runbook === runbook);
-}
-
-function isRepaired({ runbook }: TrackedRun, { critical, runbooks, missing }: CheckSummary): boolean {
-  return !missing && critical.length === 0 && !runbooks.some((one) => [runbook, 'Cleanup'].includes(one));
-}
-
-/** The run is over and has not said so. Only a recheck decides that, because the message may still be on its way. */
-function hasVanished({ id }: TrackedRun, { source, run }: CheckSummary): boolean {
-  return source === 'recheck' && run?.id !== id;
-}
-
-function applyNotice(state: IncidentState, notice: RunNotification, now: string): void {
-  const { run: sender, alerts: { trigger, resolve = [] } = {} } = notice;
-  if (!sender) return;
-  const { runbook, node } = sender;
-  const id = nodeRunId(sender.firstRun);
-  const before = state.runs.find((run) => run.id === id);
-  if (before?.ended) return;
-  const others = (before?.alerts ?? []).filter((alert) => alert !== trigger && !resolve.includes(alert));
-  const run = { id, runbook, ...(node !== undefined && { node }), alerts: trigger ? [trigger] : [] };
-  state.heardAt = now;
-  state.runs = state.runs.filter((one) => one !== before);
-  if (notice.event !== 'ended') return void state.runs.push({ ...run, alerts: [...others, ...run.alerts] });
-  // A run that was reset or terminated does not know all of its alerts.
-  state.toResolve.push(...others);
-  applyEnd(state, run, notice);
-  state.recheckAt = now;
-}
-
-function applyEnd(
-  state: IncidentState,
-  run: TrackedRun,
-  { at, needsSomebody, run: sender }: RunNotification,
-): void {
-  if (['healed', 'owed', 'resolved'].includes(sender?.status ?? '')) {
-    resolveRuns(state, (earlier) => earlier.ended === true && isRepairedBy(run, earlier));
-    state.faults = state.faults.filter((fault) => fault.reported !== 'by-run' || !isRepairedBy(run, fault));
-  }
-  if (needsSomebody) state.runs.push({ ...run, ended: true });
-  delete state.check;
-  if (at > state.asOf) state.asOf = at;
-}
-
-export function resolveRuns(state: IncidentState, isOver: (run: TrackedRun) => boolean): void {
-  state.toResolve.push(...state.runs.filter(isOver).flatMap(({ alerts }) => alerts));
-  state.runs = state.runs.filter((run) => !isOver(run));
+export function after(time: string, ms: number): string {
+  return new Date(Date.parse(time) + ms).toISOString();
 }

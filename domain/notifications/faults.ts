@@ -2,28 +2,22 @@ import { type Fault, keyOf } from '../incidents/check-summary.ts';
 import { flappingMs, type TrackedFault } from '../incidents/incident.ts';
 import { shellWord } from '../pages/waiting.ts';
 import { formatDuration } from '../text.ts';
-import { notificationId, type RunNotification } from './notification.ts';
+import { type AlertSeverity, notificationId, type RunNotification } from './notification.ts';
 import { afterColon, formatUtc, truncate } from './text.ts';
 
-/** The notifications about critical findings. */
+/** The notifications about findings. */
 
-export function faultFound(
-  cluster: string,
-  fault: TrackedFault,
-  details: string[],
-  at: string,
-): RunNotification {
+export function faultFound(cluster: string, fault: TrackedFault, at: string): RunNotification {
   const hold = formatDuration(flappingMs, { pad: false });
   const flapping = `This fault cleared and came back. It is reported as cleared once it has been absent for ${hold}.`;
   return {
     ...about(cluster, fault, 'finding', at),
     ...truncate({
-      sentence: `${cluster} has a critical fault: ${afterColon(fault.headline)}.`,
-      details: [...details, fault.flapping ? flapping : ''],
+      sentence: `${cluster} has a ${fault.isWarning ? 'warning' : 'critical fault'}: ${afterColon(fault.headline)}.`,
+      details: [...(fault.details ?? []), fault.flapping ? flapping : ''],
       command: `cpr diagnose ${shellWord(cluster)}`,
       needsSomebody: true,
     }),
-    alerts: { trigger: alertOf(cluster, fault) },
   };
 }
 
@@ -45,25 +39,25 @@ export function faultCleared(
       ],
       needsSomebody: false,
     }),
-    alerts: { resolve: fault.reported === 'directly' ? [alertOf(cluster, fault)] : [] },
   };
 }
 
-/** Resolves the alerts that finished runs left open. */
-export function alertsResolved(cluster: string, resolve: string[], at: string): RunNotification {
-  const event = 'alerts-resolved';
-  const sentence = `The alerts of earlier recoveries of ${cluster} are resolved.`;
-  const id = notificationId(cluster, 'incident', event, at);
-  return { id, event, at, cluster, sentence, details: [], needsSomebody: false, alerts: { resolve } };
-}
-
 /** A fault that comes back gets a new alert, so that a late message about the old one cannot resolve it. */
-export function alertOf(cluster: string, fault: TrackedFault): string {
+export function alertOf(cluster: string, fault: Pick<TrackedFault, 'code' | 'node' | 'since'>): string {
   return `cpr/${cluster}/${keyOf(fault)}/${fault.since}`;
 }
 
 function about(cluster: string, fault: TrackedFault, event: 'finding' | 'cleared', at: string) {
   const { code, node, since } = fault;
   const finding = { code, ...(node !== undefined && { node }), since };
-  return { id: notificationId(cluster, keyOf(fault), event, at), event, at, cluster, finding };
+  const severity: AlertSeverity = fault.isWarning ? 'warning' : 'critical';
+  return {
+    id: notificationId(cluster, keyOf(fault), event, at),
+    event,
+    at,
+    cluster,
+    severity,
+    finding,
+    alerts: {},
+  };
 }

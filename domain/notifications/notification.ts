@@ -5,7 +5,16 @@ export const notifierKinds = ['slack', 'teams', 'pagerduty', 'json'] as const;
 
 export type NotifierKind = (typeof notifierKinds)[number];
 
-/** The events of a run. `paused`: it has been paused for a long time. `alerts-resolved` goes only to PagerDuty. */
+export type AlertSeverity = 'warning' | 'critical';
+
+/** The settings of a target that decide what it receives. */
+export interface Audience {
+  kind: NotifierKind;
+  minSeverity?: AlertSeverity;
+  escalations?: boolean;
+}
+
+/** The events of a run. `paused`: it has been paused for a long time. `alerts-resolved`: it no longer waits. */
 export type NotificationEvent =
   | 'approval-needed'
   | 'decision-needed'
@@ -17,7 +26,10 @@ export type NotificationEvent =
 export interface RunNotification {
   /** The ID of the sending workflow. It is the same on every retry, so receivers can deduplicate. */
   id: string;
-  event: NotificationEvent | 'finding' | 'cleared' | 'test';
+  /** `alert` goes only to PagerDuty. */
+  event: NotificationEvent | 'finding' | 'cleared' | 'alert' | 'test';
+  /** Counts as critical if absent. */
+  severity?: AlertSeverity;
   /** Repeats an earlier notification that still applies. */
   reminder?: true;
   /** ISO 8601. */
@@ -35,8 +47,8 @@ export interface RunNotification {
   run?: NotifiedRun;
   /** `since`: when it was first found. */
   finding?: { code: string; node?: string; since: string };
-  /** The keys of the PagerDuty alerts to open and to close. */
-  alerts?: { trigger?: string; resolve?: string[] };
+  /** The keys of the PagerDuty alerts to open or update, and to resolve. `class`: the event that the trigger reports. */
+  alerts?: { trigger?: string; resolve?: string[]; class?: string; escalation?: true };
 }
 
 export interface NotifiedRun {
@@ -48,17 +60,27 @@ export interface NotifiedRun {
   firstRun: string;
   /** The outcome, once the run has ended. */
   status?: OutcomeStatus;
+  /** Somebody has approved its plan, and has probably acknowledged the alert. */
+  attended?: true;
+  /** It opened an alert by itself, under an earlier release. */
+  ownAlert?: true;
 }
 
 /** A notification plus its links, if their addresses are known. `page` is the run in the Web UI. */
 export type Message = RunNotification & { page?: string; approvalPage?: string };
 
 /** The most useful link is first. */
-export function linksOf({ event, run, page, approvalPage }: Message): { url: string; title: string }[] {
+export function linksOf({
+  event,
+  alerts,
+  run,
+  page,
+  approvalPage,
+}: Message): { url: string; title: string }[] {
   const open = run ? 'Open the run' : 'Open the cluster';
   if (approvalPage === undefined) return page === undefined ? [] : [{ url: page, title: open }];
   return [
-    { url: approvalPage, title: event === 'approval-needed' ? 'Review the plan' : open },
+    { url: approvalPage, title: (alerts?.class ?? event) === 'approval-needed' ? 'Review the plan' : open },
     ...(page === undefined ? [] : [{ url: page, title: 'Temporal Web UI' }]),
   ];
 }
@@ -71,4 +93,9 @@ export function notificationId(cluster: string, run: string, event: string, at: 
 /** The ID prefix shared by all notifications for a cluster. */
 export function notificationIdPrefix(cluster: string): string {
   return `notification/${cluster}/`;
+}
+
+/** The key of a run's alert in earlier releases, and the prefix of its keys now. */
+export function firstAlertOf({ cluster, run, id }: RunNotification): string {
+  return `cpr/${cluster}/${run?.firstRun ?? id}`;
 }

@@ -23,21 +23,27 @@ interface EventDetails {
   at: string;
   /** The current execution, used for the link. */
   runId: string;
+  /** The finding, if it is only a warning. It says how much time is left, which a plan does not. */
+  warning?: string | undefined;
 }
 
 /** Never throws: a failure to build a message must not stop a recovery. */
 export function notificationFor(
   state: RunState,
-  { event, reminder, at, runId }: EventDetails,
+  { event, reminder, at, runId, warning }: EventDetails,
 ): RunNotification {
-  const { cluster, runbook, node, workflow, firstRun, outcome } = state;
+  const { cluster, runbook, node, workflow, firstRun, outcome, gate } = state;
+  const attended = event !== 'approval-needed' || (gate && effectiveResponses(gate).length > 0);
+  const text = textOrFallback(state, event, reminder);
+  if (warning && event === 'approval-needed') text.details.unshift(plain(warning, 600));
   return {
     id: notificationId(cluster, nodeRunId(firstRun), event, at),
     event,
     ...(reminder && { reminder }),
     at,
     cluster,
-    ...textOrFallback(state, event, reminder),
+    severity: warning ? 'warning' : 'critical',
+    ...text,
     run: {
       runbook,
       ...(node !== undefined && { node }),
@@ -45,7 +51,9 @@ export function notificationFor(
       runId,
       firstRun,
       ...(outcome && { status: outcome.status }),
+      ...(attended && !outcome && { attended }),
     },
+    alerts: {},
   };
 }
 
@@ -61,6 +69,7 @@ export function terminatedUnread(cluster: string, run: NotifiedRun, at: string):
     command: `cpr diagnose ${shellWord(cluster)}`,
     needsSomebody: true,
     run: { ...run, status: 'terminated' },
+    alerts: {},
   };
 }
 
@@ -91,7 +100,7 @@ const textBuilders: Record<NotificationEvent, (state: RunState, reminder: boolea
   'decision-needed': decisionNeeded,
   paused,
   'alerts-resolved': ({ cluster }) => ({
-    sentence: `The recovery of ${cluster} is no longer waiting.`,
+    sentence: `The recovery of ${cluster} is continuing.`,
     details: [],
     needsSomebody: false,
   }),
@@ -169,10 +178,16 @@ function ended(state: RunState): NotificationText {
   const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
   return {
     sentence: `${openingOf(state, outcome)}: ${afterColon(rest)}`,
-    details: [...workOf(state, status), owed?.what ?? '', handOver ?? ''],
+    details: [unrepaired(state, status), ...workOf(state, status), owed?.what ?? '', handOver ?? ''],
     command: status === 'expired' ? commandOf(state) : `cpr report ${shellWord(cluster)}`,
     needsSomebody: isUnresolved(state, outcome),
   };
+}
+
+/** Declining a plan does not end the outage. */
+function unrepaired({ plan }: RunState, status: OutcomeStatus): string {
+  const isDeclined = status === 'rejected' || status === 'aborted';
+  return isDeclined && plan ? `The repair was not completed: ${afterColon(summaryOf(plan).problem)}` : '';
 }
 
 /** A terminated run's readers did not necessarily see it start, so they also learn who approved it. */

@@ -5,7 +5,6 @@ import {
   patched,
   workflowInfo,
 } from '@temporalio/workflow';
-import { alertsFor } from '../../domain/notifications/alerts.ts';
 import type { NotificationEvent } from '../../domain/notifications/notification.ts';
 import { notificationFor } from '../../domain/notifications/text.ts';
 import { safe } from '../../domain/pages/markdown.ts';
@@ -25,10 +24,9 @@ export function sendNotification(run: Run, event: NotificationEvent, reminder = 
   if (names.length > 0) send(run, event, reminder, { names });
 }
 
-/** Resolves the alert of the wait that has just ended, so that the next wait pages again. */
+/** Tells the incident that the run no longer needs a person. */
 export function notifyWaitOver(run: Run): void {
-  if (run.notifications.alerts.isOpen && patched('resolve-after-wait'))
-    sendNotification(run, 'alerts-resolved');
+  if (run.notifications.isWaiting && patched('resolve-after-wait')) sendNotification(run, 'alerts-resolved');
 }
 
 /** A CLI user sees the outcome directly, so a CLI run notifies only if it sent an earlier notification. */
@@ -60,15 +58,23 @@ function send(
   to: Pick<NotificationInput, 'names'>,
 ): void {
   const { notifications, policy } = run;
-  const notice = notificationFor(run.state, { event, reminder, at: now(), runId: workflowInfo().runId });
-  notice.alerts = alertsFor(notice, notifications.alerts);
+  if (event === 'decision-needed') notifications.hasFailed = true;
+  const warning = notifications.hasFailed ? undefined : run.request.warning;
+  const notice = notificationFor(run.state, {
+    event,
+    reminder,
+    at: now(),
+    runId: workflowInfo().runId,
+    warning,
+  });
+  if (notice.run && notifications.hasOwnAlert) notice.run.ownAlert = true;
+  notifications.hasOwnAlert = !patched('alerts-follow-faults') && notice.needsSomebody;
+  notifications.isWaiting = notice.needsSomebody;
   const input: NotificationInput = { notice, ...to };
-  if (event === 'ended') Object.assign(input, notifications.inFlight > 0 && { mayOvertake: true });
-  else if (notice.needsSomebody)
+  if (event !== 'ended' && notice.needsSomebody)
     input.goodForMs = Math.max(throttledInterval(policy.remindEveryMs), minValidityMs);
   notifications.isAny = true;
   notifications.starting += 1;
-  notifications.inFlight += 1;
   void trackDelivery(run, startNotification(input));
 }
 
@@ -84,6 +90,5 @@ async function trackDelivery(
       () => undefined,
       (error: unknown) => describeFailure(error).message,
     );
-  notifications.inFlight -= 1;
   if (fault !== undefined) logEvent(run, fault);
 }

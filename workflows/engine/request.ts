@@ -43,6 +43,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
   }
   return {
     ...request,
+    ...warningIn(fields),
     ...choicesIn(fields),
     ...replacementIn(fields),
     ...stagedIn(fields),
@@ -52,6 +53,10 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
 
 function sanitized(value: unknown, length: number): string {
   return textOf(value).replaceAll(invisible, ' ').slice(0, length);
+}
+
+function warningIn({ warning }: Record<string, unknown>): Pick<RecoveryRequest, 'warning'> {
+  return warning === undefined ? {} : { warning: sanitized(warning, 600) };
 }
 
 function unrepairableIn({ unrepairable }: Record<string, unknown>): Pick<RecoveryRequest, 'unrepairable'> {

@@ -8,7 +8,6 @@ import {
 } from '../../domain/approvals/approval.ts';
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
-import type { RunAlerts } from '../../domain/notifications/alerts.ts';
 import { renderDetails } from '../../domain/pages/run-page.ts';
 import { mayHaveMadeChanges } from '../../domain/run/outcome/run-effects.ts';
 import { defaultPolicy, type Policy } from '../../domain/run/policy/policy.ts';
@@ -82,9 +81,12 @@ export interface NotificationTracker {
   isAny: boolean;
   /** Not yet accepted by Temporal. */
   starting: number;
-  /** Not yet delivered to all notifiers. */
-  inFlight: number;
-  alerts: RunAlerts;
+  /** The latest one asked for a person. */
+  isWaiting?: boolean;
+  /** A step has failed, so the run is critical whatever it repairs. */
+  hasFailed?: true;
+  /** It opened an alert under an earlier release, and has not yet handed that to the incident. */
+  hasOwnAlert?: boolean;
 }
 
 /** A run's outcome without the approvals and the end time. */
@@ -102,7 +104,7 @@ export function openRun(runbook: string, request: RecoveryRequest): Run {
     kept: new Map(),
     votes: [],
     verifications: noVerifications(),
-    notifications: { isAny: false, starting: 0, inFlight: 0, alerts: { count: 0, isOpen: false } },
+    notifications: { isAny: false, starting: 0 },
     seed: randomnessSeed(),
     attributes: {},
     state: {

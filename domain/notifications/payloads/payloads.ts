@@ -1,6 +1,13 @@
-import { firstAlertOf } from '../alerts.ts';
-import { linksOf, type Message, type NotifierKind, type RunNotification } from '../notification.ts';
+import {
+  type Audience,
+  firstAlertOf,
+  linksOf,
+  type Message,
+  type NotifierKind,
+  type RunNotification,
+} from '../notification.ts';
 import { formatUtc } from '../text.ts';
+import { forTeams } from './teams.ts';
 
 /**
  * A Slack incoming webhook payload. Text from a cluster or a user is sent as plain text, because formatting could turn
@@ -66,15 +73,15 @@ function alertsOf(message: Message): NonNullable<RunNotification['alerts']> {
 }
 
 function contentOf(message: Message): object {
-  const { event, at, cluster, sentence, details, until, command } = message;
+  const { event, severity = 'critical', alerts, at, cluster, sentence, details, until, command } = message;
   const links = linksOf(message).map(({ url, title }) => ({ href: url, text: title }));
   return {
     payload: {
       summary: sentence.slice(0, maxSummaryLength),
       source: cluster,
-      severity: event === 'test' ? 'info' : 'critical',
+      severity: event === 'test' ? 'info' : severity,
       timestamp: at,
-      class: event,
+      class: alerts?.class ?? event,
       custom_details: { details: details.join('\n'), until, command },
     },
     client: 'cpr',
@@ -85,13 +92,20 @@ function contentOf(message: Message): object {
 /** The request bodies for each notifier kind. Only PagerDuty puts `secret` in the body. */
 export const payloadBuilders: Record<NotifierKind, (message: Message, secret: string) => object[]> = {
   slack: (message) => [forSlack(message)],
-  teams: (message) => [forTeams(message)],
+  teams: (message) => [forTeams([message])],
   pagerduty: forPagerDuty,
   json: (message) => [forJsonWebhook(message)],
 };
 
-export function receives(kind: NotifierKind, notice: RunNotification): boolean {
-  return kind === 'pagerduty' ? forPagerDuty(notice, '').length > 0 : notice.event !== 'alerts-resolved';
+export function receives(
+  { kind, minSeverity, escalations = false }: Audience,
+  notice: RunNotification,
+): boolean {
+  const { event, severity, alerts: { escalation = false } = {} } = notice;
+  if (event === 'test') return true;
+  if (severity === 'warning' && minSeverity === 'critical') return false;
+  if (kind === 'pagerduty') return escalations === escalation && forPagerDuty(notice, '').length > 0;
+  return event !== 'alert' && event !== 'alerts-resolved';
 }
 
 /** A flat object with the fields listed in docs/notifications.md. External programs depend on them. */
@@ -100,34 +114,4 @@ function forJsonWebhook(whole: Message): object {
   const { runbook, workflowId, runId, status } = run ?? {};
   const { code, node, since } = finding ?? {};
   return { ...message, runbook, workflow: workflowId, run: runId, status, finding: code, node, since };
-}
-
-/**
- * An Adaptive Card for the Teams workflow "When a Teams webhook request is received". It uses TextRun elements, which
- * are shown verbatim, because a TextBlock would interpret Markdown.
- */
-function forTeams(message: Message): object {
-  const { sentence, details, until, command } = message;
-  const actions = linksOf(message).map(({ url, title }) => ({ type: 'Action.OpenUrl', title, url }));
-  const content = {
-    $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
-    type: 'AdaptiveCard',
-    version: '1.4',
-    // Used where the card is not rendered: in the chat list and by screen readers.
-    speak: sentence,
-    body: [
-      line(sentence, { weight: 'Bolder' }),
-      ...details.map((detail) => line(detail)),
-      ...(until === undefined ? [] : [line(`Until ${formatUtc(until)}`)]),
-      ...(command === undefined ? [] : [line(command, { fontType: 'Monospace' })]),
-    ],
-    ...(actions.length > 0 && { actions }),
-    msteams: { width: 'Full' },
-  };
-  const contentType = 'application/vnd.microsoft.card.adaptive';
-  return { type: 'message', attachments: [{ contentType, contentUrl: null, content }] };
-}
-
-function line(text: string, style: Record<string, string> = {}): object {
-  return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, ...style }] };
 }

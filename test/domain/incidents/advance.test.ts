@@ -1,79 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import type { Finding, FindingCode } from '../../../domain/diagnosis/finding.ts';
-import { advanceIncident, type IncidentStep } from '../../../domain/incidents/advance.ts';
-import { type CheckSummary, summarizeCheck } from '../../../domain/incidents/check-summary.ts';
-import { type IncidentUpdate, newIncident } from '../../../domain/incidents/incident.ts';
-import type { RunNotification } from '../../../domain/notifications/notification.ts';
-import type { OutcomeStatus } from '../../../domain/run/run.ts';
+import type { Finding } from '../../../domain/diagnosis/finding.ts';
+import type { CheckSummary } from '../../../domain/incidents/check-summary.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
-
-function finding(code: FindingCode, node?: string, more: Partial<Finding> = {}): Finding {
-  const common = { severity: 'critical', sentence: `${code}.`, evidence: [], remedy: { page: '' } };
-  return { code, ...(node && { node }), ...common, ...more } as Finding;
-}
-
-const dead = finding('NodeUnreachable', 'master-1');
-const otherDead = finding('NodeUnreachable', 'master-2');
-const cutOff = finding('ClusterUnreachable');
-const runbook = 'KubeletAuthRecovery';
-const lost = finding('KubeletClientCredentialLost', 'master-1', { remedy: { runbook, target: 'master-1' } });
-const open = { run: { id: 'r1', runbook, changing: false } };
-
-/** Drives an incident as its workflow does, on a clock that the test advances. */
-function incident() {
-  let seconds = 0;
-  const now = () => secondsAfter(observedAt, seconds);
-  const sent: RunNotification[] = [];
-  let last: IncidentStep | undefined;
-  const self = {
-    targets: ['ops'] as string[] | undefined,
-    rechecks: 0,
-    sent,
-    events: () =>
-      sent.map(({ event, finding: about }) => `${event} ${about?.node ?? about?.code ?? ''}`.trim()),
-    isOpen: () => last?.wakeAt !== undefined,
-    step(...updates: IncidentUpdate[]) {
-      const state = last?.wakeAt ? last.state : newIncident('lab', now());
-      last = advanceIncident({ state, updates, now: now(), ...(self.targets && { targets: self.targets }) });
-      sent.push(...last.notices);
-      self.rechecks += Number(last.recheck);
-    },
-    wait(minutes: number) {
-      const end = seconds + minutes * 60;
-      for (
-        let wakeAt = last?.wakeAt;
-        wakeAt && wakeAt <= secondsAfter(observedAt, end);
-        wakeAt = last?.wakeAt
-      ) {
-        seconds = (Date.parse(wakeAt) - Date.parse(observedAt)) / 1000;
-        self.step();
-      }
-      seconds = end;
-    },
-    check(findings: Finding[], more: Partial<CheckSummary> = {}) {
-      seconds += 1;
-      const result = { findings, cost: { milliseconds: 5 } };
-      self.step({ check: { ...summarizeCheck(result, now(), 'schedule'), ...more } });
-    },
-    notice(status?: OutcomeStatus, firstRun = 'r1', needsSomebody = !status || status === 'expired') {
-      seconds += 1;
-      const run = {
-        runbook,
-        node: 'master-1',
-        workflowId: '',
-        runId: '',
-        firstRun,
-        ...(status && { status }),
-      };
-      const alerts = needsSomebody ? { trigger: firstRun } : { resolve: [firstRun] };
-      const text = { id: '', cluster: 'lab', sentence: '', details: [], needsSomebody };
-      self.step({ notice: { ...text, event: status ? 'ended' : 'approval-needed', at: now(), run, alerts } });
-    },
-  };
-  return self;
-}
+import { cutOff, dead, finding, incident, lost, open, otherDead } from './support.ts';
 
 describe('an incident', () => {
   it('reports each fault once, and each again when it clears', () => {
@@ -152,8 +83,8 @@ describe('an incident', () => {
       }
       for (const messages of Map.groupBy(lab.sent, ({ finding: about }) => about?.node).values()) {
         assert.equal(messages.length % 2, 0);
-        for (const [index, { at, alerts }] of messages.entries()) {
-          if (index % 2 === 1) assert.deepEqual(alerts, { resolve: [messages[index - 1]?.alerts?.trigger] });
+        for (const [index, { at, event }] of messages.entries()) {
+          assert.equal(event, index % 2 === 1 ? 'cleared' : 'finding');
           const later = messages[index + 3];
           assert.ok(!later || later.at >= secondsAfter(at, 30 * 60));
         }
@@ -209,6 +140,7 @@ describe('an incident with a recovery', () => {
       lab.wait(10);
       lab.notice('healed');
       lab.check([]);
+      lab.wait(31);
       assert.deepEqual([lab.events(), lab.isOpen()], [[], false]);
     }
   });
@@ -232,6 +164,7 @@ describe('an incident with a recovery', () => {
     const lab = incident();
     lab.notice();
     lab.check([dead, otherDead], { run: { ...open.run, changing: true } });
+    lab.rechecks = 0;
     lab.notice('healed');
     assert.deepEqual([lab.events(), lab.rechecks], [[], 1]);
     lab.check([otherDead], { source: 'recheck' });
@@ -248,41 +181,11 @@ describe('an incident with a recovery', () => {
     assert.deepEqual(lab.events(), ['cleared master-1']);
   });
 
-  it('resolves the alert of an expired plan when a later run recovers the cluster', () => {
-    const lab = incident();
-    lab.notice('expired');
-    lab.check([lost]);
-    lab.notice(undefined, 'r2');
-    lab.notice('healed', 'r2');
-    assert.deepEqual(
-      lab.sent.map(({ alerts }) => alerts),
-      [{ resolve: ['r1'] }],
-    );
-  });
-
-  it('resolves that alert when its fault clears, although another fault remains', () => {
-    const lab = incident();
-    lab.notice('expired');
-    lab.check([lost, otherDead]);
-    lab.check([otherDead]);
-    assert.deepEqual(lab.events(), ['finding master-2', 'cleared master-1', 'alerts-resolved']);
-  });
-
   it('reports a fault that appears after a refusal, although the same runbook repairs it', () => {
     const lab = incident();
     lab.notice('refused', 'r1', true);
     lab.check([otherDead]);
     lab.check([otherDead, lost]);
     assert.deepEqual(lab.events(), ['finding master-2', 'finding master-1']);
-  });
-
-  it('resolves the alert of a run that disappeared without a last notification', () => {
-    const lab = incident();
-    lab.notice();
-    lab.check([], { source: 'recheck' });
-    assert.deepEqual(
-      lab.sent.map(({ alerts }) => alerts),
-      [{ resolve: ['r1'] }],
-    );
   });
 });

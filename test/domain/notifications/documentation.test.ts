@@ -26,7 +26,7 @@ const fault = {
   headline: 'master-1 is down or unreachable',
   since: at,
 };
-const found = faultFound(cluster, fault, ['No runbook repairs this fault.'], at);
+const found = faultFound(cluster, { ...fault, details: ['No runbook repairs this fault.'] }, at);
 
 function messageFor(run: RunState, event: NotificationEvent): Message {
   const state = { ...run, cluster, workflow };

@@ -7,6 +7,7 @@ import {
   notifierKinds,
 } from '../../../domain/notifications/notification.ts';
 import { payloadBuilders } from '../../../domain/notifications/payloads/payloads.ts';
+import { forTeams } from '../../../domain/notifications/payloads/teams.ts';
 import { notificationFor, testNotification } from '../../../domain/notifications/text.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { Outcome, OutcomeStatus, RunState } from '../../../domain/run/run.ts';
@@ -134,7 +135,9 @@ interface Sent {
   payload: { severity: string; summary: string };
 }
 
-function sentTo(kind: NotifierKind, message: Message): Sent {
+/** Without `alerts`, PagerDuty gets the message too. */
+function sentTo(kind: NotifierKind, whole: Message): Sent {
+  const { alerts: _, ...message } = whole;
   return payloadBuilders[kind](message, 'R0UTINGKEY')[0] as Sent;
 }
 
@@ -163,6 +166,17 @@ describe('the notification payloads', () => {
     assert.equal(card?.contentType, 'application/vnd.microsoft.card.adaptive');
     assert.ok(card.content.body.every((block) => block.type === 'RichTextBlock'));
     assert.deepEqual(card.content.actions, [{ type: 'Action.OpenUrl', title: 'Open the run', url: page }]);
+  });
+
+  it('a digest fits Teams’ limit, and names the clusters that it does not list', () => {
+    const messages = Array.from({ length: 200 }, (_, index) => ({
+      ...waiting,
+      cluster: `c${index}`,
+      sentence: '障'.repeat(500),
+    }));
+    const card = JSON.stringify(forTeams(messages));
+    assert.ok(Buffer.byteLength(card) < 28_000);
+    assert.match(card, /200 notifications.*And \d+ more, about .*c199\./);
   });
 
   it('PagerDuty gets one alert per run for notifications of the previous release, which name no alerts', () => {

@@ -39,7 +39,7 @@ export const certificateFaults: Fault[] = [
     "kubeadm's certificates last 29 more days",
     ['ControlPlaneCertificatesExpiring'],
     (observation) => endIn(observation, 29),
-    /expires in 29 days; 33 certificates on master-0, master-1 and master-2 need renewal/,
+    /expires in 29 days, on 2026-12-\d\d; 33 certificates on master-0, master-1 and master-2 need renewal/,
   ],
   [
     'only admin.conf has expired',

@@ -69,12 +69,12 @@ describe('The route in docs/triggers.md', { skip: withoutAlertmanager, timeout: 
     await injectFault(cluster.file, 'node-off');
     await alertmanager.fire(labels);
     await cluster.expectEvents('finding NodeUnreachable');
-    await cluster.expectAlerts('finding open');
+    await cluster.expectAlerts('critical open');
     await until(() => people.got.length > 0);
 
     await healCluster(cluster.file);
     await alertmanager.resolve(labels);
     await cluster.expectEvents('finding NodeUnreachable', 'cleared NodeUnreachable');
-    await cluster.expectAlerts('finding resolved');
+    await cluster.expectAlerts('critical resolved');
   });
 });

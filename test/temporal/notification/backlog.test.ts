@@ -18,12 +18,7 @@ describe('A failed delivery', { timeout: 180_000 }, () => {
     const { client, server } = recoveries.temporal;
     const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
     const start = (node: string, taskQueue: string) => {
-      const notice = faultFound(
-        'backlog',
-        { code: 'NodeUnreachable', node, headline: node, since: '' },
-        [],
-        '',
-      );
+      const notice = faultFound('backlog', { code: 'NodeUnreachable', node, headline: node, since: '' }, '');
       const args = [{ notice, names: ['removed'] }];
       return client.workflow.start('Notification', { workflowId: notice.id, taskQueue, args });
     };

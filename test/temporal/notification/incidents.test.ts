@@ -5,6 +5,7 @@ import { describe, it } from 'node:test';
 import { nodeRunId } from '../../../domain/run/run.ts';
 import { failStep, healCluster, injectFault } from '../../../simulator/practice.ts';
 import { approve, retry, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
+import { pause } from '../support/approvals/pauses.ts';
 import { lastTask, reset } from '../support/approvals/resets.ts';
 import { until } from '../support/processes.ts';
 import { recordHistory, recordLast } from '../support/record-history.ts';
@@ -30,6 +31,8 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
     reset: {},
     diagnosed: {},
     lasting: {},
+    rejected: { policy: { etcd: { quorumAwayFor: '0s' } } },
+    warned: {},
   });
   const handle = (workflowId: string) => site.temporal.client.workflow.getHandle(workflowId) as Recovery;
 
@@ -48,33 +51,31 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
     await site.gateway().schedule.remove(cluster.name);
     const later = await cluster.alert();
     for (const { since = '' } of [changed, later]) assert.ok(since !== '' && since <= first.at, since);
-    await cluster.expectAlerts('finding open');
+    await cluster.expectAlerts('critical open');
     await healCluster(cluster.file);
     await cluster.scheduledCheck();
     await cluster.expectEvents('finding NodeUnreachable', 'cleared NodeUnreachable');
-    await cluster.expectAlerts('finding resolved');
+    await cluster.expectAlerts('critical resolved');
     await recordHistory(handle(`incident/${cluster.name}`), 'incident');
     await recordLast(site.temporal.client, 'Notification', 'notification');
     await recordLast(site.temporal.client, 'HealthCheck', 'health-check-cleared');
   });
 
   describe('on a running worker', { concurrency: 4 }, () => {
-    it('a scheduled check of a healthy cluster does no work for this', async () => {
+    it('a scheduled check of a healthy cluster runs one activity, and has the result of a full one', async () => {
       const cluster = site.cluster('quiet');
       await healCluster(cluster.file);
-      const mentionsIt = async ({ history }: Awaited<ReturnType<typeof cluster.scheduledCheck>>) => {
-        const payloads = (await history()).events?.flatMap(({ markerRecordedEventAttributes: marker }) =>
-          Object.values(marker?.details ?? {}).flatMap((detail) => detail.payloads ?? []),
-        );
-        return payloads?.some(({ data }) => Buffer.from(data ?? []).includes('reportCheck'));
-      };
-      assert.equal(
-        await mentionsIt(await cluster.scheduledCheck()),
-        true,
-        'the first has no previous result',
+      await cluster.scheduledCheck();
+      const { history, ...result } = await cluster.scheduledCheck();
+      const work = (await history()).events?.filter(
+        (event) => event.markerRecordedEventAttributes ?? event.activityTaskScheduledEventAttributes,
       );
-      assert.equal(await mentionsIt(await cluster.scheduledCheck()), false);
+      assert.equal(work?.length, 1);
+      const full = await site.gateway().diagnose(cluster.name, { timeoutMs: 60_000 });
+      assert.deepEqual([Object.keys(result), result.checks], [Object.keys(full), full.checks]);
       assert.equal(await site.gateway().isOpen(`incident/${cluster.name}`), false);
+      await pause(site, cluster.name);
+      assert.equal((await cluster.scheduledCheck()).paused?.by, 'olga');
     });
 
     it('a lasting fault is not reported again when its workflow continues as new', async () => {
@@ -92,7 +93,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       await healCluster(cluster.file);
       await cluster.alert();
       await cluster.expectEvents('finding NodeUnreachable', 'cleared NodeUnreachable');
-      await cluster.expectAlerts('finding resolved');
+      await cluster.expectAlerts('critical resolved');
     });
 
     it('a repairable fault without `approvals` is reported with the reason, and clears without a schedule', async () => {
@@ -108,14 +109,14 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       );
     });
 
-    it('a fault with a plan is reported only by its run, which pages again for a failed step', async () => {
+    it('a fault with a plan has one alert through two approvals and a failed step', async () => {
       const cluster = site.cluster('covered');
       await injectFault(cluster.file, 'kubelet-anonymous');
       await failStep(cluster.file);
       await cluster.scheduledCheck();
       const recovery = handle(`recovery/${cluster.name}`);
       const state = await untilApprovalRequest(recovery);
-      await cluster.expectAlerts('approval-needed open');
+      await cluster.expectAlerts('critical open');
       await cluster.scheduledCheck();
       await sendResponse(recovery, unsignedResponse(state.gate!, 'anna'));
       await cluster.expectEvents('approval-needed', 'approval-needed');
@@ -126,25 +127,53 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       );
       await approve(recovery);
       const { blocked } = await untilBlocked(recovery);
-      await cluster.expectAlerts('approval-needed resolved', 'decision-needed open');
+      await cluster.untilAlertSays(/waiting for a decision/);
+      await cluster.expectAlerts('critical open');
       await cluster.expectEvents('approval-needed', 'approval-needed', 'decision-needed');
       await retry(recovery, blocked.stepId);
       await untilFinished(recovery);
       await cluster.scheduledCheck();
-      await until(async () => !(await site.gateway().isOpen(`incident/${cluster.name}`)));
       await cluster.expectEvents('approval-needed', 'approval-needed', 'decision-needed', 'ended healed');
-      await cluster.expectAlerts('approval-needed resolved', 'decision-needed resolved');
+      await cluster.expectAlerts('critical resolved');
       await recordHistory(recovery, 'notified');
+    });
+
+    it('rejecting a plan leaves the alert open, and the message names the fault', async () => {
+      const cluster = site.cluster('rejected');
+      await injectFault(cluster.file, 'etcd-quorum-lost');
+      await cluster.alert();
+      const recovery = handle(`recovery/${cluster.name}`);
+      const { gate } = await untilApprovalRequest(recovery);
+      await cluster.expectEvents('approval-needed');
+      await sendResponse(recovery, {
+        ...unsignedResponse(gate!, 'anna'),
+        decision: 'reject',
+        reason: 'wrong survivor',
+      });
+      await cluster.untilAlertSays(/wrong survivor/);
+      await cluster.expectAlerts('critical open');
+      await cluster.expectEvents('approval-needed', 'ended rejected');
+      assert.match(String(cluster.messages()[1]?.['details']), /was not completed: .*quorum/);
+    });
+
+    it('expiring certificates are one warning, with the date', async () => {
+      const cluster = site.cluster('warned');
+      await injectFault(cluster.file, 'certificates-expiring');
+      await cluster.scheduledCheck();
+      await cluster.expectEvents('approval-needed');
+      await cluster.expectAlerts('warning open');
+      const [{ severity, details } = {}] = cluster.messages();
+      assert.match(`${String(severity)} ${String(details)}`, /^warning .*\d{4}-\d\d-\d\d/);
     });
 
     it('a refused request pages until the cluster is healthy', async () => {
       const cluster = site.cluster('refused');
       await injectFault(cluster.file, 'node-off');
       await untilFinished(await startRecovery(site.temporal, { cluster: cluster.name, origin: 'trigger' }));
-      await cluster.expectAlerts('ended open', 'finding open');
+      await cluster.expectAlerts('critical open');
       await healCluster(cluster.file);
       await cluster.alert();
-      await cluster.expectAlerts('ended resolved', 'finding resolved');
+      await cluster.expectAlerts('critical resolved');
     });
 
     it('the alert of an expired plan stays open until the fault has cleared', async () => {
@@ -152,11 +181,11 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       await cluster.scheduledCheck();
       await cluster.expectEvents('approval-needed', 'ended expired');
       await cluster.scheduledCheck();
-      await cluster.expectAlerts('approval-needed open');
+      await cluster.expectAlerts('critical open');
       await healCluster(cluster.file);
       await cluster.scheduledCheck();
       await cluster.expectEvents('approval-needed', 'ended expired', 'cleared KubeletClientCredentialLost');
-      await cluster.expectAlerts('approval-needed resolved');
+      await cluster.expectAlerts('critical resolved');
     });
 
     it('a terminated run has a status, a report and a notification, and a later recovery resolves its alert', async () => {
@@ -164,11 +193,11 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       await injectFault(cluster.file, 'kubelet-anonymous');
       await failStep(cluster.file, { step: 'bootstrap' });
       const recovery = await startRecovery(site.temporal, { cluster: cluster.name });
-      await cluster.expectAlerts('approval-needed open');
+      await cluster.expectAlerts('critical open');
       await cluster.expectEvents('approval-needed');
       await approve(recovery);
       await cluster.expectEvents('approval-needed', 'decision-needed');
-      await cluster.expectAlerts('approval-needed resolved', 'decision-needed open');
+      await cluster.expectAlerts('critical open');
       const watch = handle(`termination/${cluster.name}/${nodeRunId(recovery.firstExecutionRunId)}`);
       await recordHistory(watch, 'termination-watch-open');
       await recovery.terminate('wrong button');
@@ -177,7 +206,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       const { sentence, details } = cluster.messages()[2] ?? {};
       assert.match(String(sentence), /terminated in Temporal by someone@test: wrong button/);
       assert.match(String(details), /^Approved by grace .*Done: .*Possibly incomplete: .*cpr clean/);
-      await cluster.expectAlerts('approval-needed resolved', 'decision-needed resolved', 'ended open');
+      await cluster.expectAlerts('critical open');
       const run = (await site.gateway().newestRun(cluster.name))!;
       assert.equal((await site.gateway().state(run)).outcome?.status, 'terminated');
       const { report } = await site.gateway().result(run);
@@ -187,17 +216,16 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       await recordHistory(watch, 'termination-watch');
 
       const next = await startRecovery(site.temporal, { cluster: cluster.name });
-      const earlier = ['approval-needed resolved', 'decision-needed resolved'];
-      await cluster.expectAlerts(...earlier, 'ended open', 'approval-needed open');
+      await cluster.expectAlerts('critical open');
       await approve(next);
-      await cluster.expectAlerts(...earlier, 'ended resolved', 'approval-needed resolved');
+      await cluster.expectAlerts('critical resolved');
     });
 
     it('a reset is not reported as a termination, but a termination after it is', async () => {
       const cluster = site.cluster('reset');
       const first = await startRecovery(site.temporal, { cluster: cluster.name });
       await cluster.expectEvents('approval-needed');
-      await cluster.expectAlerts('approval-needed open');
+      await cluster.expectAlerts('critical open');
       const again = await reset(site, first, lastTask);
       await untilState(again, ({ actedBefore }) => actedBefore === true);
       const old = { cluster: cluster.name, workflowId: first.workflowId, runId: first.firstExecutionRunId };
@@ -207,8 +235,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
       await handle(`termination/${cluster.name}/${nodeRunId(old.runId)}`).cancel();
       await cluster.expectEvents('approval-needed', 'ended terminated');
       assert.match(String(cluster.messages()[1]?.['sentence']), /no longer needed/);
-      // After a reset, a run cannot tell what it has changed.
-      await cluster.expectAlerts('approval-needed resolved', 'ended open');
+      await cluster.expectAlerts('critical open');
     });
 
     it('a new schedule keeps the time at which `cpr diagnose` found the problem', async () => {

@@ -112,12 +112,10 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     assert.deepEqual([only?.['event'], others], ['ended', []]);
   });
 
-  it('get one alert in PagerDuty, which is resolved at the end; the run logs which targets it could not notify', async () => {
-    const simulator = recoveries.host(brokenCluster('alerted', { notify: ['oncall', 'gone'] }));
+  it('are named in the run’s log if they could not be notified', async () => {
+    const simulator = recoveries.host(brokenCluster('alerted', { notify: ['gone'] }));
     const recovery = await recoveries.start(simulator.cluster);
     await untilApprovalRequest(recovery);
-    const got = receivers['oncall']?.got ?? [];
-    await until(() => got.length === 1);
     const { timeline } = await untilState(recovery, (state) =>
       state.timeline.some(({ text }) => text.startsWith('Could not notify gone')),
     );
@@ -126,13 +124,6 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
       /^Could not notify gone: the service returned HTTP 404: no_service; check the contents of/,
     );
     await abort(recovery);
-    await until(() => got.length === 2);
-    const actions = got.map(({ body }) => [body['event_action'], body['dedup_key']]);
-    const key = `cpr/alerted/${recovery.firstExecutionRunId}`;
-    assert.deepEqual(actions, [
-      ['trigger', key],
-      ['resolve', key],
-    ]);
   });
 
   it('get no delayed approval request after the run has ended', async () => {
@@ -201,7 +192,7 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     assert.deepEqual(new Set(late), new Set(['decision-needed']));
   });
 
-  it('have no alert left open by a notification that was still in flight when the run ended', async () => {
+  it('have no alert left open by a trigger that was still in flight when the fault cleared', async () => {
     const held: ServerResponse[] = [];
     await add(
       'slow',
@@ -212,10 +203,20 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
       'pagerduty',
     );
     const { cluster } = recoveries.host(brokenCluster('raced', { notify: ['slow'] }));
-    const recovery = await recoveries.start(cluster);
+    const report = (at: string, faults: object[]) =>
+      recoveries.temporal.client.workflow.signalWithStart('Incident', {
+        workflowId: `incident/${cluster.name}`,
+        taskQueue: runbookQueue,
+        args: [{ cluster: cluster.name }],
+        signal: 'update',
+        signalArgs: [
+          { check: { at, source: 'schedule', faults, critical: [], runbooks: [], unreachableNodes: [] } },
+        ],
+      });
     const got = receivers['slow']?.got ?? [];
+    await report('1970-01-01T00:00:00.000Z', [{ code: 'SchedulerDown', headline: 'no scheduler' }]);
     await until(() => got.length === 1);
-    await abort(recovery);
+    await report('1970-01-01T00:05:00.000Z', []);
     await until(() => got.length === 3);
     const actions = got.map(({ body }) => body['event_action']);
     assert.deepEqual(actions, ['trigger', 'resolve', 'resolve']);
@@ -248,12 +249,7 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     await add('chat', respondWith(200), 'slack');
     const { client } = recoveries.temporal;
     const sending = ['a', 'b', 'c'].map(async (node) => {
-      const notice = faultFound(
-        'paced',
-        { code: 'NodeUnreachable', node, headline: node, since: '' },
-        [],
-        '',
-      );
+      const notice = faultFound('paced', { code: 'NodeUnreachable', node, headline: node, since: '' }, '');
       const args = [{ notice, names: ['chat'] }];
       const handle = await client.workflow.start('Notification', {
         workflowId: notice.id,

@@ -231,7 +231,9 @@ function outage(expired: Found[], observation: Observation): Occurrence {
 function describe(found: Found[], { at }: Observation): { sentence: string; evidence: Evidence[] } {
   const expiry = (one: Found) => {
     const leftMs = endOf(one) - Date.parse(at);
-    return leftMs < 0 ? `expired ${describeSpan(-leftMs)} ago` : `expires in ${describeSpan(leftMs)}`;
+    if (leftMs < 0) return `expired ${describeSpan(-leftMs)} ago`;
+    // An alert is read days after it was written.
+    return `expires in ${describeSpan(leftMs)}, on ${new Date(endOf(one)).toJSON()?.slice(0, 10)}`;
   };
   const first = found[0]!;
   const more =

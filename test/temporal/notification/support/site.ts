@@ -9,6 +9,7 @@ import { workflowBundle } from '../../../../worker/bundle.ts';
 import { loadInventory } from '../../../../worker/config/inventory.ts';
 import { type RunningWorkers, startWorkers } from '../../../../worker/run-worker.ts';
 import { type HealthCheckResult, triggeredCheckId } from '../../../../workflows/messages.ts';
+import { alertsAfter } from '../../../support/pagerduty.ts';
 import { type Receiver, respondWith, startReceiver } from '../../../support/receiver.ts';
 import { until } from '../../support/processes.ts';
 import { startTestTemporal, type TestTemporal } from '../../support/temporal.ts';
@@ -86,11 +87,18 @@ export function practiceSite(clusters: Record<string, object>, globalKeys: objec
         await until(() => events().length >= expected.length).catch(() => {});
         assert.deepEqual(events(), expected);
       },
-      /** Waits until PagerDuty has these alerts, each as the event that opened it and its state. */
+      /** Waits until PagerDuty has these alerts, each as its severity and its state. */
       async expectAlerts(...expected: string[]) {
         await until(() => String(alertsIn(pager, name)) === String(expected)).catch(() => {});
         assert.deepEqual(alertsIn(pager, name), expected);
       },
+      /** Waits until an alert has been updated with this text. */
+      untilAlertSays: (text: RegExp) =>
+        until(() =>
+          pager.got.some(
+            ({ body }) => String(body['dedup_key']).includes(`/${name}/`) && text.test(JSON.stringify(body)),
+          ),
+        ),
       async alert() {
         await gateway().requestHealthCheck(name, 'alertmanager');
         return await resultOf(triggeredCheckId(name));
@@ -126,15 +134,8 @@ export function practiceSite(clusters: Record<string, object>, globalKeys: objec
   };
 }
 
-/** As the Events API v2 documents it: a trigger joins the open alert with its key, and otherwise opens one. */
 function alertsIn({ got }: Receiver, cluster: string): string[] {
-  const alerts: { key: unknown; event: string; isOpen: boolean }[] = [];
-  for (const { dedup_key: key, event_action: action, payload } of got.map(({ body }) => body)) {
-    if (!String(key).startsWith(`cpr/${cluster}/`)) continue;
-    const open = alerts.find((alert) => alert.key === key && alert.isOpen);
-    if (action === 'resolve' && open) open.isOpen = false;
-    if (action === 'trigger' && !open)
-      alerts.push({ key, event: (payload as { class: string }).class, isOpen: true });
-  }
-  return alerts.map(({ event, isOpen }) => `${event} ${isOpen ? 'open' : 'resolved'}`);
+  return alertsAfter(got.map(({ body }) => body))
+    .filter(({ key }) => key.startsWith(`cpr/${cluster}/`))
+    .map(({ state }) => state);
 }
