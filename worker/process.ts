@@ -5,6 +5,7 @@ import { exists } from '../lib/files.ts';
 import { workflowBundle, type WorkflowBundle } from './bundle.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
 import { keepTokensRenewed } from './credentials/renew-token.ts';
+import { sendHeartbeats } from './dead-mans-switch.ts';
 import { loadRunbooks } from './load-runbooks.ts';
 import { type Logger, temporalLogger } from './logger.ts';
 import { type Endpoint, openEndpoint } from './metrics/endpoint.ts';
@@ -106,7 +107,9 @@ async function serve(
   if (signal.aborted) stop();
   void keepTokensRenewed(options);
   const ended = new AbortController();
-  const former = serveFormerQueues(settings, clusters, AbortSignal.any([signal, ended.signal]));
+  const serving = AbortSignal.any([signal, ended.signal]);
+  const former = serveFormerQueues(settings, clusters, serving);
+  void sendHeartbeats(settings, serving);
   await workers.finished.finally(() => {
     ended.abort();
     return former;
@@ -147,6 +150,7 @@ export async function unreadableFiles(inventory: Inventory): Promise<string[]> {
       unreadable(inventory, `clusters.${name}.approvers.allowedSigners`, approvers?.allowedSigners),
       unreadable(inventory, `clusters.${name}.approvers.revoked`, approvers?.revoked),
     ]),
+    unreadable(inventory, 'heartbeat', inventory.heartbeat),
     ...Object.entries(inventory.notify ?? {}).map(([name, { kind, file }]) =>
       unreadable(inventory, `notify.${name}.${kind}`, file),
     ),

@@ -1,23 +1,14 @@
 import { Client, type WorkflowExecutionInfo } from '@temporalio/client';
-import pLimit from 'p-limit';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import type { RunState } from '../../domain/run/run.ts';
-import {
-  type HealthCheckResult,
-  pauseWorkflowId,
-  recoveryWorkflowId,
-  stateQuery,
-} from '../../workflows/messages.ts';
-import { type CheckRef, listScheduledChecks, readCheckResult } from '../temporal/scheduled-checks.ts';
+import { pauseWorkflowId, recoveryWorkflowId, stateQuery } from '../../workflows/messages.ts';
+import { createCheckResultReader } from '../temporal/check-results.ts';
 import type { ServingWorker } from './readiness.ts';
 
 const secondsOf = (time: string | undefined) => (time === undefined ? 0 : Date.parse(time) / 1000);
 
 /** Half of Prometheus's default scrape timeout. */
 const READ_MS = 5000;
-
-/** After a restart, the results of a whole fleet are unread. */
-const CONCURRENT_READS = 16;
 
 const query = `ExecutionStatus = 'Running' AND (RunbookPhase IN ('waiting-for-approval', 'blocked') OR (WorkflowType = 'Brake' AND IncidentState = 'paused'))`;
 
@@ -118,41 +109,6 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
       await connection.withDeadline(Date.now() + READ_MS, read);
     }
     return await registry.metrics();
-  };
-}
-
-/** The scheduled health checks of one cluster. */
-interface Checks {
-  /** 0 if paused. */
-  everyMs: number;
-  /** The result of the latest completed check. */
-  newest: HealthCheckResult | undefined;
-}
-
-/** Caches each result, so a scrape between two checks needs only one call for all clusters. */
-function createCheckResultReader(): (
-  client: Client,
-  clusters: ReadonlySet<string>,
-) => Promise<Map<string, Checks>> {
-  const read = new Map<string, { runId: string; result: HealthCheckResult }>();
-  const newestOf = async (client: Client, cluster: string, runs: CheckRef[]) => {
-    for (const run of runs) {
-      const known = read.get(cluster);
-      if (known?.runId === run.runId) break;
-      const result = await readCheckResult(client, client.options.namespace, run).catch(() => undefined);
-      if (!result) continue;
-      read.set(cluster, { runId: run.runId, result });
-      break;
-    }
-    return read.get(cluster)?.result;
-  };
-  return async (client, clusters) => {
-    const ours = [...(await listScheduledChecks(client))].filter(([cluster]) => clusters.has(cluster));
-    const found = pLimit(CONCURRENT_READS).map(ours, async ([cluster, { schedule, scheduled }]) => {
-      const everyMs = schedule.paused ? 0 : schedule.everyMs;
-      return [cluster, { everyMs, newest: await newestOf(client, cluster, scheduled) }] as const;
-    });
-    return new Map(await found);
   };
 }
 

@@ -1,0 +1,62 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from '@temporalio/client';
+import { messageOf } from '../activities/failure.ts';
+import { deliver } from '../activities/notify/deliver.ts';
+import type { WorkersOptions } from './run-worker.ts';
+import { type Checks, createCheckResultReader } from './temporal/check-results.ts';
+
+const EVERY_MS = 30_000;
+/** Allows for a slow check, on top of one that is missed. */
+const GRACE_MS = 60_000;
+const MAX_NAMED = 5;
+
+type Options = Pick<WorkersOptions, 'inventory' | 'connection' | 'namespace'> & {
+  logger: Record<'info' | 'warn', (line: string) => unknown>;
+};
+
+/**
+ * Calls the inventory's `heartbeat` URL for as long as scheduled checks complete. It covers the clusters of other
+ * workers too, because this worker's calls would otherwise hide their outage.
+ */
+export async function sendHeartbeats(
+  { inventory, connection, namespace, logger }: Options,
+  signal: AbortSignal,
+  everyMs = EVERY_MS,
+): Promise<void> {
+  const { heartbeat: file } = inventory;
+  if (file === undefined) return;
+  const client = new Client({ connection, namespace });
+  const clusters = new Set(Object.keys(inventory.clusters));
+  const read = createCheckResultReader();
+  const beat = async () => {
+    const checks = await client.withDeadline(Date.now() + EVERY_MS, () => read(client, clusters));
+    const reason = reasonToWithhold(checks, Date.now());
+    if (reason === undefined)
+      await deliver({ kind: 'json', file }, () => [{ event: 'heartbeat' }], { signal });
+    return reason;
+  };
+  let logged: string | undefined = '';
+  while (!signal.aborted) {
+    const reason = await beat().catch(messageOf);
+    if (reason !== logged && !signal.aborted) {
+      if (reason === undefined) logger.info('Sending heartbeats');
+      else logger.warn(`No heartbeat was sent: ${reason}`);
+    }
+    logged = reason;
+    await sleep(everyMs, undefined, { signal }).catch(() => {});
+  }
+}
+
+/** A check that finds a fault has completed. One that could not observe at all, at no cost, has not. */
+export function reasonToWithhold(checks: Map<string, Checks>, now: number): string | undefined {
+  const scheduled = [...checks].filter(([, { everyMs, hasStarted }]) => everyMs > 0 && hasStarted);
+  if (scheduled.length === 0) return 'no scheduled health check is running. Run `cpr schedule list`';
+  const overdue = scheduled.flatMap(([cluster, { everyMs, newest }]) =>
+    newest && newest.cost.milliseconds > 0 && now - Date.parse(newest.at) <= 2 * everyMs + GRACE_MS
+      ? []
+      : cluster,
+  );
+  if (overdue.length === 0) return undefined;
+  const more = overdue.length > MAX_NAMED ? ` and ${overdue.length - MAX_NAMED} more` : '';
+  return `the health checks of ${overdue.slice(0, MAX_NAMED).join(', ')}${more} are not completing. Run \`cpr doctor\``;
+}
