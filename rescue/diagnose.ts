@@ -2,11 +2,10 @@ import { observeControlPlane } from '../activities/cluster/observe-control-plane
 import { observeEtcd } from '../activities/etcd/observe/observe-etcd.ts';
 import { canAssess } from '../domain/cluster/etcd/assessment/assess.ts';
 import { type Reading, timedOut } from '../domain/cluster/reading.ts';
-import { verdictOf } from '../domain/diagnosis/checks.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import { diagnose } from '../domain/diagnosis/diagnose.ts';
 import { hasMemberProblem, unreachableIn } from '../domain/diagnosis/findings/etcd/member-problems.ts';
-import { whatChanged } from '../domain/diagnosis/what-changed.ts';
+import { resultOf } from '../domain/diagnosis/result.ts';
 import { withoutSecrets } from '../worker/secrets.ts';
 import type { HealthCheckResult } from '../workflows/messages.ts';
 import type { DiscoveredCluster } from './session.ts';
@@ -34,11 +33,7 @@ export async function diagnoseCluster(
   const findings = diagnose(observation, open, etcd);
   const milliseconds = Math.ceil(performance.now() - startedAt);
   return withoutSecrets({
-    cluster: cluster.name,
-    at: observation.at,
-    ...verdictOf(observation, findings),
-    findings,
-    ...whatChanged(observation, findings),
+    ...resultOf(observation, findings, etcd),
     ...(canAssess(etcd) && { etcd: {} }),
     cost: { ...observation.cost, milliseconds, ...(deadline.aborted && { cutShort: timedOut }) },
   });

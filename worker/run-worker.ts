@@ -1,4 +1,5 @@
 import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker';
+import { withRoutineChecks } from '../activities/cluster/routine-check.ts';
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/decide/index.ts';
 import { runHistoryActivities } from '../activities/temporal/activities.ts';
@@ -48,7 +49,10 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
       await Worker.create({
         ...common(options, version),
         taskQueue,
-        activities: touch,
+        activities: {
+          ...touch,
+          observeControlPlane: withRoutineChecks(options.activities.observeControlPlane),
+        },
         interceptors: { activity: [limitChecks(), ...guards(clusters)] },
         // More than a cluster ever uses, so the activities of unresponsive clusters cannot take all slots of a queue.
         maxConcurrentActivityTaskExecutions: 10 * clusters.length,

@@ -1,22 +1,14 @@
-import {
-  continueAsNew,
-  isCancellation,
-  patched,
-  setHandler,
-  sleep,
-  upsertMemo,
-  workflowInfo,
-} from '@temporalio/workflow';
+import { continueAsNew, isCancellation, patched, setHandler, sleep } from '@temporalio/workflow';
+import type { RoutineCheck } from '../activities/cluster/routine-check.ts';
 import type { RecoveryHistory } from '../activities/temporal/recovery-history.ts';
 import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
 import type { Observation, ObservationCost } from '../domain/cluster/observation.ts';
 import { known, type Reading, timedOut, unknown } from '../domain/cluster/reading.ts';
-import { verdictOf } from '../domain/diagnosis/checks.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import { type CheckedFindings, severityOf, unhealthySince } from '../domain/diagnosis/since.ts';
-import { whatChanged } from '../domain/diagnosis/what-changed.ts';
+import { resultOf } from '../domain/diagnosis/result.ts';
+import { repairsOnlyWarnings } from '../domain/incidents/check-summary.ts';
 import { watchdogId } from '../domain/overrides/override.ts';
 import { recoveryWorkflowId } from '../domain/run/run.ts';
 import { chooseRunbook } from '../domain/runbooks/choose-runbook.ts';
@@ -25,13 +17,18 @@ import { observeMembers, sightingToStore } from './health-check/observe-members.
 import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
 import { reportToIncident } from './health-check/report.ts';
 import {
+  isScheduled,
+  isScheduledAndHealthy,
+  markHealthy,
+  mayRecord,
+  sinceIn,
+} from './health-check/scheduled.ts';
+import {
   calledAgainSignal,
   clusterQueue,
   type HealthCheckInput,
   type HealthCheckResult,
-  healthCheckScheduleId,
-  type HealthyCheck,
-  healthyMemo,
+  pauseWorkflowId,
 } from './messages.ts';
 import { decisions, labelled, observeBriefly, runHistory } from './temporal/activities.ts';
 import { badRequest, describeFailure } from './temporal/failures.ts';
@@ -48,32 +45,36 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   const request = readInput(input);
   const { cluster } = request;
   const triggers = listenForTriggers(request);
-  const result = await check(request);
+  const at = new Date().toISOString();
+  const seen = await observeCluster(request);
+  const routine = 'result' in seen ? seen : undefined;
+  const result: HealthCheckResult = 'result' in seen ? seen.result : await check(request, seen, at);
   countHealthCheck(result);
   Object.assign(result, sinceIn(result));
   await reportToIncident(request, result);
-  const pauseReading = await readBrake(cluster);
+  const pauseReading = routine?.pause ?? (await readBrake(cluster));
   if (pauseReading.state !== 'off') result.paused = pausedBy(pauseReading, result.at);
-  markIfHealthy(result);
+  if (isScheduledAndHealthy(result) && (routine ?? patched('healthy-memo'))) markHealthy(result);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
   return triggers.again && !result.recovery ? recheckAfterDebounce(request) : result;
 }
 
-async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
+async function check(
+  request: HealthCheckInput,
+  observation: Observation | Failed,
+  at: string,
+): Promise<HealthCheckResult> {
   const { cluster, withinMs } = request;
-  const at = new Date().toISOString();
-  const seen = await observeCluster(request);
-  if ('failed' in seen)
+  if ('failed' in observation)
     return {
       cluster,
       at,
       healthy: false,
       verdict: 'unhealthy',
-      findings: [clusterUnreachable(cluster, seen.failed)],
+      findings: [clusterUnreachable(cluster, observation.failed)],
       cost: zeroCost,
     };
 
-  const { observation } = seen;
   const deadlineMs = Date.parse(at) + (withinMs ?? Infinity);
   const leftMs = deadlineMs - Date.now();
   const [history, etcd] = await Promise.all([readHistory(cluster), observeMembers(observation, leftMs)]);
@@ -83,13 +84,8 @@ async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
     { ...observations, open },
   ]);
   const result: HealthCheckResult = {
-    cluster,
-    at: observation.at,
-    ...verdictOf(observation, findings),
-    findings,
-    ...whatChanged(observation, findings),
+    ...resultOf(observation, findings, etcd),
     ...sightingToStore(etcd),
-    ...(observation.backups?.latest.known && { backups: observation.backups.latest.value }),
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
   if (Date.now() >= deadlineMs) result.cost = { ...result.cost, cutShort: timedOut };
@@ -118,7 +114,8 @@ async function tryPropose(
   if (!history.known)
     return { notProposed: `Could not determine whether a recovery is open: ${history.why}` };
   try {
-    return await proposeRecovery(observations, choice, history.value, request);
+    const isWarning = repairsOnlyWarnings(choice.runbook.name, findings);
+    return await proposeRecovery(observations, { ...choice, isWarning }, history.value, request);
   } catch (error) {
     if (isCancellation(error)) throw error;
     const { message } = describeFailure(error);
@@ -147,28 +144,25 @@ async function readHistory(cluster: string): Promise<Reading<RecoveryHistory>> {
   }
 }
 
+interface Failed {
+  failed: string;
+}
+
 /** An unresponsive cluster is reported as a finding rather than waited for; the next check tries again. */
 async function observeCluster({
   cluster,
   withinMs,
-}: HealthCheckInput): Promise<{ observation: Observation } | { failed: string }> {
+}: HealthCheckInput): Promise<Observation | RoutineCheck | Failed> {
   try {
-    return { observation: await observeBriefly(cluster, `Observe ${cluster}`, withinMs, mayRecord(cluster)) };
+    return await observeBriefly(cluster, `Observe ${cluster}`, {
+      ...(withinMs !== undefined && { withinMs }),
+      ...(mayRecord(cluster) && { mayRecord: true }),
+      ...(isScheduled(cluster) && { routine: { pause: pauseWorkflowId(cluster) } }),
+    });
   } catch (error) {
     if (isCancellation(error)) throw error;
     return { failed: describeFailure(error).message };
   }
-}
-
-function isScheduled(cluster: string): boolean {
-  return workflowInfo().workflowId.startsWith(healthCheckScheduleId(cluster));
-}
-
-/** A master's own probes can pass during an outage that its configuration causes. */
-function mayRecord(cluster: string): boolean {
-  return (
-    isScheduled(cluster) && !previousCheck(cluster)?.findings.some(({ severity }) => severity === 'critical')
-  );
 }
 
 const zeroCost: ObservationCost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
@@ -195,35 +189,6 @@ function readInput(input: unknown): HealthCheckInput {
       ...(forIncident === true && { forIncident }),
     };
   throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
-}
-
-/** When scheduled checks first found a problem this severe. Only scheduled checks have the previous result. */
-function sinceIn(result: HealthCheckResult): Pick<HealthCheckResult, 'since'> {
-  const before = previousCheck(result.cluster);
-  const since = before && unhealthySince(result, before);
-  return since === undefined ? {} : { since };
-}
-
-/** Validates the result, which may come from an older version. */
-function previousCheck(cluster: string): CheckedFindings | undefined {
-  const last = fieldsOf(workflowInfo().lastResult);
-  const { at, since, findings } = last ?? {};
-  if (last?.cluster !== cluster || typeof at !== 'string' || !Array.isArray(findings)) return undefined;
-  if (!findings.every((finding) => fieldsOf(finding))) return undefined;
-  return { at, findings, ...(typeof since === 'string' ? { since } : {}) };
-}
-
-/** Temporal lists memos but not results. With this one, `cpr status` reads a healthy fleet in one call. */
-function markIfHealthy(result: HealthCheckResult): void {
-  const { cluster, at, cost, backups } = result;
-  if (
-    !isScheduled(cluster) ||
-    !result.healthy ||
-    severityOf(result) !== 'healthy' ||
-    !patched('healthy-memo')
-  )
-    return;
-  upsertMemo({ [healthyMemo]: { cluster, at, cost, ...(backups && { backups }) } satisfies HealthyCheck });
 }
 
 /** `again`: another trigger arrived after this check started, so the check may have missed its cause. */

@@ -26,6 +26,8 @@ export interface CheckRates {
   bare: Rate;
   apiCalls: number;
   bytes: number;
+  /** What Temporal stores for one scheduled check. */
+  historyBytes: number;
   /** Findings from the remaining checks. Observations can fail on an overloaded machine. */
   findings: string[];
 }
@@ -63,6 +65,7 @@ export async function measureChecks(
     bare: rateOf(bareRounds, bareRounds.flatMap(({ done }) => done).length),
     apiCalls: calls.length,
     bytes: cost.bytes,
+    historyBytes: await environment.historyBytes(),
     findings: [...new Set(findings)],
   };
 }

@@ -85,7 +85,10 @@ function printShares(shares: readonly Share[]): void {
   }
 }
 
-export function printChecks(format: Format, { looks, bare, apiCalls, bytes, findings }: CheckRates): void {
+export function printChecks(
+  format: Format,
+  { looks, bare, apiCalls, bytes, historyBytes, findings }: CheckRates,
+): void {
   if (format === 'json') {
     console.log(JSON.stringify({ looks, bare, apiCalls, bytes, findings }, null, 2));
     return;
@@ -97,8 +100,13 @@ export function printChecks(format: Format, { looks, bare, apiCalls, bytes, find
   row(`its ${apiCalls} API calls without the worker`, bare.perSecond.toFixed(1), bare.processorMs.toFixed(0));
   const ratios = [bare.perSecond / looks.perSecond, looks.processorMs / bare.processorMs];
   row('ratio', ...(ratios.map((ratio) => ratio.toFixed(1)) as [string, string]));
+  row(
+    '  without the fake ssh processes',
+    '',
+    ((looks.processorMs - looks.childrenMs) / bare.processorMs).toFixed(1),
+  );
   console.log(`
-${(bytes / 1000).toFixed(0)} kB per check.${findings.length === 0 ? '' : ` Excludes checks that found ${findings.join(', ')}.`}
+A check reads ${(bytes / 1000).toFixed(0)} kB, and writes ${(historyBytes / 1000).toFixed(1)} kB of history.${findings.length === 0 ? '' : ` Excludes checks that found ${findings.join(', ')}.`}
 Real: the worker and its activities, the Temporal dev server, TLS, one process per node script. All share this machine.
 Fake: the clusters. One process serves all API servers, and a canned response replaces ssh and the nodes.`);
 }

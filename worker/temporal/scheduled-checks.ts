@@ -37,7 +37,11 @@ export async function listScheduledChecks({
   return found;
 }
 
-function checksOf({ spec, state, info }: ScheduleSummary): ScheduledChecks {
+export function checksOf({
+  spec,
+  state,
+  info,
+}: Pick<ScheduleSummary, 'spec' | 'state' | 'info'>): ScheduledChecks {
   const scheduled = info.recentActions.map(({ action: { workflow } }) => ({
     workflowId: workflow.workflowId,
     runId: workflow.firstExecutionRunId,

@@ -20,7 +20,7 @@ export interface Observations {
 /** Starts the recovery, or returns why not. A recovery that would be refused is not started. */
 export async function proposeRecovery(
   observations: Observations,
-  choice: Choice,
+  choice: Choice & { isWarning: boolean },
   history: RecoveryHistory,
   { propose, calledBy }: HealthCheckInput,
 ): Promise<Proposal> {
@@ -37,6 +37,7 @@ export async function proposeRecovery(
       ? { cluster, requester: 'health-check', origin: 'health-check' }
       : { cluster, requester: calledBy, origin: 'trigger' };
   if (node !== undefined) request.node = node;
+  if (choice.isWarning) request.warning = choice.finding.sentence;
   const why = await reasonNotToPropose(observations, request, choice, history);
   if (why !== undefined) return { notProposed: why };
   return propose ? await start(workflowId, request, choice) : {};

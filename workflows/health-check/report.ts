@@ -37,6 +37,7 @@ export async function reportToIncident(request: HealthCheckInput, result: Health
 
 function mayHaveNews({ calledBy }: HealthCheckInput, result: HealthCheckResult, source: Source): boolean {
   if (severityOf(result) === 'critical' || calledBy !== undefined || source === 'recheck') return true;
+  if (result.recovery) return true;
   return isFirst(source) || fieldsOf(workflowInfo().lastResult)?.incident === true;
 }
 

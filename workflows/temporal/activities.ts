@@ -6,8 +6,11 @@ import {
   proxyLocalActivities,
   sleep,
 } from '@temporalio/workflow';
+import type { ObserveOptions } from '../../activities/cluster/observe-control-plane.ts';
+import type { RoutineCheck, RoutineRequest } from '../../activities/cluster/routine-check.ts';
 import type { Activities } from '../../activities/contract.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
+import type { Observation } from '../../domain/cluster/observation.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { AnyDecisionInput, Runbook } from '../../domain/run/runbook.ts';
@@ -71,19 +74,18 @@ export function readPolicyOf(cluster: string, timeouts: ActivityOptions = {}) {
  * Reads only as much as a diagnosis needs, and gives up after a minute. Waiting for a busy worker does not count toward
  * that minute, because it says nothing about the cluster.
  */
-export async function observeBriefly(cluster: string, summary: string, withinMs?: number, mayRecord = false) {
+export function observeBriefly(cluster: string, summary: string): Promise<Observation>;
+export function observeBriefly(
+  cluster: string,
+  summary: string,
+  options: ObserveOptions & RoutineRequest,
+): Promise<Observation | RoutineCheck>;
+export async function observeBriefly(cluster: string, summary: string, options = {}) {
   for (;;) {
     try {
       return await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
         { ...labelled(summary), scheduleToCloseTimeout: '60s' },
-        [
-          {
-            cluster,
-            briefIfWell: true,
-            ...(withinMs !== undefined && { withinMs }),
-            ...(mayRecord && { mayRecord }),
-          },
-        ],
+        [{ cluster, briefIfWell: true, ...options }],
       );
     } catch (error) {
       if (describeFailure(error).type !== 'WorkerBusy') throw error;

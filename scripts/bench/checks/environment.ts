@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { stringify } from 'yaml';
+import { healthChecks } from '../../../client/temporal/checks/schedules.ts';
+import { poll } from '../../../lib/wait.ts';
 import { startTemporalServer } from '../../../worker/local-server/server.ts';
 import { type HealthCheckResult, healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import { workerFlags } from '../worker-flags.ts';
@@ -42,7 +44,34 @@ export async function openEnvironment(binary: string) {
     });
   };
   const kept = opened.move();
-  return { api, worker, look: runCheck, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return {
+    api,
+    worker,
+    look: runCheck,
+    historyBytes: () => scheduledHistoryBytes(client),
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+}
+
+/** A schedule adds its attributes and the previous result to a history, so this measures its second check. */
+async function scheduledHistoryBytes(client: Client): Promise<number> {
+  const cluster = clusterNamed(0);
+  const everyMs = 2000;
+  const schedule = await client.schedule.create({
+    scheduleId: healthChecks.idOf(cluster),
+    spec: { intervals: [{ every: everyMs }] },
+    state: { remainingActions: 2 },
+    ...healthChecks.optionsFor(cluster, everyMs),
+  });
+  const second = await poll(async () => (await schedule.describe()).info.recentActions[1]?.action.workflow, {
+    until: Boolean,
+    everyMs: 500,
+    timeoutMs: 60_000,
+  });
+  if (!second) throw new Error('The schedule did not start two health checks within a minute.');
+  const check = client.workflow.getHandle(second.workflowId);
+  await check.result();
+  return (await check.describe()).historySize ?? Number.NaN;
 }
 
 function clusterNamed(number: number): string {
