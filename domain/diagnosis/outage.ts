@@ -9,6 +9,7 @@ interface Checked {
 /** Worst first. */
 const outages: [FindingCode, string][] = [
   ['EtcdQuorumLost', 'API down'],
+  ['EtcdDataUnreadable', 'API down'],
   ['EtcdNoLeader', 'API down'],
   ['ApiUnreachable', 'API down'],
   ['ApiEndpointDown', 'API endpoint down'],
@@ -26,6 +27,11 @@ export function apiOutageOf({ findings }: Pick<Checked, 'findings'>): string | u
     ({ severity, code, cause }) => severity === 'critical' && (code !== 'ApiUnreachable' || cause),
   );
   return outages.find(([wanted]) => confirmed.some(({ code }) => code === wanted))?.[1];
+}
+
+/** Negative, and lowest for the worst kind of outage. */
+export function rankOfOutage(outage: string): number {
+  return outages.findIndex(([, text]) => text === outage) - outages.length;
 }
 
 /** Since when every check has found an outage. The cluster may have been critical for much longer. */

@@ -5,7 +5,7 @@ import { valueOf } from '../cluster/reading.ts';
 import { seesEtcdMembers } from '../platform/installation.ts';
 import type { ObservedMember } from './definition.ts';
 import type { Finding } from './finding.ts';
-import { canRead, clustersAmong, lacksLeader, observedMembers } from './findings/etcd/members.ts';
+import { canRead, clustersAmong, lacksLeader, observedMembers, quotaOf } from './findings/etcd/members.ts';
 import { type Part, type PartState, statesOf } from './part-states.ts';
 
 /**
@@ -99,10 +99,9 @@ function isVoting(member: ObservedMember): boolean | undefined {
 function databaseIn(members: ObservedMember[], { masters }: Observation): Pick<Overview, 'database'> {
   const [database] = members
     .flatMap(({ view }, index) => {
-      const { dbSizeBytes: bytes, dbQuotaBytes = 0 } = valueOf(view?.status) ?? {};
-      if (bytes === undefined) return [];
-      const manifest = valueOf(masters[index]?.kubelet)?.manifests.find(({ podName }) => podName === 'etcd');
-      const quotaBytes = dbQuotaBytes > 0 ? dbQuotaBytes : manifest?.etcdQuotaBytes;
+      const status = valueOf(view?.status);
+      if (!status) return [];
+      const [bytes, quotaBytes] = [status.dbSizeBytes, quotaOf(status, masters[index])];
       return quotaBytes === undefined ? { bytes } : { bytes, quotaBytes };
     })
     .toSorted((left, right) => usageOf(right) - usageOf(left) || right.bytes - left.bytes);
@@ -110,7 +109,7 @@ function databaseIn(members: ObservedMember[], { masters }: Observation): Pick<O
 }
 
 /** The share of the quota that is used, or 0 if the quota is unknown. */
-function usageOf({ bytes, quotaBytes = Infinity }: NonNullable<Overview['database']>): number {
+export function usageOf({ bytes, quotaBytes = Infinity }: NonNullable<Overview['database']>): number {
   return bytes / quotaBytes;
 }
 

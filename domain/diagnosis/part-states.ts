@@ -4,12 +4,12 @@ import type { Component } from '../cluster/programs.ts';
 import { timedOut, valueOf } from '../cluster/reading.ts';
 import type { ObservedMember } from './definition.ts';
 import type { Finding, FindingCode } from './finding.ts';
-import { lacksLeader } from './findings/etcd/members.ts';
+import { dataFaultOf, lacksLeader } from './findings/etcd/members.ts';
 import { faultOf, isUnitCrashLooping, respondsLocally, unitOf } from './programs.ts';
 
 export type Part = 'node' | 'kubelet' | 'etcd' | 'apiServer' | 'controllerManager' | 'scheduler';
 
-/** `running`: the kubelet responds, but without the API nothing shows that it works. `none`: not on this master. */
+/** `running`: it responds, but without the API nothing shows that it works. `none`: not on this master. */
 export type PartState =
   | 'healthy'
   | 'running'
@@ -20,6 +20,8 @@ export type PartState =
   | 'not ready'
   | 'unreachable'
   | 'no leader'
+  | 'no data'
+  | 'corrupt'
   | 'full'
   | 'unknown'
   | 'none';
@@ -36,13 +38,17 @@ export function statesOf(
     .map(({ code }) => code);
   const unlessFound = (state: PartState, faults: FindingCode[]) =>
     state === 'healthy' && faults.some((code) => codes.includes(code)) ? 'degraded' : state;
+  const controller = (component: Component) => {
+    const state = componentState(master, component);
+    return state === 'healthy' && !observation.api.known ? 'running' : state;
+  };
   return {
     node: unlessFound(nodeState(master), hostFaults),
     kubelet: kubeletState(master, observation),
     etcd: member ? unlessFound(memberState(member), etcdFaults) : 'none',
     apiServer: unlessFound(componentState(master, 'kube-apiserver'), ['ApiRequestsFailing']),
-    controllerManager: unlessFound(componentState(master, 'kube-controller-manager'), ['SignerDown']),
-    scheduler: unlessFound(componentState(master, 'kube-scheduler'), ['SchedulerDown']),
+    controllerManager: unlessFound(controller('kube-controller-manager'), ['SignerDown']),
+    scheduler: unlessFound(controller('kube-scheduler'), ['SchedulerDown']),
   };
 }
 
@@ -82,6 +88,8 @@ function kubeletState(master: MasterObservation, observation: Observation): Part
 
 function memberState(member: ObservedMember): PartState {
   const { view, health } = member;
+  const { cause } = dataFaultOf(member) ?? {};
+  if (cause) return cause === 'data-lost' ? 'no data' : 'corrupt';
   if (lacksLeader(member)) return 'no leader';
   if (valueOf(view?.alarms)?.some(({ type }) => type === 'NOSPACE')) return 'full';
   if (valueOf(view?.status)?.learner) return 'learner';

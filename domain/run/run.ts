@@ -1,6 +1,7 @@
 import type { ApprovalRequest, RecordedResponse } from '../approvals/approval.ts';
 import type { AuthoredMessage, VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
+import type { DiagnosisResult } from '../diagnosis/result.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy/policy.ts';
 import type { ReplaceChoices } from './replace-choices.ts';
@@ -80,6 +81,8 @@ export interface RunState {
   refusedCount: number;
   timeline: TimelineEntry[];
   verdict?: Verdict;
+  /** The diagnosis of the whole cluster after a repair. */
+  finalCheck?: DiagnosisResult;
   outcome?: Outcome;
 }
 

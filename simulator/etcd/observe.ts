@@ -113,7 +113,7 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
     return { self: nothing, members: nothing, status: nothing, read, reach: nothing, alarms: nothing };
   }
   const raftIndex = 90_120 - (model.masters[name]?.behind ?? 0);
-  const { fileBytes, inUseBytes } = spaceOn(model, name);
+  const { fileBytes, inUseBytes, quotaBytes } = spaceOn(model, name);
   const view = healthyView(name, model.members.indexOf(own), model.members.map(listed));
   knownValue(view.self).clusterId = model.clusterId;
   Object.assign(knownValue(view.status), {
@@ -123,7 +123,7 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
     dbSizeBytes: fileBytes,
     dbInUseBytes: inUseBytes,
     // Reported by etcd 3.6 and later.
-    ...(model.database && { dbQuotaBytes: model.database.quotaBytes }),
+    dbQuotaBytes: quotaBytes,
     learner: own.learner,
   });
   for (const peer of knownValue(view.reach))

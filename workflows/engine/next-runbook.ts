@@ -1,6 +1,7 @@
 import { patched } from '@temporalio/workflow';
 import { known } from '../../domain/cluster/reading.ts';
 import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
+import { resultOf } from '../../domain/diagnosis/result.ts';
 import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
 import { observeMembers } from '../health-check/observe-members.ts';
 import { decisions, labelled, observeBriefly } from '../temporal/activities.ts';
@@ -33,11 +34,13 @@ export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending>
   }
 }
 
-async function diagnose({ request: { cluster }, runId }: Run): Promise<Finding[]> {
+async function diagnose({ request: { cluster }, runId, state }: Run): Promise<Finding[]> {
   const observation = await observeBriefly(cluster, 'Check for other faults');
   const etcd = await observeMembers(observation);
   const open = known({ runs: [runId], leaseWatched: true }, 'this run');
-  return await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
+  const findings = await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
     { observation, open, ...(etcd && { etcd }) },
   ]);
+  state.finalCheck = resultOf(observation, findings, etcd);
+  return findings;
 }

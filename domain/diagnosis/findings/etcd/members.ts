@@ -1,6 +1,6 @@
 import { dataCorruptSignals, dataLostSignals } from '../../../cluster/etcd/assessment/signals.ts';
 import type { EtcdAlarm, EtcdObservation, MemberStatus } from '../../../cluster/etcd/observation.ts';
-import type { Observation } from '../../../cluster/observation.ts';
+import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
 import { sizeOf } from '../../../text.ts';
@@ -30,6 +30,15 @@ export function areMembersHealthy(members: ObservedMember[]): boolean {
     !members.some(({ view }) => valueOf(view?.alarms)?.length) &&
     clustersAmong(members).length < 2
   );
+}
+
+/** etcd reports its quota only from version 3.6. */
+export function quotaOf(
+  { dbQuotaBytes = 0 }: MemberStatus,
+  master: MasterObservation | undefined,
+): number | undefined {
+  if (dbQuotaBytes > 0) return dbQuotaBytes;
+  return valueOf(master?.kubelet)?.manifests.find(({ podName }) => podName === 'etcd')?.etcdQuotaBytes;
 }
 
 /** Deduplicates alarms, because every member reports all of them. */

@@ -8,7 +8,7 @@ import { loggedFact, ownErrorsOf } from '../../own-errors.ts';
 import { etcdOutages } from '../../possible-causes.ts';
 import { persistentErrorsOf } from '../../programs.ts';
 import { alertFacts, diskAlerts } from '../archive.ts';
-import { alarmsOf, sizeFacts } from './members.ts';
+import { alarmsOf, quotaOf, sizeFacts } from './members.ts';
 
 export const etcdSpaceFindings = {
   /** Reads succeed and writes fail, so `readyz` passes and Nodes stay Ready: their status cannot be updated. */
@@ -85,9 +85,9 @@ export const etcdSpaceFindings = {
       // A full database is reported as EtcdOutOfSpace.
       if (alarmsOf(context, 'NOSPACE').length > 0) return undefined;
       const standard = existing(context.observation.platform.clusterOperators) && openshiftQuota;
-      const large = context.members.flatMap(({ name, view }) => {
+      const large = context.members.flatMap(({ name, view }, index) => {
         const status = valueOf(view?.status);
-        const quota = status?.dbQuotaBytes ?? standard;
+        const quota = (status && quotaOf(status, context.observation.masters[index])) ?? standard;
         if (!status || quota === undefined) return [];
         return status.dbSizeBytes >= quotaWarningRatio * quota ? [{ name, status, quota }] : [];
       });
@@ -111,7 +111,7 @@ const fragmentedText = 'More than half of the file is free space, which defragme
 
 /** The warning threshold of OpenShift's `etcdDatabaseQuotaLowSpace` alert. */
 const quotaWarningRatio = 0.75;
-/** etcd before 3.6 does not report its quota. This is OpenShift's default, which `etcds/cluster` can raise. */
+/** For an unknown quota. This is OpenShift's default, which `etcds/cluster` can raise. */
 const openshiftQuota = 8 * 1024 ** 3;
 
 /** The kubelet has a valid certificate and reaches the API, but its Lease is stale. */
