@@ -27,8 +27,10 @@ export interface Gateway {
     cluster: string,
     options: WaitOptions & { check?: string | undefined },
   ): Promise<GatheredObservation>;
-  /** Health checks by cluster, in a few calls regardless of fleet size. Needs no worker. */
-  checks(): Promise<Map<string, ClusterChecks>>;
+  /** Which workers are not running. Never throws: a queue that cannot be described counts as served. */
+  missingWorkers(clusters: readonly string[]): Promise<MissingWorkers>;
+  /** The health checks of one cluster or of all, in a few calls regardless of fleet size. Needs no worker. */
+  checks(cluster?: string): Promise<Map<string, ClusterChecks>>;
   /** Of the latest `count` health checks, the scheduled ones that found no fault, by run ID. Needs no worker. */
   healthyChecks(count: number): Promise<Map<string, HealthyCheck>>;
   /** The latest health check result; undefined if there is none within retention. Needs no worker. */
@@ -86,6 +88,18 @@ export interface Gateway {
   isOpen(workflowId: string): Promise<boolean>;
   doctor: DoctorGateway;
   close(): Promise<void>;
+}
+
+/** In a larger fleet, calls for each cluster take too long. */
+export const MAX_ASKED_ONE_BY_ONE = 50;
+
+export interface MissingWorkers {
+  /** No worker runs workflows, which affects every cluster. */
+  workflows: boolean;
+  /** Those of the requested clusters that no worker serves. */
+  clusters: string[];
+  /** There are too many task queues, so only the shared ones were checked. */
+  isPartial?: true;
 }
 
 export interface TemporalTarget {

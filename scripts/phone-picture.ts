@@ -17,7 +17,7 @@ export async function photographPhone<T>(
   const screens = [await page.screenshot()];
   await page.getByLabel('Your name').fill('oncall');
   await page.getByLabel('To approve').fill(cluster);
-  await page.evaluate("document.getElementById('approvals').scrollIntoView(); scrollBy(0, -16)");
+  await page.evaluate("document.getElementById('dangerous').scrollIntoView(); scrollBy(0, -16)");
   screens.push(await page.screenshot());
   const approved = approve();
   await page.emulateMedia({ colorScheme: 'dark' });

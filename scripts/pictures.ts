@@ -8,6 +8,7 @@ import { processIo } from '../client/terminal/process-io.ts';
 import { approvalLink } from '../domain/pages/run-link.ts';
 import { terminalProgress } from '../lib/progress.ts';
 import { launchBrowser } from '../test/lab/support/browser.ts';
+import { photographCluster } from './cluster-picture.ts';
 import { photographPhone } from './phone-picture.ts';
 
 /** Uses the practice cluster to regenerate the README's terminal sessions and the screenshots in docs/pictures. */
@@ -23,8 +24,8 @@ await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) =>
     await transcriptOf(stage, `diagnose ${cluster}`),
     await transcriptOf(stage, `recover ${cluster}`),
   ];
-  const digest = await screenshotPlan(stage);
-  const link = approvalLink(stage.approvalPage, { cluster });
+  const { digest, runId } = await screenshotPlan(stage);
+  const link = approvalLink(stage.approvalPage, { cluster, runId });
   const approved = await photographPhone({ link, cluster, path: join(pictures, 'phone.png') }, () =>
     transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`),
   );
@@ -32,6 +33,11 @@ await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) =>
   await transcriptOf(stage, `practice break ${cluster} etcd-address-change`);
   const [etcdPlan = ''] = (await transcriptOf(stage, `recover ${cluster}`)).split('\nWaiting for');
   await writeSession('etcd session', [etcdPlan]);
+  await transcriptOf(stage, `reject ${cluster} --reason practice`);
+  await transcriptOf(stage, `practice break ${cluster} kubelet-config-edited`);
+  await transcriptOf(stage, `schedule set ${cluster}`);
+  await transcriptOf(stage, `recover ${cluster}`);
+  await photographCluster(approvalLink(stage.approvalPage, { cluster }), join(pictures, 'cluster.png'));
 });
 progress.say(`Wrote the pictures in ${pictures} and the sessions in README.md.`);
 
@@ -45,8 +51,11 @@ async function transcriptOf({ temporal, inventory }: DemoEnvironment, line: stri
   return shown;
 }
 
-/** Takes a screenshot of the plan awaiting approval, and returns the plan's short digest. */
-async function screenshotPlan({ temporal, cluster }: DemoEnvironment): Promise<string> {
+/** Takes a screenshot of the plan awaiting approval, and returns its short digest and its run. */
+async function screenshotPlan({
+  temporal,
+  cluster,
+}: DemoEnvironment): Promise<{ digest: string; runId: string }> {
   const gateway = await openGateway({ address: temporal.address, env: io.env });
   try {
     const run = await gateway.newestRun(cluster);
@@ -57,7 +66,7 @@ async function screenshotPlan({ temporal, cluster }: DemoEnvironment): Promise<s
     const page = await browser.openRun(run.workflowId, run.runId);
     await page.metadata('waiting for approval');
     await page.screenshot('run');
-    return digest.slice(0, SHORT_DIGEST);
+    return { digest: digest.slice(0, SHORT_DIGEST), runId: run.runId };
   } finally {
     await gateway.close();
   }

@@ -1,21 +1,19 @@
 import { readFile } from 'node:fs/promises';
 import type { Logger } from '../../worker/logger.ts';
-import { type Fleet, readFleet } from '../commands/status/fleet.ts';
-import { byUrgency, healthOf } from '../commands/status/health.ts';
 import { isFailure } from '../failure.ts';
 import { type Api, type ApiRequest, type ApiResponse, statusOf } from '../triggers/api.ts';
 import { networkOf, tokenBuckets } from '../triggers/limits.ts';
 import { refusalFrom } from '../triggers/refuse.ts';
+import { clusterList, latestChecks, showCluster } from './clusters.ts';
 import { createAccess } from './passkeys/access.ts';
 import { createSessions } from './passkeys/sessions.ts';
 import { enroll, signIn, signOut } from './passkeys/sign-in.ts';
 import { Refusal } from './refusal.ts';
-import { decide, downloadReport, showCluster, showRun } from './runs.ts';
-import { clustersView } from './views/clusters.ts';
+import { decide, downloadReport, showRun } from './runs.ts';
 import { errorView, layout, type View } from './views/layout.ts';
 import { enrollView, signInView } from './views/passkeys.ts';
 import { RUN_REFRESH_MS } from './views/run.ts';
-import { type Answer, type PageOptions, visibleClusters, type Visit } from './visit.ts';
+import type { Answer, PageOptions, Visit } from './visit.ts';
 
 type Handler = (visit: Visit, ...parts: string[]) => Answer | Promise<Answer>;
 type Route = [path: RegExp, handlers: { GET?: Handler; POST?: Handler }];
@@ -42,12 +40,6 @@ const securityHeaders = {
   'x-content-type-options': 'nosniff',
 };
 
-/** Reading takes at most a tenth of the time, however many people are looking. */
-const REUSE_FACTOR = 10;
-const MAX_REUSE_MS = 60_000;
-/** For this long after it is due, a reading is still shown while the next is under way. */
-const GRACE_MS = 30_000;
-
 /** The approval page. Every handler that shows or changes a cluster starts with `admit` or `visibleClusters`. */
 export function approvalPage(options: PageOptions, log: Logger): Api {
   const { inventory, origin, now } = options;
@@ -58,6 +50,7 @@ export function approvalPage(options: PageOptions, log: Logger): Api {
     now,
     warn: (text) => log.warn(text),
   });
+  const latestCheck = latestChecks();
   const routes: Route[] = [
     [/^\/$/, { GET: clusterList() }],
     [/^\/clusters\/([^/]+)\/?$/, { GET: showCluster }],
@@ -65,16 +58,17 @@ export function approvalPage(options: PageOptions, log: Logger): Api {
     [/^\/clusters\/([^/]+)\/runs\/([^/]+)\/report\.md$/, { GET: downloadReport }],
     [/^\/sign-in$/, { POST: rateLimited(signIn) }],
     [/^\/sign-out$/, { POST: signOut }],
-    [/^\/enroll$/, { GET: enrollView, POST: enroll }],
-    [/^\/assets\/(page\.css|page\.js|icon\.svg)$/, { GET: asset }],
+    [/^\/enroll$/, { GET: enrollView, POST: rateLimited(enroll) }],
+    [/^\/assets\/(page\.css|clusters\.css|page\.js|icon\.svg)$/, { GET: asset }],
   ];
   return {
     owns: (path) => /^\/($|(clusters|sign-in|sign-out|enroll|assets)(\/|$))/.test(path),
     isPublic: true,
+    userOf: ({ cookie }) => sessions.find(cookie)?.passkey.point.toString('hex'),
     refuse: (problem, sentence) => ({ status: statusOf[problem], headers: securityHeaders, body: sentence }),
     async handle(request, { connect }) {
       const session = sessions.find(request.headers.cookie);
-      const visit: Visit = { ...options, request, connect, sessions, access, session };
+      const visit: Visit = { ...options, request, connect, sessions, access, session, latestCheck };
       const response = await route(routes, visit).catch((error: unknown) => refuse(visit, error));
       const caller = visit.user === undefined ? {} : { caller: `${visit.user} (${request.caller})` };
       // An open page asks again every few seconds.
@@ -156,40 +150,4 @@ function requireOwnOrigin({ method, headers }: ApiRequest, origin: URL): void {
   const { 'sec-fetch-site': site = 'same-origin', 'content-type': type = '' } = headers;
   if (headers.origin !== origin.origin || site !== 'same-origin' || !/^application\/json(;|$)/.test(type))
     throw new Refusal(403, 'This request did not come from the approval page.');
-}
-
-type Reading = Fleet & { at: number; reuseUntil: number };
-
-/** Returns the handler of the list. All visitors share one reading of the fleet, which takes calls for each cluster. */
-function clusterList(): (visit: Visit) => Promise<View> {
-  let latest: Reading | undefined;
-  let reading: Promise<Reading> | undefined;
-
-  async function read({ connect, inventory, now }: Visit): Promise<Reading> {
-    const at = now();
-    const fleet = await readFleet(await connect(), Object.keys(inventory.clusters));
-    latest = { ...fleet, at, reuseUntil: now() + Math.min(MAX_REUSE_MS, REUSE_FACTOR * (now() - at)) };
-    return latest;
-  }
-
-  async function current(visit: Visit): Promise<Reading> {
-    if (latest && visit.now() < latest.reuseUntil) return latest;
-    reading ??= read(visit).finally(() => (reading = undefined));
-    const isSlow = latest && latest.reuseUntil - latest.at > REUSE_FACTOR * 1000;
-    if (!latest || !isSlow || visit.now() > latest.reuseUntil + GRACE_MS) return reading;
-    // If this fails for longer than the grace period, the visitor gets the error.
-    reading.catch(() => {});
-    return latest;
-  }
-
-  return async (visit) => {
-    const visible = await visibleClusters(visit);
-    const { clusters, missing, at } = await current(visit);
-    const rows = clusters
-      .filter(({ cluster }) => visible.has(cluster))
-      .map((status) => Object.assign(healthOf(status, visit.now()), status))
-      .sort(byUrgency);
-    // The reasons can name hosts, and clusters that the visitor may not see.
-    return clustersView({ rows, isIncomplete: missing.length > 0, at }, visit.request.query);
-  };
 }

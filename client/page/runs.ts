@@ -10,6 +10,7 @@ import { approvalLink } from '../../domain/pages/run-link.ts';
 import { shortRunId } from '../../domain/run/outcome/archived-report.ts';
 import type { AbortRequest, ResolveStep, RunState } from '../../domain/run/run.ts';
 import { SHORT_EXPIRY_MS } from '../approvals/statement.ts';
+import { rowOf } from '../commands/status/health.ts';
 import type { Gateway, RunRef, RunSummary } from '../gateway.ts';
 import { runPage } from '../runs/run-view.ts';
 import { followReset } from '../triggers/after-reset.ts';
@@ -51,21 +52,31 @@ async function findRun(
 export async function showRun(visit: Visit, cluster: string, runId: string): Promise<Answer> {
   const decider = await admit(visit, cluster);
   const { gateway, run } = await findRun(visit, cluster, runId);
+  const [details, workers] = await Promise.all([
+    run.status === 'RUNNING' ? readOpen(visit, gateway, run) : readClosed(gateway, run),
+    gateway.missingWorkers([cluster]),
+  ]);
   const links = { webUi: runPage(gateway.place, run), path: approvalLink('', run) };
-  if (run.status !== 'RUNNING') {
-    const { state, report } = await gateway.result(run);
-    return runView({ state, report, pause: { state: 'off' }, ...links }, decider, visit.now());
-  }
-  const [state, pause] = await Promise.all([gateway.state(run), gateway.pauses.read(cluster)]);
-  return runView({ state, pause, ...links }, decider, visit.now());
+  return runView({ ...details, ...links, noWorker: workers.clusters.length > 0 }, decider, visit.now());
 }
 
-/** Leads to the cluster's open run, or else to its line in the list. */
-export async function showCluster(visit: Visit, cluster: string): Promise<ApiResponse> {
-  await admit(visit, cluster);
-  const run = await (await visit.connect()).newestRun(cluster);
-  const location = run?.status === 'RUNNING' ? approvalLink('', run) : `/?q=${encodeURIComponent(cluster)}`;
-  return { status: 303, headers: { location } };
+async function readOpen(visit: Visit, gateway: Gateway, run: RunSummary) {
+  const { cluster } = run;
+  const [state, pause, check] = await Promise.all([
+    gateway.state(run),
+    gateway.pauses.read(cluster),
+    // A decision does not depend on the check.
+    visit.latestCheck(visit, cluster).catch(() => undefined),
+  ]);
+  return { state, pause, status: rowOf({ cluster, brake: pause, ...check, run, state }, visit.now()) };
+}
+
+async function readClosed(gateway: Gateway, run: RunSummary) {
+  const { state, report } = await gateway.result(run);
+  const runs =
+    state.outcome?.status === 'superseded' ? await gateway.recentRuns(run.cluster).catch(() => []) : [];
+  const successor = runs[runs.findIndex(({ runId }) => runId === run.runId) - 1];
+  return { state, report, pause: { state: 'off' } as const, successor };
 }
 
 export async function downloadReport(visit: Visit, cluster: string, runId: string): Promise<ApiResponse> {
@@ -83,7 +94,12 @@ type Decision = z.infer<typeof decisionBody>;
  * challenge, and the second brings the assertion. The server only encodes it: the cluster's worker verifies it.
  */
 export async function decide(visit: Visit, cluster: string, runId: string): Promise<ApiResponse> {
-  const { name, isSignedIn } = await admit(visit, cluster);
+  const { name, isSignedIn, mayDecide } = await admit(visit, cluster);
+  if (!mayDecide)
+    throw new Refusal(
+      403,
+      `You have read-only access to ${cluster}. Nothing was sent. Ask an approver to decide.`,
+    );
   const decision = parseBody(decisionBody, visit.request.body);
   const { gateway, run } = await findRun(visit, cluster, runId);
   if (run.status !== 'RUNNING') throw new Refusal(409, 'This run has ended. Nothing was sent.');

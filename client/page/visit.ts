@@ -1,4 +1,5 @@
 import type { Inventory } from '../../worker/config/inventory.ts';
+import type { LatestCheck } from '../commands/status/cluster.ts';
 import type { Gateway } from '../gateway.ts';
 import type { ApiRequest, ApiResponse } from '../triggers/api.ts';
 import type { Access } from './passkeys/access.ts';
@@ -20,6 +21,7 @@ export interface PageOptions {
 export interface Visit extends PageOptions {
   request: ApiRequest;
   connect: () => Promise<Gateway>;
+  latestCheck: (visit: Visit, cluster: string) => Promise<LatestCheck>;
   sessions: Sessions;
   access: Access;
   session: Session | undefined;
@@ -33,13 +35,13 @@ export function notSignedIn(): Refusal {
   return new Refusal(401, 'You are not signed in. Reload the page to sign in.');
 }
 
-/** Throws unless the visitor may see and act on the cluster. Does not reveal whether other clusters exist. */
+/** Throws unless the visitor may see the cluster. Does not reveal whether other clusters exist. */
 export async function admit(visit: Visit, cluster: string): Promise<Decider> {
   const { session, access, localUser, inventory } = visit;
-  const name = session && (await access.namesOf(session, cluster)).get(cluster);
-  if (name !== undefined) {
-    visit.user = name;
-    return { name, isSignedIn: true };
+  const user = session && (await access.usersOf(session, cluster)).get(cluster);
+  if (user) {
+    visit.user = user.name;
+    return { ...user, isSignedIn: true };
   }
   if (localUser === undefined) {
     if (!session) throw notSignedIn();
@@ -47,7 +49,8 @@ export async function admit(visit: Visit, cluster: string): Promise<Decider> {
       'it is not in the allowed-signers file, it has expired or is revoked, or there is no such cluster';
     throw new Refusal(403, `Your passkey has no access to ${cluster}: ${why}.`);
   }
-  if (Object.hasOwn(inventory.clusters, cluster)) return { name: localUser, isSignedIn: false };
+  if (Object.hasOwn(inventory.clusters, cluster))
+    return { name: localUser, isSignedIn: false, mayDecide: true };
   throw new Refusal(404, `Cluster ${cluster} is not in the inventory.`);
 }
 
@@ -59,7 +62,7 @@ export async function visibleClusters({
   inventory,
 }: Visit): Promise<Set<string>> {
   if (localUser !== undefined) return new Set(Object.keys(inventory.clusters));
-  const names = session && (await access.namesOf(session));
+  const names = session && (await access.usersOf(session));
   if (!names?.size) throw notSignedIn();
   return new Set(names.keys());
 }

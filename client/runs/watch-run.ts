@@ -5,6 +5,7 @@ import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import type { Context } from '../context.ts';
 import { type CommandFailure, failure, isFailure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
+import { describeNoWorker } from '../render/no-worker.ts';
 import {
   currentActivity,
   newEvents,
@@ -52,7 +53,7 @@ export async function watchRun(
         continue;
       }
       const isLast = polled.state.outcome !== undefined || until(polled.state);
-      await screen.show(polled.state, isLast);
+      await screen.show(polled.state, isLast, polled.noWorker);
       if (isLast) return polled.state;
     }
   } finally {
@@ -64,7 +65,7 @@ export async function watchRun(
 }
 
 interface Screen {
-  show(state: RunState, isLast: boolean): Promise<void>;
+  show(state: RunState, isLast: boolean, noWorker?: string): Promise<void>;
   /** Reports why the state is unavailable, once per reason. */
   trouble(sentence: string): void;
   close(): void;
@@ -90,15 +91,16 @@ function createTextScreen({ io }: Context, view: () => View, from: RunState | un
   const close = line.redraw(() =>
     [last ? liveText(last, view()) : '… loading', trouble && wrap(trouble)].filter(Boolean).join('\n'),
   );
+  const report = (sentence: string | undefined) => {
+    if (!io.live && sentence !== undefined && sentence !== trouble) line.printAbove(wrap(sentence));
+    trouble = sentence;
+  };
   return {
     close,
-    trouble(sentence) {
-      if (!io.live && sentence !== trouble) line.printAbove(sentence);
-      trouble = sentence;
-    },
-    async show(state, isLast) {
+    trouble: report,
+    async show(state, isLast, noWorker) {
       const lines = io.live ? permanentText(last, state, isLast, view()) : newEvents(last, state, view());
-      trouble = undefined;
+      report(isLast ? undefined : noWorker);
       last = state;
       if (lines.length > 0) line.printAbove(lines.join('\n'));
     },
@@ -121,7 +123,9 @@ function permanentText(before: RunState | undefined, state: RunState, isLast: bo
 }
 
 /** The state of a run, or why it is currently unavailable. The run continues either way. */
-type PollResult = { state: RunState } | { trouble: string };
+type PollResult = { state: RunState; noWorker?: string | undefined } | { trouble: string };
+
+const POLLS_PER_WORKER_CHECK = 20;
 
 /**
  * Polls a run until it finishes or `signal` is aborted. An unresponsive worker or server is reported, not thrown: the
@@ -133,11 +137,19 @@ async function* follow(
   pollMs: number,
   signal: AbortSignal,
 ): AsyncGenerator<PollResult> {
-  while (!signal.aborted) {
+  let noWorker: string | undefined;
+  for (let count = 0; !signal.aborted; count++) {
     const polled = await untilAborted(poll(gateway, run), signal);
     if (!polled) return;
-    yield polled;
+    yield { ...polled, noWorker };
     if ('state' in polled && polled.state.outcome) return;
+    // Any worker answers the query, but the run also needs one for its cluster.
+    if ('trouble' in polled) noWorker = undefined;
+    else if (noWorker !== undefined || count % POLLS_PER_WORKER_CHECK === 0) {
+      const missing = await untilAborted(gateway.missingWorkers([run.cluster]), signal);
+      const text = missing && describeNoWorker(missing);
+      noWorker = text && `${text.what}. ${text.next}`;
+    }
     await sleepUnlessAborted(pollMs, signal);
   }
 }

@@ -9,6 +9,7 @@ import { checkTemporal } from './connection/check-temporal.ts';
 import { connect, type ConnectOptions, type Session } from './connection/connect.ts';
 import { translated } from './connection/errors.ts';
 import { searchAttributeGateway } from './connection/search-attributes.ts';
+import { missingWorkers } from './missing-workers.ts';
 import { testNotifiers, undelivered } from './notifications.ts';
 import { listRuns, retainedWorkflowIds } from './runs/list-runs.ts';
 import { startAndWait } from './runs/messaging.ts';
@@ -32,7 +33,8 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       if (options.check === undefined) await requireWorkers(session, cluster, forWorkers, options.signal);
       return gather(session, cluster, options);
     },
-    checks: () => listChecks(session),
+    missingWorkers: (clusters) => missingWorkers(session, clusters),
+    checks: (cluster) => listChecks(session, cluster),
     healthyChecks: (count) => healthyChecks(session, count),
     latestCheckResult: (checks) => latestCheckResult(session, checks),
     async startRecovery(request, runbook) {

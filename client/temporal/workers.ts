@@ -10,7 +10,7 @@ import type { Session } from './connection/connect.ts';
 import { grpcCodes, isGrpcCode, translate, translated } from './connection/errors.ts';
 import { RESPONSE_TIMEOUT_MS, startAndWait, withinDeadline } from './runs/messaging.ts';
 
-type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
+export type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
 
 /** How long to wait for a newly started worker, which the server does not list immediately. */
 interface WorkerWait {
@@ -18,7 +18,7 @@ interface WorkerWait {
   everyMs: number;
 }
 
-const CONCURRENT_CALLS = 16;
+export const CONCURRENT_CALLS = 16;
 
 export const workerWait: WorkerWait = { forMs: 5000, everyMs: 250 };
 
@@ -120,7 +120,7 @@ async function pollersOf(
 }
 
 /** Asks a worker which clusters share a task queue. Its inventory decides that, not this machine's. */
-function sharedQueues(session: Session): Promise<ClustersByQueue> {
+export function sharedQueues(session: Session): Promise<ClustersByQueue> {
   const last = answers.get(session);
   if (last && performance.now() - last.at < VALID_MS) return last.queues;
   const queues = ask(session);

@@ -37,13 +37,16 @@ function renderList(changes: WhatChanged, view: View): string {
   );
   return joinNonEmpty([
     ...shown.map((item, index) =>
-      labeled(index === 0 ? 'Changed' : '', describe(item, view), view.style, diffOf(item, view)),
+      labeled(index === 0 ? 'Changed' : '', describeChange(item, view), view.style, diffOf(item, view)),
     ),
     labeled(shown.length === 0 ? 'Changed' : '', summary, view.style),
   ]);
 }
 
-function describeSources({ masters, items }: WhatChanged, { now, wide }: View): string[] {
+export function describeSources(
+  { masters, items }: WhatChanged,
+  { now, wide }: Pick<View, 'now' | 'wide'>,
+): string[] {
   const without = masters.filter(({ record }) => record.state === 'absent').map(({ node }) => node);
   const isExplained = wide || items.length === 0;
   return [
@@ -58,7 +61,7 @@ function describeSources({ masters, items }: WhatChanged, { now, wide }: View): 
   ];
 }
 
-function describe(change: Change, { now, wide }: View): string {
+export function describeChange(change: Change, { now, wide }: Pick<View, 'now' | 'wide'>): string {
   const when = change.at ? ` at ${formatTime(change.at, now)}` : '';
   if (change.kind === 'file') {
     const { node, path, isSymbolicLink } = change;

@@ -80,7 +80,7 @@ function stateOf({ healthy, verdict, checks = [], mustGather }: DisplayedResult)
 }
 
 function renderCause(first: Finding, { findings }: HealthCheckResult, style: Style): string {
-  const { sentence, consequences = [], working = [] } = first;
+  const { sentence, working = [] } = first;
   const elsewhere = findings.filter((one) => isCausedBy(one, first));
   return joinNonEmpty([
     labeled('Cause', sentence, style),
@@ -89,9 +89,13 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
       2,
       style,
     ),
-    labeled('Effects', joinAsSentence([...consequences, ...headlinesOf(elsewhere)], '; '), style),
+    labeled('Effects', effectsOf(first, elsewhere), style),
     labeled('Ruled out', joinAsSentence(working, ', '), style),
   ]);
+}
+
+export function effectsOf({ consequences = [] }: Finding, elsewhere: Finding[]): string {
+  return joinAsSentence([...consequences, ...headlinesOf(elsewhere)], '; ');
 }
 
 function joinAsSentence(parts: readonly string[], between: string): string {
@@ -103,7 +107,7 @@ function joinAsSentence(parts: readonly string[], between: string): string {
 }
 
 /** The most severe fault, unless `cpr recover` must fix another fault first. */
-function primaryFault({ findings }: HealthCheckResult, faults: Finding[]): Finding | undefined {
+export function primaryFault({ findings }: HealthCheckResult, faults: Finding[]): Finding | undefined {
   const [worst] = faults;
   if (!worst || 'page' in worst.remedy) return worst;
   const chosen = chooseRunbook(findings)?.finding;
@@ -175,7 +179,7 @@ function runbooksFor(findings: Finding[]): string {
 }
 
 /** Adds `--node` only if there is more than one candidate. */
-function commandFor(
+export function commandFor(
   { cluster: name, findings, mustGather }: DisplayedResult,
   { node, remedy }: Finding,
 ): string {
@@ -231,11 +235,15 @@ function namesOf(checks: Check[]): string {
 }
 
 /** Masters often log the same error, so errors that end alike are shown once. */
-function renderErrors(finding: Finding | undefined, count: number, style: Style): string {
+export function distinctErrors(finding: Finding | undefined): string[] {
   const distinct = Map.groupBy(finding?.errors ?? [], ({ fact }) => fact.replaceAll(/\d+/g, '').slice(-40));
-  return [...distinct.values()]
+  return [...distinct.values()].map(([error]) => error!.fact);
+}
+
+function renderErrors(finding: Finding | undefined, count: number, style: Style): string {
+  return distinctErrors(finding)
     .slice(0, count)
-    .map(([error]) => labeled('Error', shortened(error!.fact), style))
+    .map((error) => labeled('Error', shortened(error), style))
     .join('\n');
 }
 

@@ -7,8 +7,9 @@ import { failure } from '../../failure.ts';
 import type { Gateway, RunFilter, RunSummary } from '../../gateway.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { knownNames } from '../../render/known-names.ts';
+import { noWorkerData, renderNoWorker } from '../../render/no-worker.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
-import { table, WIDE, wrap } from '../../render/text.ts';
+import { joinNonEmpty, table, WIDE, wrap } from '../../render/text.ts';
 import { formatAge, formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { viewOf } from '../../runs/run-view.ts';
@@ -24,9 +25,13 @@ export async function showRuns(context: Context, filter: RunFilter): Promise<voi
   const runs = latest(found, limit).map((run) => Object.assign(run, { state: stateOf(run) }));
   const more = found.length > limit;
   const none = `No ${filter.open ? 'open ' : ''}recoveries found in ${describeTarget(gateway.place)}.`;
+  const open = runs.filter(({ status }) => status === 'RUNNING').map((run) => run.cluster);
+  const workers = await gateway.missingWorkers(cluster === undefined ? open : [cluster]);
+  const view = viewOf(context);
+  const list = runs.length === 0 ? wrap(none) : renderRuns(runs, cluster === undefined, view);
   await printResult(context, {
-    data: { runs, more },
-    text: () => (runs.length === 0 ? wrap(none) : renderRuns(runs, cluster === undefined, viewOf(context))),
+    data: { runs, more, ...noWorkerData(workers) },
+    text: () => joinNonEmpty([list, renderNoWorker(workers, view.style)], '\n\n'),
   });
   if (more) printNote(context, `\nThere are more than ${limit}. Use --limit to see them.`);
   if (runs.length > 0)
@@ -61,20 +66,26 @@ function stateOf({ status, incident = 'open', phase }: RunSummary): string {
   return incident === 'open' && phase === 'waiting-for-approval' ? phase : incident;
 }
 
-function renderRuns(
-  runs: (RunSummary & { state: string })[],
-  withCluster: boolean,
-  { now, wide }: View,
-): string {
+export function labelOfRun(run: RunSummary): string {
+  const state = stateOf(run);
+  return state === 'waiting-for-approval' ? 'needs approval' : labelOf(state);
+}
+
+function renderRuns(runs: RunSummary[], withCluster: boolean, { now, wide }: View): string {
   const head = ['RUN', 'AGE', 'STATE', 'RUNBOOK', ...(wide ? ['STARTED', 'DURATION'] : [])];
-  const rows = runs.map(({ runId, startedAt, closedAt, state, runbook, cluster }) => [
-    shortRunId(runId),
-    formatAge(startedAt, now),
-    state === 'waiting-for-approval' ? 'needs approval' : labelOf(state),
-    runbook,
-    ...(wide ? [formatTime(startedAt, 0), formatDuration(Number(closedAt ?? now) - Number(startedAt))] : []),
-    ...(withCluster ? [cluster] : []),
-  ]);
+  const rows = runs.map((run) => {
+    const { runId, startedAt, closedAt, runbook, cluster } = run;
+    return [
+      shortRunId(runId),
+      formatAge(startedAt, now),
+      labelOfRun(run),
+      runbook,
+      ...(wide
+        ? [formatTime(startedAt, 0), formatDuration(Number(closedAt ?? now) - Number(startedAt))]
+        : []),
+      ...(withCluster ? [cluster] : []),
+    ];
+  });
   // A name is never truncated, because it is the argument of the next command.
   return table(withCluster ? [...head, 'CLUSTER'] : head, rows, 2 * WIDE);
 }

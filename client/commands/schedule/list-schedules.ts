@@ -1,9 +1,10 @@
 import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
+import { noWorkerData, renderNoWorker } from '../../render/no-worker.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
 import { joinNonEmpty, oneLine, plural, table, WIDE, wrap } from '../../render/text.ts';
 import { formatAge } from '../../render/time.ts';
-import { printResult } from '../../terminal/output.ts';
+import { printResult, styleOf } from '../../terminal/output.ts';
 
 /** `orphaned`: the cluster has a schedule, but is not in the inventory. */
 const states = ['missing', 'orphaned', 'paused', 'active'] as const;
@@ -32,12 +33,14 @@ export async function listSchedules(context: Context): Promise<void> {
   rows.sort(
     (a, b) => states.indexOf(a.state) - states.indexOf(b.state) || a.cluster.localeCompare(b.cluster),
   );
+  const workers = await gateway.missingWorkers(rows.map(({ cluster }) => cluster));
+  const list =
+    rows.length === 0
+      ? [wrap(`No scheduled health checks found in ${describeTarget(gateway.place)}.`)]
+      : [renderRows(rows, context.io.now()), summary(rows)];
   await printResult(context, {
-    data: { schedules: rows },
-    text: () =>
-      rows.length === 0
-        ? wrap(`No scheduled health checks found in ${describeTarget(gateway.place)}.`)
-        : `${renderRows(rows, context.io.now())}\n\n${summary(rows)}`,
+    data: { schedules: rows, ...noWorkerData(workers) },
+    text: () => joinNonEmpty([...list, renderNoWorker(workers, styleOf(context))], '\n\n'),
   });
 }
 

@@ -1,6 +1,5 @@
 import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
-import type { RunState } from '../../../domain/run/run.ts';
 import {
   type HealthCheckResult,
   type HealthyCheck,
@@ -8,31 +7,25 @@ import {
   recoveryWorkflowId,
 } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
-import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
-import { stateOf } from '../../runs/find-run.ts';
-
-/** The status of one cluster, as recorded in Temporal. */
-export interface ClusterStatus {
-  cluster: string;
-  brake: PauseReading;
-  /** The latest recovery. */
-  run?: RunSummary;
-  state?: RunState;
-  /** The latest health check that has a result. */
-  look?: HealthCheckResult;
-  schedule?: ClusterChecks['schedule'];
-}
+import {
+  type ClusterChecks,
+  type Gateway,
+  MAX_ASKED_ONE_BY_ONE,
+  type MissingWorkers,
+  type RunSummary,
+} from '../../gateway.ts';
+import { type ClusterStatus, readRun } from './cluster.ts';
+import { wasNotInspected } from './health.ts';
 
 export interface Fleet {
   clusters: ClusterStatus[];
   /** Reasons why some data could not be read. */
   missing: string[];
+  workers: MissingWorkers;
 }
 
 const CLUSTER_CONCURRENCY = 16;
 const TIMEOUT_MS = 20_000;
-/** Asking about each cluster is never stale, but takes three calls for each. */
-const MAX_ASKED_ONE_BY_ONE = 50;
 
 /**
  * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster at
@@ -45,6 +38,7 @@ export async function readFleet(
   { brief = false } = {},
 ): Promise<Fleet> {
   const reader = createPartialReader(TIMEOUT_MS);
+  const asking = gateway.missingWorkers([]);
   const listing = Promise.all([
     reader.attempt(() => gateway.openRuns()),
     reader.attempt(() => gateway.checks()),
@@ -61,17 +55,38 @@ export async function readFleet(
   const scheduled = [...checks].flatMap(([cluster, { schedule }]) => (schedule ? [cluster] : []));
   const names = new Set([...known, ...openRuns.keys(), ...scheduled]);
   const mayExist = (workflowId: string) => ids?.has(workflowId) ?? true;
+  const serving = gateway.missingWorkers([...names]);
+  const forWorkflows = await asking;
   const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) => {
     const listed = { open: openRuns.get(cluster), checks: checks.get(cluster) };
     const passed = open && latestIfHealthy(listed.checks, healthy);
     return readCluster(gateway, reader, cluster, {
       ...listed,
       passed,
+      workers: forWorkflows,
       mayBePaused: mayExist(pauseWorkflowId(cluster)),
       needsLastRun: !passed && mayExist(recoveryWorkflowId(cluster)),
     });
   });
-  return { clusters, missing: reader.missing() };
+  const { isPartial, ...workers } = await serving;
+  const more = isPartial ? (await gateway.missingWorkers(overdue(clusters, checks))).clusters : [];
+  const silent = clusters.flatMap(({ cluster, noWorker }) => (noWorker ? cluster : []));
+  const unserved = new Set([...workers.clusters, ...more, ...silent]);
+  for (const status of clusters) if (unserved.has(status.cluster)) status.noWorker = true;
+  return { clusters, missing: reader.missing(), workers: { ...workers, clusters: [...unserved] } };
+}
+
+/** The clusters whose latest check has no result, oldest first. Only their queues are worth a call each. */
+function overdue(clusters: ClusterStatus[], checks: Map<string, ClusterChecks>): string[] {
+  const startOf = (cluster: string) => Date.parse(checks.get(cluster)?.lastAt ?? '') || 0;
+  return clusters
+    .filter(
+      ({ cluster, look }) =>
+        (look && wasNotInspected(look)) || startOf(cluster) > (look ? Date.parse(look.at) : 0),
+    )
+    .map(({ cluster }) => cluster)
+    .sort((one, other) => startOf(one) - startOf(other))
+    .slice(0, MAX_ASKED_ONE_BY_ONE);
 }
 
 function latestIfHealthy(
@@ -89,6 +104,7 @@ interface Listed {
   checks: ClusterChecks | undefined;
   /** The latest check, if it is known to have found no fault. */
   passed: HealthCheckResult | undefined;
+  workers: MissingWorkers;
   mayBePaused: boolean;
   needsLastRun: boolean;
 }
@@ -97,20 +113,17 @@ async function readCluster(
   gateway: Gateway,
   reader: PartialReader,
   cluster: string,
-  { open, checks, passed, mayBePaused, needsLastRun }: Listed,
+  { open, checks, passed, workers, mayBePaused, needsLastRun }: Listed,
 ): Promise<ClusterStatus> {
   const [pause, run, lastCheck] = await Promise.all([
     mayBePaused ? readPause(gateway, reader, cluster) : neverPaused,
     open ?? (needsLastRun ? reader.attempt(() => gateway.newestRun(cluster)) : undefined),
     passed ?? (checks && reader.attempt(() => gateway.latestCheckResult(checks))),
   ]);
-  // Without a worker the run's details are unavailable; its status line reports that.
-  const state = run && (await stateOf(gateway, run).catch(() => undefined));
   return {
     cluster,
     brake: pause,
-    ...(run ? { run } : {}),
-    ...(state ? { state } : {}),
+    ...(await readRun(gateway, run, workers)),
     ...(lastCheck ? { look: lastCheck } : {}),
     ...(checks?.schedule ? { schedule: checks.schedule } : {}),
   };

@@ -1,13 +1,16 @@
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
+import { apiOutageOf, rankOfOutage } from '../../../domain/diagnosis/outage.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import type { ClusterStatus } from './fleet.ts';
+import type { ClusterStatus } from './cluster.ts';
 
 /** A cluster's health according to its latest health check. */
-export interface Health {
+interface Health {
   health: Severity | 'unknown';
   since?: string;
+  /** How the control plane fails its users, such as `API down`. */
+  outage?: string;
   /** A short cause, or why the health is unknown. Empty for a healthy cluster. */
   headline: string;
 }
@@ -18,19 +21,42 @@ export type StatusRow = ClusterStatus & Health;
 const STALE_AFTER_MS = 15 * 60_000;
 const MISSED_CHECKS = 3;
 
-export function healthOf(status: ClusterStatus, now: number): Health {
-  const { look, schedule } = status;
+export function rowOf(read: ClusterStatus, now: number): StatusRow {
+  const status = withFinalCheck(read);
+  return { ...status, ...healthOf(status, now) };
+}
+
+function withFinalCheck(status: ClusterStatus): ClusterStatus {
+  const { look, state } = status;
+  const final = state?.finalCheck;
+  if (!final || (look && Date.parse(look.at) > Date.parse(final.at))) return status;
+  return { ...status, look: final };
+}
+
+/** No worker was available, or the cluster is not in the worker's inventory. */
+export function wasNotInspected({ cost }: HealthCheckResult): boolean {
+  return cost?.milliseconds === 0;
+}
+
+function healthOf(status: ClusterStatus, now: number): Health {
+  const { look, schedule, noWorker } = status;
   if (!look) return unknown(schedule ? 'no check results yet' : 'no health check found');
-  // No worker was available, or the cluster is not in the worker's inventory.
-  if (look.cost?.milliseconds === 0) return unknown('could not be inspected');
+  if (wasNotInspected(look)) return unknown('could not be inspected');
   const found = causeHeadline(look);
   const recovered = recoveredSinceCheck(look, status);
   if (recovered) return unknown(recovered);
   if (now - Date.parse(look.at) > Math.max(STALE_AFTER_MS, MISSED_CHECKS * (schedule?.everyMs ?? 0)))
     return unknown(found === '' ? 'last seen healthy' : `last seen: ${found}`);
   if (look.verdict === 'inconclusive') return unknown('inconclusive: too few checks could run');
+  if (noWorker && found === '') return unknown('no worker; last seen healthy');
   const { since } = look;
-  return { health: severityOf(look), headline: found, ...(since === undefined ? {} : { since }) };
+  const outage = apiOutageOf(look);
+  return {
+    health: severityOf(look),
+    headline: found,
+    ...(since === undefined ? {} : { since }),
+    ...(outage && { outage }),
+  };
 }
 
 function unknown(headline: string): Health {
@@ -44,28 +70,45 @@ function causeHeadline({ findings }: HealthCheckResult): string {
   return first ? headlineOf(first) : '';
 }
 
-/** Describes a recovery that has changed the cluster since the health check, if any. */
+/** Describes a recovery that has changed the cluster since the health check, and has no final check. */
 function recoveredSinceCheck({ at }: HealthCheckResult, { run, state }: ClusterStatus): string | undefined {
   const { status, endedAt } = state?.outcome ?? {};
   const isRecovered = status === 'healed' || status === 'owed' || status === 'resolved';
-  if (!run || !isRecovered || Date.parse(endedAt ?? '') < Date.parse(at)) return undefined;
+  if (!run || state?.finalCheck || !isRecovered || Date.parse(endedAt ?? '') < Date.parse(at))
+    return undefined;
   return `${run.runbook} finished (${labelOf(status)}); not checked since`;
 }
 
 export const worstFirst = ['critical', 'warning', 'unknown', 'healthy'] as const;
 
-/** Sorts by severity, then by whether a person must act, then by name. An open recovery counts as critical. */
+/** Outages first, then by severity, by whether a person must act, and by name. */
 export function byUrgency(one: StatusRow, other: StatusRow): number {
   return (
     rankOf(one) - rankOf(other) ||
     Number(needsPerson(other)) - Number(needsPerson(one)) ||
+    Number(other.run?.status === 'RUNNING') - Number(one.run?.status === 'RUNNING') ||
     Number(wasUnhealthy(other)) - Number(wasUnhealthy(one)) ||
     one.cluster.localeCompare(other.cluster)
   );
 }
 
-function rankOf({ health, run }: StatusRow): number {
-  return run?.status === 'RUNNING' ? 0 : worstFirst.indexOf(health);
+function rankOf({ health, outage, run, look }: StatusRow): number {
+  if (run?.status !== 'RUNNING')
+    return outage === undefined ? worstFirst.indexOf(health) : rankOfOutage(outage);
+  // An open recovery shows that the fault remains, however old the check is. If no check saw it, it may be critical.
+  const lastSeen = look && apiOutageOf(look);
+  if (lastSeen !== undefined) return rankOfOutage(lastSeen);
+  return worstFirst.indexOf(look && severityOf(look) === 'warning' ? 'warning' : 'critical');
+}
+
+/** When a check first found the outage, or else a fault of this severity. */
+export function startOfFault({ outage, look, since }: StatusRow): string | undefined {
+  return outage === undefined ? since : look?.outageSince;
+}
+
+/** "etcd has lost quorum (API down)". */
+export function problemOf({ headline, outage }: StatusRow): string {
+  return outage === undefined ? headline : `${headline} (${outage})`;
 }
 
 function wasUnhealthy({ look }: ClusterStatus): boolean {
@@ -75,4 +118,14 @@ function wasUnhealthy({ look }: ClusterStatus): boolean {
 /** Whether the run is waiting for approval or for a decision about a failed step. */
 export function needsPerson({ state }: ClusterStatus): boolean {
   return state?.phase === 'waiting-for-approval' || state?.blocked !== undefined;
+}
+
+/** The check found nothing, but a recovery has been opened since, so it says nothing about that fault. */
+export function predatesOpenRun({ look, run }: ClusterStatus): boolean {
+  return (
+    run?.status === 'RUNNING' &&
+    look !== undefined &&
+    severityOf(look) === 'healthy' &&
+    Date.parse(look.at) < run.startedAt.getTime()
+  );
 }

@@ -5,19 +5,12 @@ import type { RunState } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { describeBackups } from '../../render/backups.ts';
+import { paint } from '../../render/overview.ts';
 import { currentActivity } from '../../render/run/run.ts';
-import {
-  joinNonEmpty,
-  PAGE_WIDTH,
-  plural,
-  type Style,
-  WIDE,
-  wrap,
-  wrapKeepingCode,
-} from '../../render/text.ts';
+import { joinNonEmpty, PAGE_WIDTH, plural, WIDE, wrap, wrapKeepingCode } from '../../render/text.ts';
 import { formatAge, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { needsPerson, type StatusRow, worstFirst } from './health.ts';
+import { needsPerson, problemOf, startOfFault, type StatusRow, worstFirst } from './health.ts';
 
 const NO_CLUSTERS = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';
 
@@ -64,25 +57,22 @@ function columns(state: string, since: string, lastCheck: string): string {
 }
 
 function renderRow(row: StatusRow, view: View): string {
-  const { cluster, health, headline, look, since } = row;
-  const ages = [since, look?.at].map((at) => (at === undefined ? undefined : formatAge(at, view.now)));
+  const { cluster, health, headline, look } = row;
+  const ages = [startOfFault(row), look?.at].map((at) =>
+    at === undefined ? undefined : formatAge(at, view.now),
+  );
   const first = columns(health, ages[0] ?? '-', ages[1] === undefined ? '-' : `${ages[1]} ago`);
   const indent = ' '.repeat(head.length);
   const width = view.wide ? WIDE : PAGE_WIDTH;
   const [title, ...details] = [
-    headline === '' ? cluster : `${cluster}: ${withLocalTimes(headline, view.now)}`,
+    headline === '' ? cluster : `${cluster}: ${withLocalTimes(problemOf(row), view.now)}`,
     ...detailsOf(row, view),
   ];
   const text = [
     wrapKeepingCode(title, indent, width, first),
     ...details.map((detail) => wrapKeepingCode(detail, `${indent}  `, width)),
   ].join('\n');
-  return `${paint(health, view.style)}${text.slice(health.length)}`;
-}
-
-function paint(health: StatusRow['health'], style: Style): string {
-  const colors = { critical: style.red, warning: style.yellow, unknown: style.yellow, healthy: style.green };
-  return colors[health](health);
+  return `${paint(health, health, view.style)}${text.slice(health.length)}`;
 }
 
 function whyNoRecovery({
@@ -104,7 +94,7 @@ function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, vi
   return details.filter((detail) => detail !== '');
 }
 
-function pausedBy(pauseReading: PauseReading): string {
+export function pausedBy(pauseReading: PauseReading): string {
   switch (pauseReading.state) {
     case 'off':
       return '';

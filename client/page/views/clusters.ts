@@ -1,11 +1,19 @@
 import { labelOf } from '../../../domain/pages/labels.ts';
-import { clock, plain } from '../../../domain/pages/markdown.ts';
+import { clock } from '../../../domain/pages/markdown.ts';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
-import { needsPerson, type StatusRow, worstFirst } from '../../commands/status/health.ts';
+import {
+  needsPerson,
+  problemOf,
+  startOfFault,
+  type StatusRow,
+  worstFirst,
+} from '../../commands/status/health.ts';
+import { quorumFigure } from '../../render/overview.ts';
 import { plural } from '../../render/text.ts';
-import { formatRelative, withLocalTimes } from '../../render/time.ts';
+import { formatAge } from '../../render/time.ts';
+import { healthBadge, incompleteNotice, noWorkerNotice, prose } from './health.ts';
 import { type Content, type Html, html } from './html.ts';
-import { badge, notice, statusBadge, type View } from './layout.ts';
+import { badge, statusBadge, type View } from './layout.ts';
 
 const PAGE_SIZE = 50;
 const REFRESH_MS = 10_000;
@@ -19,24 +27,32 @@ export interface ClusterList {
 }
 
 const filters = new Map<string, (row: StatusRow) => boolean>([
+  ['outage', ({ outage }) => outage !== undefined],
   ['waiting', needsPerson],
   ...worstFirst.map((health) => [health, (row: StatusRow) => row.health === health] as const),
 ]);
+
+const filterNames: Record<string, string> = {
+  '': 'in all',
+  outage: 'with an outage',
+  waiting: 'waiting for a person',
+};
 
 /** `query` has `q` (part of a name or cause), `show` (a filter) and `page`. */
 export function clustersView({ rows, isIncomplete, at }: ClusterList, query: URLSearchParams): View {
   const q = query.get('q')?.trim() ?? '';
   const show = query.get('show') ?? '';
-  const found = rows.filter(({ cluster, headline }) =>
-    `${cluster} ${headline}`.toLowerCase().includes(q.toLowerCase()),
+  const found = rows.filter((row) =>
+    `${row.cluster} ${problemOf(row)}`.toLowerCase().includes(q.toLowerCase()),
   );
   const shown = found
     .filter(filters.get(show) ?? (() => true))
-    // The link to prod-1 must not bury it under prod-10 to prod-199.
+    // A search for prod-1 must not bury it under prod-10 to prod-199.
     .sort((one, other) => Number(other.cluster === q) - Number(one.cluster === q));
   const pages = Math.max(1, Math.ceil(shown.length / PAGE_SIZE));
   const page = Math.min(pages, Math.max(1, Math.trunc(Number(query.get('page'))) || 1));
   const items = shown.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE).map((row) => item(row, at));
+  const unserved = rows.filter(({ noWorker }) => noWorker).map(({ cluster }) => cluster);
   const sections = [
     html`<section id="search">
       <h1>Clusters</h1>
@@ -50,15 +66,16 @@ export function clustersView({ rows, isIncomplete, at }: ClusterList, query: URL
           autocapitalize="none"
           spellcheck="false"
         />
+        <input type="hidden" name="show" value="" />
         <button>Search</button>
       </form>
     </section>`,
-    isIncomplete &&
-      notice('missing', 'warning', 'Temporal did not answer every request, so this list is incomplete.'),
+    unserved.length > 0 && noWorkerNotice({ workflows: unserved.length === rows.length, clusters: unserved }),
+    isIncomplete && incompleteNotice,
     filterLinks(found, q, show),
-    html`<ul id="clusters" class="clusters">
-      ${items.length > 0 ? items : html`<li>No cluster matches. <a href="/">Show all</a>.</li>`}
-    </ul>`,
+    items.length > 0
+      ? table(items)
+      : html`<p id="clusters" class="panel">No cluster matches. <a href="/">Show all</a>.</p>`,
     pages > 1 && pageLinks({ q, show }, page, pages),
     html`<p id="updated" class="quiet">
       ${plural(shown.length, 'cluster')}, worst first, as of ${clock(new Date(at).toISOString())} UTC.
@@ -70,7 +87,7 @@ export function clustersView({ rows, isIncomplete, at }: ClusterList, query: URL
 function filterLinks(rows: StatusRow[], q: string, current: string): Html {
   const link = (show: string, count: number) =>
     html`<a id="show-${show}" href="${addressOf({ q, show })}" aria-current="${String(show === current)}"
-      >${count} ${show === 'waiting' ? 'waiting for a person' : show || 'in all'}</a
+      >${count} ${filterNames[show] ?? show}</a
     >`;
   const links = [...filters].map(([show, matches]) => {
     const { length } = rows.filter(matches);
@@ -89,36 +106,55 @@ function pageLinks(search: Record<string, string>, page: number, pages: number):
   </nav>`;
 }
 
+/** Keeps an empty `show`, because a name alone leads to that cluster's page. */
 function addressOf(parameters: Record<string, string>): string {
-  return `/?${new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== '')).toString()}`;
+  const kept = Object.entries(parameters).filter(([name, value]) => value !== '' || name === 'show');
+  return `/?${new URLSearchParams(kept).toString()}`;
+}
+
+function table(items: Html[]): Html {
+  const names = ['Cluster', 'State', 'For', 'Cause', 'etcd', 'Recovery', 'Checked'];
+  return html`<table id="clusters" class="clusters">
+    <thead>
+      <tr>
+        ${names.map((name) => html`<th scope="col">${name}</th>`)}
+      </tr>
+    </thead>
+    <tbody>
+      ${items}
+    </tbody>
+  </table>`;
 }
 
 function item(row: StatusRow, now: number): Html {
-  const { cluster, health, headline, look, brake } = row;
-  const facts = [
-    look && `Checked ${formatRelative(look.at, now)}`,
-    row.schedule?.paused === true && 'health checks are paused',
-    brake.state !== 'off' && 'recoveries are paused',
-  ].filter((fact) => typeof fact === 'string');
-  const reason = row.run?.status === 'RUNNING' ? undefined : look?.notProposed;
-  return html`<li>
-    <div class="row">
-      <h2>${cluster}</h2>
-      ${badge(health, health)}
-    </div>
-    ${headline !== '' && html`<p>${plain(withLocalTimes(headline, now))}</p>`}
-    ${reason !== undefined && html`<p class="quiet">No recovery proposed: ${plain(withLocalTimes(reason, now))}</p>`}
-    ${facts.length > 0 && html`<p class="quiet">${facts.join(' · ')}</p>`} ${runLine(row)}
-  </li>`;
+  const { cluster, health, headline, look, brake, schedule } = row;
+  const since = startOfFault(row);
+  const quorum = health === 'unknown' ? undefined : look?.overview?.quorum;
+  const notes = [
+    schedule?.paused === true && html`<small>Health checks are paused</small>`,
+    brake.state !== 'off' && html`<small>Recoveries are paused</small>`,
+  ];
+  const cells = Object.entries({
+    state: healthBadge(row),
+    since: since && formatAge(since, now),
+    cause: [prose(headline, now), notes],
+    members:
+      quorum &&
+      html`<span class="${quorumFigure(look?.overview).tone}">${quorum.healthy}/${quorum.voters}</span>`,
+    recovery: runLink(row),
+    checked: look && `${formatAge(look.at, now)} ago`,
+  });
+  return html`<tr>
+    <th scope="row"><a id="cluster-${cluster}" href="${approvalLink('', { cluster })}">${cluster}</a></th>
+    ${cells.map(([name, content]) => html`<td class="${name}">${content}</td>`)}
+  </tr>`;
 }
 
-function runLine({ cluster, run, state }: StatusRow): Content {
+function runLink({ cluster, run, state }: StatusRow): Content {
   if (!run) return undefined;
-  const link = (text: Content) =>
-    html`<a id="run-${cluster}" class="run" href="${approvalLink('', run)}"
-      >${text}<span class="unseen"> in ${cluster}</span></a
-    >`;
-  if (run.status !== 'RUNNING')
-    return link(`Last recovery: ${labelOf(state?.outcome?.status ?? run.status.toLowerCase())}`);
-  return link([run.runbook, ' ', state ? statusBadge(state) : badge('unknown', 'No worker is responding')]);
+  const open = state ? statusBadge(state) : badge('unknown', 'Open, not responding');
+  const closed = `Last recovery: ${labelOf(state?.outcome?.status ?? run.status.toLowerCase())}`;
+  return html`<a id="run-${cluster}" href="${approvalLink('', run)}"
+    >${run.status === 'RUNNING' ? open : closed}<span class="unseen"> in ${cluster}</span></a
+  >`;
 }

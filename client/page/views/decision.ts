@@ -2,17 +2,18 @@ import { type ApprovalRequest, effectiveResponses } from '../../../domain/approv
 import { sameName } from '../../../domain/approvals/input.ts';
 import { type BlockedStep, isAbortable, type RunState } from '../../../domain/run/run.ts';
 import { sentenceCase } from '../../../domain/text.ts';
-import { describeChoices } from '../../render/run/steps.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
 import type { Choice } from '../choices.ts';
 import { type Content, type Html, html } from './html.ts';
-import { formError } from './layout.ts';
+import { formError, withCode } from './layout.ts';
 import { signInForm } from './passkeys.ts';
 
 /** Who is looking. Without a sign-in, which is possible only on loopback, `name` is only a suggestion. */
 export interface Decider {
   name: string;
   isSignedIn: boolean;
+  /** False for read-only access. */
+  mayDecide: boolean;
 }
 
 /**
@@ -22,11 +23,15 @@ export interface Decider {
 export function decisionForm(state: RunState, decider: Decider): Content {
   const { outcome, blocked, gate, phase } = state;
   if (outcome) return undefined;
+  if (!decider.mayDecide)
+    return html`<p id="read-only" class="card unknown">
+      Signed in as ${decider.name}, with read-only access. An approver must decide.
+    </p>`;
   if (blocked) return decisionSection(state, decider, blocked.nonce, resolveFields(state, blocked));
   if (gate && phase === 'waiting-for-approval')
     return decisionSection(state, decider, gate.nonce, approvalFields(state, gate, decider));
   if ((phase !== 'acting' && phase !== 'verifying') || !isAbortable(state)) return undefined;
-  const fields = html`<p>${describeChoices(state).abort}</p>
+  const fields = html`<p>${abortEffect(state)}</p>
     ${reasonField()}${formError}${button('stop', 'Abort the recovery', 'danger')}`;
   return html`<details id="stop">
     <summary id="stop-summary">Abort the recovery</summary>
@@ -35,7 +40,7 @@ export function decisionForm(state: RunState, decider: Decider): Content {
 }
 
 function decisionSection(state: RunState, decider: Decider, nonce: string, fields: Html): Html {
-  return html`<section id="decision" data-request="${nonce}" aria-label="Your decision">
+  return html`<section id="decision" class="panel" data-request="${nonce}" aria-label="Your decision">
     ${form(state, decider, nonce, fields)}
   </section>`;
 }
@@ -78,14 +83,27 @@ function approvalFields(
     </p>`;
 }
 
-function resolveFields(state: RunState, { choices }: BlockedStep): Html {
-  const descriptions = describeChoices(state);
+function resolveFields(state: RunState, { choices, skipMeans }: BlockedStep): Html {
+  const effects = {
+    retry: 'Runs the failed step again.',
+    skip: `Continues without this step${skipMeans ? `: ${skipMeans.replace(/\.$/, '')}` : ''}.`,
+    abort: abortEffect(state),
+  };
   const kinds = { retry: 'primary', skip: '', abort: 'danger' };
-  const buttons = choices.map((choice) => [
-    choice !== 'retry' && html`<p>${descriptions[choice]}</p>`,
-    button(choice, sentenceCase(choice), kinds[choice]),
-  ]);
-  return html`${reasonField()}${formError}${buttons}`;
+  const blocks = choices.map(
+    (choice) =>
+      html`<div class="choice" role="group" aria-labelledby="effect-${choice}">
+        ${button(choice, sentenceCase(choice), kinds[choice])}
+        <p id="effect-${choice}">${withCode(effects[choice])}</p>
+      </div>`,
+  );
+  return html`${reasonField()}${formError}${blocks}`;
+}
+
+function abortEffect({ pastPointOfNoReturn: past }: RunState): string {
+  return past?.abortMeans
+    ? `Stops here, which means that ${past.abortMeans}.`
+    : 'Rolls back the reversible changes and stops.';
 }
 
 function reasonField(label = 'Reason (required)'): Html {

@@ -12,7 +12,7 @@ export interface View {
   refreshMs?: number | undefined;
 }
 
-export type Tone = 'critical' | 'warning' | 'unknown' | 'healthy' | 'active';
+export type Tone = 'outage' | 'critical' | 'warning' | 'unknown' | 'healthy' | 'active';
 
 const tones: Partial<Record<OutcomeStatus, Tone>> = {
   healed: 'healthy',
@@ -29,13 +29,25 @@ export function notice(id: string, tone: Tone, content: Content): Html {
   return html`<section id="${id}" class="card ${tone}">${content}</section>`;
 }
 
+export function folded(id: string, name: string, content: Content): Html {
+  return html`<details id="${id}">
+    <summary id="${id}-summary">${name}</summary>
+    ${content}
+  </details>`;
+}
+
+/** Shows text in backticks as code. */
+export function withCode(text: string): Content {
+  return text.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : html`<code>${part}</code>`));
+}
+
 /** Where the script shows why a form was refused. */
 export const formError = html`<p class="error" role="alert"></p>`;
 
 export function errorView(title: string, sentence: string, refreshMs?: number): View {
   const sections = html`<section id="error">
     <h1>${title}</h1>
-    <p>${sentence}</p>
+    <p>${withCode(sentence)}</p>
   </section>`;
   return { title, sections, refreshMs };
 }
@@ -50,6 +62,7 @@ export function layout({ title, sections, refreshMs }: View, isSignedIn: boolean
         <title>${title} · cpr</title>
         <link rel="icon" href="/assets/icon.svg" />
         <link rel="stylesheet" href="/assets/page.css" />
+        <link rel="stylesheet" href="/assets/clusters.css" />
         <script type="module" src="/assets/page.js"></script>
       </head>
       <body>

@@ -29,8 +29,10 @@ function labelCells(tokens: Token[]): void {
   let names: string[] = [];
   let column = 0;
   for (const [index, token] of tokens.entries()) {
-    if (token.type === 'table_open') names = [];
-    else if (token.type === 'tr_open') column = 0;
+    if (token.type === 'table_open') {
+      names = [];
+      token.attrSet('class', 'records');
+    } else if (token.type === 'tr_open') column = 0;
     else if (token.type === 'th_open') names.push(tokens[index + 1]?.content ?? '');
     else if (token.type === 'td_open') token.attrSet('data-label', names[column++] ?? '');
   }

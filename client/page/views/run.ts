@@ -4,25 +4,25 @@ import { formatUtc } from '../../../domain/notifications/text.ts';
 import { clock, paragraphs, safe } from '../../../domain/pages/markdown.ts';
 import { driftBlock, evidenceTable, pausedText } from '../../../domain/pages/parts.ts';
 import { diffBlock, planNotes, planTable, shortHashes } from '../../../domain/pages/plan-text.ts';
+import { approvalLink } from '../../../domain/pages/run-link.ts';
 import { briefOf, endingOf } from '../../../domain/pages/run-summary.ts';
-import { isDangerous, summaryOf, titleOf } from '../../../domain/pages/summaries.ts';
+import { summaryOf, titleOf } from '../../../domain/pages/summaries.ts';
 import { changesBeforeReset } from '../../../domain/run/outcome/run-effects.ts';
-import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
-import type { RunState, StepState } from '../../../domain/run/run.ts';
-import {
-  abortText,
-  dangerLabel,
-  describeMissingApprovals,
-  timeLeft,
-  undoLabel,
-} from '../../render/run/plan.ts';
-import { stepDuration, titleOfStep, waitingLines } from '../../render/run/steps.ts';
+import type { RunState } from '../../../domain/run/run.ts';
+import { predatesOpenRun, type StatusRow } from '../../commands/status/health.ts';
+import type { RunSummary } from '../../gateway.ts';
+import { describeMissingApprovals, timeLeft } from '../../render/run/plan.ts';
 import { type Decider, decisionForm } from './decision.ts';
+import { fact } from './findings.ts';
+import { lastingHealth, noWorkerNotice, overviewSection } from './health.ts';
 import { type Content, type Html, html } from './html.ts';
-import { notice, statusBadge, statusOf, type View } from './layout.ts';
+import { folded, notice, statusBadge, statusOf, type View, withCode } from './layout.ts';
 import { markdown } from './markdown.ts';
+import { dangerousSteps, stepList } from './steps.ts';
 
 export const RUN_REFRESH_MS = 2000;
+/** The next run starts just after a run is superseded, unless its requester gives up. */
+const SUCCESSOR_WAIT_MS = 60_000;
 
 export interface RunDetails {
   state: RunState;
@@ -33,49 +33,90 @@ export interface RunDetails {
   webUi: string | undefined;
   /** This run's path on the approval page. */
   path: string;
+  /** The cluster's current health. Only an open run has it. */
+  status?: StatusRow;
+  noWorker?: boolean;
+  /** The run that superseded this one. */
+  successor?: RunSummary | undefined;
 }
 
 /** What the reader must act on comes first, and everything that an approval covers is above its button or one tap away. */
 export function runView(run: RunDetails, decider: Decider, now: number): View {
-  const { state, report, webUi } = run;
-  const node = state.node !== undefined && state.node !== state.cluster && ` for ${state.node}`;
+  const { state, report, webUi, noWorker, successor } = run;
+  const { cluster, outcome } = state;
   const sections = [
-    html`<section id="heading">
-      <h1>${state.cluster}</h1>
-      <p class="quiet">${state.runbook}${node}</p>
-      <p id="status">${statusBadge(state)}</p>
-    </section>`,
-    state.outcome ? endedSections(run, now) : [pauseNotice(run), openSections(state, decider, now)],
+    heading(run, decider, now),
+    noWorker === true && noWorkerNotice({ workflows: false, clusters: [cluster] }),
+    outcome ? endedSections(run, now) : [pauseNotice(run), openSections(run, decider, now)],
     webUi !== undefined &&
       html`<p id="web-ui"><a id="web-ui-link" href="${webUi}">Open this run in Temporal</a></p>`,
   ];
-  const title = `${state.cluster}: ${statusOf(state).text}`;
-  return { title, sections, refreshMs: report === undefined ? RUN_REFRESH_MS : undefined };
+  const awaitsSuccessor =
+    outcome?.status === 'superseded' && !successor && now - Date.parse(outcome.endedAt) < SUCCESSOR_WAIT_MS;
+  const isLive = report === undefined || awaitsSuccessor || noWorker;
+  return {
+    title: `${cluster}: ${statusOf(state).text}`,
+    sections,
+    refreshMs: isLive ? RUN_REFRESH_MS : undefined,
+  };
 }
 
-function openSections(state: RunState, decider: Decider, now: number): Content {
+function heading({ state, status }: RunDetails, { mayDecide }: Decider, now: number): Html {
+  const { cluster, runbook, node = cluster, phase, outcome } = state;
+  const hasFault = !outcome && (status?.health === 'critical' || status?.health === 'warning');
+  return html`<section id="heading">
+    <h1><a id="cluster-link" href="${approvalLink('', { cluster })}">${cluster}</a></h1>
+    <p id="status">${hasFault && lastingHealth(status, now)} ${statusBadge(state)}</p>
+    <p class="row quiet">
+      <span>${runbook}${node !== cluster && ` for ${node}`}</span>
+      ${mayDecide && phase === 'waiting-for-approval' && html`<a id="to-steps" href="#steps">Steps and decision</a>`}
+    </p>
+  </section>`;
+}
+
+function openSections(
+  { state, status, noWorker = false }: RunDetails,
+  decider: Decider,
+  now: number,
+): Content {
   const { phase, plan } = state;
   const [form, steps] = [decisionForm(state, decider), stepList(state, now)];
+  const grid =
+    status?.look?.overview &&
+    !predatesOpenRun(status) &&
+    overviewSection(status.look, now, {
+      isOutdated: noWorker || status.health === 'unknown',
+      isCompact: true,
+    });
   const more = [planDetails(state), evidence(state)];
   if (phase === 'waiting-for-approval' && plan)
     return [
       changedPlan(state),
       summary(state),
-      dangerousSteps(plan),
+      grid,
+      steps,
+      dangerousSteps(plan, status?.outage === undefined ? 'warning' : 'critical'),
       approvals(state, now),
       form,
-      steps,
       more,
     ];
-  if (state.blocked) return [failedStep(state), form, steps, summary(state), more];
-  return [steps, form, summary(state), more];
+  if (state.blocked) return [failedStep(state), form, steps, grid, summary(state), more];
+  return [steps, form, grid, summary(state), more];
 }
 
-function endedSections({ state, report, path }: RunDetails, now: number): Content {
+function endedSections({ state, report, path, successor }: RunDetails, now: number): Content {
   // The report's first section is the summary.
   const rest = report?.slice(report.indexOf('\n## ') + 1);
   return [
-    html`<section id="summary" class="brief">
+    successor &&
+      notice(
+        'successor',
+        'active',
+        html`<p>
+          Superseded by <a id="successor-link" href="${approvalLink('', successor)}">${successor.runbook}</a>.
+        </p>`,
+      ),
+    html`<section id="summary" class="brief panel">
       <h2>Report</h2>
       ${markdown(paragraphs(endingOf(state), briefOf(state)))}
     </section>`,
@@ -83,21 +124,21 @@ function endedSections({ state, report, path }: RunDetails, now: number): Conten
       folded('report', 'Full report', markdown(rest)),
       html`<p id="download"><a id="download-link" href="${path}/report.md">Download the report</a></p>`,
     ],
+    state.finalCheck &&
+      overviewSection(state.finalCheck, now, { title: 'Masters after this run', isCompact: true }),
     stepList(state, now),
   ];
 }
 
-function summary({ plan, verdict }: RunState): Html {
+function summary({ plan, verdict, phase }: RunState): Html {
   if (!plan) return html`<p id="summary">${verdict?.because ?? 'There is no plan yet.'}</p>`;
+  // An approver reads the impact directly above the buttons instead.
   const { problem, plan: planned, impact } = summaryOf(plan);
-  const parts = Object.entries({ Cause: problem, Plan: planned, Impact: impact });
-  return html`<section id="summary">
-    ${parts.map(
-      ([name, text]) =>
-        text !== '' &&
-        html`<h2>${name}</h2>
-          <p>${text}</p>`,
-    )}
+  return html`<section id="summary" class="panel">
+    <dl class="facts">
+      ${fact('Cause', problem)} ${fact('Plan', planned)}
+      ${phase !== 'waiting-for-approval' && fact('Impact', impact)}
+    </dl>
   </section>`;
 }
 
@@ -137,7 +178,7 @@ function failedStep({ blocked, plan }: RunState): Content {
     'critical',
     html`<h2>Failed at ${clock(since)} UTC: ${plan ? titleOf(plan, stepId) : stepId}</h2>
       <p>${error} (<code>${errorType}</code>)</p>
-      <p>${advice.replaceAll('`', '')}</p>`,
+      <p>${withCode(advice)}</p>`,
   );
 }
 
@@ -168,74 +209,4 @@ function planDetails({ plan, digest = '' }: RunState): Content {
 function evidence({ verdict }: RunState): Content {
   const table = evidenceTable(verdict?.evidence ?? []);
   return table !== '' && folded('evidence', 'Evidence', markdown(table));
-}
-
-function folded(id: string, name: string, content: Content): Html {
-  return html`<details id="${id}">
-    <summary id="${id}-summary">${name}</summary>
-    ${content}
-  </details>`;
-}
-
-/** What `cpr approve` shows before it asks: each irreversible step in full. */
-function dangerousSteps(plan: Plan): Html {
-  const steps = plan.steps.map((step, index) => isDangerous(step) && stepDetails(step, index + 1));
-  if (!steps.some(Boolean))
-    return html`${markdown(diffBlock(plan))}
-      <p id="dangerous">No step is irreversible. ${abortText(plan)}</p>`;
-  const abort = abortText(plan);
-  return notice('dangerous', 'warning', [
-    html`<h2>${dangerLabel(plan)}</h2>`,
-    steps,
-    abort !== '' && html`<p>${abort}</p>`,
-  ]);
-}
-
-function stepDetails(step: PlanStep, number: number): Html {
-  const { sentence, changes, undo } = step;
-  return html`<p><strong>Step ${number}.</strong> ${shortHashes(sentence)}</p>
-    <ul class="changes">
-      ${changes.map(({ what, from, to }) => html`<li>${shortHashes(`${what}: ${from} → ${to}`)}</li>`)}
-      ${undo !== undefined && html`<li>${undoLabel(step)}: ${shortHashes(undo)}</li>`}
-    </ul>`;
-}
-
-const finished: StepState['state'][] = ['done', 'already-so', 'skipped'];
-
-const stateNames: Record<StepState['state'], string> = {
-  pending: 'not started',
-  running: 'running',
-  done: 'done',
-  'already-so': 'done',
-  blocked: 'failed',
-  skipped: 'not done',
-  undone: 'not done',
-};
-
-function stepList(state: RunState, now: number): Content {
-  const { steps, outcome } = state;
-  if (steps.length === 0) return undefined;
-  const done = steps.filter((step) => finished.includes(step.state)).length;
-  const hasStarted = steps.some((step) => step.state !== 'pending');
-  return html`<section id="steps">
-    <h2>${hasStarted ? `${done} of ${steps.length} steps done` : 'Steps'}</h2>
-    ${hasStarted && !outcome && html`<progress aria-label="Steps done" max="${steps.length}" value="${done}"></progress>`}
-    <ol class="steps">
-      ${steps.map((step) => stepItem(state, step, outcome ? Date.parse(outcome.endedAt) : now))}
-    </ol>
-  </section>`;
-}
-
-function stepItem(state: RunState, step: StepState, now: number): Html {
-  const planned = state.plan?.steps.find(({ id }) => id === step.id);
-  const isAhead = step.state === 'pending' && planned !== undefined && isDangerous(planned);
-  const notes = step.state === 'running' ? [step.note, ...waitingLines(step)] : [];
-  return html`<li class="${step.state}">
-    <span>
-      ${titleOfStep(state, step)}<span class="unseen">, ${stateNames[step.state]}</span>
-      ${isAhead && html`<small class="caution">${dangerLabel({ steps: [planned] })}</small>`}
-      ${notes.map((note) => note !== undefined && html`<small>${note}</small>`)}
-    </span>
-    <small>${step.state === 'blocked' ? 'failed' : stepDuration(step, now)}</small>
-  </li>`;
 }

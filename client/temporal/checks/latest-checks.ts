@@ -1,7 +1,9 @@
 import { fieldsOf } from '../../../domain/approvals/input.ts';
+import { outageSince } from '../../../domain/diagnosis/outage.ts';
 import { unhealthySince } from '../../../domain/diagnosis/since.ts';
 import {
   type CheckRef,
+  checksOf,
   listScheduledChecks,
   PAGE,
   readCheckResult,
@@ -9,18 +11,25 @@ import {
 import {
   type HealthCheckResult,
   type HealthyCheck,
+  healthCheckScheduleId,
   healthyMemo,
   triggeredCheckId,
 } from '../../../workflows/messages.ts';
 import type { ClusterChecks } from '../../gateway.ts';
 import type { Session } from '../connection/connect.ts';
-import { translated } from '../connection/errors.ts';
+import { hasName, translated } from '../connection/errors.ts';
+import { quoted } from '../runs/list-runs.ts';
 import { withinDeadline } from '../runs/messaging.ts';
 
-export async function listChecks(session: Session): Promise<Map<string, ClusterChecks>> {
+export async function listChecks(session: Session, only?: string): Promise<Map<string, ClusterChecks>> {
   const attempt = { place: session.place, cluster: '', doing: 'list the health checks' };
   const [schedules, diagnoses] = await translated(attempt, () =>
-    withinDeadline(session, () => Promise.all([listScheduledChecks(session.client), listDiagnoses(session)])),
+    withinDeadline(session, () =>
+      Promise.all([
+        only === undefined ? listScheduledChecks(session.client) : scheduleOf(session, only),
+        listDiagnoses(session, only),
+      ]),
+    ),
   );
   const clusters = new Map<string, ClusterChecks>(schedules);
   for (const [cluster, diagnosis] of diagnoses) {
@@ -29,14 +38,32 @@ export async function listChecks(session: Session): Promise<Map<string, ClusterC
   return clusters;
 }
 
+async function scheduleOf({ client }: Session, cluster: string): Promise<Map<string, ClusterChecks>> {
+  try {
+    return new Map([
+      [cluster, checksOf(await client.schedule.getHandle(healthCheckScheduleId(cluster)).describe())],
+    ]);
+  } catch (error) {
+    if (hasName(error, 'ScheduleNotFoundError')) return new Map();
+    throw error;
+  }
+}
+
 type Diagnosis = Pick<ClusterChecks, 'diagnosed' | 'diagnosedAt'>;
 
 /** Each cluster's latest check that was requested by a user or an alert, among the latest thousand. */
-async function listDiagnoses({ client }: Session): Promise<Map<string, Diagnosis>> {
-  const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${triggeredCheckId('')}')`;
+async function listDiagnoses({ client }: Session, only?: string): Promise<Map<string, Diagnosis>> {
+  const [ids, limit] =
+    only === undefined
+      ? [`WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${triggeredCheckId('')}'`, PAGE]
+      : [
+          `WorkflowId STARTS_WITH ${quoted(`diagnose/${only}/`)} OR WorkflowId = ${quoted(triggeredCheckId(only))}`,
+          1,
+        ];
+  const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (${ids})`;
   const newest = new Map<string, Diagnosis>();
   let listed = 0;
-  for await (const { workflowId, runId, closeTime } of client.workflow.list({ query, pageSize: PAGE })) {
+  for await (const { workflowId, runId, closeTime } of client.workflow.list({ query, pageSize: limit })) {
     const [, diagnosed, called] = /^diagnose\/(.+)\/[^/]+$|^alert\/(.+)$/.exec(workflowId) ?? [];
     const cluster = diagnosed ?? called;
     if (cluster !== undefined && !newest.has(cluster))
@@ -44,7 +71,7 @@ async function listDiagnoses({ client }: Session): Promise<Map<string, Diagnosis
         diagnosed: { workflowId, runId },
         ...(closeTime && { diagnosedAt: closeTime.toISOString() }),
       });
-    if (++listed === PAGE) break;
+    if (++listed === limit) break;
   }
   return newest;
 }
@@ -80,7 +107,8 @@ export async function latestCheckResult(
     .sort((one, other) => Date.parse(other.at) - Date.parse(one.at));
   if (!newest) return undefined;
   const since = newest.since ?? unhealthySince(newest, before);
-  return since === undefined ? newest : { ...newest, since };
+  const down = newest.outageSince ?? outageSince(newest, before);
+  return { ...newest, ...(since && { since }), ...(down && { outageSince: down }) };
 }
 
 async function firstResult(

@@ -9,7 +9,7 @@ import { summarize } from './recoveries.ts';
 /** By ID, because a client does not know the types of custom runbooks. */
 const allRecoveries = `WorkflowId STARTS_WITH ${quoted(recoveryWorkflowId(''))}`;
 
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
 

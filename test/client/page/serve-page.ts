@@ -103,6 +103,8 @@ function fakeGateway(state: RunState, sent: object[]): Partial<Gateway> {
     runWithId: async (name, id) => (name === cluster && id === runId ? run : undefined),
     newestRun: async (name) => (name === cluster ? run : undefined),
     openRuns: async () => (outcome ? [] : [run]),
+    missingWorkers: async () => ({ workflows: false, clusters: [] }),
+    recentRuns: async (name) => (name === cluster ? [run] : []),
     checks: async () => new Map(),
     state: async () => state,
     // The page only reads the pause state.

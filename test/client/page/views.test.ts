@@ -20,7 +20,7 @@ function render(state: RunState, name = 'anna'): string {
     webUi: 'https://temporal.test/run',
     path: runPath,
   };
-  return layout(runView(run, { name, isSignedIn: true }, now), true).markup;
+  return layout(runView(run, { name, isSignedIn: true, mayDecide: true }, now), true).markup;
 }
 
 const buttonsOf = (page: string) => [...page.matchAll(/id="choice-(\w+)"/g)].map(([, choice]) => choice);
@@ -29,7 +29,7 @@ describe('The view of a run', () => {
   it('shows the cause, the plan and the irreversible steps above the buttons', () => {
     assert.match(
       textOf(render(waiting())),
-      /Cause .* Plan .* Irreversible Step 3\. .* Pending → Approved .* Approve Reject/,
+      /Cause .* Plan .* Steps .* Irreversible Step 3\. .* Pending → Approved .* Approve Reject/,
     );
   });
 
@@ -54,6 +54,21 @@ describe('The view of a run', () => {
       [],
     ]);
     assert.deepEqual(buttonsOf(render(approved, 'bob')), ['approve', 'reject']);
+  });
+
+  it('puts each choice in one block with its effect', () => {
+    const state = blocked();
+    Object.assign(state.blocked!, { choices: ['retry', 'skip', 'abort'], skipMeans: 'it stays down' });
+    assert.deepEqual(
+      render(state)
+        .match(/<div class="choice".*?<\/div>/gs)
+        ?.map((block) => textOf(block).trim()),
+      [
+        'Retry Runs the failed step again.',
+        'Skip Continues without this step: it stays down.',
+        'Abort Rolls back the reversible changes and stops.',
+      ],
+    );
   });
 
   it('tells an approver that recoveries are paused', async (t) => {
@@ -99,7 +114,7 @@ describe('The list of 1,000 clusters', () => {
   }));
   const list = (query: string) =>
     layout(clustersView({ rows, isIncomplete: false, at: now }, new URLSearchParams(query)), true).markup;
-  const shown = (query: string) => [...list(query).matchAll(/<h2>(.*?)<\/h2>/g)].map(([, name]) => name);
+  const shown = (query: string) => [...list(query).matchAll(/id="cluster-(.*?)"/g)].map(([, name]) => name);
 
   it('has pages of 50, and counts all', () => {
     assert.deepEqual(shown(''), names.slice(0, 50));
@@ -115,7 +130,7 @@ describe('The list of 1,000 clusters', () => {
       clustersView({ rows: similar, isIncomplete: false, at: now }, new URLSearchParams('q=prod-0')),
       true,
     );
-    assert.equal(/<h2>(.*?)<\/h2>/.exec(markup)?.[1], 'prod-0');
+    assert.equal(/id="cluster-(.*?)"/.exec(markup)?.[1], 'prod-0');
   });
 
   it('can be searched and filtered, and its links keep both', () => {
@@ -144,10 +159,10 @@ describe('The list of 1,000 clusters', () => {
     assert.equal(readings, 2);
   });
 
-  it("is where a cluster's link leads, unless a run is open", async (t) => {
+  it("leads from a cluster's earlier address to its page, but not from a search", async (t) => {
     const { get } = await servePage(t, { localUser: 'oncall' });
-    assert.equal((await get('/clusters/lab')).headers.location, runPath);
-    assert.equal((await get('/clusters/staging')).headers.location, '/?q=staging');
+    assert.equal((await get('/?q=staging')).headers.location, '/clusters/staging');
+    assert.equal((await get('/?q=staging&show=')).status, 200);
     assert.equal((await get('/clusters/constructor')).status, 404);
   });
 });

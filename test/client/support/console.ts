@@ -99,6 +99,7 @@ export function unusedGateway(): Gateway {
     place: { address: 'temporal.test:7233', namespace: 'default', webUi: 'http://ui.test' },
     diagnose: unexpected('diagnose'),
     gather: unexpected('gather'),
+    missingWorkers: async () => ({ workflows: false, clusters: [] }),
     checks: async () => new Map(),
     latestCheckResult: unexpected('latestCheckResult'),
     healthyChecks: async () => new Map(),

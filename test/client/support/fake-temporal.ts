@@ -12,6 +12,8 @@ interface Behavior {
   pollers?: Record<string, number>;
   /** Number of task queue descriptions before a new worker is listed. */
   appearsAfter?: number;
+  /** How long the oldest task of each queue has waited. */
+  backlogSeconds?: number;
   shared?: ClustersByQueue;
   describeQueue?: Error;
   result?: () => Promise<unknown>;
@@ -39,7 +41,10 @@ export function fakeTemporal(behavior: Behavior = {}): FakeTemporal {
         if (calls['describeTaskQueue']!.length <= (behavior.appearsAfter ?? 0)) return { pollers: [] };
         const { [taskQueue.name]: age } = behavior.pollers ?? { runbooks: 0, 'cluster/lab': 0 };
         const seconds = Math.floor(Date.now() / 1000) - (age ?? 0);
-        return { pollers: age === undefined ? [] : [{ lastAccessTime: { seconds } }] };
+        return {
+          pollers: age === undefined ? [] : [{ lastAccessTime: { seconds } }],
+          stats: { approximateBacklogAge: { seconds: behavior.backlogSeconds } },
+        };
       },
     },
   });

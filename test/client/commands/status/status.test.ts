@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterStatus } from '../../../../client/commands/status/fleet.ts';
+import type { ClusterStatus } from '../../../../client/commands/status/cluster.ts';
 import { failure } from '../../../../client/failure.ts';
 import type { ClusterChecks, Gateway } from '../../../../client/gateway.ts';
 import type { HealthCheckResult } from '../../../../workflows/messages.ts';

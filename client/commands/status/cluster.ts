@@ -1,0 +1,43 @@
+import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import type { RunState } from '../../../domain/run/run.ts';
+import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import { isFailure } from '../../failure.ts';
+import type { ClusterChecks, Gateway, MissingWorkers, RunSummary } from '../../gateway.ts';
+import { stateOf } from '../../runs/find-run.ts';
+
+/** The status of one cluster, as recorded in Temporal. */
+export interface ClusterStatus {
+  cluster: string;
+  brake: PauseReading;
+  /** The latest recovery. */
+  run?: RunSummary;
+  state?: RunState;
+  /** The latest health check that has a result, or the recovery's final check if that is newer. */
+  look?: HealthCheckResult;
+  schedule?: ClusterChecks['schedule'];
+  /** No worker is running for the workflows, or for the cluster's task queue. */
+  noWorker?: true;
+}
+
+export type LatestCheck = Pick<ClusterStatus, 'look' | 'schedule'>;
+
+export async function readLatestCheck(gateway: Gateway, cluster: string): Promise<LatestCheck> {
+  const checks = (await gateway.checks(cluster)).get(cluster);
+  const lastCheck = checks && (await gateway.latestCheckResult(checks));
+  return { ...(lastCheck && { look: lastCheck }), ...(checks?.schedule && { schedule: checks.schedule }) };
+}
+
+/** Without a worker, an open run has no state, and asking for it would only wait for the timeout. */
+export async function readRun(
+  gateway: Gateway,
+  run: RunSummary | undefined,
+  { workflows }: MissingWorkers,
+): Promise<Pick<ClusterStatus, 'run' | 'state' | 'noWorker'>> {
+  if (!run) return {};
+  if (workflows && run.status === 'RUNNING') return { run };
+  try {
+    return { run, state: await stateOf(gateway, run) };
+  } catch (error) {
+    return isFailure(error, 'NoWorker') ? { run, noWorker: true } : { run };
+  }
+}

@@ -1,0 +1,34 @@
+import type { Visit } from './visit.ts';
+
+/** Reading takes at most a tenth of the time, however many people are looking. */
+const REUSE_FACTOR = 10;
+const MAX_REUSE_MS = 60_000;
+/** For this long after it is due, a slow reading is still shown while the next is under way. */
+const GRACE_MS = 30_000;
+
+/** Shares the result of `read` between all visitors. `at`: when it was read, in epoch milliseconds. */
+export function sharedReading<T extends object>(
+  read: (visit: Visit) => Promise<T>,
+): (visit: Visit) => Promise<T & { at: number }> {
+  type Reading = T & { at: number; reuseUntil: number };
+  let latest: Reading | undefined;
+  let reading: Promise<Reading> | undefined;
+
+  async function readAgain(visit: Visit): Promise<Reading> {
+    const { now } = visit;
+    const at = now();
+    const value = await read(visit);
+    latest = { ...value, at, reuseUntil: now() + Math.min(MAX_REUSE_MS, REUSE_FACTOR * (now() - at)) };
+    return latest;
+  }
+
+  return async (visit) => {
+    if (latest && visit.now() < latest.reuseUntil) return latest;
+    reading ??= readAgain(visit).finally(() => (reading = undefined));
+    const isSlow = latest && latest.reuseUntil - latest.at > REUSE_FACTOR * 1000;
+    if (!latest || !isSlow || visit.now() > latest.reuseUntil + GRACE_MS) return reading;
+    // If this fails for longer than the grace period, the visitor gets the error.
+    reading.catch(() => {});
+    return latest;
+  };
+}

@@ -1,0 +1,66 @@
+import pLimit from 'p-limit';
+import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
+import { clusterQueue, type ClustersByQueue, runbookQueue } from '../../workflows/messages.ts';
+import { isFailure } from '../failure.ts';
+import { MAX_ASKED_ONE_BY_ONE, type MissingWorkers } from '../gateway.ts';
+import type { Session } from './connection/connect.ts';
+import { RESPONSE_TIMEOUT_MS, withinDeadline } from './runs/messaging.ts';
+import { CONCURRENT_CALLS, type QueueType, sharedQueues } from './workers.ts';
+
+/** An idle worker takes a task at once, and a busy one keeps polling. */
+const STALLED_MS = RESPONSE_TIMEOUT_MS;
+
+/** Asking for the shared queues starts a workflow, so the last answer is used for as long as its queues are served. */
+const lastShared = new WeakMap<Session, ClustersByQueue>();
+
+export async function missingWorkers(session: Session, clusters: readonly string[]): Promise<MissingWorkers> {
+  const all = { workflows: true, clusters: [...clusters] };
+  if (await isUnserved(session, runbookQueue, queueTypes.workflow)) return all;
+  const assumed = await unservedAmong(session, clusters, lastShared.get(session) ?? {});
+  if (assumed.clusters.length === 0 && (!assumed.isPartial || lastShared.has(session))) return assumed;
+  try {
+    const shared = await sharedQueues(session);
+    lastShared.set(session, shared);
+    return await unservedAmong(session, clusters, shared);
+  } catch (error) {
+    // A worker that is only slow has polled in the meantime.
+    const isGone =
+      isFailure(error, 'TimedOut') && (await isUnserved(session, runbookQueue, queueTypes.workflow, true));
+    return isGone ? all : { workflows: false, clusters: [] };
+  }
+}
+
+async function unservedAmong(
+  session: Session,
+  clusters: readonly string[],
+  shared: ClustersByQueue,
+): Promise<MissingWorkers> {
+  const queues = [...Map.groupBy(clusters, (cluster) => clusterQueue(cluster, shared))];
+  const isPartial = queues.length > MAX_ASKED_ONE_BY_ONE;
+  const asked = isPartial ? queues.filter(([, served]) => served.length > 1) : queues;
+  const unserved = await pLimit(CONCURRENT_CALLS).map(asked, async ([name, served]) =>
+    (await isUnserved(session, name, queueTypes.activity)) ? served : [],
+  );
+  return { workflows: false, clusters: unserved.flat(), ...(isPartial && { isPartial }) };
+}
+
+/**
+ * Temporal lists a dead poller for minutes, and a live one may be silent for one. A task that nobody takes shows the
+ * difference sooner. False if the queue cannot be described.
+ */
+async function isUnserved(
+  session: Session,
+  name: string,
+  taskQueueType: QueueType,
+  hasWaited = false,
+): Promise<boolean> {
+  const { client, place } = session;
+  const request = { namespace: place.namespace, taskQueue: { name }, taskQueueType, reportStats: true };
+  const queue = await withinDeadline(session, () => client.workflowService.describeTaskQueue(request)).catch(
+    () => undefined,
+  );
+  if (!queue) return false;
+  const isStalled =
+    hasWaited || Number(queue.stats?.approximateBacklogAge?.seconds ?? 0) * 1000 >= STALLED_MS;
+  return !queue.pollers.some((poller) => isPolling(poller, isStalled ? STALLED_MS : undefined));
+}
