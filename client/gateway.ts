@@ -113,6 +113,8 @@ export interface TemporalTarget {
   cli?: string;
   /** Why this address is used, if none was configured. */
   assumed?: string;
+  /** One warning for each connection setting that has no effect. */
+  ignored?: string[];
 }
 
 export interface WaitOptions {
@@ -215,7 +217,7 @@ export interface DoctorGateway {
   /** The task queues of these clusters. */
   queuesOf(clusters: readonly string[]): Promise<TaskQueue[]>;
   /** Checks access to the cluster from the worker host. */
-  checkAccess(cluster: string, options: WaitOptions): Promise<Check[]>;
+  checkAccess(cluster: string, options: AccessOptions): Promise<(Check & { cluster?: string })[]>;
 }
 
 export interface TaskQueue {
@@ -243,4 +245,9 @@ export interface ScheduleView {
   /** ISO 8601, oldest first. */
   recent: { at: string; workflowId: string }[];
   next: string[];
+}
+
+export interface AccessOptions extends WaitOptions {
+  /** More clusters on the same task queue. Their checks have `cluster`, and the worker may omit any of them. */
+  others?: string[];
 }

@@ -1,6 +1,6 @@
 import { formatDuration, sentenceCase } from '../../domain/text.ts';
 import { abortUpdate, reportQuery, resolveStepUpdate, supersedeUpdate } from '../../workflows/messages.ts';
-import type { DoctorGateway, Gateway, WaitOptions } from '../gateway.ts';
+import type { AccessOptions, DoctorGateway, Gateway } from '../gateway.ts';
 import { backUp } from './backups.ts';
 import { diagnose, gather, notifyAlertsResolved, requestHealthCheck } from './checks/health-checks.ts';
 import { healthyChecks, latestCheckResult, listChecks } from './checks/latest-checks.ts';
@@ -99,13 +99,13 @@ function askWorker<Result>(
   session: Session,
   type: keyof typeof requests,
   cluster: string,
-  options: WaitOptions,
+  { others, ...options }: AccessOptions,
 ): Promise<Result> {
   const { id, doing } = requests[type];
   const attempt = { place: session.place, cluster, doing: `${doing} ${cluster}` };
   const start = {
     workflowId: `${id}/${cluster}/${crypto.randomUUID().slice(0, 8)}`,
-    args: [{ cluster }],
+    args: [{ cluster, others }],
     // The client stops waiting by then.
     workflowExecutionTimeout: options.timeoutMs + 5000,
     staticSummary: `${sentenceCase(attempt.doing)} (read-only)`,

@@ -44,6 +44,7 @@ export async function connect(options: ConnectOptions): Promise<Session> {
     namespace,
     profile: profile.label,
     cli: profile.cli,
+    ...(profile.ignored.length > 0 && { ignored: profile.ignored }),
     ...(webUi ? { webUi: webUi.replace(/\/+$/, '') } : {}),
     ...(profile.assumed && !(await options.isDevServer?.(address)) ? { assumed: profile.assumed } : {}),
   };
