@@ -71,14 +71,20 @@ export function quorumFigure({ quorum, masters }: Overview = { masters: [] }): F
   const needed = `${count}, ${quorumOf(voters)} needed`;
   if (margin + unknown < 0) return { name, value: 'Lost', detail: needed, tone: 'critical' };
   if (margin < 0) return unknownFigure(name, needed);
-  const leader = masters.find((master) => master.leader)?.name ?? 'unknown';
-  const others = healthy < voters ? 'more ' : '';
   return {
     name,
-    value: margin === 0 ? 'No margin' : `${margin} ${others}can fail`,
-    detail: `${count}, leader ${leader}`,
-    tone: healthy < voters ? 'warning' : 'healthy',
+    ...describeMargin(margin, healthy === voters),
+    detail: `${count}, leader ${leaderOf(masters)}`,
   };
+}
+
+function describeMargin(margin: number, isComplete: boolean): Pick<Figure, 'value' | 'tone'> {
+  const value = margin === 0 ? 'No margin' : `${margin} ${isComplete ? '' : 'more '}can fail`;
+  return { value, tone: isComplete ? 'healthy' : 'warning' };
+}
+
+function leaderOf(masters: MasterOverview[]): string {
+  return masters.find(({ leader }) => leader)?.name ?? 'unknown';
 }
 
 /** The diagnosis has the thresholds, so a figure takes its color from the findings. */

@@ -2,6 +2,7 @@ import type { EtcdObservation } from '../cluster/etcd/observation.ts';
 import { isKubelets } from '../cluster/kubeadm-certificates.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
+import { toleranceOf } from '../cluster/topology.ts';
 import { seesEtcdMembers } from '../platform/installation.ts';
 import type { ObservedMember } from './definition.ts';
 import type { Finding } from './finding.ts';
@@ -86,7 +87,10 @@ function quorumIn(members: ObservedMember[]): Pick<Overview, 'quorum'> {
   const results = voting.map(isVoting);
   if (results.every((result) => result === undefined)) return {};
   const healthy = Math.min(voters, results.filter(Boolean).length);
-  const unknown = voters - healthy - results.filter((result) => result === false).length;
+  const failed = results.filter((result) => result === false).length;
+  // One linearizable read proves quorum, so some of the members whose probes failed must still vote.
+  const isContradicted = toleranceOf(voters, voters - failed) < 0 && members.some(canRead);
+  const unknown = voters - healthy - (isContradicted ? 0 : failed);
   return { quorum: { voters, healthy, ...(unknown > 0 && { unknown }) } };
 }
 

@@ -87,12 +87,16 @@ function kubeletState(master: MasterObservation, observation: Observation): Part
 }
 
 function memberState(member: ObservedMember): PartState {
-  const { view, health } = member;
+  const { view } = member;
   const { cause } = dataFaultOf(member) ?? {};
   if (cause) return cause === 'data-lost' ? 'no data' : 'corrupt';
   if (lacksLeader(member)) return 'no leader';
   if (valueOf(view?.alarms)?.some(({ type }) => type === 'NOSPACE')) return 'full';
   if (valueOf(view?.status)?.learner) return 'learner';
+  return probedState(member);
+}
+
+function probedState({ view, health }: ObservedMember): PartState {
   const probes = [valueOf(health), valueOf(view?.read)].flatMap((probe) => probe ?? []);
   if (probes.length === 0) return 'unknown';
   return probes.every(({ healthy }) => healthy) ? 'healthy' : 'failing';

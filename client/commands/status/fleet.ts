@@ -68,12 +68,22 @@ export async function readFleet(
       needsLastRun: !passed && mayExist(recoveryWorkflowId(cluster)),
     });
   });
-  const { isPartial, ...workers } = await serving;
+  const workers = await markUnserved(gateway, await serving, clusters, checks);
+  return { clusters, missing: reader.missing(), workers };
+}
+
+/** Sets `noWorker` from the task queues, and returns all clusters that have it. */
+async function markUnserved(
+  gateway: Gateway,
+  { isPartial, ...workers }: MissingWorkers,
+  clusters: ClusterStatus[],
+  checks: Map<string, ClusterChecks>,
+): Promise<MissingWorkers> {
   const more = isPartial ? (await gateway.missingWorkers(overdue(clusters, checks))).clusters : [];
   const silent = clusters.flatMap(({ cluster, noWorker }) => (noWorker ? cluster : []));
   const unserved = new Set([...workers.clusters, ...more, ...silent]);
   for (const status of clusters) if (unserved.has(status.cluster)) status.noWorker = true;
-  return { clusters, missing: reader.missing(), workers: { ...workers, clusters: [...unserved] } };
+  return { ...workers, clusters: [...unserved] };
 }
 
 /** The clusters whose latest check has no result, oldest first. Only their queues are worth a call each. */

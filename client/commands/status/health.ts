@@ -49,11 +49,15 @@ function healthOf(status: ClusterStatus, now: number): Health {
     return unknown(found === '' ? 'last seen healthy' : `last seen: ${found}`);
   if (look.verdict === 'inconclusive') return unknown('inconclusive: too few checks could run');
   if (noWorker && found === '') return unknown('no worker; last seen healthy');
+  return currentHealth(look);
+}
+
+function currentHealth(look: HealthCheckResult): Health {
   const { since } = look;
   const outage = apiOutageOf(look);
   return {
     health: severityOf(look),
-    headline: found,
+    headline: causeHeadline(look),
     ...(since === undefined ? {} : { since }),
     ...(outage && { outage }),
   };

@@ -9,31 +9,46 @@ import { predatesOpenRun, startOfFault, type StatusRow } from './health.ts';
 
 /** A cluster's latest health check. If a recovery is open, the caller shows the fault and the next step with it. */
 export function renderCluster(row: StatusRow, view: View): string {
-  const { cluster, health, headline, outage, look, run } = row;
+  const { look, run, state } = row;
   if (run && (!look || predatesOpenRun(row))) return '';
   const { now, style } = view;
-  const line = (label: string, text = '') => labeled(label, withLocalTimes(text, now), style);
+  const details = run?.status === 'RUNNING' && state ? [] : detailsOf(row, now);
+  const lines = [
+    ...(look
+      ? [...renderFigures(look, view), labeled('Checked', `${formatAge(look.at, now)} ago.`, style)]
+      : []),
+    ...details.map(([label, text = '']) => labeled(label, withLocalTimes(text, now), style)),
+  ];
+  return joinNonEmpty(
+    [style.bold(titleOf(row, now)), look ? renderGrid(look, view) : '', joinNonEmpty(lines)],
+    '\n\n',
+  );
+}
+
+function titleOf(row: StatusRow, now: number): string {
+  const { cluster, health, headline, outage } = row;
   const since = startOfFault(row);
   const state = `${health}${outage ? `, ${outage}` : ''}${since ? ` for ${formatAge(since, now)}` : ''}`;
-  const faults = (look?.findings ?? []).filter((one) => one.severity !== 'info' && isCause(one));
+  return wrap(`${cluster}: ${state}${headline && ` (${withLocalTimes(headline, now)})`}`);
+}
+
+type Detail = [label: string, text: string | undefined];
+
+function detailsOf(row: StatusRow, now: number): Detail[] {
+  const { cluster, health, look, run, noWorker } = row;
+  const { findings = [], backups, notProposed } = look ?? {};
+  const faults = findings.filter((one) => one.severity !== 'info' && isCause(one));
   const noRecovery = run ? '' : 'None found in Temporal.';
-  const details = [
-    ...faults.map(({ sentence }) => line('Found', sentence)),
-    line('Schedule', describeSchedule(row)),
-    line('Backups', look?.backups?.newest && `${describeBackups(look.backups, now)}.`),
-    line('Recovery', look?.notProposed ? `None proposed: ${look.notProposed}` : noRecovery),
-    line(
+  return [
+    ...faults.map(({ sentence }): Detail => ['Found', sentence]),
+    ['Schedule', describeSchedule(row)],
+    ['Backups', backups?.newest && `${describeBackups(backups, now)}.`],
+    ['Recovery', notProposed ? `None proposed: ${notProposed}` : noRecovery],
+    [
       'Next',
-      health === 'healthy' || row.noWorker ? '' : `Run \`cpr diagnose ${cluster}\` to check the cluster now.`,
-    ),
+      health === 'healthy' || noWorker ? '' : `Run \`cpr diagnose ${cluster}\` to check the cluster now.`,
+    ],
   ];
-  const lines = [
-    ...(look ? renderFigures(look, view) : []),
-    line('Checked', look && `${formatAge(look.at, now)} ago.`),
-    ...(run?.status === 'RUNNING' && row.state ? [] : details),
-  ];
-  const title = wrap(`${cluster}: ${state}${headline && ` (${withLocalTimes(headline, now)})`}`);
-  return joinNonEmpty([style.bold(title), look ? renderGrid(look, view) : '', joinNonEmpty(lines)], '\n\n');
 }
 
 export function describeSchedule({ cluster, schedule }: StatusRow): string {

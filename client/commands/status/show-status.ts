@@ -1,6 +1,7 @@
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
-import type { Gateway } from '../../gateway.ts';
+import { isFailure } from '../../failure.ts';
+import type { Gateway, RunSummary } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { noWorkerData, renderNoWorker } from '../../render/no-worker.ts';
 import { renderPauseStatus } from '../../render/pause.ts';
@@ -11,7 +12,7 @@ import { recentFailures, renderUndelivered } from '../../render/undelivered.ts';
 import { noRecovery, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
-import { isText, printNote, printResult } from '../../terminal/output.ts';
+import { isText, printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { type ClusterStatus, readLatestCheck } from './cluster.ts';
 import { readFleet } from './fleet.ts';
@@ -33,37 +34,65 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   const status: ClusterStatus = {
     cluster,
     brake: pause,
-    ...checked,
+    ...(run ? checked : await checking),
     ...(workers.clusters.length > 0 && { noWorker: true }),
   };
-  const view = viewOf(context, gateway, run);
   const backups = checked?.look?.backups?.newest === undefined ? undefined : checked.look.backups;
-  const paused = renderPauseStatus(cluster, pause, viewOf(context));
-  const print = (data: object, blocks: string[]) =>
+  const print: Print = (data, blocks) =>
     printResult(context, {
       data: { ...data, backups, ...failed.data, ...noWorkerData(workers) },
-      text: () => joinNonEmpty([...blocks, failed.text, renderNoWorker(workers, view.style)], '\n\n'),
+      text: () => joinNonEmpty([...blocks, failed.text, renderNoWorker(workers, styleOf(context))], '\n\n'),
     });
-  if (!run) {
-    const { look, schedule } = await checking;
-    // Without an inventory, the name may be mistyped.
-    if (!look && !schedule && pause.state === 'off' && !(await context.inventory()))
-      throw noRecovery(gateway, cluster);
-    const row = rowOf(status, view.now);
-    await print(row, [renderCluster(row, view), paused]);
-    if (!look && !schedule) noteNothingFound(context, gateway);
-    return exitCodes.done;
-  }
+  return run
+    ? statusWithRun(context, gateway, { ...status, run }, print)
+    : statusWithoutRun(context, gateway, status, print);
+}
+
+/** Adds what is shown with and without a run. */
+type Print = (data: object, blocks: string[]) => Promise<void>;
+
+async function statusWithoutRun(
+  context: Context,
+  gateway: Gateway,
+  status: ClusterStatus,
+  print: Print,
+): Promise<ExitCode> {
+  const { cluster, brake, look, schedule } = status;
+  // Without an inventory, the name may be mistyped.
+  if (!look && !schedule && brake.state === 'off' && !(await context.inventory()))
+    throw noRecovery(gateway, cluster);
+  const view = viewOf(context);
+  const row = rowOf(status, view.now);
+  await print(row, [renderCluster(row, view), renderPauseStatus(cluster, brake, view)]);
+  if (!look && !schedule) noteNothingFound(context, gateway);
+  return exitCodes.done;
+}
+
+async function statusWithRun(
+  context: Context,
+  gateway: Gateway,
+  status: ClusterStatus & { run: RunSummary },
+  print: Print,
+): Promise<ExitCode> {
+  const { cluster, brake: pause, run } = status;
+  const view = viewOf(context, gateway, run);
+  const paused = renderPauseStatus(cluster, pause, view);
   const state = await stateOf(gateway, run).catch((error: unknown) => {
     // The check and the pause are known even if no worker can return the recovery's state.
     const known = joinNonEmpty(
-      [renderCluster(rowOf({ ...status, run, noWorker: true }, view.now), view), paused],
+      [
+        renderCluster(
+          rowOf({ ...status, ...(isFailure(error, 'NoWorker') && { noWorker: true }) }, view.now),
+          view,
+        ),
+        paused,
+      ],
       '\n\n',
     );
     if (known !== '' && isText(context)) context.io.out(`${known}\n`);
     throw error;
   });
-  const row = rowOf({ ...status, run, state }, view.now);
+  const row = rowOf({ ...status, state }, view.now);
   const { health, outage, look } = row;
   await print(
     {

@@ -24,7 +24,7 @@ export interface ClusterDetails {
 }
 
 export function clusterView({ row, runs, isIncomplete }: ClusterDetails, now: number): View {
-  const { cluster, health, outage, headline, look, brake, noWorker = false } = row;
+  const { cluster, health, outage, headline, look, noWorker = false } = row;
   const sections = [
     html`<section id="heading">
       <h1>${cluster}</h1>
@@ -34,14 +34,7 @@ export function clusterView({ row, runs, isIncomplete }: ClusterDetails, now: nu
     </section>`,
     noWorker && noWorkerNotice({ workflows: false, clusters: [cluster] }),
     isIncomplete && incompleteNotice,
-    brake.state !== 'off' &&
-      // Why the state is unreadable can name hosts.
-      notice(
-        'paused',
-        'warning',
-        html`<h2>Recoveries are paused</h2>
-          ${brake.state !== 'unknown' && html`<p>${pausedBy(brake)}</p>`}`,
-      ),
+    pauseNotice(row),
     openRun(row),
     look && findingSections(look, row, now),
     look && overviewSection(look, now, { isOutdated: noWorker || health === 'unknown' }),
@@ -49,6 +42,18 @@ export function clusterView({ row, runs, isIncomplete }: ClusterDetails, now: nu
     runs && recentRuns(runs, now),
   ];
   return { title: `${cluster}: ${outage ?? health}`, sections, refreshMs: REFRESH_MS };
+}
+
+function pauseNotice({ brake }: StatusRow): Content {
+  if (brake.state === 'off') return undefined;
+  // Why the state is unreadable can name hosts.
+  const text = brake.state === 'unknown' ? 'The pause state could not be read.' : pausedBy(brake);
+  return notice(
+    'paused',
+    'warning',
+    html`<h2>Recoveries are paused</h2>
+      <p>${text}</p>`,
+  );
 }
 
 function openRun({ run, state }: StatusRow): Content {

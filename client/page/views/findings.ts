@@ -56,18 +56,16 @@ function block(lines: readonly string[]): Html {
   return html`<div class="code">${lines.map((line) => html`<code>${line}</code>`)}</div>`;
 }
 
-function nextStep(fault: Finding, check: HealthCheckResult, { run, state }: StatusRow, now: number): Content {
-  const {
-    remedy,
-    fix = 'No runbook repairs this. See the instructions below.',
-    commands,
-    commandsOn,
-  } = fault;
-  const manual = commands && [
-    html`<p>${commandsOn ? `On ${commandsOn}, run:` : 'Run:'}</p>`,
-    block(commands),
+function manualSteps({ fix, commands, commandsOn }: Finding, now: number): Content {
+  return [
+    html`<p>${prose(fix ?? 'No runbook repairs this. See the instructions below.', now)}</p>`,
+    commands && [html`<p>${commandsOn ? `On ${commandsOn}, run:` : 'Run:'}</p>`, block(commands)],
   ];
-  if ('page' in remedy) return [html`<p>${prose(fix, now)}</p>`, manual];
+}
+
+function nextStep(fault: Finding, check: HealthCheckResult, { run, state }: StatusRow, now: number): Content {
+  const { remedy } = fault;
+  if ('page' in remedy) return manualSteps(fault, now);
   const purpose = `${remedy.runbook} ${runbookNamed(remedy.runbook)?.purpose ?? 'fixes this'}.`;
   if (run?.status === 'RUNNING') {
     const isCovered =

@@ -110,7 +110,7 @@ export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: 
 }
 
 /** Each text introduces the command or button for its choice. */
-export function describeChoices({ blocked, pastPointOfNoReturn }: RunState): Record<ResolveAction, string> {
+function describeChoices({ blocked, pastPointOfNoReturn }: RunState): Record<ResolveAction, string> {
   return {
     retry: 'To retry the step:',
     skip: `To skip the step: ${blocked?.skipMeans ?? ''}`,

@@ -10,8 +10,8 @@ import {
 } from '../../../worker/temporal/scheduled-checks.ts';
 import {
   type HealthCheckResult,
-  type HealthyCheck,
   healthCheckScheduleId,
+  type HealthyCheck,
   healthyMemo,
   triggeredCheckId,
 } from '../../../workflows/messages.ts';

@@ -32,7 +32,9 @@ describe('The approval page of cpr serve', () => {
     const { get, post, signIn, sent } = await servePage(t);
     const [asAnna, asBob] = [await signIn(anna), await signIn(bob)];
     const listed = async (headers: object) =>
-      [...String((await get('/', { ...headers })).body).matchAll(/<h2>(.*?)<\/h2>/g)].map(([, name]) => name);
+      [...String((await get('/', { ...headers })).body).matchAll(/id="cluster-(.*?)"/g)].map(
+        ([, name]) => name,
+      );
     assert.deepEqual([await listed(asAnna), await listed(asBob)], [['lab'], ['staging']]);
     for (const path of ['/clusters/lab', runPath, `${runPath}/report.md`, '/clusters/none'])
       assert.equal((await get(path, asBob)).status, 403, path);

@@ -88,3 +88,9 @@ test('before etcd 3.6, the quota comes from the manifest, or is unknown', () => 
   knownValue(kubelet).manifests.find(({ podName }) => podName === 'etcd')!.etcdQuotaBytes = 4096;
   assert.equal(overview(observation).database?.quotaBytes, 4096);
 });
+
+test('quorum is not lost while one member serves a linearizable read', () => {
+  const observation = healthy();
+  for (const { member } of observation.masters.slice(1)) knownValue(member!.read).healthy = false;
+  assert.deepEqual(overview(observation).quorum, { voters: 3, healthy: 1, unknown: 2 });
+});

@@ -100,10 +100,15 @@ it('among many task queues, only those with an overdue check are described', asy
   const listed = withChecks(...names.map((cluster) => Object.assign({}, healthy, { cluster })));
   const checks = await listed.checks();
   checks.get('prod-7')!.lastAt = new Date(now).toISOString();
-  const missingWorkers: Gateway['missingWorkers'] = async (asked) =>
-    asked.length > 50
-      ? { workflows: false, clusters: [], isPartial: true }
-      : { workflows: false, clusters: [...asked] };
-  const gateway = { ...unusedGateway(), ...noRuns, ...listed, checks: async () => checks, missingWorkers };
+  const gateway: Gateway = {
+    ...unusedGateway(),
+    ...noRuns,
+    ...listed,
+    checks: async () => checks,
+    missingWorkers: async (asked) =>
+      asked.length > 50
+        ? { workflows: false, clusters: [], isPartial: true }
+        : { workflows: false, clusters: [...asked] },
+  };
   assert.deepEqual((await readFleet(gateway, names)).workers.clusters, ['prod-7']);
 });

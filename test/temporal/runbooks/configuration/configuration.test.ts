@@ -52,7 +52,8 @@ describe('repairs of a configuration', { concurrency: 4, timeout: 300_000 }, () 
       .before('verifyRepair', 1, () => misconfigureKubelet(cluster, 'master-1', 'swap'));
     const recovery = await recoveries.start(cluster, {}, 'ConfigurationRollback');
     await approve(recovery);
-    const { outcome } = await untilFinished(recovery);
+    const { outcome, state } = await untilFinished(recovery);
+    assert.equal(state.finalCheck?.overview.masters[1]?.states?.kubelet, 'failing');
     assert.deepEqual([outcome.status, outcome.nextRunbook], ['owed', 'ConfigurationRepair']);
     assert.match(outcome.sentence, /not healthy yet: .*swap is on/);
   });
