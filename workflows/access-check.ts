@@ -8,7 +8,7 @@ import { badRequest } from './temporal/failures.ts';
 
 /** Checks the worker host's access to a cluster on behalf of a remote client. Read-only. */
 export async function AccessCheck(input: AccessCheckInput): Promise<Check[]> {
-  const { cluster } = fieldsOf(input) ?? {};
+  const { cluster, others } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string' || cluster === '')
     throw badRequest('Example input: {"cluster":"prod-eu-1"}');
   const { checkAccess } = proxyActivities<Activities>({
@@ -17,5 +17,7 @@ export async function AccessCheck(input: AccessCheckInput): Promise<Check[]> {
     heartbeatTimeout: '5s',
     retry: { initialInterval: '1s', maximumAttempts: 3 },
   });
-  return checkAccess.executeWithOptions(labelled(`Check access to ${cluster}`), [{ cluster }]);
+  // For a fleet, a workflow and an activity per cluster would cost far more than the checks.
+  const request = { cluster, ...(Array.isArray(others) && { otherClusters: others.map(String) }) };
+  return checkAccess.executeWithOptions(labelled(`Check access to ${cluster}`), [request]);
 }

@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import { type Check, good, wrong } from '../../domain/check.ts';
 import type { Policy } from '../../domain/run/policy/policy.ts';
 import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
@@ -20,25 +21,52 @@ export interface AccessOptions {
   checkClusterAccess: (cluster: string, signal: AbortSignal) => Promise<Check[]>;
 }
 
+/** How many of the `otherClusters` a worker checks at once. With more, they could time out for lack of CPU. */
+const CONCURRENCY = 16;
+/** After a longer wait, the check of an unreachable cluster might outlast the activity. */
+const MAX_WAIT_MS = 5000;
+
 /** Approvers, keys and notifiers are real even for simulated clusters. */
 export function createAccessActivities(options: AccessOptions) {
   const { inventory, notifiers, reports, catalog, checkClusterAccess } = options;
+  const limit = pLimit(CONCURRENCY);
+
+  async function check(name: string, signal: AbortSignal): Promise<Check[]> {
+    const cluster = clusterOf(inventory, name);
+    const checks = await Promise.all([
+      checkClusterAccess(name, signal),
+      checkApprovers(cluster, signal),
+      checkNotifiers(cluster.policy, notifiers),
+      reports ? checkReports(reports.directory) : [],
+    ]);
+    return [...checks.flat(), ...checkRunbooks(catalog)];
+  }
+
+  /** Omits a cluster whose check throws or cannot start in time. The client then asks about that one alone. */
+  async function checkOthers(names: string[], signal: AbortSignal) {
+    const tooLate = AbortSignal.timeout(MAX_WAIT_MS);
+    const found = await limit.map(names, async (cluster) => {
+      const checks = tooLate.aborted || signal.aborted ? [] : await check(cluster, signal).catch(() => []);
+      return checks.map((each) => Object.assign({ cluster }, each));
+    });
+    return found.flat();
+  }
+
   return {
     /**
      * Runs the checks that must run on this worker's host: connectivity to the masters and the API, RBAC permissions,
      * and the worker's own files. Changes nothing. Problems are returned as checks, not thrown.
      */
-    checkAccess({ cluster: name }: { cluster: string }) {
-      const cluster = clusterOf(inventory, name);
-      return heartbeating(async (signal) => {
-        const checks = await Promise.all([
-          checkClusterAccess(name, signal),
-          checkApprovers(cluster, signal),
-          checkNotifiers(cluster.policy, notifiers),
-          reports ? checkReports(reports.directory) : [],
-        ]);
-        return [...checks.flat(), ...checkRunbooks(catalog)];
-      });
+    checkAccess({
+      cluster,
+      otherClusters = [],
+    }: {
+      cluster: string;
+      otherClusters?: string[];
+    }): Promise<Check[]> {
+      return heartbeating(async (signal) =>
+        (await Promise.all([check(cluster, signal), checkOthers(otherClusters, signal)])).flat(),
+      );
     },
   };
 }

@@ -151,7 +151,13 @@ describe('the queue of one cluster', () => {
     assert.equal(await runBehind(work, [guardCluster(['a'])], { cluster: 'a', node: 'master-1' }), 'done');
   });
 
-  for (const argument of [{ cluster: 'b' }, {}, undefined, { cluster: ['a'] }]) {
+  for (const argument of [
+    { cluster: 'b' },
+    {},
+    undefined,
+    { cluster: ['a'] },
+    { cluster: 'a', otherClusters: ['c', 'b'] },
+  ]) {
     it(`refuses ${JSON.stringify(argument)} without starting the activity`, async () => {
       let started = false;
       const noted = () => {

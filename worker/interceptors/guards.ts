@@ -1,5 +1,6 @@
 import { ApplicationFailure } from '@temporalio/activity';
-import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { removeSecrets, withoutSecrets } from '../secrets.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 import { guardPause } from './pause-guard.ts';
@@ -23,12 +24,18 @@ export function guardPayloads(): ActivityInterceptorsFactory {
 /** A worker may hold credentials for many clusters. A task must not touch one that belongs to another queue. */
 export function guardCluster(clusters: readonly string[]): ActivityInterceptorsFactory {
   return intercept((input, next) => {
-    const requested = requestedCluster(input);
-    if (requested !== undefined && clusters.includes(requested)) return next(input);
+    const targets = [requestedCluster(input), ...batchedClusters(input)];
+    const foreign = targets.filter((target) => target === undefined || !clusters.includes(target));
+    if (foreign.length === 0) return next(input);
     const served = clusters.length === 1 ? clusters[0] : `${clusters.length} other clusters`;
-    const message = `this queue serves ${served}, but the activity targets ${requested ?? 'no cluster'}`;
+    const message = `this queue serves ${served}, but the activity targets ${foreign[0] ?? 'no cluster'}`;
     throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
   });
+}
+
+/** `checkAccess` can check several clusters at once. */
+function batchedClusters({ args }: ActivityExecuteInput): string[] {
+  return [fieldsOf(args[0])?.['otherClusters'] ?? []].flat().map(String);
 }
 
 /** Also redacts the causes, because Temporal's failure converter reads them. */

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { isFailure } from '../../failure.ts';
 import type { Gateway, RunningWorker, ScheduleView } from '../../gateway.ts';
+import { startAccessBatches } from './access-batches.ts';
 import { checkFromError } from './check-site.ts';
 import type { FleetListing } from './fleet-listing.ts';
 
@@ -16,9 +17,20 @@ interface Site {
   /** The workers that run workflows. */
   workers: RunningWorker[] | undefined;
   listing: FleetListing | undefined;
+  batched: Map<string, Promise<Check[]>>;
 }
 
-export async function checkCluster(
+/** Returns the function that checks one cluster. */
+export function startClusterChecks(context: Context, gateway: Gateway, site: Omit<Site, 'batched'>) {
+  const queues = site.workers?.length === 0 ? [] : (site.listing?.queues ?? []);
+  const batched = startAccessBatches(gateway.doctor, queues, {
+    signal: context.io.signal,
+    timeoutMs: TIMEOUT_MS,
+  });
+  return (cluster: string) => checkCluster(context, gateway, cluster, { ...site, batched });
+}
+
+async function checkCluster(
   context: Context,
   gateway: Gateway,
   cluster: string,
@@ -36,7 +48,7 @@ async function checkWorker(
   { io }: Context,
   { doctor }: Gateway,
   cluster: string,
-  { workers: workflowWorkers, listing }: Site,
+  { workers: workflowWorkers, listing, batched }: Site,
 ): Promise<Check[]> {
   try {
     const workers = listedWorkers(listing, cluster) ?? (await doctor.workersOf(cluster));
@@ -47,6 +59,9 @@ async function checkWorker(
     const served = good('worker', `Served by ${workers?.map(({ name }) => name).join(', ') ?? 'a worker'}`);
     // Without a workflow worker, the access check would never start.
     if (workflowWorkers?.length === 0) return [served];
+    const checks = await batched.get(cluster);
+    if (checks?.length) return [served, ...checks];
+    io.signal.throwIfAborted();
     return [served, ...(await doctor.checkAccess(cluster, { signal: io.signal, timeoutMs: TIMEOUT_MS }))];
   } catch (error) {
     io.signal.throwIfAborted();
@@ -80,10 +95,12 @@ async function checkSchedule(
 async function checkListedSchedule(
   gateway: Gateway,
   cluster: string,
-  { checks, at }: FleetListing,
+  { checks, healthy, at }: FleetListing,
 ): Promise<Check | undefined> {
   const { schedule, scheduled = [], lastAt } = checks.get(cluster) ?? {};
   if (!schedule) return undefined;
+  if (healthy?.has(scheduled[0]?.runId ?? ''))
+    return evaluateSchedule({ cluster, ...schedule, lastAt, findings: [] }, at);
   const result = await gateway.latestCheckResult({ scheduled: scheduled.slice(0, 1) });
   return evaluateSchedule({ cluster, ...schedule, lastAt, findings: result?.findings.map(nameOf) }, at);
 }

@@ -7,7 +7,9 @@ import type { ClusterChecks, Gateway, TaskQueue } from '../../gateway.ts';
 export interface FleetListing {
   queues: TaskQueue[];
   checks: Map<string, ClusterChecks>;
-  /** When it was read, in epoch milliseconds. Checking a fleet takes minutes. */
+  /** Recent checks that found no fault, by run ID. This only saves calls, so it may be incomplete. */
+  healthy?: ReadonlyMap<string, unknown> | undefined;
+  /** When it was read, in epoch milliseconds. Checking a fleet can take minutes. */
   at: number;
 }
 

@@ -5,7 +5,7 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway, RunningWorker } from '../../gateway.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
-import { checkCluster } from './check-cluster.ts';
+import { startClusterChecks } from './check-cluster.ts';
 import { checkCapacity, checkDeliveries, checkFromError, checkInventory, checkServer } from './check-site.ts';
 import { type FleetListing, listFleet } from './fleet-listing.ts';
 import { createScreen, type Group, renderSummary, summarizeFleet } from './render.ts';
@@ -41,14 +41,11 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
         const isFleet = clusters.length > MAX_UNABRIDGED && context.options.output !== 'wide';
         const waiting = new Set(clusters);
         screen.wait(waiting);
+        const checkCluster = startClusterChecks(context, gateway, { workers, listing });
         // Show results as they arrive, so that an unreachable cluster does not delay the others.
         await pLimit(CLUSTER_CONCURRENCY).map(clusters, async (cluster) => {
           context.io.signal.throwIfAborted();
-          const group = {
-            title: cluster,
-            cluster,
-            checks: await checkCluster(context, gateway, cluster, { workers, listing }),
-          };
+          const group = { title: cluster, cluster, checks: await checkCluster(cluster) };
           waiting.delete(cluster);
           groups.push(group);
           if (isFleet) screen.count(clusters.length);
@@ -85,6 +82,7 @@ async function checkFleet(
   if (running === 0 && !isLarge) return {};
   try {
     const listing = await listFleet(gateway, clusters, () => io.now());
+    if (isLarge) listing.healthy = await gateway.healthyChecks(clusters.length).catch(() => undefined);
     return { ...(running > 0 && { capacity: checkCapacity(listing, running) }), ...(isLarge && { listing }) };
   } catch (error) {
     return { capacity: [checkFromError('capacity', error)] };
