@@ -18,6 +18,7 @@ import { claimedName } from '../../user-name.ts';
 export interface ApproveOptions extends StatementOptions {
   digest?: string;
   wait?: boolean;
+  timeout?: number;
 }
 
 const approval = approvalMessage('approve');
@@ -48,7 +49,7 @@ export async function approvePlan(
     printNote(context, `Run \`cpr watch ${cluster}\` to follow the recovery.`);
     return exitCodes.done;
   }
-  const last = await watchRun(context, gateway, run, { from: state });
+  const last = await watchRun(context, gateway, run, { from: state, timeoutMs: options.timeout });
   await printResult(context, { data: last, text: () => renderEnd(last, viewOf(context, gateway, run)) });
   return runExitCode(last);
 }

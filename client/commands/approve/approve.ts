@@ -1,5 +1,5 @@
 import { addStatementOptions } from '../../approvals/options.ts';
-import type { Declare } from '../../declare-command.ts';
+import { type Declare, durationOption } from '../../declare-command.ts';
 import type { ApproveOptions } from './approve-plan.ts';
 
 export const declareApprove: Declare = (parent) => {
@@ -15,7 +15,13 @@ export const declareApprove: Declare = (parent) => {
       'Approve without prompting, only if the plan digest starts with this value (at least 12 digits)',
     )
     .option('--reason <text>', 'Reason, recorded in the report')
-    .option('--wait', 'Follow the recovery until it finishes');
+    .option('--wait', 'Follow the recovery until it finishes')
+    .addOption(
+      durationOption(
+        '--timeout <duration>',
+        'Stop following after this time; the run continues (implies --wait)',
+      ).implies({ wait: true }),
+    );
   addStatementOptions(command, 'Name of the approver')
     .examples(
       ['cpr approve prod-eu-1', 'Review and approve the plan'],

@@ -89,6 +89,14 @@ describe('cpr approve', () => {
     assert.equal(votes.length, 1);
   });
 
+  for (const flags of ['--wait --timeout 1s', '--timeout 1s'])
+    it(`approves, and then stops following with ${flags}`, async () => {
+      const { gateway, votes } = acceptingRun(waiting());
+      const { err } = await cpr(`approve lab --digest ${digest} ${flags}`, gateway);
+      assert.match(err, /--timeout expired[^]*The recovery continues/);
+      assert.equal(votes.length, 1);
+    });
+
   it('refuses a plan that does not match --digest', async () => {
     const { gateway, votes } = acceptingRun(waiting());
     const { code, err } = await cpr('approve lab --digest 3f9a0b12c4d6', gateway);
