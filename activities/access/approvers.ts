@@ -1,3 +1,4 @@
+import { OLDEST_OPENSSH } from '../../domain/approvals/signed-fields.ts';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { namesIn, readProtectedFile } from '../approve/allowed-signers.ts';
@@ -24,29 +25,26 @@ export async function checkApprovers(
 }
 
 /** The first OpenSSH version that supports `valid-before` and `valid-after`. Older ones reject such lines. */
-const MIN_VERSION_FOR_DATES = [8, 7] as const;
+const MIN_VERSION_FOR_DATES = '8.7';
 
 async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSignal): Promise<Check> {
   const name = 'signatures';
+  const install = `Install OpenSSH ${OLDEST_OPENSSH} or newer on the worker.`;
   const fault = await signatureCheckFault(signal);
-  if (fault !== undefined)
-    return wrong(
-      name,
-      `Signed approvals cannot be verified: ${fault}`,
-      'Install OpenSSH 8.2 or newer on the worker.',
-    );
-  const [, version = '', major = 0, minor = 0] =
-    /OpenSSH_((\d+)\.(\d+)\w*)/.exec(await readSshVersion(signal)) ?? [];
+  if (fault !== undefined) return wrong(name, `Signed approvals cannot be verified: ${fault}`, install);
+  const [, version = ''] = /OpenSSH_(\d+\.\d+\w*)/.exec(await readSshVersion(signal)) ?? [];
   const read = await readProtectedFile(allowedSigners);
   const hasDates = 'text' in read && /\bvalid-(before|after)=/.test(decodeTextFile(read.text));
-  const isOld =
-    Number(major) * 100 + Number(minor) < MIN_VERSION_FOR_DATES[0] * 100 + MIN_VERSION_FOR_DATES[1];
-  if (hasDates && version !== '' && isOld)
+  const isBefore = (other: string) =>
+    version !== '' && version.localeCompare(other, 'en', { numeric: true }) < 0;
+  if (hasDates && isBefore(MIN_VERSION_FOR_DATES))
     return wrong(
       name,
       `Signatures: OpenSSH ${version} on the worker does not support the validity dates in ${allowedSigners}`,
-      `Install OpenSSH ${MIN_VERSION_FOR_DATES.join('.')} or newer on the worker, or remove valid-before and valid-after.`,
+      `Install OpenSSH ${MIN_VERSION_FOR_DATES} or newer on the worker, or remove valid-before and valid-after.`,
     );
+  if (isBefore(OLDEST_OPENSSH))
+    return warning(name, `Signatures: OpenSSH ${version} on the worker cannot verify passkeys`, install);
   return good(name, `Signatures: verified with OpenSSH ${version}`.trimEnd());
 }
 

@@ -1,7 +1,7 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { signatureNamespace } from '../../domain/approvals/signed-fields.ts';
+import { OLDEST_OPENSSH, signatureNamespace } from '../../domain/approvals/signed-fields.ts';
 import type { CommandResult } from '../../lib/command-limits.ts';
 import { runBounded } from '../connections/bounded-command.ts';
 import { messageOf } from '../failure.ts';
@@ -100,8 +100,7 @@ async function keygen(args: string[], input: string, signal: AbortSignal): Promi
   return result;
 }
 
-const tooOld =
-  'ssh-keygen is too old to verify signatures; install OpenSSH 8.2 or newer on the worker, or run the worker from its container image';
+const tooOld = `ssh-keygen is too old to verify signatures; install OpenSSH ${OLDEST_OPENSSH} or newer on the worker, or run the worker from its container image`;
 
 /** Returns why this host cannot verify signatures, or undefined if it can. */
 export async function signatureCheckFault(signal: AbortSignal): Promise<string | undefined> {

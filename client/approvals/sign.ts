@@ -1,5 +1,5 @@
 import canonicalize from 'canonicalize';
-import { signatureNamespace, type Statement } from '../../domain/approvals/signed-fields.ts';
+import { OLDEST_OPENSSH, signatureNamespace, type Statement } from '../../domain/approvals/signed-fields.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
 import { runOpenSsh, withSigningKey } from './signing-key.ts';
@@ -29,10 +29,10 @@ function lastMessage(err: string): string {
 
 function remedy(err: string): string {
   if (/unknown option -- Y|^usage: ssh-keygen/m.test(err))
-    return 'This ssh-keygen is too old: signing requires OpenSSH 8.1 or later. Sign on another machine with --print --from, and paste the result into the Web UI.';
+    return `This ssh-keygen is too old: cpr needs OpenSSH ${OLDEST_OPENSSH} or newer. Sign on another machine with --print --from, and paste the result into the Web UI.`;
   // In a terminal, ssh-keygen has already printed its error.
   if (err === '')
-    return 'See the ssh-keygen error above. Signing requires OpenSSH 8.1 or later. A hardware key must be plugged in and touched. Use --key to select a different key.';
+    return `See the ssh-keygen error above. cpr needs OpenSSH ${OLDEST_OPENSSH} or newer. A hardware key must be plugged in and touched. Use --key to select a different key.`;
   if (/passphrase|private key|agent|No such file/i.test(err)) {
     return 'Run the command in a terminal to enter the passphrase, add the key to ssh-agent (`ssh-add`), or select a different key with --key.';
   }

@@ -57,7 +57,7 @@ export async function hasSearchAttributes({
 
 async function updatesOff(target: NamespaceInfo): Promise<string | undefined> {
   if (!(await areUpdatesDisabled(target))) return undefined;
-  return `Updates are disabled in ${target.namespace} (the default before Temporal 1.25). \`cpr approve\`, \`cpr abort\` and similar commands work, but get no response. ${howToEnableUpdates}`;
+  return `Updates are disabled in ${target.namespace}. \`cpr approve\`, \`cpr abort\` and similar commands work, but get no response. ${howToEnableUpdates}`;
 }
 
 export const howToEnableUpdates =

@@ -94,6 +94,21 @@ describe('checkApprovers', () => {
     );
   });
 
+  it('warns about an OpenSSH that is older than the minimum', async (t) => {
+    const { PATH } = process.env;
+    process.env['PATH'] = `${directory}:${PATH}`;
+    t.after(() => (process.env['PATH'] = PATH));
+    const approvers = { allowedSigners: write('allowed_signers', `anna ${key}\n`) };
+    for (const [version, state] of Object.entries({
+      '8.3p1': 'warning',
+      '8.4p1': 'good',
+      '10.0p2': 'good',
+    })) {
+      chmodSync(write('ssh', `#!/bin/sh\necho OpenSSH_${version} >&2\n`), 0o700);
+      assert.equal((await checkApprovers({ policy, approvers }, t.signal))[0]?.state, state, version);
+    }
+  });
+
   it('warns if the policy allows no changes', async () => {
     const [found] = await checkApprovers({ policy: defaultPolicy }, AbortSignal.timeout(30_000));
     assert.equal(found?.state, 'warning');

@@ -36,7 +36,7 @@ describe('a worker with an old ssh-keygen', () => {
   it('reports the old version instead of a bad signature', async () => {
     const signature = keys.sign('anna', approval());
     const verdict = await withKeygen(withoutSignatures, () => verify(annaAllowed(), approval(), signature));
-    refusedAs(verdict, 'SignersUnusable', /ssh-keygen is too old.*install OpenSSH 8\.2 or newer/);
+    refusedAs(verdict, 'SignersUnusable', /ssh-keygen is too old.*install OpenSSH 8\.4 or newer/);
   });
 
   it('reports the old version at startup, and reports nothing for a current version', async () => {

@@ -47,7 +47,7 @@ describe('at startup, a worker warns about the Temporal namespace:', { timeout: 
   }
 
   it('disabled updates, the default before server 1.25', async () => {
-    assert.match((await check('default')).join('\n'), /^Updates are disabled in default.*1\.25/);
+    assert.match((await check('default')).join('\n'), /^Updates are disabled in default\. /);
   });
 
   it('search attributes that it is not permitted to register, but only if they are missing', async () => {
