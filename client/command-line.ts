@@ -56,7 +56,10 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
   /** If no server was configured, show which one is used: the default may be the wrong one. */
   const connectWithNote = async () => {
     const opened = await connect();
-    const { assumed } = opened.place;
+    const { assumed, ignored = [] } = opened.place;
+    // Also with `-o json`: whoever configured a codec expects encryption.
+    for (const sentence of ignored)
+      io.err(`${wrapKeepingCode(`Warning: the Temporal setting ${sentence}.`)}\n`);
     if (assumed)
       printNote(
         { io, options },

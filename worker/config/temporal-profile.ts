@@ -129,13 +129,14 @@ function ignoredIn(
   env: NodeJS.ProcessEnv,
 ): string[] {
   const isUnchecked = fieldsOf(tls)?.['disable_host_verification'] === true;
-  const hasCodec = codec !== undefined || Boolean(env['TEMPORAL_CODEC_ENDPOINT']);
+  const hasCodec =
+    codec !== undefined || Boolean(env['TEMPORAL_CODEC_ENDPOINT'] || env['TEMPORAL_CODEC_AUTH']);
   return [
     (isUnchecked || env['TEMPORAL_TLS_DISABLE_HOST_VERIFICATION'] === 'true') &&
       'disable_host_verification has no effect: the certificate must be valid for the address or tls.server_name',
     oauth !== undefined && 'oauth has no effect: the profile needs an api_key or a client certificate',
     authority !== undefined && 'authority has no effect',
     hasCodec &&
-      'codec has no effect: runs cannot read the encoded payloads that the `temporal` CLI sends with this profile',
+      'codec has no effect: cpr stores its payloads in Temporal unencrypted, and runs cannot read those that the `temporal` CLI encodes',
   ].filter((warning) => warning !== false);
 }

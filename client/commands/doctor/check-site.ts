@@ -73,7 +73,11 @@ export async function checkServer(context: Context): Promise<CheckedServer> {
   try {
     const gateway = await context.connect();
     const [checks, workers] = await Promise.all([gateway.doctor.checkTemporal(), gateway.doctor.workers()]);
-    return { checks: [...checks, checkWorkers(workers)], gateway, workers };
+    const remedy = 'Remove it from the Temporal profile and the TEMPORAL_* variables that cpr uses.';
+    const ignored = (gateway.place.ignored ?? []).map((sentence) =>
+      warning('profile', `Profile: ${sentence}`, remedy),
+    );
+    return { checks: [...checks, ...ignored, checkWorkers(workers)], gateway, workers };
   } catch (error) {
     return { checks: [checkFromError('server', error)] };
   }

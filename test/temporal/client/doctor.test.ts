@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
+import { openGateway } from '../../../client/temporal/gateway.ts';
 import type { Check } from '../../../domain/check.ts';
 import { freePorts } from '../../../worker/local-server/ports.ts';
 import { type CommandResult, fakeConsole } from '../../client/support/console.ts';
@@ -29,7 +30,8 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
       masters: { 'master-0': { address: '127.0.0.1' } },
     };
     const [a, b] = ['./a.db', './b.db'].map((simulated) => ({ simulated, approvals: 'open' }));
-    const clusters = { dead, 'simulated-a': a, 'simulated-b': b };
+    const taskQueue = 'site';
+    const clusters = { dead: { ...dead, taskQueue }, 'simulated-a': { ...a, taskQueue }, 'simulated-b': b };
     writeFileSync(
       config,
       JSON.stringify({
@@ -98,6 +100,25 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
       workers?.sentence ?? '',
       new RegExp(`/${worker.pid} \\(\\d+\\.\\d+\\.\\d+\\+[0-9a-f]{8}\\)$`),
     );
+  });
+
+  it('gets the same checks in a batch, but none for a cluster of another queue', async (t) => {
+    const gateway = await openGateway({ env });
+    t.after(() => gateway.close());
+    const ask = (cluster: string, ...others: string[]) =>
+      gateway.doctor.checkAccess(cluster, { others, timeoutMs: 60_000 });
+    const batched = (await ask('dead', 'simulated-a')).flatMap(({ cluster, ...check }) =>
+      cluster === 'simulated-a' ? check : [],
+    );
+    assert.deepEqual(batched, await ask('simulated-a'));
+    await assert.rejects(ask('simulated-a', 'simulated-b'), /targets simulated-b/);
+  });
+
+  it('warns that a payload codec has no effect, also with -o json', async (t) => {
+    env['TEMPORAL_CODEC_ENDPOINT'] = 'http://codec.test';
+    t.after(() => delete env['TEMPORAL_CODEC_ENDPOINT']);
+    assert.match((await cpr('runs', '-o', 'json')).err, /^Warning: .* codec has no effect[^]*unencrypted/);
+    assert.match((await cpr('doctor', 'simulated-a')).out, /! Profile: codec has no effect/);
   });
 
   it('reports ready once every problem is fixed', async () => {
