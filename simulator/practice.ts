@@ -1,3 +1,4 @@
+import { hasQuorum } from './etcd/operator.ts';
 import { requireEtcd } from './etcd/state.ts';
 import { type PracticeFault, type PracticeFaultName, practiceFaults } from './faults.ts';
 import { newCluster, onCluster } from './file.ts';
@@ -11,6 +12,9 @@ export interface PracticeFile {
 
 export const defaultFaultNode = 'master-1';
 
+/** Longer than a run waits by default for quorum to return, so that the plan is ready at once. */
+const OUTAGE_AGE_MS = 15 * 60_000;
+
 /** Makes `name` the cluster's only fault, or with `add`, one more. A failing step stays. */
 export function injectFault(
   file: PracticeFile,
@@ -21,7 +25,10 @@ export function injectFault(
   return update(file, (cluster) => {
     const { failingStep } = cluster;
     if (!add) reset(cluster, failingStep && { failingStep });
-    fault.inject(requireEtcd(cluster), node, new Date());
+    const etcd = requireEtcd(cluster);
+    // Any fault may be the one that costs the quorum.
+    if (hasQuorum(etcd)) etcd.model.lastWriteAt = new Date(Date.now() - OUTAGE_AGE_MS).toISOString();
+    fault.inject(etcd, node, new Date());
   });
 }
 

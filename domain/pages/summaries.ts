@@ -3,12 +3,13 @@ import type { Plan, PlanStep } from '../run/plan.ts';
 import type { PlanSummary } from '../run/runbook.ts';
 import { findStep } from '../run/step.ts';
 import { runbookOf } from '../runbooks/index.ts';
+import { formatDuration } from '../text.ts';
 
-/** For a runbook unknown to this version, falls back to the plan's own text. */
-export function summaryOf(plan: Plan): PlanSummary {
+/** For a runbook unknown to this version, falls back to the plan's own text. With `now`, gives the age of restored data. */
+export function summaryOf(plan: Plan, now = Number.NaN): PlanSummary {
   const runbook = runbookOf(plan);
   const { because, proof, target } = plan;
-  const summary = runbook?.summary(plan) ?? {
+  const summary: Omit<PlanSummary, 'steps'> = runbook?.summary(plan) ?? {
     title: `${plan.runbook} on ${target}`,
     problem: because,
     plan: 'Run the steps in the plan.',
@@ -17,9 +18,14 @@ export function summaryOf(plan: Plan): PlanSummary {
     success: `Success criteria: ${proof.join('; ')}.`,
     afterwards: '',
   };
-  const impact = plan.residualRisk.includes(pauseConfirmation)
-    ? `${pauseConfirmation} ${summary.impact}`
-    : summary.impact;
+  const ageMs = now - Date.parse(summary.restorePoint ?? '');
+  const impact = [
+    plan.residualRisk.includes(pauseConfirmation) && pauseConfirmation,
+    ageMs >= 0 && `The data to restore is ${formatDuration(ageMs)} old.`,
+    summary.impact,
+  ]
+    .filter(Boolean)
+    .join(' ');
   return {
     ...summary,
     impact,

@@ -121,6 +121,8 @@ export interface PlanSummary {
   done: string;
   /** The disruption while the plan runs. */
   impact: string;
+  /** The time of the data that the plan restores. Its age is not in the plan, whose digest must stay the same. */
+  restorePoint?: string | undefined;
   /** "Recovered when …". */
   success: string;
   /** What users should do afterwards. */

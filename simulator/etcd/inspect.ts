@@ -12,6 +12,7 @@ import { etcdObservationOf } from './observe.ts';
 import { hasQuorum, serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel, type SimulatedMaster } from './state.ts';
 
+/** For a model that was not broken with `injectFault`. */
 const lastWrite = '2026-11-22T08:00:00.000Z';
 const revision = 80_044;
 const bytes = 110_000_000;
@@ -46,7 +47,7 @@ function nodeStateOf(cluster: EtcdModel, name: string, at: Date): EtcdNodeState 
     ([runId, data]) => [`${quarantineDirectory({ runId, quarantineBeside }, name)}/member`, data] as const,
   );
   return {
-    bootedAt: lastWrite,
+    bootedAt: cluster.model.lastWriteAt ?? lastWrite,
     kubeletRuns: kubelet?.kubeletActive !== false,
     ...(kubelet?.hangs && { stalled: kubelet.hangs }),
     ...(kubelet?.certificate === 'missing' && { unauthenticated: true }),
@@ -98,7 +99,7 @@ function directoryOf(
       bytes,
       log,
       database: { revision: revision - behind, members, removed: [] },
-      until: lastWrite,
+      until: model.lastWriteAt ?? lastWrite,
       contents: alarmsOf(model),
     },
   ];

@@ -13,6 +13,8 @@ export interface SimulatedEtcd {
   /** The OpenShift release. */
   version: string;
   clusterId: string;
+  /** When etcd last wrote, if it has lost quorum. It must not move, because a plan's digest covers it. */
+  lastWriteAt?: string;
   members: SimulatedMember[];
   /** In the inventory's order. */
   masters: Record<string, SimulatedMaster>;

@@ -55,6 +55,7 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
     joining(pins).length > 0 ? ` Then ${restoreOn(pins).describeJoin(listOf(joining(pins)))}.` : '';
   return {
     ...common,
+    restorePoint: pins.restore.source.until,
     plan: `Quarantine the old data and start a new cluster from ${source}.${others}`,
     done: `Old data quarantined, new cluster restored from ${source}.`,
     afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${restoreOn(pins).afterwards}`,
