@@ -2,7 +2,7 @@ import { phases } from '../../../domain/pages/run-summary.ts';
 import { headingOf } from '../../../domain/pages/summaries.ts';
 import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
 import { defaultRecovery, recoveries } from '../../../domain/runbooks/index.ts';
-import { CommandFailure, failure } from '../../failure.ts';
+import { CommandFailure, failure, isFailure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { chooseRecovery, type ChosenRecovery } from '../../runs/choose-recovery.ts';
 import { runPage } from '../../runs/run-view.ts';
@@ -14,6 +14,8 @@ import { describeApi, recoveryRequestSchema, type RecoveryResponse } from './ope
 
 /** The client waits for the diagnosis, and most clients time out after 30 seconds. */
 const DIAGNOSIS_TIMEOUT_MS = 20_000;
+
+const NO_WORKER = 'No worker is responding, so it waits for one.';
 
 /** The general-purpose recoveries API. See docs/triggers.md. */
 export const recoveriesApi: Api = {
@@ -100,9 +102,10 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
   const known = started ? undefined : await gateway.newestRun(cluster);
   const summary: RunSummary = known ?? { ...run, runbook, status: 'RUNNING', startedAt: new Date() };
   const described = await describeRecovery(gateway, summary, call.base);
-  const sentence = started
-    ? describeStart(cluster, runbook, unrepairable)
-    : `Joined the open recovery: ${described.sentence}`;
+  // Temporal still lists a worker for a while after it has died.
+  const isStalled = described.waitsFor === waitOf(cluster, undefined).waitsFor;
+  const ifStarted = isStalled ? described.sentence : describeStart(cluster, runbook, unrepairable);
+  const sentence = started ? ifStarted : `Joined the open recovery: ${described.sentence}`;
   const body = { ...described, sentence };
   return { status: started ? 202 : 200, headers: { location: described.address }, body };
 }
@@ -149,6 +152,8 @@ async function describeRecovery(gateway: Gateway, run: RunSummary, base: string)
     const state = await gateway.state(run);
     return { ...summary, sentence: sentenceOf(state), ...waitOf(run.cluster, state) };
   } catch (error) {
+    if (run.status === 'RUNNING' && isFailure(error, 'NoWorker'))
+      return { ...summary, sentence: `${summary.sentence} ${NO_WORKER}`, ...waitOf(run.cluster, undefined) };
     if (error instanceof CommandFailure) return summary;
     throw error;
   }

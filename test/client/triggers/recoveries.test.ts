@@ -121,6 +121,10 @@ describe('the recoveries API', () => {
     const { ask } = await open(t, { runWithId: async () => run, state: () => Promise.reject(noWorker) });
     const { status, body } = await ask('GET', `${path}/${run.runId}`);
     assert.deepEqual([status, body.status], [200, 'open']);
+    const started = await ask('POST', path, { body: { runbook: 'EtcdRecovery' } });
+    assert.equal(started.status, 202);
+    for (const { sentence } of [body, started.body])
+      assert.match(sentence, /is open\. No worker is responding/);
   });
 
   it('rejects invalid requests even while Temporal is unreachable', async (t) => {
