@@ -95,7 +95,7 @@ function openSections(
       summary(state),
       grid,
       steps,
-      dangerousSteps(plan, status?.outage === undefined ? 'warning' : 'critical'),
+      dangerousSteps(plan, status?.outage === undefined ? 'warning' : 'critical', now),
       approvals(state, now),
       form,
       more,

@@ -9,8 +9,8 @@ import { folded, notice, type Tone } from './layout.ts';
 import { markdown } from './markdown.ts';
 
 /** The impact and each irreversible step. The exact changes, which `cpr approve` prints before it asks, are one tap away. */
-export function dangerousSteps(plan: Plan, tone: Tone): Html {
-  const { impact } = summaryOf(plan);
+export function dangerousSteps(plan: Plan, tone: Tone, now: number): Html {
+  const { impact } = summaryOf(plan, now);
   const impactText = impact !== '' && html`<p><strong>Impact.</strong> ${impact}</p>`;
   const steps = plan.steps.flatMap((step, index) => (isDangerous(step) ? { step, number: index + 1 } : []));
   if (steps.length === 0)

@@ -18,7 +18,7 @@ export function renderPlanOf(state: RunState, view: View): string {
   const { plan } = state;
   if (!plan) return '';
   if (view.wide) return renderWidePlan(state);
-  const { problem, plan: what, impact, success } = summaryOf(plan);
+  const { problem, plan: what, impact, success } = summaryOf(plan, state.outcome ? undefined : view.now);
   return [
     view.style.bold(oneLine(headingOf(state))),
     '',
