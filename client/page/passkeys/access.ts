@@ -20,8 +20,6 @@ export interface Access {
   passkeys(): Promise<Passkey[]>;
   /** The user for each cluster that accepts the session's passkey. With `cluster`, checks only that one. */
   usersOf(session: Session, cluster?: string): Promise<Map<string, User>>;
-  /** Like `usersOf`, without readers. */
-  namesOf(session: Session, cluster?: string): Promise<Map<string, string>>;
   /** Throws unless ssh-keygen would accept the proof if its passkey were listed. */
   requireVerifiable(signed: Pick<Session, 'passkey' | 'proof'>): Promise<void>;
 }
@@ -92,10 +90,6 @@ export function createAccess({ inventory, relyingParty, now, warn }: AccessOptio
         400,
         `This browser or passkey manager is not compatible with the server's OpenSSH. Use another. If none works, ask an administrator to install OpenSSH ${OLDEST_OPENSSH} or newer.`,
       );
-    },
-    async namesOf(session, cluster) {
-      const users = [...(await this.usersOf(session, cluster))];
-      return new Map(users.flatMap(([each, { name, mayDecide }]) => (mayDecide ? [[each, name]] : [])));
     },
     async usersOf(session, cluster) {
       const asked = groups.filter(({ clusters }) => cluster === undefined || clusters.includes(cluster));

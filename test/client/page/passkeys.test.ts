@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { verifySignature } from '../../../activities/approve/verify.ts';
+import { intents } from '../../../client/page/choices.ts';
 import { type Circumstances, softwarePasskey } from '../../support/approvals/passkey.ts';
-import { anna, origin, servePage } from './serve-page.ts';
+import { acting, blocked, waiting } from '../support/states.ts';
+import { anna, origin, runPath, servePage, textOf } from './serve-page.ts';
 
 type Serializers = Record<string, NonNullable<Circumstances['serialize']>>;
 
@@ -80,5 +82,37 @@ describe('Enrolling', () => {
     assert.equal(await signInWith(line.replace(' ', ' valid-before="20200101",')), 403);
     files.write('revoked', anna.publicKey);
     assert.equal(await signInWith(line), 403);
+  });
+});
+
+describe('A reader', () => {
+  const reader = `anna@example.com namespaces="control-plane-recovery-read" ${anna.publicKey}\n`;
+
+  for (const state of [waiting(), acting(), blocked()])
+    it(`sees a run that is ${state.phase}, but can send nothing, even unsigned`, async (t) => {
+      const { files, get, post, signIn, sent } = await servePage(t, { state });
+      files.write('approvers', reader);
+      const session = await signIn(anna);
+      for (const path of ['/', runPath]) assert.equal((await get(path, session)).status, 200, path);
+      assert.doesNotMatch((await get(runPath, session)).body, /name="choice"/);
+      assert.equal((await get('/clusters/staging', session)).status, 403);
+      for (const choice of Object.keys(intents))
+        assert.match((await post(runPath, { choice }, session)).body, /read-only access/, choice);
+      assert.deepEqual(sent, []);
+    });
+
+  it('gains and loses the right to decide as soon as the file changes', async (t) => {
+    const { files, get, signIn } = await servePage(t);
+    const session = await signIn(anna);
+    const isReadOnlyWith = async (lines: string) => {
+      files.write('approvers', lines);
+      return textOf((await get(runPath, session)).body).includes('read-only access');
+    };
+    assert.equal(await isReadOnlyWith(reader), true);
+    assert.equal(await isReadOnlyWith(`${reader}anna@example.com ${anna.publicKey}`), false);
+    assert.equal(
+      await isReadOnlyWith(`${reader}anna@example.com valid-before="20200101" ${anna.publicKey}`),
+      true,
+    );
   });
 });
