@@ -45,6 +45,8 @@ export interface RequestLog {
   refused?: string;
   /** Logged but never sent to the client: it may contain host names. */
   because?: string;
+  /** The request succeeded, but something needs attention. */
+  isWarning?: boolean;
   /** Suppresses the log line of a request that may repeat thousands of times. */
   isRepeated?: boolean;
 }

@@ -45,7 +45,7 @@ export async function handleRequest(
   const { method } = request;
   const { status } = answer;
   const ms = Math.round(performance.now() - startedAt);
-  const { caller, refused, because } = requestLog;
+  const { caller, refused, because, isWarning = refused !== undefined } = requestLog;
   const line = {
     from: source.address,
     caller,
@@ -56,7 +56,7 @@ export async function handleRequest(
     refused,
     because,
   };
-  service.log[status >= 500 ? 'error' : refused === undefined ? 'info' : 'warn'](
+  service.log[status >= 500 ? 'error' : isWarning ? 'warn' : 'info'](
     line,
     answer.log?.refused ?? logMessageOf(answer),
   );

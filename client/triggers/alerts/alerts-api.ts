@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { shortListOf } from '../../../domain/text.ts';
 import type { ClusterConfig } from '../../../worker/config/inventory.ts';
+import { describeNoWorker, noWorkerData } from '../../render/no-worker.ts';
 import type { Api, ApiDependencies, ApiRequest, ApiResponse, Problem } from '../api.ts';
 import { defaultErrorResponse, firstValidationError } from '../refuse.ts';
 
@@ -49,15 +50,24 @@ async function receive(
       if (resolved.length > 0) await gateway.notifyAlertsResolved(cluster, resolved);
       if (firing.length === 0) return `${shortListOf(resolved)} on ${cluster}: resolved`;
       const { started } = await gateway.requestHealthCheck(cluster, caller);
-      return `${shortListOf(firing)} on ${cluster}: ${started ? 'health check started' : 'the running health check will recheck the cluster'}`;
+      return `${shortListOf(firing)} on ${cluster}: ${started ? 'health check requested' : 'the pending health check will recheck the cluster'}`;
     }),
   );
+  // Asked last, so that it cannot delay a check.
+  const missing = called.size > 0 ? await (await connect()).missingWorkers([...called.keys()]) : undefined;
+  const noWorker = missing && describeNoWorker(missing);
   const sentences = [
+    ...(noWorker ? [`${noWorker.what}, so health checks wait until one starts`] : []),
     ...results,
     ...new Set(ignored.map(({ alert, because }) => `${alert} was ignored: ${because}`)),
   ];
   const sentence = `${sentences.slice(0, 20).join('. ') || 'The request contained no alerts'}.`;
-  return { status: 200, body: { sentence, clusters: [...called.keys()], ignored: ignored.length } };
+  const counts = { clusters: [...called.keys()], ignored: ignored.length };
+  return {
+    status: 200,
+    body: { sentence, ...counts, ...(missing && noWorkerData(missing)) },
+    log: { isWarning: noWorker !== undefined },
+  };
 }
 
 interface Alert {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
+import { levels } from 'pino';
 import { failure } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import { alertsApi } from '../../../client/triggers/alerts/alerts-api.ts';
@@ -24,6 +25,7 @@ async function listen(t: TestContext, more: Partial<Gateway> = {}) {
   const gateway: Partial<Gateway> = {
     requestHealthCheck: async (...called) => ({ started: checks.push(called) === 1 }),
     notifyAlertsResolved: async (cluster, alerts) => void resolved.push([cluster, alerts]),
+    missingWorkers: async () => ({ workflows: false, clusters: [] }),
     ...more,
   };
   const served = await serve(t, { apis: [alertsApi, recoveriesApi], gateway, clusters });
@@ -42,14 +44,26 @@ describe("Alertmanager's webhook", () => {
     const { status, body } = await send(recorded('firing'));
     assert.equal(status, 200);
     assert.deepEqual(checks, [['simulated-eu-1', 'portal (127.0.0.1)']]);
-    const sentence = 'etcdMembersDown and KubeNodeNotReady on simulated-eu-1: health check started.';
+    const sentence = 'etcdMembersDown and KubeNodeNotReady on simulated-eu-1: health check requested.';
     assert.equal(body.sentence, sentence);
     assert.equal(log.at(-1)?.['msg'], sentence);
     assert.match(
       (await send(recorded('firing'))).body.sentence,
-      /the running health check will recheck the cluster/,
+      /the pending health check will recheck the cluster/,
     );
   });
+
+  for (const workflows of [true, false])
+    it(`queues the check, and warns if no worker serves ${workflows ? 'workflows' : 'the cluster'}`, async (t) => {
+      const { send, checks, log } = await listen(t, {
+        missingWorkers: async (asked) => ({ workflows, clusters: [...asked] }),
+      });
+      const { status, body } = await send(recorded('firing'));
+      assert.deepEqual([status, checks.length, body.clusters], [200, 1, ['simulated-eu-1']]);
+      assert.match(body.sentence, /^No worker is running.*, so health checks wait until one starts\./);
+      assert.deepEqual(body.missingWorkers, { workflows, clusters: body.clusters });
+      assert.equal(log.at(-1)?.['level'], levels.values['warn']);
+    });
 
   it('notifies an open run of resolved alerts, and starts nothing', async (t) => {
     const { send, checks, resolved } = await listen(t);
