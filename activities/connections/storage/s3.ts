@@ -174,18 +174,29 @@ function explain(
 ): { reason: string; kind?: StorageError['kind'] } {
   const { name, message, code, $metadata } = error as SdkError;
   const status = $metadata?.httpStatusCode;
-  const source = credentials ?? 'the environment';
+  const source = credentials ?? describeEnvironment();
   if (name === 'NoSuchKey') return { reason: 'no such object', kind: 'missing' };
   if (name === 'NoSuchBucket') return { reason: 'the bucket does not exist', kind: 'denied' };
   if (name === 'CredentialsProviderError')
     return { reason: `no S3 credentials were found in ${source}`, kind: 'denied' };
-  if (status === 401 || status === 403)
+  if (status === 401 || status === 403 || isTokenUnusable(error as SdkError))
     return {
       reason: `access denied with the credentials in ${source} (${name}: ${message})`,
       kind: 'denied',
     };
   if (status !== undefined) return { reason: `HTTP ${status}, ${name}: ${message}` };
   return { reason: `the connection to ${endpoint ?? 'Amazon S3'} failed: ${message || code}` };
+}
+
+function describeEnvironment(): string {
+  const role = process.env['AWS_ROLE_ARN'];
+  return role ? `the environment, which names the role ${role}` : 'the environment';
+}
+
+/** A web identity token that cannot be read, or that STS rejects, which it does with HTTP 400. */
+function isTokenUnusable({ name, path }: SdkError): boolean {
+  if (name === 'InvalidIdentityTokenException') return true;
+  return path !== undefined && path === process.env['AWS_WEB_IDENTITY_TOKEN_FILE'];
 }
 
 /** In the order of the AWS CLI. The user's profile does not apply to a bucket with its own credentials file. */
