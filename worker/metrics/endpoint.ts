@@ -18,7 +18,7 @@ interface HttpResponse {
   text: string;
 }
 
-/** Serves `/metrics` for Prometheus and `/healthz` for probes at `IP:PORT`. */
+/** Serves `/metrics` for Prometheus, and `/healthz` and `/livez` for probes, at `IP:PORT`. */
 export async function openEndpoint(at: string): Promise<Endpoint> {
   const sdkAddress = `127.0.0.1:${await freePort()}`;
   const gauges = createGauges();
@@ -34,6 +34,7 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
       const why = await notReady();
       return why === undefined ? { status: 200, text: 'ready\n' } : { status: 503, text: `${why}\n` };
     },
+    '/livez': () => Promise.resolve({ status: 200, text: 'alive\n' }),
     '/metrics': async () => ({ status: 200, text: await metrics() }),
   };
 
@@ -42,7 +43,8 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
     const route = Object.hasOwn(routes, path) ? routes[path] : undefined;
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return send(response, { status: 405, text: 'Only GET is supported.\n' });
-    if (!route) return send(response, { status: 404, text: 'Not found. Use /metrics or /healthz.\n' });
+    if (!route)
+      return send(response, { status: 404, text: 'Not found. Use /metrics, /healthz or /livez.\n' });
     route().then(
       (given) => send(response, given),
       (error: unknown) => send(response, { status: 500, text: `${(error as Error).message}\n` }),

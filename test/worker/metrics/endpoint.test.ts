@@ -23,6 +23,7 @@ describe('/metrics and /healthz', () => {
 
   it('respond while the worker is starting', async () => {
     assert.deepEqual(await request('/healthz'), { status: 503, text: 'The worker is starting.\n' });
+    assert.deepEqual(await request('/livez'), { status: 200, text: 'alive\n' });
     const { status, text } = await request('/metrics?of=any');
     assert.equal(status, 200);
     assert.match(text, /^cpr_worker_ready 0$/m);
@@ -32,7 +33,7 @@ describe('/metrics and /healthz', () => {
     for (const path of ['/', '/metrics/', '/constructor', '/%00'])
       assert.deepEqual(
         await request(path),
-        { status: 404, text: 'Not found. Use /metrics or /healthz.\n' },
+        { status: 404, text: 'Not found. Use /metrics, /healthz or /livez.\n' },
         path,
       );
     assert.equal((await request('/metrics', 'POST')).status, 405);
