@@ -33,7 +33,7 @@ const { lab, temporal } = fixture;
 const reachable = await exposeToLab(lab, temporal.server.address);
 after(() => reachable.close());
 
-test('the worker image completes a recovery as a non-root user that can write only to /tmp', async (t) => {
+test('the worker image completes a recovery as a non-root user with a read-only root', async (t) => {
   t.diagnostic(`the archive has ${Math.round(image.bytes / 1e6)} MB`);
   await importImage(lab, hostNode, image.file);
   t.after(() => removeWorkerPod(lab));

@@ -33,6 +33,10 @@ export async function checkOutRelease(release: Release, directory: string): Prom
   return directory;
 }
 
+export async function releasedFile(release: Release, path: string): Promise<string> {
+  return (await mustRun(['git', 'show', `${commits[release]}:${path}`], { cwd: here })).stdout;
+}
+
 export function releasedHashes(release: string): Record<string, string> {
   return Object.fromEntries(releasedScripts(release).map(({ name, sha256 }) => [name, sha256]));
 }

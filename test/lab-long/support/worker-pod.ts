@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { parse, stringify } from 'yaml';
+import { parse, parseAllDocuments, stringify } from 'yaml';
 import type { Lab } from '../../../lab/lab.ts';
 import type { LabFixture } from '../../lab/support/lab-fixture.ts';
 
@@ -13,7 +13,11 @@ const mounted = '/etc/cpr';
 const uid = 1_000_650_000;
 
 interface Deployment {
-  spec: { template: { spec: { securityContext: object; containers: { env?: object[] }[] } } };
+  spec: {
+    template: {
+      spec: { securityContext: object; containers: { env?: object[] }[]; volumes: { name: string }[] };
+    };
+  };
 }
 
 /** Imports an image archive into containerd on a master. */
@@ -39,9 +43,13 @@ export async function runWorkerPod(
   const { plain, secret } = filesFor(fixture);
   await apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: plain });
   await apply({ apiVersion: 'v1', kind: 'Secret', metadata, stringData: secret });
+  await apply({ apiVersion: 'v1', kind: 'ServiceAccount', metadata });
 
-  const deployment = parse(readFileSync(manifest, 'utf8')) as Deployment;
+  const documents = parseAllDocuments(readFileSync(manifest, 'utf8'));
+  const deployment = documents.find((each) => each.get('kind') === 'Deployment')?.toJS() as Deployment;
   const pod = deployment.spec.template.spec;
+  // The chart's test covers persistence.
+  pod.volumes = pod.volumes.map((each) => (each.name === 'state' ? { name: 'state', emptyDir: {} } : each));
   Object.assign(pod, { nodeName: node, hostNetwork: true });
   Object.assign(pod.securityContext, { runAsUser: uid, fsGroup: uid });
   for (const container of pod.containers)
@@ -60,7 +68,6 @@ export async function removeWorkerPod(lab: Lab): Promise<void> {
 
 /** The contents of the ConfigMap and the Secret: the lab's files, with paths rewritten to the mount point. */
 function filesFor({ lab, inventory }: LabFixture): Record<'plain' | 'secret', Record<string, string>> {
-  const read = (...path: string[]) => readFileSync(join(lab.dir, ...path), 'utf8');
   const { clusters } = parse(readFileSync(inventory, 'utf8')) as { clusters: Record<string, object> };
   for (const cluster of Object.values(clusters)) {
     const here = {
@@ -70,13 +77,17 @@ function filesFor({ lab, inventory }: LabFixture): Record<'plain' | 'secret', Re
     };
     Object.assign(cluster, here);
   }
+  return { plain: { 'clusters.yaml': stringify({ clusters }) }, secret: credentialsOf(lab) };
+}
+
+/** The files with which a pod reaches the lab. */
+export function credentialsOf(lab: Lab): Record<'kubeconfig' | 'id' | 'ssh_config' | 'known_hosts', string> {
+  const read = (...path: string[]) => readFileSync(join(lab.dir, ...path), 'utf8');
   return {
-    plain: {
-      'clusters.yaml': stringify({ clusters }),
-      ssh_config: read('ssh', 'config').replaceAll(join(lab.dir, 'ssh'), mounted),
-      known_hosts: read('ssh', 'known_hosts'),
-    },
-    secret: { kubeconfig: read('cpr.kubeconfig'), id: read('ssh', 'id') },
+    kubeconfig: read('cpr.kubeconfig'),
+    id: read('ssh', 'id'),
+    ssh_config: read('ssh', 'config').replaceAll(join(lab.dir, 'ssh'), mounted),
+    known_hosts: read('ssh', 'known_hosts'),
   };
 }
 
