@@ -8,7 +8,7 @@ import { withLock } from '../../lib/locks.ts';
 import { mustRun } from '../../lib/process.ts';
 import { during, type Progress } from '../../lib/progress.ts';
 import { imageDebian } from './debian.ts';
-import { installProgram } from './program.ts';
+import { installProgram, packProject } from './program.ts';
 
 export interface WorkerImage {
   /** The archive. */
@@ -22,6 +22,8 @@ export interface WorkerImage {
 interface BuildOptions {
   /** The directory that the archive is written to. */
   into: string;
+  /** The npm package. Default: built from this checkout. */
+  packed?: string;
   progress: Progress;
   signal?: AbortSignal | undefined;
 }
@@ -40,7 +42,12 @@ const USER = '65532:65532';
 const CONFIG = 'etc/cpr';
 
 /** Needs root, to install Debian packages, but no container engine. */
-export async function buildWorkerImage({ into, progress, signal }: BuildOptions): Promise<WorkerImage> {
+export async function buildWorkerImage({
+  into,
+  packed,
+  progress,
+  signal,
+}: BuildOptions): Promise<WorkerImage> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     throw new Error('Run this command as root on Linux, which is required to install Debian packages.');
   }
@@ -59,7 +66,8 @@ export async function buildWorkerImage({ into, progress, signal }: BuildOptions)
     await mkdir(join(rootfs, CONFIG));
     await cp(join(import.meta.dirname, 'start.sh'), join(rootfs, 'opt/start'));
     await symlink('/opt/cpr/bin/cpr', join(rootfs, 'usr/local/bin/cpr'));
-    const install = () => installProgram(join(rootfs, 'opt/cpr'), work, signal);
+    const install = async () =>
+      installProgram(join(rootfs, 'opt/cpr'), packed ?? (await packProject(work, signal)), signal);
     await during(progress, `Installing ${project} ${version}`, install, { usually: '1 min' });
   };
   const pack = () =>
@@ -115,6 +123,6 @@ interface Manifest {
   license: string;
 }
 
-async function manifest(): Promise<Manifest> {
+export async function manifest(): Promise<Manifest> {
   return JSON.parse(await readFile(join(import.meta.dirname, '../../package.json'), 'utf8')) as Manifest;
 }

@@ -6,16 +6,20 @@ const root = join(import.meta.dirname, '../..');
 /** Not needed at run time. */
 const NOT_RUN = ['**/*.map', '**/*.d.ts', '**/*.d.mts', '**/*.d.cts', 'node-linux-*/{include,share}'];
 
+/** Builds the npm package in `directory`, and returns its path. */
+export async function packProject(directory: string, signal?: AbortSignal): Promise<string> {
+  const pack = ['npm', 'pack', '--silent', '--pack-destination', directory];
+  const { stdout } = await mustRun(pack, { cwd: root, signal });
+  return join(directory, stdout.trim().split('\n').at(-1) ?? '');
+}
+
 /**
  * Installs the packed project into `into`, without development dependencies or install scripts. The lock file pins
  * every package to the tested version.
  */
-export async function installProgram(into: string, work: string, signal?: AbortSignal): Promise<void> {
+export async function installProgram(into: string, packed: string, signal?: AbortSignal): Promise<void> {
   await mkdir(into, { recursive: true });
-  const pack = ['npm', 'pack', '--silent', '--pack-destination', work];
-  const { stdout } = await mustRun(pack, { cwd: root, signal });
-  const file = stdout.trim().split('\n').at(-1) ?? '';
-  await mustRun(['tar', '-xzf', join(work, file), '-C', into, '--strip-components=1'], { signal });
+  await mustRun(['tar', '-xzf', packed, '-C', into, '--strip-components=1'], { signal });
   await cp(join(root, 'package-lock.json'), join(into, 'package-lock.json'));
   const quietly = ['--no-audit', '--no-fund', '--loglevel=error'];
   await mustRun(['npm', 'ci', '--omit=dev', '--ignore-scripts', ...quietly], { cwd: into, signal });
