@@ -21,7 +21,7 @@ export const STDERR_LENGTH = 8 * 1024;
  */
 export function runBounded(
   argv: readonly string[],
-  input: string,
+  input: string | Buffer,
   limits: CommandLimits,
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();

@@ -106,6 +106,7 @@ export interface ScriptCall {
 
 const paths = new Map([...sources.keys()].map((path) => [basename(path), path]));
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
+const encoded = new Map<string, Buffer>();
 
 /** The paths of a script's files, in order: each library once, after those that it uses, and then the script. */
 export function filesOf(name: NodeScriptName): string[] {
@@ -145,7 +146,7 @@ export function codeWithHash(name: NodeScriptName, hash: string | undefined): st
 }
 
 /** The input for `bash -s`. It is one command group, so a truncated script does nothing. */
-export function scriptText(code: string, call: ScriptCall): string {
+export function scriptInput(code: string, call: ScriptCall): Buffer {
   const input = Buffer.from(call.input, 'utf8').toString('base64');
   const variables = {
     CPR_RUN: call.runId,
@@ -154,16 +155,22 @@ export function scriptText(code: string, call: ScriptCall): string {
     CPR_PLATFORM: call.platform,
     CPR_INPUT: input,
   };
-  return [
+  const head = [
     '{',
     ...Object.entries(variables).map(([variable, value]) => `${variable}=${quote(value)}`),
     ...Object.entries(call.arrays ?? {}).map(([name, words]) => `${name}=(${words.map(quote).join(' ')})`),
     `set -- ${call.args.map(quote).join(' ')}`,
     ...(call.hasUpload ? ['exec 7<&0'] : []),
-    code,
-    '}',
     '',
   ].join('\n');
+  return Buffer.concat([Buffer.from(head), encode(code)]);
+}
+
+/** Every health check sends 150 kB twice to each master, so the code is encoded only once. */
+function encode(code: string): Buffer {
+  const bytes = encoded.get(code) ?? Buffer.from(`${code}\n}\n`);
+  encoded.set(code, bytes);
+  return bytes;
 }
 
 function sha256(text: string): string {

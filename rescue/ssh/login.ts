@@ -15,7 +15,7 @@ export interface Login {
   /** Where sshd accepted the connection, which address translation hides from the client. */
   sshdPort: number;
   needsPassword: boolean;
-  send(script: string, limits: CommandLimits): Promise<CommandResult>;
+  send(script: string | Buffer, limits: CommandLimits): Promise<CommandResult>;
   /** Connects from that machine. */
   dial(host: string, port: number): Duplex;
 }
@@ -63,7 +63,10 @@ export async function logIn(route: Route, context: LoginContext): Promise<Login>
     needsPassword: password !== undefined,
     // The fork server is for workers with many clusters, and is not worth starting here.
     send: (script, own) =>
-      runBounded(commandOn(route, shell), preamble + script, { ...own, readOnly: false }),
+      runBounded(commandOn(route, shell), Buffer.concat([Buffer.from(preamble), Buffer.from(script)]), {
+        ...own,
+        readOnly: false,
+      }),
     dial(host, port) {
       if (route.host === undefined) return connect({ host, port });
       const relay = commandOn(route, ['/bin/bash', '-c', RELAY, host, String(port)]);

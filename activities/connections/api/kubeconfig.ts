@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Agent, type RequestOptions } from 'node:https';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
+import { createSecureContext } from 'node:tls';
 import type * as ClientNode from '@kubernetes/client-node';
 import { decodeTextFile } from '../../../domain/text-file.ts';
 import { failure, messageOf } from '../../failure.ts';
@@ -80,6 +81,8 @@ function keptAgent(name: string, same: string, fresh: Agent): Agent {
   const last = kept.get(name);
   if (last?.same === same) return last.agent;
   fresh.options.timeout = KEPT_MS;
+  // Otherwise each connection parses the CAs and the client's key again.
+  fresh.options.secureContext = createSecureContext(fresh.options);
   kept.set(name, { same, agent: fresh });
   return fresh;
 }

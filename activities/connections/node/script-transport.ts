@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { platformOf } from '../../../domain/platform/index.ts';
 import type { CommandResult } from '../../../lib/command-limits.ts';
 import { failure, failureTypeOf } from '../../failure.ts';
-import { codeOf, codeWithHash, scriptText } from '../../node-scripts/scripts.ts';
+import { codeOf, codeWithHash, scriptInput } from '../../node-scripts/scripts.ts';
 import { redact } from '../../redact.ts';
 import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterNodes, masterOf } from '../cluster.ts';
@@ -30,7 +30,7 @@ const lastManifests = new Map<string, ParsedManifests>();
  */
 export type SendScript = (
   to: Pick<NodeScriptCall, 'node' | 'approved'>,
-  text: string,
+  text: Buffer,
   limits: CommandLimits,
 ) => Promise<CommandResult>;
 
@@ -47,7 +47,7 @@ export function createScriptTransport(
     arrays: ParsedManifests,
     output: Pick<CommandLimits, 'stdoutBytes' | 'take' | 'readOnly'>,
   ): Promise<CommandResult> {
-    const text = scriptText(approvedCode(call), {
+    const text = scriptInput(approvedCode(call), {
       ...marker,
       platform: platformOf(cluster).name,
       args: call.args ?? [],

@@ -30,7 +30,7 @@ interface Socket {
 /** Runs a command in a pod, with the same limits and result as `runBounded`. */
 export async function execBounded(
   target: ExecTarget,
-  input: string,
+  input: string | Buffer,
   limits: CommandLimits,
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();

@@ -1,5 +1,7 @@
 import { clientCertificatePath } from '../../../domain/cluster/kubelet/names.ts';
+import { components } from '../../../domain/cluster/programs.ts';
 import { certificate } from '../../../test/activities/support/certificates.ts';
+import { gatewayResponses } from '../../../test/activities/support/etcd/etcdctl-output.ts';
 import {
   machineObject,
   nodeObject,
@@ -120,12 +122,37 @@ export async function kubeletScriptOutput(node: string): Promise<Record<string, 
     'bootstrap.server': server,
     'bootstrap.caSha256': hash,
     'bootstrap.token': 'yes',
+    ...memberOutput(node),
   });
 }
 
-/** The output of `observe-host.sh` on a healthy master, without its times, containers and logs. */
-export function hostScriptOutput({ unit = '', certPem }: Record<string, string>): Record<string, string> {
+/** The recorded responses of master-1, as this node's member would send them. */
+function memberOutput(node: string): Record<string, string> {
+  const { status, list: members = '', alarm: alarms, range: read } = gatewayResponses;
+  const [, id] = new RegExp(`"ID":"(\\d+)","name":"${node}"`).exec(members) ?? [];
+  const output: Record<string, string> = { member: 'asked' };
+  for (const [query, body = ''] of Object.entries({ status, members, alarms, read })) {
+    output[`member.${query}.code`] = '200 exit 0';
+    output[`member.${query}.body`] = body
+      .replace(/"member_id":"\d+"/, `"member_id":"${id}"`)
+      .replaceAll(/127\.79\.0\.1(\d)/g, (_, number) => addresses[number - 1] ?? '');
+  }
+  return output;
+}
+
+/** The output of `observe-host.sh` on a healthy master, without its times and logs. */
+export function hostScriptOutput({
+  unit = '',
+  certPem,
+  nodeName,
+}: Record<string, string>): Record<string, string> {
+  const container = { namespace, state: 'CONTAINER_RUNNING', created: 1_763_800_000, restarts: 0 };
   return {
+    containers: components
+      .map((name) => JSON.stringify({ ...container, name, pod: `${name}-${nodeName}` }))
+      .join('\n'),
+    memory: 'MemTotal: 16000000 kB\nMemAvailable: 8000000 kB',
+    'read.code': '200 exit 0',
     runtimeName: 'crio',
     kubelet: unit,
     runtime: unit,

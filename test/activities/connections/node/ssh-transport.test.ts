@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { approvedOnly } from '../../../../activities/connections/node/transport.ts';
-import { codeOf, scriptHashes, scriptText } from '../../../../activities/node-scripts/scripts.ts';
+import { codeOf, scriptHashes, scriptInput } from '../../../../activities/node-scripts/scripts.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeSshTransport } from '../../support/fakes/node.ts';
@@ -201,7 +201,7 @@ describe('the text of a node script', () => {
   };
 
   it('does nothing unless it arrived completely', async (t) => {
-    const text = scriptText(codeOf('back-up-kubelet.sh'), sent);
+    const text = scriptInput(codeOf('back-up-kubelet.sh'), sent).toString();
     const half = fakeSshTransport(
       t,
       'master-1',
@@ -211,7 +211,8 @@ describe('the text of a node script', () => {
   });
 
   it('passes arguments unchanged', () => {
-    const line = scriptText(codeOf('back-up-kubelet.sh'), sent)
+    const line = scriptInput(codeOf('back-up-kubelet.sh'), sent)
+      .toString()
       .split('\n')
       .find((one) => one.startsWith('set -- '));
     assert.equal(line, `set -- 'it'\\''s' '$(reboot)' '\`x\`'`);
