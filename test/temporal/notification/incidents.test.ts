@@ -31,7 +31,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
     reset: {},
     diagnosed: {},
     lasting: {},
-    rejected: { policy: { etcd: { quorumAwayFor: '0s' } } },
+    rejected: { policy: { etcd: { seenFor: '0s', quorumAwayFor: '0s' } } },
     warned: {},
   });
   const handle = (workflowId: string) => site.temporal.client.workflow.getHandle(workflowId) as Recovery;
