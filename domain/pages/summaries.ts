@@ -21,7 +21,8 @@ export function summaryOf(plan: Plan, now = Number.NaN): PlanSummary {
   const ageMs = now - Date.parse(summary.restorePoint ?? '');
   const impact = [
     plan.residualRisk.includes(pauseConfirmation) && pauseConfirmation,
-    ageMs >= 0 && `The data to restore is ${formatDuration(ageMs)} old.`,
+    // In whole minutes, so that the text does not change while it is being read.
+    ageMs >= 60_000 && `The data to restore is ${formatDuration(ageMs - (ageMs % 60_000))} old.`,
     summary.impact,
   ]
     .filter(Boolean)

@@ -24,7 +24,7 @@ it('a practice restore keeps data from shortly before the fault, and ages withou
     summaryOf(plan, Date.now()).impact,
     /^The data to restore is 15 min old\. Kept: .*2031-05-06.02:45/,
   );
-  t.mock.timers.tick(10 * 60_000);
+  t.mock.timers.tick(10.5 * 60_000);
   assert.deepEqual(await planNow(), plan);
   assert.match(summaryOf(plan, Date.now()).impact, /is 25 min old/);
   assert.match(summaryOf(plan).impact, /^Kept/);
