@@ -41,10 +41,10 @@ export function enrollView(): View {
       </p>
       ${formError}
       <button class="primary" name="role" value="approver">Create a passkey</button>
-      <p id="read-only" class="quiet">
-        To see clusters and recoveries without approving or deciding anything:
-      </p>
       <button name="role" value="reader" aria-describedby="read-only">Create a read-only passkey</button>
+      <p id="read-only" class="quiet">
+        A read-only passkey shows clusters and recoveries, but cannot approve or decide anything.
+      </p>
     </form>
     <form id="created" data-action="test-passkey" hidden>
       <p id="why-test">The passkey was created. Use it once, to check that its signatures can be verified.</p>

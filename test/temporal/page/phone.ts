@@ -13,7 +13,7 @@ export interface Phone {
   type(label: string, text: string): Promise<void>;
   see(text: string | RegExp): Promise<void>;
   /** Creates a passkey, and returns its line for the allowed-signers file. */
-  enroll(origin: string, name: string): Promise<string>;
+  enroll(origin: string, name: string, create?: string): Promise<string>;
   /** Also fails if the page is wider than the screen, or has broken its Content Security Policy. */
   screenshot(name: string): Promise<void>;
 }
@@ -63,10 +63,10 @@ export async function newPhone(browser: Browser, colorScheme: 'light' | 'dark' =
       await page.getByLabel(label).fill(text);
     },
     see: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
-    async enroll(origin, name) {
+    async enroll(origin, name, create = 'Create a passkey') {
       await page.goto(`${origin}/enroll`);
       await page.getByLabel('Your name').fill(name);
-      await button('Create a passkey').tap();
+      await button(create).tap();
       await button('Test the passkey').tap();
       await button('Copy the line').waitFor();
       return page.getByLabel('Send this line').inputValue();
