@@ -56,7 +56,7 @@ export interface Figure {
   usage?: number;
 }
 
-export type Checked = Pick<HealthCheckResult, 'overview' | 'findings'>;
+export type Checked = Pick<HealthCheckResult, 'at' | 'overview' | 'findings'>;
 
 export function unknownFigure(name: string, detail = ''): Figure {
   return { name, value: 'Unknown', detail, tone: 'unknown' };
@@ -103,13 +103,14 @@ export function databaseFigure(check: Checked): Figure {
   return { name, value, detail, tone: found, usage };
 }
 
-export function certificateFigure(check: Checked, now: number): Figure {
+/** As of the check, because the certificate may have been rotated since. */
+export function certificateFigure(check: Checked): Figure {
   const [name, certificate] = ['Certificates', check.overview?.certificate];
   if (!certificate) return unknownFigure(name);
   const end = Date.parse(certificate.notAfter);
   const detail = `${certificate.name}, ${certificate.notAfter.slice(0, 10)}`;
-  if (end <= now) return { name, value: 'Expired', detail, tone: 'critical' };
-  const value = `${formatAge(new Date(now), end)} left`;
+  if (end <= Date.parse(check.at)) return { name, value: 'Expired', detail, tone: 'critical' };
+  const value = `${formatAge(check.at, end)} left`;
   return { name, value, detail, tone: toneFrom(check, /^ControlPlaneCertificate/) };
 }
 
@@ -154,12 +155,12 @@ function fitNames(names: string[], room: number): string[] {
   return (new Set(hosts).size === names.length ? hosts : names).map((name) => cutMiddle(name, room));
 }
 
-export function renderFigures(check: Checked, { now, style }: View): string[] {
+export function renderFigures(check: Checked, { style }: View): string[] {
   if (!check.overview) return [];
   const figures = [
     quorumFigure(check.overview),
     databaseFigure(check),
-    { ...certificateFigure(check, now), name: 'Certs' },
+    { ...certificateFigure(check), name: 'Certs' },
   ];
   return figures.map(({ name, value, detail }) =>
     labeled(name, `${value}${detail && ` (${detail})`}.`, style),

@@ -1,7 +1,6 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { isFailure } from '../../failure.ts';
 import type { ClusterChecks, Gateway, MissingWorkers, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
 
@@ -32,12 +31,10 @@ export async function readRun(
   gateway: Gateway,
   run: RunSummary | undefined,
   { workflows }: MissingWorkers,
-): Promise<Pick<ClusterStatus, 'run' | 'state' | 'noWorker'>> {
+): Promise<Pick<ClusterStatus, 'run' | 'state'>> {
   if (!run) return {};
   if (workflows && run.status === 'RUNNING') return { run };
-  try {
-    return { run, state: await stateOf(gateway, run) };
-  } catch (error) {
-    return isFailure(error, 'NoWorker') ? { run, noWorker: true } : { run };
-  }
+  // A busy worker can miss the deadline too, so a failure does not set `noWorker`.
+  const state = await stateOf(gateway, run).catch(() => undefined);
+  return { run, ...(state && { state }) };
 }

@@ -80,8 +80,7 @@ async function markUnserved(
   checks: Map<string, ClusterChecks>,
 ): Promise<MissingWorkers> {
   const more = isPartial ? (await gateway.missingWorkers(overdue(clusters, checks))).clusters : [];
-  const silent = clusters.flatMap(({ cluster, noWorker }) => (noWorker ? cluster : []));
-  const unserved = new Set([...workers.clusters, ...more, ...silent]);
+  const unserved = new Set([...workers.clusters, ...more]);
   for (const status of clusters) if (unserved.has(status.cluster)) status.noWorker = true;
   return { ...workers, clusters: [...unserved] };
 }

@@ -39,7 +39,7 @@ export function wasNotInspected({ cost }: HealthCheckResult): boolean {
 }
 
 function healthOf(status: ClusterStatus, now: number): Health {
-  const { look, schedule, noWorker } = status;
+  const { look, schedule } = status;
   if (!look) return unknown(schedule ? 'no check results yet' : 'no health check found');
   if (wasNotInspected(look)) return unknown('could not be inspected');
   const found = causeHeadline(look);
@@ -48,8 +48,13 @@ function healthOf(status: ClusterStatus, now: number): Health {
   if (now - Date.parse(look.at) > Math.max(STALE_AFTER_MS, MISSED_CHECKS * (schedule?.everyMs ?? 0)))
     return unknown(found === '' ? 'last seen healthy' : `last seen: ${found}`);
   if (look.verdict === 'inconclusive') return unknown('inconclusive: too few checks could run');
-  if (noWorker && found === '') return unknown('no worker; last seen healthy');
+  if (isUnattended(status) && found === '') return unknown('no worker; last seen healthy');
   return currentHealth(look);
+}
+
+/** No worker is running, or none returned the state of the open run. */
+export function isUnattended({ noWorker, run, state }: ClusterStatus): boolean {
+  return noWorker ?? (run?.status === 'RUNNING' && !state);
 }
 
 function currentHealth(look: HealthCheckResult): Health {

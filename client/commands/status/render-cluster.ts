@@ -5,7 +5,7 @@ import { renderFigures, renderGrid } from '../../render/overview.ts';
 import { joinNonEmpty, labeled, wrap } from '../../render/text.ts';
 import { formatAge, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { predatesOpenRun, startOfFault, type StatusRow } from './health.ts';
+import { isUnattended, predatesOpenRun, startOfFault, type StatusRow } from './health.ts';
 
 /** A cluster's latest health check. If a recovery is open, the caller shows the fault and the next step with it. */
 export function renderCluster(row: StatusRow, view: View): string {
@@ -35,7 +35,7 @@ function titleOf(row: StatusRow, now: number): string {
 type Detail = [label: string, text: string | undefined];
 
 function detailsOf(row: StatusRow, now: number): Detail[] {
-  const { cluster, health, look, run, noWorker } = row;
+  const { cluster, health, look, run } = row;
   const { findings = [], backups, notProposed } = look ?? {};
   const faults = findings.filter((one) => one.severity !== 'info' && isCause(one));
   const noRecovery = run ? '' : 'None found in Temporal.';
@@ -46,7 +46,9 @@ function detailsOf(row: StatusRow, now: number): Detail[] {
     ['Recovery', notProposed ? `None proposed: ${notProposed}` : noRecovery],
     [
       'Next',
-      health === 'healthy' || noWorker ? '' : `Run \`cpr diagnose ${cluster}\` to check the cluster now.`,
+      health === 'healthy' || isUnattended(row)
+        ? ''
+        : `Run \`cpr diagnose ${cluster}\` to check the cluster now.`,
     ],
   ];
 }

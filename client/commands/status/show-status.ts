@@ -1,6 +1,5 @@
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
-import { isFailure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { noWorkerData, renderNoWorker } from '../../render/no-worker.ts';
@@ -79,16 +78,7 @@ async function statusWithRun(
   const paused = renderPauseStatus(cluster, pause, view);
   const state = await stateOf(gateway, run).catch((error: unknown) => {
     // The check and the pause are known even if no worker can return the recovery's state.
-    const known = joinNonEmpty(
-      [
-        renderCluster(
-          rowOf({ ...status, ...(isFailure(error, 'NoWorker') && { noWorker: true }) }, view.now),
-          view,
-        ),
-        paused,
-      ],
-      '\n\n',
-    );
+    const known = joinNonEmpty([renderCluster(rowOf(status, view.now), view), paused], '\n\n');
     if (known !== '' && isText(context)) context.io.out(`${known}\n`);
     throw error;
   });

@@ -58,7 +58,9 @@ function pauseNotice({ brake }: StatusRow): Content {
 
 function openRun({ run, state }: StatusRow): Content {
   if (run?.status !== 'RUNNING') return undefined;
-  const { tone, text } = state ? statusOf(state) : ({ tone: 'unknown', text: 'A recovery is open' } as const);
+  const { tone, text } = state
+    ? statusOf(state)
+    : ({ tone: 'unknown', text: 'Recovery open; no worker is responding' } as const);
   const action = state?.phase === 'waiting-for-approval' ? 'Review the plan' : 'Open the run';
   return notice(
     'open-run',

@@ -86,7 +86,7 @@ function approvalFields(
 function resolveFields(state: RunState, { choices, skipMeans }: BlockedStep): Html {
   const effects = {
     retry: 'Runs the failed step again.',
-    skip: `Continues without this step${skipMeans ? `: ${skipMeans.replace(/\.$/, '')}` : ''}.`,
+    skip: `Skips this step${skipMeans ? `: ${skipMeans.replace(/\.$/, '')}` : ''}.`,
     abort: abortEffect(state),
   };
   const kinds = { retry: 'primary', skip: '', abort: 'danger' };

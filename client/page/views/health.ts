@@ -19,8 +19,6 @@ import { formatAge, withLocalTimes } from '../../render/time.ts';
 import { type Content, type Html, html } from './html.ts';
 import { badge, notice, withCode } from './layout.ts';
 
-/** The parts that show a cluster's health on the list, the cluster page and the run page. */
-
 export function healthBadge({ health, outage }: StatusRow): Html {
   return outage === undefined ? badge(health, sentenceCase(health)) : badge('outage', outage);
 }
@@ -28,7 +26,9 @@ export function healthBadge({ health, outage }: StatusRow): Html {
 /** The badge, with how long the fault has lasted. */
 export function lastingHealth(row: StatusRow, now: number): Html {
   const since = startOfFault(row);
-  return html`<span>${healthBadge(row)} ${since !== undefined && `for ${formatAge(since, now)}`}</span>`;
+  return html`<span class="lasting"
+    >${healthBadge(row)} ${since !== undefined && `for ${formatAge(since, now)}`}</span
+  >`;
 }
 
 /** A sentence of the diagnosis. */
@@ -55,18 +55,21 @@ export const incompleteNotice = notice(
   'Temporal did not answer every request, so this page is incomplete.',
 );
 
-type Check = Checked & Pick<HealthCheckResult, 'at' | 'backups'>;
+type Check = Checked & Pick<HealthCheckResult, 'backups'>;
 
-/** `isOutdated` removes the green, which would say that a part is healthy now. `isCompact`: a phone gets only the quorum. */
+/**
+ * `isFinal`: the check at the end of a run. `isOutdated` removes the green, which would say that a part is healthy now.
+ * `isCompact`: of the figures, a phone gets only the quorum.
+ */
 export function overviewSection(
   check: Check,
   now: number,
-  { title = 'Masters', isOutdated = false, isCompact = false } = {},
+  { isFinal = false, isOutdated = false, isCompact = false } = {},
 ): Html {
-  const more = [databaseFigure(check), certificateFigure(check, now), backupFigure(check, now)];
+  const more = isFinal ? [] : [databaseFigure(check), certificateFigure(check), backupFigure(check, now)];
   return html`<section id="overview" class="side panel ${isOutdated && 'outdated'} ${isCompact && 'compact'}">
     <div class="row">
-      <h2>${title}</h2>
+      <h2>${isFinal ? 'After this run' : 'Masters'}</h2>
       <small>${isOutdated ? 'Last seen' : 'Checked'} ${formatAge(check.at, now)} ago</small>
     </div>
     ${grid(check)}

@@ -124,8 +124,7 @@ function endedSections({ state, report, path, successor }: RunDetails, now: numb
       folded('report', 'Full report', markdown(rest)),
       html`<p id="download"><a id="download-link" href="${path}/report.md">Download the report</a></p>`,
     ],
-    state.finalCheck &&
-      overviewSection(state.finalCheck, now, { title: 'Masters after this run', isCompact: true }),
+    state.finalCheck && overviewSection(state.finalCheck, now, { isFinal: true }),
     stepList(state, now),
   ];
 }

@@ -65,7 +65,7 @@ describe('The view of a run', () => {
         ?.map((block) => textOf(block).trim()),
       [
         'Retry Runs the failed step again.',
-        'Skip Continues without this step: it stays down.',
+        'Skip Skips this step: it stays down.',
         'Abort Rolls back the reversible changes and stops.',
       ],
     );
