@@ -10,7 +10,7 @@ import { approvalLink } from '../../domain/pages/run-link.ts';
 import { shortRunId } from '../../domain/run/outcome/archived-report.ts';
 import type { AbortRequest, ResolveStep, RunState } from '../../domain/run/run.ts';
 import { SHORT_EXPIRY_MS } from '../approvals/statement.ts';
-import { rowOf } from '../commands/status/health.ts';
+import { predatesOpenRun, rowOf } from '../commands/status/health.ts';
 import type { Gateway, RunRef, RunSummary } from '../gateway.ts';
 import { runPage } from '../runs/run-view.ts';
 import { followReset } from '../triggers/after-reset.ts';
@@ -68,7 +68,8 @@ async function readOpen(visit: Visit, gateway: Gateway, run: RunSummary) {
     // A decision does not depend on the check.
     visit.latestCheck(visit, cluster).catch(() => undefined),
   ]);
-  return { state, pause, status: rowOf({ cluster, brake: pause, ...check, run, state }, visit.now()) };
+  const status = rowOf({ cluster, brake: pause, ...check, run, state }, visit.now());
+  return { state, pause, ...(!predatesOpenRun(status) && { status }) };
 }
 
 async function readClosed(gateway: Gateway, run: RunSummary) {

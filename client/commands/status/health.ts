@@ -1,3 +1,4 @@
+import { isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { apiOutageOf, rankOfOutage } from '../../../domain/diagnosis/outage.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
@@ -101,13 +102,16 @@ export function byUrgency(one: StatusRow, other: StatusRow): number {
   );
 }
 
-function rankOf({ health, outage, run, look }: StatusRow): number {
+function rankOf(row: StatusRow): number {
+  const { health, outage, run, look } = row;
   if (run?.status !== 'RUNNING')
     return outage === undefined ? worstFirst.indexOf(health) : rankOfOutage(outage);
   // An open recovery shows that the fault remains, however old the check is. If no check saw it, it may be critical.
   const lastSeen = look && apiOutageOf(look);
   if (lastSeen !== undefined) return rankOfOutage(lastSeen);
-  return worstFirst.indexOf(look && severityOf(look) === 'warning' ? 'warning' : 'critical');
+  return worstFirst.indexOf(
+    look && severityOf(look) === 'warning' && !predatesOpenRun(row) ? 'warning' : 'critical',
+  );
 }
 
 /** When a check first found the outage, or else a fault of this severity. */
@@ -129,12 +133,8 @@ export function needsPerson({ state }: ClusterStatus): boolean {
   return state?.phase === 'waiting-for-approval' || state?.blocked !== undefined;
 }
 
-/** The check found nothing, but a recovery has been opened since, so it says nothing about that fault. */
+/** The check is older than the open recovery and did not see its fault, so it would understate it. */
 export function predatesOpenRun({ look, run }: ClusterStatus): boolean {
-  return (
-    run?.status === 'RUNNING' &&
-    look !== undefined &&
-    severityOf(look) === 'healthy' &&
-    Date.parse(look.at) < run.startedAt.getTime()
-  );
+  if (run?.status !== 'RUNNING' || !look || Date.parse(look.at) >= run.startedAt.getTime()) return false;
+  return severityOf(look) !== 'critical' && !look.findings.some((finding) => isFixedBy(run.runbook, finding));
 }

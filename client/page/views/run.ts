@@ -9,7 +9,7 @@ import { briefOf, endingOf } from '../../../domain/pages/run-summary.ts';
 import { summaryOf, titleOf } from '../../../domain/pages/summaries.ts';
 import { changesBeforeReset } from '../../../domain/run/outcome/run-effects.ts';
 import type { RunState } from '../../../domain/run/run.ts';
-import { predatesOpenRun, type StatusRow } from '../../commands/status/health.ts';
+import type { StatusRow } from '../../commands/status/health.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { describeMissingApprovals, timeLeft } from '../../render/run/plan.ts';
 import { type Decider, decisionForm } from './decision.ts';
@@ -83,7 +83,6 @@ function openSections(
   const [form, steps] = [decisionForm(state, decider), stepList(state, now)];
   const grid =
     status?.look?.overview &&
-    !predatesOpenRun(status) &&
     overviewSection(status.look, now, {
       isOutdated: noWorker || status.health === 'unknown',
       isCompact: true,

@@ -33,11 +33,9 @@ it('a run shows the duration of the outage, not of the fault before it', async (
   );
 });
 
-it('a run does not show a healthy check from before its fault', async (t) => {
-  assert.doesNotMatch(
-    await read(t, runPath, withChecks({ ...(await practiceCheck()), at: ago(6) })),
-    /healthy/i,
-  );
+it('a run does not show a check from before its fault', async (t) => {
+  for (const check of [await practiceCheck(), await practiceCheck('certificates-expiring')])
+    assert.doesNotMatch(await read(t, runPath, withChecks({ ...check, at: ago(6) })), /healthy|Warning/);
 });
 
 it('a result of an earlier release has unknown figures', async (t) => {
