@@ -12,7 +12,6 @@ import {
   type Gateway,
   MAX_ASKED_ONE_BY_ONE,
   type MissingWorkers,
-  type RunSummary,
 } from '../../gateway.ts';
 import { type ClusterStatus, readRun } from './cluster.ts';
 import { wasNotInspected } from './health.ts';
@@ -35,12 +34,14 @@ const TIMEOUT_MS = 20_000;
 export async function readFleet(
   gateway: Gateway,
   known: readonly string[],
-  { brief = false } = {},
+  { brief }: { brief?: boolean } = {},
 ): Promise<Fleet> {
   const reader = createPartialReader(TIMEOUT_MS);
+  // What needs a worker is asked for while Temporal is still listing the schedules and checks.
   const asking = gateway.missingWorkers([]);
+  const servingKnown = gateway.missingWorkers(known);
   const listing = Promise.all([
-    reader.attempt(() => gateway.openRuns()),
+    readOpenRuns(gateway, reader, asking),
     reader.attempt(() => gateway.checks()),
   ]);
   const size = known.length > 0 ? known.length : ((await listing)[1]?.size ?? 0);
@@ -51,11 +52,11 @@ export async function readFleet(
     isLarge ? gateway.retainedWorkflowIds().catch(() => undefined) : undefined,
     isLarge && brief ? gateway.healthyChecks(size).catch(() => undefined) : undefined,
   ]);
-  const openRuns = new Map(open?.map((run) => [run.cluster, run]));
+  const openRuns = new Map(open);
   const scheduled = [...checks].flatMap(([cluster, { schedule }]) => (schedule ? [cluster] : []));
   const names = new Set([...known, ...openRuns.keys(), ...scheduled]);
   const mayExist = (workflowId: string) => ids?.has(workflowId) ?? true;
-  const serving = gateway.missingWorkers([...names]);
+  const serving = names.size === known.length ? servingKnown : gateway.missingWorkers([...names]);
   const forWorkflows = await asking;
   const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) => {
     const listed = { open: openRuns.get(cluster), checks: checks.get(cluster) };
@@ -70,6 +71,13 @@ export async function readFleet(
   });
   const workers = await markUnserved(gateway, await serving, clusters, checks);
   return { clusters, missing: reader.missing(), workers };
+}
+
+/** Lists the open runs by cluster, and starts to read their states. */
+async function readOpenRuns(gateway: Gateway, reader: PartialReader, asking: Promise<MissingWorkers>) {
+  const [runs, workers] = await Promise.all([reader.attempt(() => gateway.openRuns()), asking]);
+  const limit = pLimit(CLUSTER_CONCURRENCY);
+  return runs?.map((run) => [run.cluster, limit(() => readRun(gateway, run, workers))] as const);
 }
 
 /** Sets `noWorker` from the task queues, and returns all clusters that have it. */
@@ -109,7 +117,7 @@ function latestIfHealthy(
 
 /** What the lists of the whole fleet say about a cluster. */
 interface Listed {
-  open: RunSummary | undefined;
+  open: ReturnType<typeof readRun> | undefined;
   checks: ClusterChecks | undefined;
   /** The latest check, if it is known to have found no fault. */
   passed: HealthCheckResult | undefined;
@@ -126,13 +134,16 @@ async function readCluster(
 ): Promise<ClusterStatus> {
   const [pause, run, lastCheck] = await Promise.all([
     mayBePaused ? readPause(gateway, reader, cluster) : neverPaused,
-    open ?? (needsLastRun ? reader.attempt(() => gateway.newestRun(cluster)) : undefined),
+    open ??
+      (needsLastRun
+        ? reader.attempt(() => gateway.newestRun(cluster)).then((last) => readRun(gateway, last, workers))
+        : undefined),
     passed ?? (checks && reader.attempt(() => gateway.latestCheckResult(checks))),
   ]);
   return {
     cluster,
     brake: pause,
-    ...(await readRun(gateway, run, workers)),
+    ...run,
     ...(lastCheck ? { look: lastCheck } : {}),
     ...(checks?.schedule ? { schedule: checks.schedule } : {}),
   };
