@@ -142,7 +142,7 @@ async function obtainApproval(
   state: RunState,
 ): Promise<void> {
   const { inner, narrator, gateway, cluster, approvalPage } = session;
-  const page = `   ${approvalLink(approvalPage, { cluster })}\nOr in the Temporal Web UI:\n   ${runPage(gateway.place, run) ?? ''}`;
+  const page = `   ${approvalLink(approvalPage, run)}\nOr in the Temporal Web UI:\n   ${runPage(gateway.place, run) ?? ''}`;
   narrator.chapter('Approval');
   await approveAsColleague(session, state);
   if (yes) {

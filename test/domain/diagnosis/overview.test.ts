@@ -8,8 +8,9 @@ import { knownValue } from '../../../simulator/observations/etcd.ts';
 import { forDiagnosis } from '../../support/hosts.ts';
 import { healthyObservation, unreachableBySsh } from '../../support/observations.ts';
 
-const overview = (observation: Observation) =>
-  overviewOf(observation, diagnose(observation, known({ runs: [], leaseWatched: false }, 'test')));
+const findingsOf = (observation: Observation) =>
+  diagnose(observation, known({ runs: [], leaseWatched: false }, 'test'));
+const overview = (observation: Observation) => overviewOf(observation, findingsOf(observation));
 
 function healthy(length = 3): Observation {
   const names = Array.from({ length }, (_, index) => `ip-10-0-130-10${index}.eu-central-1.compute.internal`);
@@ -87,6 +88,7 @@ test('before etcd 3.6, the quota comes from the manifest, or is unknown', () => 
   assert.equal(overview(observation).database?.quotaBytes, undefined);
   knownValue(kubelet).manifests.find(({ podName }) => podName === 'etcd')!.etcdQuotaBytes = 4096;
   assert.equal(overview(observation).database?.quotaBytes, 4096);
+  assert.ok(findingsOf(observation).some(({ code }) => code === 'EtcdDatabaseLarge'));
 });
 
 test('quorum is not lost while one member serves a linearizable read', () => {
