@@ -6,12 +6,12 @@ import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { describeChange, describeSources } from '../../commands/diagnose/render-changes.ts';
 import { commandFor, distinctErrors, effectsOf, primaryFault } from '../../commands/diagnose/render.ts';
-import type { StatusRow } from '../../commands/status/health.ts';
+import { type StatusRow, wasNotInspected } from '../../commands/status/health.ts';
 import { readManual, type Topic } from '../../manual.ts';
 import { plural } from '../../render/text.ts';
 import { prose } from './health.ts';
 import { type Content, type Html, html } from './html.ts';
-import { badge, folded } from './layout.ts';
+import { badge, folded, notice } from './layout.ts';
 import { markdown } from './markdown.ts';
 
 const SHOWN_CHANGES = 3;
@@ -21,6 +21,13 @@ export function findingSections(check: HealthCheckResult, row: StatusRow, now: n
   const faults = check.findings.filter((one) => isCause(one) && one.severity !== 'info');
   const first = primaryFault(check, faults);
   if (!first) return undefined;
+  // Such a result has the finding of an unreachable API, but says nothing about the cluster.
+  if (wasNotInspected(check))
+    return notice(
+      'not-inspected',
+      'warning',
+      prose(`${first.sentence.replace(/\.?$/, '.')} Run \`cpr doctor ${row.cluster}\`.`, now),
+    );
   return [first, ...faults.filter((fault) => fault !== first)].map((fault, index) => {
     const effects = check.findings.filter((one) => isCausedBy(one, fault));
     const errors = distinctErrors([fault, ...effects].find((one) => one.errors)).slice(0, 2);

@@ -81,3 +81,10 @@ it('a superseded run links to the next run, not the newest', async (t) => {
   const { get } = await servePage(t, { localUser: 'oncall', state, gateway });
   assert.match((await get(runPath)).body, /Superseded by\s+<a [^>]*href="\/clusters\/lab\/runs\/next"/);
 });
+
+it('a check that could not run is not shown as a fault of the cluster', async (t) => {
+  const check = { ...healthCheck([incident()]), cost: { apiCalls: 0, bytes: 0, milliseconds: 0 } };
+  const text = await read(t, '/clusters/lab', withChecks(check));
+  assert.match(text, /Unknown could not be inspected .* cpr doctor lab/);
+  assert.doesNotMatch(text, /Cause/);
+});
