@@ -58,7 +58,7 @@ async function removeEntry({ inventory, kubeconfig }: ClusterPaths, cluster: str
       isEmpty = rest !== undefined && /^clusters:\s*\{\}$/.test(rest.toString('utf8').trim());
       return rest;
     });
-    // No user content is left, and an inventory without clusters is invalid.
+    // No user content is left.
     if (isEmpty) await rm(inventory);
   };
   return [{ ...step, change: 'remove', details: [], apply }];

@@ -20,10 +20,20 @@ export async function unpackDownload(
   const archive = join(cacheDirectory(env), 'downloads', `${keyOf(file.digest)}-${basename(file.url)}`);
   await download(file, archive, options);
   step.update('unpacking');
+  await unpack(archive, members, out, signal);
+  await rm(archive);
+}
+
+/** Extracts `members`, which share one directory, into `out`. */
+export async function unpack(
+  archive: string,
+  members: readonly string[],
+  out: string,
+  signal?: AbortSignal,
+): Promise<void> {
   await mkdir(out, { recursive: true });
   const depth = (members[0] ?? '').split('/').length - 1;
   // As root, tar would restore the owner IDs from the machine that created the archive.
   const flags = ['--no-same-owner', `--strip-components=${depth}`];
   await mustRun(['tar', '-xzf', archive, '-C', out, ...flags, ...members], { signal });
-  await rm(archive);
 }

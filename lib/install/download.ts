@@ -20,7 +20,7 @@ export interface PinnedFile {
 }
 
 export interface DownloadOptions {
-  step: Step;
+  step: Pick<Step, 'update'>;
   signal?: AbortSignal | undefined;
   /** Proxies: `HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY`. */
   env?: NodeJS.ProcessEnv;

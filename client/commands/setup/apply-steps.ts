@@ -22,17 +22,20 @@ export async function confirm(context: Context, question: string, yes: boolean |
 export async function applySteps(context: Context, steps: readonly Step[]): Promise<void> {
   const { signal } = context.io;
   for (const step of steps.filter(needsChange)) {
+    let progress = '';
     const apply = async () => {
       signal.throwIfAborted();
-      await step.apply();
+      await step.apply((text) => (progress = `: ${text}`));
     };
-    await showWaiting(context, `${step.change} ${step.what}`, apply).catch((error: unknown) => {
-      if (!signal.aborted) throw error;
-      throw cancelled(
-        'Interrupted. No step was left partially applied.',
-        'Run the same command again to continue.',
-      );
-    });
+    await showWaiting(context, () => `${step.change} ${step.what}${progress}`, apply).catch(
+      (error: unknown) => {
+        if (!signal.aborted) throw error;
+        throw cancelled(
+          'Interrupted. No step was left partially applied.',
+          'Run the same command again to continue.',
+        );
+      },
+    );
     printNote(context, `${pastTense[step.change]} ${step.what}`);
   }
 }
@@ -41,6 +44,8 @@ const pastTense: Record<Step['change'], string> = {
   create: 'Created',
   change: 'Changed',
   remove: 'Removed',
+  start: 'Started',
+  restart: 'Restarted',
   'already so': '',
   'left out': '',
 };

@@ -75,7 +75,7 @@ export const declareSetup: Declare = (parent) => {
 };
 
 /** Converts errors from `setup/` and from the cluster API into command failures. */
-function asFailure(error: unknown): unknown {
+export function asFailure(error: unknown): unknown {
   const { name, message, type } = error as { name?: string; message: string; type?: string };
   if (name === 'SetupError') {
     const { kind, where, next } = error as SetupError;

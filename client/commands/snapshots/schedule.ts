@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../domain/text.ts';
-import { needsChange } from '../../../setup/step.ts';
+import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
 import { printResult } from '../../terminal/output.ts';
 import { backupScheduleSteps } from '../setup/temporal-steps.ts';
@@ -9,7 +9,7 @@ export async function applySchedule(context: Context, cluster: string): Promise<
   const everyMs = (await requireRealCluster(context, cluster)).backups?.everyMs;
   const [step] = await backupScheduleSteps(await context.connect(), cluster, everyMs);
   if (step && needsChange(step)) await step.apply();
-  const change = changes[step?.change ?? 'already so'];
+  const change = (step && changes[step.change]) ?? 'unchanged';
   const text = () =>
     everyMs === undefined
       ? `Backup schedule for ${cluster} ${step ? change : 'not created'}: the inventory has no \`backups.every\`.`
@@ -17,10 +17,8 @@ export async function applySchedule(context: Context, cluster: string): Promise<
   await printResult(context, { data: { cluster, everyMs, change }, text });
 }
 
-const changes = {
+const changes: Partial<Record<Step['change'], string>> = {
   create: 'created',
   change: 'changed',
   remove: 'deleted',
-  'already so': 'unchanged',
-  'left out': 'unchanged',
 };
