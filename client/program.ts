@@ -10,6 +10,7 @@ import { declareDiagnose } from './commands/diagnose/diagnose.ts';
 import { declareDoctor } from './commands/doctor/doctor.ts';
 import { declareExplain } from './commands/explain/explain.ts';
 import { declareGather } from './commands/gather/gather.ts';
+import { declareInstall } from './commands/install/install.ts';
 import { declareLab } from './commands/lab/lab.ts';
 import { declareNotify } from './commands/notify/notify.ts';
 import { declarePause, declareResume } from './commands/pause.ts';
@@ -60,6 +61,7 @@ const groups: [string, Declare[]][] = [
   [
     'Administration commands:',
     [
+      declareInstall,
       declareSetup,
       declareDoctor,
       declareWorker,

@@ -1,6 +1,8 @@
 #!/bin/sh
 # certificates.sh DIRECTORY HOST [CLIENT]...
 #
+# For a server that was installed by hand; `cpr install` manages its own certificates.
+#
 # Creates in DIRECTORY a CA (ca), certificates for Temporal and PostgreSQL on HOST, and one for each CLIENT, as NAME.crt
 # and NAME.key. A rerun keeps the CA and renews the other certificates, which are valid for one year.
 #

@@ -1,6 +1,7 @@
-# /etc/temporal/production.yaml: Temporal 1.29 on PostgreSQL, with all services on one host. Clients, services and the
-# database all use mutual TLS, so this file contains no password.
-log: { stdout: true, level: info }
+# Temporal on PostgreSQL, with all services on one host. Clients and services use mutual TLS, and the database knows
+# the operating system user, so this file contains no password.
+log: { stdout: true, level: warn }
+dynamicConfigClient: { filepath: /etc/cpr-install/dynamic.yaml, pollInterval: 1m }
 
 persistence:
   defaultStore: default
@@ -10,59 +11,52 @@ persistence:
   datastores:
     default:
       sql:
-        pluginName: postgres12
+        pluginName: postgres12_pgx
         databaseName: temporal
-        connectAddr: 127.0.0.1:5432
+        # Required, but the socket in connectAttributes is used instead.
+        connectAddr: localhost
         connectProtocol: tcp
-        user: temporal
+        connectAttributes: { host: /run/cpr-postgresql }
+        user: cpr-temporal
         maxConns: 20
         maxIdleConns: 20
         maxConnLifetime: 1h
-        tls: &database
-          enabled: true
-          enableHostVerification: true
-          caFile: /etc/temporal/tls/ca.crt
-          certFile: /etc/temporal/tls/temporal.crt
-          keyFile: /etc/temporal/tls/temporal.key
     visibility:
       sql:
-        pluginName: postgres12
+        pluginName: postgres12_pgx
         databaseName: temporal_visibility
-        connectAddr: 127.0.0.1:5432
+        connectAddr: localhost
         connectProtocol: tcp
-        user: temporal
+        connectAttributes: { host: /run/cpr-postgresql }
+        user: cpr-temporal
         maxConns: 10
         maxIdleConns: 10
         maxConnLifetime: 1h
-        tls: *database
 
 global:
   membership: { maxJoinDuration: 30s, broadcastAddress: 127.0.0.1 }
-  metrics: { prometheus: { framework: tally, timerType: histogram, listenAddress: 127.0.0.1:8000 } }
+  metrics: { prometheus: { framework: tally, timerType: histogram, listenAddress: 127.0.0.1:7241 } }
   tls:
-    # Reloads renewed certificates without a restart.
-    refreshInterval: 1m
     expirationChecks: { warningWindow: 720h, errorWindow: 168h, checkInterval: 24h }
     internode: &mutual
       server:
         requireClientAuth: true
-        certFile: /etc/temporal/tls/temporal.crt
-        keyFile: /etc/temporal/tls/temporal.key
-        clientCaFiles: [/etc/temporal/tls/ca.crt]
-      client: { serverName: localhost, rootCaFiles: [/etc/temporal/tls/ca.crt] }
+        certFile: /etc/cpr-install/tls/temporal.pem
+        keyFile: /etc/cpr-install/tls/temporal.pem
+        clientCaFiles: [/etc/cpr-install/tls/temporal-ca.crt]
+      client: { serverName: localhost, rootCaFiles: [/etc/cpr-install/tls/temporal-ca.crt] }
     frontend: *mutual
     systemWorker:
-      certFile: /etc/temporal/tls/temporal.crt
-      keyFile: /etc/temporal/tls/temporal.key
-      client: { serverName: localhost, rootCaFiles: [/etc/temporal/tls/ca.crt] }
+      certFile: /etc/cpr-install/tls/temporal.pem
+      keyFile: /etc/cpr-install/tls/temporal.pem
+      client: { serverName: localhost, rootCaFiles: [/etc/cpr-install/tls/temporal-ca.crt] }
 
 # The PostgreSQL schema cannot store ports above 32767; the server would fail to start.
 services:
-  # The only service reachable from other hosts.
-  frontend: { rpc: { grpcPort: 7233, membershipPort: 6933, bindOnIP: 0.0.0.0 } }
-  history: { rpc: { grpcPort: 7234, membershipPort: 6934, bindOnLocalHost: true } }
-  matching: { rpc: { grpcPort: 7235, membershipPort: 6935, bindOnLocalHost: true } }
-  worker: { rpc: { grpcPort: 7239, membershipPort: 6939, bindOnLocalHost: true } }
+  frontend: { rpc: { grpcPort: 7233, membershipPort: 7237, bindOnLocalHost: true } }
+  history: { rpc: { grpcPort: 7234, membershipPort: 7238, bindOnLocalHost: true } }
+  matching: { rpc: { grpcPort: 7235, membershipPort: 7239, bindOnLocalHost: true } }
+  worker: { rpc: { grpcPort: 7236, membershipPort: 7240, bindOnLocalHost: true } }
 
 clusterMetadata:
   enableGlobalNamespace: false

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { thisMachine } from '../../lab/host/requirements.ts';
 import { run } from '../../lib/process.ts';
+import { units } from '../../setup/host/layout.ts';
 import { workerExitCodes } from '../../worker/errors.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -19,11 +20,15 @@ for (const name of ['cpr-worker.service', 'cpr-serve.service']) {
     const [, prevented] = /^RestartPreventExitStatus=(.*)$/m.exec(unit) ?? [];
     assert.equal(prevented, String(workerExitCodes.BadConfiguration));
   });
+}
+
+for (const name of [units.worker, units.serve, units.temporal, units.postgres]) {
+  const unit = readFileSync(join(root, 'deploy/systemd', name), 'utf8');
 
   test(`${name} passes systemd-analyze verify and has a low exposure score`, { skip }, async () => {
     const file = join(directory, name);
-    // cpr may not be installed here.
-    writeFileSync(file, unit.replace('ExecStart=cpr', `ExecStart=${join(root, 'bin/cpr')}`));
+    // The program may not be installed here.
+    writeFileSync(file, unit.replace(/^ExecStart=\S+/m, `ExecStart=${join(root, 'bin/cpr')}`));
     const { code, stderr } = await run(['systemd-analyze', 'verify', '--man=no', file]);
     assert.deepEqual([code, stderr], [0, '']);
     // Exposure ranges from 0 (fully sandboxed) to 100.

@@ -1,10 +1,17 @@
 import { randomInt } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { mustRun, run } from '../../../lib/process.ts';
+import { certificateSteps, temporalAuthority } from '../../../setup/host/certificates.ts';
+import { withPorts } from '../../../setup/host/configuration.ts';
+import { deployFile } from '../../../setup/host/files.ts';
+import { paths, TEMPORAL_USER, temporalPorts } from '../../../setup/host/layout.ts';
+import { namespaceStep } from '../../../setup/host/namespace.ts';
+import { schemaSteps } from '../../../setup/host/schema.ts';
 import { isFree } from '../../../worker/local-server/ports.ts';
+import { applyAll, withoutOwners } from '../../setup/host/support.ts';
 import { type Child, startChild } from './children.ts';
 import { type Postgres, startPostgres } from './postgres.ts';
 
@@ -20,35 +27,22 @@ export interface ProductionTemporal {
   close(): Promise<void>;
 }
 
-const deploy = join(import.meta.dirname, '../../../deploy/temporal');
-/** The ports in deploy/temporal/; each is replaced with a free one. */
-const defaultPorts = ['5432', '7233', '7234', '7235', '7239', '6933', '6934', '6935', '6939', '8000'];
-
 export async function startProductionTemporal(): Promise<ProductionTemporal> {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-cluster-'));
   // The PostgreSQL user must be able to reach its subdirectory.
   await mustRun(['chmod', '711', directory]);
-  const tls = join(directory, 'tls');
-  await mustRun([join(deploy, 'certificates.sh'), tls, 'temporal.example.test', 'worker']);
-  const free = await lowPorts(defaultPorts.length);
-  const ports = new Map(defaultPorts.map((port, index) => [port, String(free[index])]));
-  const localize = (text: string) =>
-    text
-      .replaceAll('/etc/temporal/tls', tls)
-      .replaceAll('0.0.0.0', '127.0.0.1')
-      .replaceAll(/\b\d{4}\b/g, (number) => ports.get(number) ?? number);
-  const database = await startPostgres(join(directory, 'postgres'), tls, Number(ports.get('5432')));
-  await mkdir(join(directory, 'temporal'));
-  const config = await readFile(join(deploy, 'production.yaml'), 'utf8');
-  await writeFile(join(directory, 'temporal', 'production.yaml'), localize(config));
-  await makeSchema(tls, ports.get('5432') ?? '');
-
-  const address = `127.0.0.1:${ports.get('7233')}`;
-  const env = { TEMPORAL_CONFIG_FILE: join(directory, 'temporal.toml'), TEMPORAL_PROFILE: 'recovery' };
-  await writeFile(env.TEMPORAL_CONFIG_FILE, profile(address, tls));
+  const socket = join(directory, 'postgres');
+  const user = userInfo().username;
+  await configure(directory, {
+    [paths.configuration]: directory,
+    [paths.databaseSocket]: socket,
+    [TEMPORAL_USER]: user,
+  });
+  const database = await startPostgres(socket);
+  const env = { TEMPORAL_CONFIG_FILE: join(directory, 'temporal.toml'), TEMPORAL_PROFILE: 'default' };
   let server: Child | undefined;
   const start = async () => {
-    const argv = [program('SERVER'), '--root', directory, '--config', 'temporal', '--env', 'production'];
+    const argv = [program('SERVER'), '--config-file', join(directory, 'production.yaml')];
     const log = join(directory, 'temporal.log');
     await waitUntil(
       'Temporal',
@@ -68,24 +62,11 @@ export async function startProductionTemporal(): Promise<ProductionTemporal> {
     await rm(directory, { recursive: true, force: true });
   };
   try {
-    await start();
-    await waitUntil(
-      'the namespace',
-      async () => {
-        const { code, stderr } = await temporal(
-          env,
-          'operator',
-          'namespace',
-          'create',
-          '-n',
-          'recovery',
-          '--retention',
-          '90d',
-        );
-        return code === 0 || /already/i.test(stderr) || stderr;
-      },
-      { withinMs: 60_000 },
+    await applyAll(
+      await schemaSteps({ socket, user, psql: [database.psql], sqlTool: [program('SQL')], isNew: true }),
     );
+    await start();
+    await applyAll([await namespaceStep(env.TEMPORAL_CONFIG_FILE, true)]);
   } catch (error) {
     await close();
     throw error;
@@ -103,38 +84,17 @@ async function lowPorts(count: number): Promise<number[]> {
   return [...found];
 }
 
-/** The steps of deploy/temporal/README.md. */
-async function makeSchema(tls: string, port: string): Promise<void> {
-  const env = {
-    SQL_PLUGIN: 'postgres12',
-    SQL_HOST: '127.0.0.1',
-    SQL_PORT: port,
-    SQL_USER: 'temporal',
-    SQL_TLS: 'true',
-    SQL_TLS_CA_FILE: join(tls, 'ca.crt'),
-    SQL_TLS_CERT_FILE: join(tls, 'temporal.crt'),
-    SQL_TLS_KEY_FILE: join(tls, 'temporal.key'),
-  };
-  for (const [database, schema] of [
-    ['temporal', 'temporal'],
-    ['temporal_visibility', 'visibility'],
-  ] as const) {
-    const tool = [program('SQL'), '--database', database];
-    await mustRun([...tool, 'setup-schema', '--version', '0.0'], { env });
-    await mustRun([...tool, 'update-schema', '--schema-name', `postgresql/v12/${schema}`], { env });
-  }
-}
-
-function profile(address: string, tls: string): string {
-  return `[profile.recovery]
-address = "${address}"
-namespace = "recovery"
-[profile.recovery.tls]
-client_cert_path = "${tls}/worker.crt"
-client_key_path = "${tls}/worker.key"
-server_ca_cert_path = "${tls}/ca.crt"
-server_name = "temporal.example.test"
-`;
+/** The installer's files and certificates, with free ports, and owned by this user. */
+async function configure(directory: string, replacements: Record<string, string>): Promise<void> {
+  const ports = await lowPorts(temporalPorts(0).length);
+  for (const name of ['production.yaml', 'dynamic.yaml', 'temporal.toml'])
+    await writeFile(
+      join(directory, name),
+      withPorts(await deployFile(`temporal/${name}`, replacements), ports),
+    );
+  await applyAll(
+    await certificateSteps(join(directory, 'tls'), withoutOwners(temporalAuthority), Date.now()),
+  );
 }
 
 function temporal(env: NodeJS.ProcessEnv, ...args: string[]) {
