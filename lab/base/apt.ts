@@ -52,7 +52,7 @@ export async function privateApt(dir: string, suite: string, signal?: AbortSigna
   };
 }
 
-function privateOptions(dir: string): string[] {
+export function privateOptions(dir: string): string[] {
   const settings = {
     'Dir::Etc::sourcelist': '/dev/null',
     'Dir::Etc::sourceparts': join(dir, 'sources.d'),

@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { privateApt, privateOptions } from '../../../lab/base/apt.ts';
+import { PAUSE_IMAGE, SUITE } from '../../../lab/base/recipe.ts';
+import { ensureDebian } from '../../../lab/base/root.ts';
+import { ensureTemporalServer } from '../../../lab/binaries/ensure.ts';
+import { aptProxies } from '../../../lab/host/proxies.ts';
+import { ensureCommands, LAB_COMMANDS } from '../../../lab/host/requirements.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
+import { saveAndRaiseLimits } from '../../../lab/node/host-state.ts';
+import { networkUp } from '../../../lab/node/network.ts';
+import { createNode, inNode, startNode } from '../../../lab/node/node.ts';
+import { addressOf, INFRA, labSettings, LOGIN_USER } from '../../../lab/settings.ts';
+import { mustRun, type RunOptions, type RunResult } from '../../../lib/process.ts';
+import type { TaskOptions } from '../../../lib/progress.ts';
+import { installed, packed, root } from '../../installed/support/install.ts';
+
+/** One lab node with Debian and systemd, and without Kubernetes or a route to the internet. */
+process.env['CPR_LAB_NAME'] ??= 'install';
+process.env['CPR_LAB_SUBNET'] ??= '10.122.0';
+const settings = labSettings();
+export const hostAddress = addressOf(settings, INFRA);
+
+/** What an administrator would carry to such a host, here and on the node. */
+const media = join(settings.dir, 'media');
+const MEDIA = '/opt/lab/images';
+const PACKAGE = 'lib/node_modules/control-plane-recovery';
+export const TEMPORAL_BUILD = `${MEDIA}/temporal`;
+
+/** Runs a script as an ordinary user who may use sudo. */
+export function shell(script: string, options?: RunOptions): Promise<RunResult> {
+  const user = [`--reuid=${LOGIN_USER}`, `--regid=${LOGIN_USER}`, '--init-groups', '--reset-env'];
+  return inNode(settings, INFRA, ['setpriv', ...user, 'bash', '-ec', `cd; ${script}`], options);
+}
+
+export async function output(script: string, options?: RunOptions): Promise<string> {
+  const { code, stdout, stderr } = await shell(script, options);
+  assert.equal(code, 0, `${script}\n${stdout}${stderr}`);
+  return stdout.trim();
+}
+
+export function untilSucceeds(script: string): Promise<void> {
+  return waitUntil(script, () => output(script).then(() => true), { withinMs: 300_000, everyMs: 2000 });
+}
+
+/** `labDown` removes it. */
+export async function startBareHost(options: TaskOptions): Promise<void> {
+  await ensureCommands(LAB_COMMANDS, options.progress);
+  const [baseRoot, { server, sql }] = [await ensureDebian(options), await ensureTemporalServer(options)];
+  await cp(server, join(media, 'temporal/temporal-server'));
+  await cp(sql, join(media, 'temporal/temporal-sql-tool'));
+  await Promise.all([mirrorPostgres(baseRoot), stagePackage()]);
+  createNode(settings, INFRA, { baseRoot, imagesDir: media, pauseImage: PAUSE_IMAGE }, [
+    { path: 'etc/hosts', content: `127.0.0.1 localhost ${INFRA}\n` },
+    { path: 'etc/apt/sources.list', content: `deb [trusted=yes] file:${MEDIA}/debs ./\n` },
+    ...['containerd', 'ssh'].map((name) => ({
+      path: `etc/systemd/system/${name}.service`,
+      link: '/dev/null',
+    })),
+  ]);
+  saveAndRaiseLimits(settings);
+  await networkUp(settings);
+  await startNode(settings, INFRA);
+  await untilSucceeds('systemctl is-active multi-user.target');
+  await output('sudo rm -f /etc/apt/sources.list.d/*; sudo apt-get update');
+}
+
+/** The node cannot reach a registry, so `npm install -g` has run outside it, and this copies the result. */
+export async function installPackage(): Promise<void> {
+  await output(`sudo cp -a --remove-destination ${MEDIA}/prefix/lib /usr/local/
+    sudo ln -sf ../${PACKAGE}/bin/cpr /usr/local/bin/`);
+}
+
+async function stagePackage(): Promise<void> {
+  const [prefix, given] = [join(media, 'prefix'), process.env['CPR_TEST_PACKAGE']];
+  if (!given) return void (await installed(await packed(root, media), prefix));
+  await mkdir(join(prefix, PACKAGE), { recursive: true });
+  await mustRun(['cp', '-aT', given, join(prefix, PACKAGE)]);
+}
+
+/** An apt repository with PostgreSQL and the dependencies that the node lacks. */
+async function mirrorPostgres(baseRoot: string): Promise<void> {
+  const [apt, debs] = [join(settings.dir, 'apt'), join(media, 'debs')];
+  await privateApt(apt, SUITE);
+  await cp(join(baseRoot, 'var/lib/dpkg/status'), join(apt, 'status'));
+  await mkdir(join(debs, 'partial'), { recursive: true });
+  const flags = ['-o', `Dir::Cache::archives=${debs}`, '--yes', '--download-only', '--no-install-recommends'];
+  await mustRun(['apt-get', ...privateOptions(apt), ...flags, 'install', 'postgresql'], {
+    env: aptProxies(),
+  });
+  const index = `for deb in *.deb; do
+    dpkg-deb --field "$deb"
+    printf 'Filename: ./%s\\nSize: %s\\nSHA256: %.64s\\n\\n' "$deb" "$(wc -c <"$deb")" "$(sha256sum "$deb")"
+  done`;
+  await writeFile(join(debs, 'Packages'), (await mustRun(['sh', '-ec', index], { cwd: debs })).stdout);
+}
