@@ -50,7 +50,8 @@ function sectionsOf(page: string, text: string): Topic[] {
   return [...text.matchAll(/^(##+) (.*)\n/gm)].map(({ 0: heading, 1: marks = '', 2: name = '', index }) => {
     const [section = ''] = text
       .slice(index + heading.length)
-      .split(new RegExp(`^#{1,${marks.length}} `, 'm'));
+      // After the title, a line that starts with a single # is a root prompt or a comment.
+      .split(new RegExp(`^#{2,${marks.length}} `, 'm'));
     return { name, page, text: section.trim() };
   });
 }

@@ -206,6 +206,7 @@ function asRoot(script: string): Promise<string> {
 function followGuide(section: string): Promise<string> {
   const { text } = readManual().find(({ name }) => name === section)!;
   const blocks = [...text.matchAll(/```console\n([^`]*)```/g)].map(([, commands]) => commands);
+  assert.notEqual(blocks.length, 0);
   return asRoot(blocks.join('').replaceAll(/^# /gm, ''));
 }
 

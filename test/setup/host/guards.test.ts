@@ -61,3 +61,7 @@ for (const option of [
     assert.equal(code, 2);
     assert.ok(err.includes(option.split(' ')[0]!), err);
   });
+
+test('the topic that a refusal names includes its commands for root', async () => {
+  assert.match((await cpr('explain replace a manual installation')).out, /systemctl disable[^]*schedule set/);
+});
