@@ -43,7 +43,7 @@ export async function readManaged(path: string): Promise<string | undefined> {
   if (text === undefined || text.includes(MARKER)) return text;
   throw setupRefused(
     `${path} was not created by \`cpr install\` and will not be overwritten.`,
-    'An installation that was made by hand keeps working. To replace it, see `cpr explain replace a manual installation`.',
+    'An installation that was made by hand keeps working. To replace it, see `cpr explain replace-a-manual-installation`.',
   );
 }
 

@@ -107,7 +107,7 @@ async function requireInstallable(
   if (temporalPort === undefined && (await unitState('temporal.service')).isEnabled)
     throw setupRefused(
       'This host already has a Temporal server, temporal.service.',
-      'To install a second one, choose its ports with --temporal-port. Otherwise, see `cpr explain use another Temporal server`.',
+      'To install a second one, choose its ports with --temporal-port. Otherwise, see `cpr explain use-another-temporal-server`.',
     );
 }
 

@@ -97,7 +97,7 @@ async function existingInventory(url: string | undefined): Promise<Inventory> {
   if ((temporal?.profile ?? 'default') !== 'default')
     throw setupRefused(
       `${file} selects the Temporal profile ${temporal?.profile}, so the services would not use the server on this host.`,
-      'Remove temporal.profile, or see `cpr explain use another Temporal server`.',
+      'Remove temporal.profile, or see `cpr explain use-another-temporal-server`.',
     );
   return inventory;
 }

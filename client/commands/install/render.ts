@@ -47,7 +47,7 @@ function pageTasks(site: Site, url: string): Task[] {
   const [listen = '', ca] = [site.triggers?.listen, pageCaFile(site)];
   if (!listen.endsWith(`:${new URL(url).port}`))
     return [
-      [`Set up a reverse proxy from ${url} to https://${listen}: see \`cpr explain reverse proxy\`.`],
+      [`Set up a reverse proxy from ${url} to https://${listen}: see \`cpr explain reverse-proxy\`.`],
       enroll,
     ];
   if (!ca) return [enroll];

@@ -63,5 +63,5 @@ for (const option of [
   });
 
 test('the topic that a refusal names includes its commands for root', async () => {
-  assert.match((await cpr('explain replace a manual installation')).out, /systemctl disable[^]*schedule set/);
+  assert.match((await cpr('explain replace-a-manual-installation')).out, /systemctl disable[^]*schedule set/);
 });
