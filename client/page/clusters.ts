@@ -2,8 +2,9 @@ import { approvalLink } from '../../domain/pages/run-link.ts';
 import { type LatestCheck, readLatestCheck, readRun } from '../commands/status/cluster.ts';
 import { readFleet } from '../commands/status/fleet.ts';
 import { byUrgency, rowOf } from '../commands/status/health.ts';
+import type { RunSummary } from '../gateway.ts';
 import { sharedReading } from './shared-reading.ts';
-import { clusterView } from './views/cluster.ts';
+import { type ClusterDetails, clusterView } from './views/cluster.ts';
 import { clustersView } from './views/clusters.ts';
 import { admit, type Answer, visibleClusters, type Visit } from './visit.ts';
 
@@ -35,6 +36,15 @@ export function clusterList(): (visit: Visit) => Promise<Answer> {
 
 export async function showCluster(visit: Visit, cluster: string): Promise<Answer> {
   await admit(visit, cluster);
+  return clusterView(await readCluster(visit, cluster), visit.now());
+}
+
+/** The caller must have admitted the visitor. `silent`: the open run, if its query has already timed out. */
+export async function readCluster(
+  visit: Visit,
+  cluster: string,
+  silent?: RunSummary,
+): Promise<ClusterDetails> {
   const gateway = await visit.connect();
   const [check, brake, newest, runs, workers] = await Promise.all([
     // The link to an open recovery must work even if these two cannot be read.
@@ -44,12 +54,12 @@ export async function showCluster(visit: Visit, cluster: string): Promise<Answer
     gateway.recentRuns(cluster).catch(() => undefined),
     gateway.missingWorkers([cluster]),
   ]);
-  const run = await readRun(gateway, newest, workers);
+  const run = silent ? { run: silent } : await readRun(gateway, newest, workers);
   const row = rowOf(
     { cluster, brake, ...check, ...run, ...(workers.clusters.length > 0 && { noWorker: true }) },
     visit.now(),
   );
-  return clusterView({ row, runs, isIncomplete: !check || !runs }, visit.now());
+  return { row, runs, isIncomplete: !check || !runs };
 }
 
 /** The caller must have admitted the visitor, which also limits the readings to the inventory's clusters. */

@@ -87,7 +87,7 @@ async function route(routes: Route[], visit: Visit): Promise<ApiResponse> {
   const handler = method === 'GET' || method === 'HEAD' ? GET : method === 'POST' ? POST : undefined;
   if (!handler) throw new Refusal(405, `This address does not accept ${method}.`);
   const answer = await handler(visit, ...(pattern.exec(path) ?? []).slice(1));
-  return 'status' in answer ? answer : document(200, answer, visit);
+  return 'status' in answer ? answer : document(answer.isFallback ? 503 : 200, answer, visit);
 }
 
 function document(status: number, view: View, { session }: Visit): ApiResponse {

@@ -11,14 +11,17 @@ import { shortRunId } from '../../domain/run/outcome/archived-report.ts';
 import type { AbortRequest, ResolveStep, RunState } from '../../domain/run/run.ts';
 import { SHORT_EXPIRY_MS } from '../approvals/statement.ts';
 import { predatesOpenRun, rowOf } from '../commands/status/health.ts';
+import { isFailure } from '../failure.ts';
 import type { Gateway, RunRef, RunSummary } from '../gateway.ts';
 import { runPage } from '../runs/run-view.ts';
 import { followReset } from '../triggers/after-reset.ts';
 import type { ApiResponse } from '../triggers/api.ts';
 import { type Choice, intents } from './choices.ts';
+import { readCluster } from './clusters.ts';
 import { assertionSchema, requestOptions, sshSignature } from './passkeys/webauthn.ts';
 import { parseBody, Refusal } from './refusal.ts';
-import { runView } from './views/run.ts';
+import { clusterView } from './views/cluster.ts';
+import { RUN_REFRESH_MS, runView } from './views/run.ts';
 import { admit, type Answer, notSignedIn, type Visit } from './visit.ts';
 
 const text = z.string().trim().max(1_000).default('');
@@ -53,11 +56,19 @@ export async function showRun(visit: Visit, cluster: string, runId: string): Pro
   const decider = await admit(visit, cluster);
   const { gateway, run } = await findRun(visit, cluster, runId);
   const [details, workers] = await Promise.all([
-    run.status === 'RUNNING' ? readOpen(visit, gateway, run) : readClosed(gateway, run),
+    run.status === 'RUNNING' ? readOpen(visit, gateway, run).catch(unlessNoWorker) : readClosed(gateway, run),
     gateway.missingWorkers([cluster]),
   ]);
+  if (!details) {
+    const view = clusterView(await readCluster(visit, cluster, run), visit.now());
+    return { ...view, refreshMs: RUN_REFRESH_MS, isFallback: true };
+  }
   const links = { webUi: runPage(gateway.place, run), path: approvalLink('', run) };
   return runView({ ...details, ...links, noWorker: workers.clusters.length > 0 }, decider, visit.now());
+}
+
+function unlessNoWorker(error: unknown): undefined {
+  if (!isFailure(error, 'NoWorker')) throw error;
 }
 
 async function readOpen(visit: Visit, gateway: Gateway, run: RunSummary) {

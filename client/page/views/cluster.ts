@@ -56,12 +56,19 @@ function pauseNotice({ brake }: StatusRow): Content {
   );
 }
 
-function openRun({ run, state }: StatusRow): Content {
+function openRun({ run, state, noWorker }: StatusRow): Content {
   if (run?.status !== 'RUNNING') return undefined;
-  const { tone, text } = state
-    ? statusOf(state)
-    : ({ tone: 'unknown', text: 'Recovery open; no worker is responding' } as const);
-  const action = state?.phase === 'waiting-for-approval' ? 'Review the plan' : 'Open the run';
+  if (!state) {
+    const next = noWorker ? '' : ' If this lasts, restart its service, or run `cpr worker`.';
+    return notice(
+      'error',
+      'warning',
+      html`<h2>${run.runbook} is open</h2>
+        <p>No worker is responding. No progress is lost.${withCode(next)}</p>`,
+    );
+  }
+  const { tone, text } = statusOf(state);
+  const action = state.phase === 'waiting-for-approval' ? 'Review the plan' : 'Open the run';
   return notice(
     'open-run',
     tone,

@@ -10,6 +10,8 @@ export interface View {
   sections: Content;
   /** How often the script reloads the sections. */
   refreshMs?: number | undefined;
+  /** The view stands in for one that is unavailable. An open page then keeps its content, and shows `#error p`. */
+  isFallback?: true;
 }
 
 export type Tone = 'outage' | 'critical' | 'warning' | 'unknown' | 'healthy' | 'active';

@@ -40,11 +40,14 @@ export function enrollView(): View {
         If you already have a key there, use exactly that name, so that you count as one approver.
       </p>
       ${formError}
-      <button class="primary" name="role" value="approver">Create a passkey</button>
-      <button name="role" value="reader" aria-describedby="read-only">Create a read-only passkey</button>
-      <p id="read-only" class="quiet">
-        A read-only passkey shows clusters and recoveries, but cannot approve or decide anything.
-      </p>
+      <div class="choice stacked">
+        <button class="primary" name="role" value="approver">Create a passkey</button>
+        <p>Lets you approve plans and decide about failed steps.</p>
+      </div>
+      <div class="choice stacked">
+        <button name="role" value="reader">Create a read-only passkey</button>
+        <p>Lets you see clusters and recoveries, but decide nothing.</p>
+      </div>
     </form>
     <form id="created" data-action="test-passkey" hidden>
       <p id="why-test">The passkey was created. Use it once, to check that its signatures can be verified.</p>

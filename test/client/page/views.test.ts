@@ -84,6 +84,7 @@ describe('The view of a run', () => {
     const { status, body } = await (await servePage(t, { localUser: 'oncall', gateway })).get(runPath);
     assert.equal(status, 503);
     assert.match(body, /data-refresh="2000".*worker is responding/s);
+    assert.match(textOf(body), /cpr worker .* Last health check/);
     assert.doesNotMatch(body, /temporal\.internal/);
   });
 

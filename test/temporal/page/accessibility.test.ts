@@ -26,7 +26,7 @@ const rows = {
   outage: await rowFor('etcd-quorum-lost', { run, state: waiting() }),
   changed: await rowFor('kubelet-config-edited', { brake: { state: 'on', brake: activePause } }),
   manual: await rowFor('node-off'),
-  'no-worker': await rowFor(undefined, { noWorker: true }),
+  'no-worker': await rowFor(undefined, { noWorker: true, run }),
 };
 rows.manual.look?.overview?.masters.push(
   { name: 'ip-10-0-130-103.eu-central-1.compute.internal', states: { node: 'degraded', etcd: 'no leader' } },
