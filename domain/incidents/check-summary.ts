@@ -1,6 +1,7 @@
 import { isCause, isCausedBy } from '../diagnosis/causes.ts';
 import type { HealthVerdict } from '../diagnosis/checks.ts';
 import { type Finding, headlineOf } from '../diagnosis/finding.ts';
+import { apiOutageOf } from '../diagnosis/outage.ts';
 import { plain } from '../pages/markdown.ts';
 import { chooseRunbook } from '../runbooks/choose-runbook.ts';
 
@@ -14,6 +15,8 @@ export interface Fault {
   /** It stands for all warnings that its runbook repairs. */
   isWarning?: true;
   details?: string[];
+  /** The outage that it causes, such as "API down". Empty if there is none. */
+  outage?: string;
 }
 
 /** What the `Incident` workflow needs to know about a health check. */
@@ -125,6 +128,10 @@ function faultOf(finding: Finding, result: CheckResult): Fault {
     ...(node !== undefined && { node }),
     headline: missingIn(result) === 'worker' ? 'its health check fails' : plain(headlineOf(finding), 300),
     ...('runbook' in remedy && { runbook: remedy.runbook }),
+    outage:
+      apiOutageOf({
+        findings: result.findings.filter((one) => one === finding || isCausedBy(one, finding)),
+      }) ?? '',
     details: details.map((detail) => plain(detail, 600)),
   };
 }

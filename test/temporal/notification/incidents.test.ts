@@ -150,7 +150,7 @@ describe('No incident goes unreported', { timeout: 540_000 }, () => {
         decision: 'reject',
         reason: 'wrong survivor',
       });
-      await cluster.untilAlertSays(/wrong survivor/);
+      await cluster.untilAlertSays(/\(API down\).*wrong survivor/);
       await cluster.expectAlerts('critical open');
       await cluster.expectEvents('approval-needed', 'ended rejected');
       assert.match(String(cluster.messages()[1]?.['details']), /was not completed: .*quorum/);
