@@ -42,7 +42,9 @@ describe('cpr explain', () => {
   });
 
   it('has every topic that the source code refers to', () => {
-    const files = globSync('{domain,lib,workflows,activities,worker,setup,client,lab}/**/*.ts', { cwd: root });
+    const files = globSync('{domain,lib,workflows,activities,worker,setup,client,lab}/**/*.ts', {
+      cwd: root,
+    });
     const source = files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');
     const names = [...source.matchAll(/cpr explain ([\w-]+)/g)].map(([, name = '']) => name);
     const unknown = names.filter((name) => findTopics(manual, name).length === 0);

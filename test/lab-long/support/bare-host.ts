@@ -5,6 +5,7 @@ import { privateApt, privateOptions } from '../../../lab/base/apt.ts';
 import { PAUSE_IMAGE, SUITE } from '../../../lab/base/recipe.ts';
 import { ensureDebian } from '../../../lab/base/root.ts';
 import { ensureTemporalServer } from '../../../lab/binaries/ensure.ts';
+import { isAnythingLeft } from '../../../lab/down.ts';
 import { aptProxies } from '../../../lab/host/proxies.ts';
 import { ensureCommands, LAB_COMMANDS } from '../../../lab/host/requirements.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
@@ -20,6 +21,11 @@ import { installed, packed, root } from '../../installed/support/install.ts';
 process.env['CPR_LAB_NAME'] ??= 'install';
 process.env['CPR_LAB_SUBNET'] ??= '10.122.0';
 const settings = labSettings();
+// The test ends with `labDown`, which must not remove a developer's lab.
+assert.ok(
+  !isAnythingLeft(settings),
+  `Take the lab ${settings.name} down first: this test needs a fresh node.`,
+);
 export const hostAddress = addressOf(settings, INFRA);
 
 /** What an administrator would carry to such a host, here and on the node. */
