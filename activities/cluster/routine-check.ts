@@ -2,10 +2,8 @@ import type { PauseReading } from '../../domain/approvals/pause.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { known } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { hasMemberProblem } from '../../domain/diagnosis/findings/etcd/member-problems.ts';
 import { type DiagnosisResult, resultOf } from '../../domain/diagnosis/result.ts';
-import { severityOf } from '../../domain/diagnosis/since.ts';
 import { watchdogId } from '../../domain/overrides/override.ts';
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
 import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
@@ -18,7 +16,7 @@ export interface RoutineRequest {
   routine?: { pause: string };
 }
 
-/** A complete health check that found nothing to report or to repair. */
+/** A complete health check of a healthy cluster. */
 export interface RoutineCheck {
   result: DiagnosisResult;
   pause: PauseReading;
@@ -34,22 +32,20 @@ export function withRoutineChecks<Input>(observe: (input: Input) => Promise<Obse
     if (!routine) return await observe(input);
     return await heartbeating(async () => {
       const observation = await observe(input);
-      const findings = await routineFindings(observation);
-      if (!findings) return observation;
-      return {
-        result: resultOf(observation, findings),
-        pause: await readBrake({ workflowId: routine.pause }),
-      };
+      const result = await resultIfHealthy(observation);
+      return result ? { result, pause: await readBrake({ workflowId: routine.pause }) } : observation;
     });
   };
 }
 
-async function routineFindings(observation: Observation): Promise<Finding[] | undefined> {
+/** Even a warning keeps its observation, which `cpr gather --check` reads. */
+async function resultIfHealthy(observation: Observation): Promise<DiagnosisResult | undefined> {
   if (hasMemberProblem(observation)) return undefined;
   const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
-  if (severityOf({ findings }) === 'critical' || chooseRunbook(findings)) return undefined;
+  const result = resultOf(observation, findings);
+  if (!result.healthy || chooseRunbook(findings)) return undefined;
   // Open work can only explain findings, so without any it need not be read.
-  return findings.length === 0 || (await isIdle(observation.cluster)) ? findings : undefined;
+  return findings.length === 0 || (await isIdle(observation.cluster)) ? result : undefined;
 }
 
 function isIdle(cluster: string): Promise<boolean> {

@@ -71,7 +71,7 @@ export async function gather(
     next:
       check === undefined
         ? `Run \`cpr diagnose ${cluster}\` to find out why.`
-        : `Run \`cpr schedule show ${cluster} -o json\` to list the IDs of recent checks.`,
+        : `A scheduled check keeps none if the cluster was healthy. Omit --check to inspect the cluster now, or run \`cpr schedule show ${cluster} -o json\` to list the IDs of recent checks.`,
   });
 }
 

@@ -58,6 +58,15 @@ describe('cpr gather', { concurrency: 2, timeout: 240_000 }, () => {
     const written = await cpr(`gather earlier --check ${workflowId} --out ${path}`);
     assert.equal(written.code, 0, written.err);
     assert.equal((await findingsOf(path))[0]?.code, 'KubeletClientCredentialLost');
+    await client.workflow.execute('HealthCheck', {
+      workflowId: `${workflowId}-2`,
+      taskQueue: runbookQueue,
+      args,
+    });
+    assert.match(
+      (await cpr(`gather earlier --check ${workflowId}-2`)).err,
+      /keeps none if the cluster was healthy/,
+    );
     const another = await cpr(`gather gathered --check ${workflowId} --out ${newFile(t)}`);
     assert.match(another.err, /has no observation of gathered/);
     assert.match((await cpr('gather gathered --check none')).err, /none has no observation of gathered/);
