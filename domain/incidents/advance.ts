@@ -142,7 +142,7 @@ function planRecheck(state: IncidentState, now: string, targets: string[] | unde
 }
 
 function recheckInterval({ check, faults }: IncidentState): number {
-  if (check?.missing === 'worker' && faults.some(({ reported, confirmed }) => !reported && !confirmed))
+  if (check?.missing === 'worker' && faults.some(({ alert, confirmed }) => !alert && !confirmed))
     return confirmMs;
   return check?.source === 'schedule' && !check.run?.changing ? scheduledRecheckMs : recheckMs;
 }

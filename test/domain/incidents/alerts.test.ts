@@ -120,6 +120,16 @@ describe('the alert of a warning', () => {
     );
   });
 
+  it('does not make failing checks repeat every 30 seconds', () => {
+    const lab = incident();
+    lab.notice();
+    lab.check([warning], open);
+    lab.rechecks = 0;
+    for (let round = 0; round < 2; round++) lab.check([otherDead], { missing: 'worker' });
+    lab.wait(4);
+    assert.equal(lab.rechecks, 0);
+  });
+
   it('does not cover a failed step', () => {
     const lab = waiting(warning);
     lab.tell('decision-needed');
