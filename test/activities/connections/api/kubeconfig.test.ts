@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { readKubeconfig } from '../../../../activities/connections/api/kubeconfig.ts';
+import { servingCertificate } from '../../support/certificates.ts';
 
 const kubeconfig = `apiVersion: v1
 kind: Config
@@ -33,6 +34,7 @@ it('reads a UTF-16 kubeconfig saved by PowerShell, and resolves paths relative t
 
 it('reuses connections while only the token in the kubeconfig changes', async (t) => {
   const file = kubeconfigPath(t);
+  writeFileSync(join(file, '../client.crt'), (await servingCertificate('client')).pem);
   const agentFor = async (text: string) => {
     writeFileSync(file, text);
     return (await readKubeconfig(file, { keep: true })).agent;
@@ -43,7 +45,7 @@ it('reuses connections while only the token in the kubeconfig changes', async (t
     'another server': kubeconfig.replace('api.prod', 'api.next'),
     'a proxy': kubeconfig.replace('server:', "proxy-url: 'http://proxy.test:3128', server:"),
     'another proxy': kubeconfig.replace('server:', "proxy-url: 'http://other.test:3128', server:"),
-    'a certificate': kubeconfig.replace('token: abc', 'client-certificate: ca.crt'),
+    'a certificate': kubeconfig.replace('token: abc', 'client-certificate: client.crt'),
   };
   let last = first;
   for (const [change, text] of Object.entries(changes)) {
