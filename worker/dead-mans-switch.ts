@@ -1,14 +1,14 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '@temporalio/client';
 import { messageOf } from '../activities/failure.ts';
 import { deliver } from '../activities/notify/deliver.ts';
+import { shortListOf } from '../domain/text.ts';
+import { sleepUnlessAborted } from '../lib/wait.ts';
 import type { WorkersOptions } from './run-worker.ts';
 import { type Checks, createCheckResultReader } from './temporal/check-results.ts';
 
 const EVERY_MS = 30_000;
 /** Allows for a slow check, on top of one that is missed. */
 const GRACE_MS = 60_000;
-const MAX_NAMED = 5;
 
 type Options = Pick<WorkersOptions, 'inventory' | 'connection' | 'namespace'> & {
   logger: Record<'info' | 'warn', (line: string) => unknown>;
@@ -43,7 +43,7 @@ export async function sendHeartbeats(
       else logger.warn(`No heartbeat was sent: ${reason}`);
     }
     logged = reason;
-    await sleep(everyMs, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(everyMs, signal);
   }
 }
 
@@ -57,6 +57,5 @@ export function reasonToWithhold(checks: Map<string, Checks>, now: number): stri
       : cluster,
   );
   if (overdue.length === 0) return undefined;
-  const more = overdue.length > MAX_NAMED ? ` and ${overdue.length - MAX_NAMED} more` : '';
-  return `the health checks of ${overdue.slice(0, MAX_NAMED).join(', ')}${more} are not completing. Run \`cpr doctor\``;
+  return `the health checks of ${shortListOf(overdue)} are not completing. Run \`cpr doctor\``;
 }

@@ -122,6 +122,8 @@ export interface RunbookList {
 
 export interface AccessCheckInput {
   cluster: string;
+  /** More clusters of the same task queue, to check in the same activity. */
+  others?: string[];
 }
 
 export interface EtcdBackupInput {
