@@ -19,6 +19,7 @@ import {
   labSettings,
   type LabSettings,
   MASTERS,
+  MORE_MASTERS,
   NODES,
   WORKER,
 } from './settings.ts';
@@ -77,6 +78,8 @@ export interface LabState {
   /** Default: three. */
   masters?: MasterCount;
   customized?: boolean;
+  /** The size of each master's own disk, if it has one. */
+  diskBytes?: number | undefined;
   startedAt: string;
   platform: Platform;
   etcdOperator: EtcdOperator;
@@ -128,7 +131,7 @@ export function stateFile(settings: LabSettings): string {
 }
 
 export function mastersOf(state: LabState | undefined): string[] {
-  return MASTERS.slice(0, state?.masters);
+  return [...MASTERS, ...MORE_MASTERS].slice(0, state?.masters ?? MASTERS.length);
 }
 
 /** The masters and their load balancer, if they have one. */

@@ -10,7 +10,7 @@ export interface LabSettings {
   /** Prefix of its cgroups and network namespaces. */
   prefix: string;
   bridge: string;
-  /** First three octets of its /24: the host is .1, masters are .11 .12 .13, infra is .14, the worker node is .15. */
+  /** First three octets of its /24: the host is .1, and `KNOWN_NODES` start at .11. */
   subnet: string;
   /** Policy routing table, and the preference of its rule, that keep the lab's packets inside the lab. */
   routingTable: number;
@@ -27,8 +27,10 @@ export const INFRA = 'infra';
 export const NODES = [...MASTERS, INFRA] as const;
 /** Exists only after `lab up --worker`, but every lab reserves its name, address and SSH key. */
 export const WORKER = 'worker-0';
+/** Exist only with `--masters 5`. */
+export const MORE_MASTERS = ['master-3', 'master-4'] as const;
 /** In the order of their addresses. */
-export const KNOWN_NODES = [...NODES, WORKER] as const;
+export const KNOWN_NODES = [...NODES, WORKER, ...MORE_MASTERS] as const;
 /** The login user of OpenShift's nodes. */
 export const LOGIN_USER = 'core';
 

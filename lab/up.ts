@@ -17,6 +17,7 @@ import {
   labOf,
   type LabState,
   labStatus,
+  mastersOf,
   nodesOf,
   openLab,
   writeAdminKubeconfig,
@@ -28,7 +29,7 @@ import { installWithKubeadm } from './kubeadm/install.ts';
 import { minorOf } from './kubeadm/releases.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
-import { createNode, foreignLab, startNode } from './node/node.ts';
+import { createNode, foreignLab, mountDisk, startNode } from './node/node.ts';
 import { makeSshFiles, waitForSsh } from './node/ssh.ts';
 import { untilOperatorSettled } from './operator/install.ts';
 import { changeDelays, type Delays } from './platform/delays.ts';
@@ -47,6 +48,8 @@ export interface UpOptions extends LabVariant {
   chooseSource?: ChooseSource | undefined;
   /** Delays for a new lab, applied from its first rollout. */
   delays?: Partial<Delays> | undefined;
+  /** Gives each master of a new lab a /var/lib of this size, in memory, which a test can fill. */
+  diskBytes?: number;
 }
 
 /** Space for containerd's images and etcd's log on three masters, plus headroom. */
@@ -89,6 +92,7 @@ export async function labUp(options: UpOptions): Promise<Lab> {
       platform: platform ?? 'none',
       ...(masters && { masters }),
       ...(customized && { customized }),
+      diskBytes: options.diskBytes,
       etcdOperator: etcdOperator ?? 'stand-in',
       foundations,
     };
@@ -171,7 +175,8 @@ async function requireRealFileSystem({ dir }: LabSettings): Promise<void> {
 }
 
 async function makeNodes(settings: LabSettings, state: LabState): Promise<void> {
-  const { foundations, platform } = state;
+  const { foundations, platform, diskBytes } = state;
+  const masters = mastersOf(state);
   // kubeadm creates its own certificates.
   const [pki] = await Promise.all([
     platform === 'kubeadm' ? undefined : makePki(settings),
@@ -180,8 +185,9 @@ async function makeNodes(settings: LabSettings, state: LabState): Promise<void> 
   for (const node of nodesOf(state)) {
     const files = pki
       ? filesOf({ settings, images: foundations, platform }, pki, node)
-      : kubeadmFiles(settings, node);
+      : kubeadmFiles(settings, node, masters);
     if (state.customized) files.push(...customizedFiles(settings, node, foundations.pauseImage));
+    if (diskBytes && masters.includes(node)) await mountDisk(settings, node, diskBytes);
     createNode(settings, node, foundations, files);
   }
 }

@@ -12,8 +12,8 @@ export function hasOperators(platform: Platform): platform is '4.16' | 'main' {
   return platform === '4.16' || platform === 'main';
 }
 
-/** Only the kubeadm lab can have a single master. */
-export const MASTER_COUNTS = [1, 3] as const;
+/** Only the kubeadm lab can have one or five masters. */
+export const MASTER_COUNTS = [1, 3, 5] as const;
 export type MasterCount = (typeof MASTER_COUNTS)[number];
 
 /** Only the kubeadm lab can run another version than the default. */
@@ -42,15 +42,18 @@ export interface LabVariant {
 export function whyUnsupported(variant: LabVariant): { what: string; next: string } | undefined {
   const { platform, masters, kubernetes = DEFAULT_KUBERNETES, customized, worker } = variant;
   const isDefaultVersion = kubernetes === DEFAULT_KUBERNETES;
-  if (customized && (masters === 3 || worker || !isDefaultVersion))
+  if (customized && ((masters ?? 1) > 1 || worker || !isDefaultVersion))
     return refusal(
       '--customized',
       `installs Kubernetes ${DEFAULT_KUBERNETES} on one master, without a worker node.`,
     );
   if (platform === 'kubeadm') return undefined;
   if (customized) return refusal('--customized', 'requires --platform kubeadm.');
-  if (masters === 1)
-    return refusal('--masters 1', 'requires --platform kubeadm: the OpenShift-like labs have three masters.');
+  if (masters && masters !== 3)
+    return refusal(
+      `--masters ${masters}`,
+      'requires --platform kubeadm: the OpenShift-like labs have three masters.',
+    );
   return isDefaultVersion ? undefined : refusal(`--kubernetes ${kubernetes}`, 'requires --platform kubeadm.');
 }
 

@@ -6,7 +6,7 @@ import { endpointFiles, HAPROXY_CONFIG, haproxyConfig } from '../cluster/node-fi
 import { commonFiles, hosts, runtimeFiles, WANTS } from '../cluster/node-files/node-files.ts';
 import { MANIFESTS } from '../cluster/node-files/paths.ts';
 import type { NodeFile } from '../node/files.ts';
-import { INFRA, type LabSettings, WORKER } from '../settings.ts';
+import { INFRA, type LabSettings, MASTERS, WORKER } from '../settings.ts';
 import { ADMIN_CONF, AUDIT_POLICY, CUSTOM_LAYOUT, INIT_NODE } from './paths.ts';
 
 const UNITS = 'usr/lib/systemd/system';
@@ -65,12 +65,18 @@ ExecStart=mount -o remount,noexec /tmp
 `;
 
 /** All files on a node's disk before its first boot: a machine with the Kubernetes packages, before kubeadm has run. */
-export function kubeadmFiles(settings: LabSettings, node: string): NodeFile[] {
-  return [...commonFiles(settings, node), ...ownFiles(settings, node)];
+export function kubeadmFiles(
+  settings: LabSettings,
+  node: string,
+  masters: readonly string[] = MASTERS,
+): NodeFile[] {
+  return [
+    ...commonFiles(settings, node),
+    ...(node === INFRA ? endpointFiles(settings, { masters }) : ownFiles(node)),
+  ];
 }
 
-function ownFiles(settings: LabSettings, node: string): NodeFile[] {
-  if (node === INFRA) return endpointFiles(settings);
+function ownFiles(node: string): NodeFile[] {
   if (node === WORKER) return kubeletFiles(node, ['pause']);
   return [
     ...kubeletFiles(node, ['pause', 'etcd', ...CONTROL_PLANE]),

@@ -154,6 +154,14 @@ export function setFrozen(list: readonly Hierarchy[], lab: string, node: string,
   throw new Error('Cannot freeze a node: this machine has neither the cgroup v1 freezer nor cgroup v2.');
 }
 
+export function isFrozen(list: readonly Hierarchy[], lab: string, node: string): boolean {
+  return list
+    .flatMap(({ mountPoint }) =>
+      ['freezer.state', 'cgroup.freeze'].flatMap((file) => words(join(mountPoint, lab, node, file))),
+    )
+    .some((state) => ['FREEZING', 'FROZEN', '1'].includes(state));
+}
+
 function words(file: string): string[] {
   try {
     return readFileSync(file, 'utf8').split(/\s+/).filter(Boolean);

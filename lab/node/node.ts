@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { run, type RunOptions, type RunResult } from '../../lib/process.ts';
+import { mustRun, run, type RunOptions, type RunResult } from '../../lib/process.ts';
 import { poll } from '../../lib/wait.ts';
 import { ETCD_TOOLS, type LabSettings, nodeDir } from '../settings.ts';
 import { cgroupDriver, hierarchies, kill, killCgroups, makeCgroups, removeCgroups } from './cgroups.ts';
@@ -54,6 +54,12 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
   ]);
 }
 
+/** Without this, the node's /var/lib is on the host's disk. */
+export async function mountDisk(settings: LabSettings, node: string, bytes: number): Promise<void> {
+  const options = `size=${bytes},X-mount.mkdir`;
+  await mustRun(['mount', '-t', 'tmpfs', '-o', options, node, join(nodeDir(settings, node), 'data')]);
+}
+
 function containerdConfig({ baseRoot, pauseImage }: NodeParts): string {
   const systemd = cgroupDriver(hierarchies()) === 'systemd';
   const base = readFileSync(join(baseRoot, 'etc/containerd/config.toml'), 'utf8');
@@ -95,6 +101,7 @@ export async function destroyNode(settings: LabSettings, node: string): Promise<
   await killCgroups(list, settings.prefix, node);
   await disconnectNode(settings, node);
   await removeCgroups(list, settings.prefix, node);
+  await run(['umount', '--lazy', join(nodeDir(settings, node), 'data')]);
   await rm(nodeDir(settings, node), { recursive: true, force: true, maxRetries: 5 });
 }
 

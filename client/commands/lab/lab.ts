@@ -59,7 +59,7 @@ const declareUp: Declare = (lab) => {
     .addOption(
       new Option(
         '--masters <count>',
-        'Number of masters (default: 3); 1 requires --platform kubeadm',
+        'Number of masters (default: 3); 1 and 5 require --platform kubeadm',
       ).choices(MASTER_COUNTS.map(String)),
     )
     .addOption(

@@ -39,6 +39,8 @@ export function labKubeletSettings(cgroupDriver: string): object {
     // Without a registry, a deleted image cannot be pulled again.
     imageGCHighThresholdPercent: 100,
     imageMaximumGCAge: '0s',
+    // By default, DiskPressure outlasts its cause by five minutes.
+    evictionPressureTransitionPeriod: '10s',
     evictionHard: {
       'memory.available': '50Mi',
       'nodefs.available': '1%',

@@ -5,9 +5,9 @@ import { type LabSettings, MASTERS } from '../../settings.ts';
 export const HAPROXY_CONFIG = 'etc/haproxy/haproxy.cfg';
 
 /** The API's endpoint: haproxy on `infra`, which checks /readyz of each master like OpenShift's load balancer. */
-export function endpointFiles(settings: LabSettings): NodeFile[] {
+export function endpointFiles(settings: LabSettings, endpoint?: Endpoint): NodeFile[] {
   return [
-    { path: HAPROXY_CONFIG, content: haproxyConfig(settings) },
+    { path: HAPROXY_CONFIG, content: haproxyConfig(settings, endpoint) },
     {
       path: 'etc/systemd/system/multi-user.target.wants/haproxy.service',
       link: '/usr/lib/systemd/system/haproxy.service',

@@ -72,8 +72,8 @@ function certificateFault({ spoil, seen, ...texts }: CertificateFault): Fault {
       const { progress, signal } = options;
       const since = new Date();
       await during(progress, `${node}: client certificate modified, tokens deleted`, async () => {
-        // The tokens of the installation expire after a day.
-        await lab.api.send('DELETE', BOOTSTRAP_TOKENS);
+        // The tokens of the installation expire after a day. Another fault may have taken the API down.
+        await succeeds(lab.api.send('DELETE', BOOTSTRAP_TOKENS));
         await stopKubelet(lab, node);
         await on(lab, node, 'rm', '-f', BOOTSTRAP_KUBELET_CONF);
         await spoil(lab, node);

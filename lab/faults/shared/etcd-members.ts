@@ -3,6 +3,9 @@ import type { Container, Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { crictl } from './node-health.ts';
 
+/** Unlike `endpoint health`, this succeeds during an alarm. */
+const READ = ['get', 'health'];
+
 export interface EtcdMember {
   /** Hexadecimal, as for etcdctl. */
   id: string;
@@ -47,7 +50,7 @@ export async function removeMember(lab: Lab, node: string, signal?: AbortSignal)
 export async function makeFollower(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   const probe = async () => {
     // A linearizable read: the member has caught up with the current leader.
-    await lab.etcdctl(node, ['endpoint', 'health']);
+    await lab.etcdctl(node, READ);
     const status = await lab.etcdctl(node, ['endpoint', 'status', '-w', 'fields']);
     const [own, leader] = [/"MemberID" : (\d+)/, /"Leader" : (\d+)/].map((field) => field.exec(status)?.[1]);
     if (own !== leader) return true;
@@ -75,7 +78,7 @@ export async function untilAllEtcdHealthy(lab: Lab, signal?: AbortSignal): Promi
 }
 
 export async function isEtcdHealthy(lab: Lab, node: string): Promise<boolean> {
-  return succeeds(lab.etcdctl(node, ['endpoint', 'health']));
+  return succeeds(lab.etcdctl(node, READ));
 }
 
 /** The node's etcd container, if it is running. */

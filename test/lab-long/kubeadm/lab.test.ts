@@ -4,7 +4,6 @@ import { faultsOf } from '../../../lab/faults/index.ts';
 import { etcdContainer, parseMembers } from '../../../lab/faults/shared/etcd-members.ts';
 import { openLab } from '../../../lab/lab.ts';
 import { MASTERS } from '../../../lab/settings.ts';
-import { MASTER_COUNTS } from '../../../lib/lab-variants.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { requireHealthy } from '../../lab/support/faults/broken.ts';
 import { type OwnLab, ownLab } from '../support/own-lab.ts';
@@ -12,7 +11,7 @@ import { type OwnLab, ownLab } from '../support/own-lab.ts';
 const options = { progress: silentProgress() };
 const running = process.env['CPR_LAB_NAME'] ? await openLab() : undefined;
 
-for (const masters of MASTER_COUNTS.filter((count) => !running || running.masters.length === count)) {
+for (const masters of ([1, 3] as const).filter((count) => !running || running.masters.length === count)) {
   describe(`the kubeadm lab with ${masters} of three masters`, () => {
     let own: OwnLab;
     before(async () => {
