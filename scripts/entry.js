@@ -10,6 +10,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const programs = {
   demo: ['client/main.ts', 'demo'],
   test: ['scripts/test.ts'],
+  robustness: ['test/robustness/main.ts'],
   build: ['scripts/build.ts'],
 };
 const oldestStarter = [20, 0];

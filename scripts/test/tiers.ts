@@ -36,7 +36,7 @@ export const TIERS: readonly Tier[] = [
     suites: [
       suite('workflows/**/*'),
       suite('{domain,client}/**/*'),
-      suite('*', '{deploy,lab-code,lib,must-gather,scripts,setup,simulator,worker}/**/*'),
+      suite('*', '{deploy,lab-code,lib,must-gather,robustness,scripts,setup,simulator,worker}/**/*'),
     ],
     run: inParallel,
   },

@@ -9,11 +9,25 @@ export interface WriterRecord {
   failed: string[];
   /** Acknowledged, but missing or changed when read back. */
   lost: string[];
-  /** When each write was acknowledged, in ms, and at which revision. */
-  writes: { key: string; at: number; revision: number }[];
+  /** In the order of their acknowledgment. */
+  writes: Write[];
+}
+
+export interface Write {
+  key: string;
+  member: string;
+  /** When it was sent and acknowledged, in ms. */
+  sentAt: number;
+  at: number;
+  revision: number;
+  clusterId: string;
+  /** On kubeadm, false for a cluster that has started empty, which can have the ID of the real one. */
+  hasData: boolean;
 }
 
 export interface Writer {
+  /** Grows until the writer stops. */
+  writes: readonly Write[];
   /** Stops writing and reads back every acknowledged write. */
   finish(): Promise<WriterRecord>;
   /** Stops the writer in a test that fails before `finish`. */
@@ -23,37 +37,47 @@ export interface Writer {
 const PAUSE_MS = 100;
 /** The gateway ports. The second applies if etcd serves HTTP separately from gRPC, as with OpenShift's flags. */
 const PORTS = [2379, 2381];
-const root = '/control-plane-recovery-test/writer/';
+export const WRITER_KEYS = '/control-plane-recovery-test/writer/';
+const hasKubeadmConfig = {
+  key: base64('/registry/configmaps/kube-system/kubeadm-config'),
+  target: 'VERSION',
+  result: 'GREATER',
+  version: 0,
+};
 
-/** Continuously writes numbered keys to the members in turn, through their gateway. */
+/** Continuously writes numbered keys through each member's gateway. A hung member does not delay the others. */
 export async function startWriter(lab: Lab): Promise<Writer> {
   const post = await etcdClient(lab);
   // Its own keys, because a slow member may still be deleting those of the previous writer.
-  const prefix = `${root}${crypto.randomUUID()}/`;
-  const acknowledged = new Map<string, string>();
+  const prefix = `${WRITER_KEYS}${crypto.randomUUID()}/`;
   const failed: string[] = [];
-  const writes: WriterRecord['writes'] = [];
+  const writes: Write[] = [];
   const stop = new AbortController();
-  const work = (async () => {
-    for (let number = 0; !stop.signal.aborted; number++) {
-      const member = lab.masters[number % lab.masters.length] ?? '';
-      const key = `${prefix}${String(number).padStart(6, '0')}`;
-      const value = `${number} at ${Date.now()}`;
-      try {
-        const { header } = await post(member, '/v3/kv/put', { key: base64(key), value: base64(value) });
-        acknowledged.set(key, value);
-        writes.push({ key, at: Date.now(), revision: Number(header?.revision) });
-      } catch (error) {
-        failed.push(`${key} to ${member}: ${String(error)}`);
-      }
-      await sleep(PAUSE_MS);
+  let count = 0;
+  async function writeTo(member: string): Promise<void> {
+    const [key, sentAt] = [`${prefix}${String(count++).padStart(6, '0')}`, Date.now()];
+    const put = [{ requestPut: { key: base64(key), value: base64(`${sentAt}`) } }];
+    try {
+      const transaction = { compare: [hasKubeadmConfig], success: put, failure: put };
+      const { header, succeeded: hasData = false } = await post(member, '/v3/kv/txn', transaction);
+      const { revision, cluster_id: clusterId } = header;
+      writes.push({ key, member, sentAt, at: Date.now(), revision: Number(revision), clusterId, hasData });
+    } catch (error) {
+      failed.push(`${key} to ${member}: ${String(error)}`);
     }
-  })();
+  }
+  const loops = lab.masters.map(async (member) => {
+    while (!stop.signal.aborted) {
+      await writeTo(member);
+      await sleep(PAUSE_MS * lab.masters.length);
+    }
+  });
   return {
+    writes,
     stop: () => stop.abort(),
     finish: async () => {
       stop.abort();
-      await work;
+      await Promise.all(loops);
       const range = { key: base64(prefix), range_end: base64(`${prefix.slice(0, -1)}0`) };
       const onAny = (path: string) => Promise.any(lab.masters.map((member) => post(member, path, range)));
       const result = await onAny('/v3/kv/range');
@@ -61,8 +85,8 @@ export async function startWriter(lab: Lab): Promise<Writer> {
         ((result.kvs ?? []) as KeyValue[]).map(({ key, value }) => [fromBase64(key), fromBase64(value)]),
       );
       await onAny('/v3/kv/deleterange');
-      const lost = [...acknowledged].filter(([key, value]) => stored.get(key) !== value).map(([key]) => key);
-      return { acknowledged: acknowledged.size, failed, lost, writes };
+      const lost = writes.filter(({ key, sentAt }) => stored.get(key) !== `${sentAt}`).map(({ key }) => key);
+      return { acknowledged: writes.length, failed, lost, writes };
     },
   };
 }
@@ -76,7 +100,7 @@ type Post = (
   member: string | undefined,
   path: string,
   body: object,
-) => Promise<{ kvs?: unknown; header?: { revision: string } }>;
+) => Promise<{ kvs?: unknown; succeeded?: boolean; header: { revision: string; cluster_id: string } }>;
 
 export async function etcdClient(lab: Lab): Promise<Post> {
   const [ca, cert, key] = await credentialOf(lab);
@@ -97,9 +121,10 @@ export async function etcdClient(lab: Lab): Promise<Post> {
         const call = request(options, (response) => {
           const chunks: Buffer[] = [];
           response.on('data', (chunk: Buffer) => chunks.push(chunk));
+          response.on('error', reject);
           response.on('end', () => {
             const text = Buffer.concat(chunks).toString('utf8');
-            if (response.statusCode === 200) resolve(JSON.parse(text) as object);
+            if (response.statusCode === 200) resolve(JSON.parse(text));
             else reject(new Error(`${response.statusCode}: ${text}`));
           });
         });
@@ -107,7 +132,7 @@ export async function etcdClient(lab: Lab): Promise<Post> {
         call.on('error', reject);
         call.end(JSON.stringify(body));
       });
-  const range = { key: base64(root) };
+  const range = { key: base64(WRITER_KEYS) };
   const probes = PORTS.flatMap((port) =>
     lab.masters.map((member) => postTo(port)(member, '/v3/kv/range', range).then(() => postTo(port))),
   );

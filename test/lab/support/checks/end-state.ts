@@ -37,7 +37,11 @@ export async function assertNoLeftovers(lab: Lab, dataDirectory = layoutOf(lab).
   assert.deepEqual(leftovers.flat(), [], 'nothing is left on the masters');
 }
 
-async function leftoversOn(lab: Lab, node: string, dataDirectory: string): Promise<string[]> {
+export async function leftoversOn(
+  lab: Lab,
+  node: string,
+  dataDirectory = layoutOf(lab).etcdData,
+): Promise<string[]> {
   const lines = async (...argv: string[]) => (await on(lab, node, ...argv)).split('\n').filter(Boolean);
   // Data cannot be renamed out of a mount point, so its quarantine stays inside.
   const isMountPoint = (await lab.sh(node, ['mountpoint', '-q', dataDirectory])).code === 0;

@@ -1,0 +1,24 @@
+export type Invariant =
+  | 'no write lost'
+  | 'one cluster'
+  | 'no repair without approval'
+  | 'quorum kept'
+  | 'recovered is true'
+  | 'healthy is true'
+  | 'no leftovers'
+  | 'no secrets'
+  | 'no dead end';
+
+export class Violation extends Error {
+  readonly invariant: Invariant;
+
+  constructor(invariant: Invariant, evidence: string) {
+    super(`Violated "${invariant}": ${evidence}`);
+    this.invariant = invariant;
+  }
+}
+
+export function requireNone(invariant: Invariant, found: readonly string[]): void {
+  const more = found.length > 5 ? `; and ${found.length - 5} more` : '';
+  if (found.length > 0) throw new Violation(invariant, found.slice(0, 5).join('; ') + more);
+}

@@ -1,0 +1,75 @@
+import type { RunState } from '../../domain/run/run.ts';
+import type { Lab } from '../../lab/lab.ts';
+import type { Writer } from '../lab/support/writer.ts';
+import { affectsMachine, type Disrupted } from './disruptions.ts';
+import { watchForChanges } from './invariants/approval.ts';
+import { checkHealthy, checkRecovered } from './invariants/health.ts';
+import {
+  type ApprovedPlan,
+  checkNoWriteLost,
+  checkOneCluster,
+  checkQuorumKept,
+} from './invariants/writes.ts';
+import type { InjectedFault } from './schedule.ts';
+
+/** Knows what the operator has allowed, and checks the invariants when they are due. */
+export class Observer {
+  disrupted: Disrupted | undefined;
+  readonly #plans: ApprovedPlan[] = [];
+  readonly #lab: Lab;
+  readonly #writer: Writer;
+  readonly #faults: InjectedFault[];
+  /** Set while no plan is approved. */
+  #checkUnchanged: (() => Promise<void>) | undefined;
+  /** A restore's plan also covers fencing a master that returns after the run. */
+  #isGuarded = false;
+
+  constructor(lab: Lab, writer: Writer, faults: InjectedFault[]) {
+    this.#lab = lab;
+    this.#writer = writer;
+    this.#faults = faults;
+  }
+
+  async forbidChanges(): Promise<void> {
+    this.#checkUnchanged = this.#isGuarded ? undefined : await watchForChanges(this.#lab);
+  }
+
+  async approving(screen: string): Promise<void> {
+    await this.#checkUnchanged?.();
+    this.#checkUnchanged = undefined;
+    this.#plans.push({ screen, from: Date.now(), to: Infinity });
+  }
+
+  async manually(work: () => Promise<unknown>): Promise<void> {
+    await this.#checkUnchanged?.();
+    await work();
+    if (this.#checkUnchanged) await this.forbidChanges();
+  }
+
+  async runEnded({ runbook, plan, outcome, steps }: RunState): Promise<void> {
+    const open = this.#plans.filter(({ to }) => to === Infinity);
+    if (open.length === 0) return;
+    for (const one of open) one.to = Date.now();
+    const outage = this.disrupted && affectsMachine(this.disrupted) ? this.disrupted : undefined;
+    checkOneCluster(this.#writer.writes, this.#faults);
+    checkQuorumKept(this.#writer.writes, open.at(-1)!, outage);
+    // The verification may have passed just before the disruption.
+    const withinMs = outage && outage.to > open[0]!.from ? 180_000 : 5000;
+    if (outcome?.status === 'healed') await checkRecovered(this.#lab, runbook, plan!.target, withinMs);
+    this.#isGuarded ||= steps.some(({ id }) => id === 'guard');
+    await this.forbidChanges();
+  }
+
+  /** Returns the numbers of acknowledged writes, and of those that a plan gave up. */
+  async reportedHealthy(): Promise<{ acknowledged: number; lost: number }> {
+    await this.#checkUnchanged?.();
+    await checkHealthy(this.#lab);
+    const { writes, lost, acknowledged } = await this.#writer.finish();
+    checkOneCluster(writes, this.#faults);
+    checkNoWriteLost(
+      writes.filter(({ key }) => lost.includes(key)),
+      this.#plans,
+    );
+    return { acknowledged, lost: lost.length };
+  }
+}
