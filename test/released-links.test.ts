@@ -12,9 +12,14 @@ const read = (file: string) => readFileSync(join(root, file), 'utf8');
 const git = (...args: string[]) => spawnSync('git', args, { cwd: root, encoding: 'utf8' });
 
 const manual = readManual();
-const isUnknown = (topic: string) => findTopics(manual, topic).length === 0;
 const releases = [...read('CHANGELOG.md').matchAll(/^## (\S+) \(([0-9a-f]{7,})\)$/gm)];
 const product = ['.', ':!*.md', ':!test', ':!scripts'];
+
+/** `cpr explain` falls back to tables that mention a name, which must not hide the loss of its page or section. */
+function isUnknown(name: string): boolean {
+  const [topic] = findTopics(manual, name);
+  return !topic || !manual.includes(topic) || (topic.name === 'Stored names' && name !== topic.name);
+}
 
 /** The distinct matches in a commit. Fails if there is none, so that an outdated pattern cannot pass. */
 function matchesIn(commit: string, pattern: string, paths: string[]): string[] {
