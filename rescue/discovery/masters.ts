@@ -15,8 +15,9 @@ export function listedMasters(reached: Machine[], registered: NodeAddress[]): No
   const [newest] = reached
     .flatMap(({ database }) => database ?? [])
     .toSorted((one, other) => other.revision - one.revision);
-  // With three Nodes, a member without one is left over from a replaced master, which the diagnosis reports.
-  const isComplete = new Set(registered.map(({ name }) => name)).size >= 3;
+  // With three or five Nodes, a member without one is left over from a replaced master, which the diagnosis reports.
+  const { size } = new Set(registered.map(({ name }) => name));
+  const isComplete = size === 3 || size >= 5;
   return distinct([...registered, ...(isComplete ? [] : (newest?.members ?? []))]);
 }
 

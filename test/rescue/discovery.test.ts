@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseCredential } from '../../rescue/discovery/credential.ts';
 import type { Discovery } from '../../rescue/discovery/discover.ts';
+import { listedMasters } from '../../rescue/discovery/masters.ts';
 import { clusterFrom, clusterNameOf } from '../../rescue/session.ts';
 import { parseDestination } from '../../rescue/ssh/routes.ts';
 import { certificate } from '../activities/support/certificates.ts';
@@ -59,6 +60,15 @@ describe('discovery without the API', () => {
     network.master(1);
     network.master(2);
     assert.deepEqual(namesIn(await network.discover(0)), [all, all]);
+  });
+
+  it('lists the fifth master although its Node was deleted', async (t) => {
+    const network = fakeNetwork(t);
+    const members = membersOf(0, 1, 2, 3, 4);
+    network.master(0, { members });
+    const { reached } = await network.discover(0);
+    const nodes = members.map(([name, address]) => ({ name, address }));
+    assert.equal(listedMasters(reached, nodes.slice(0, 4)).length, 5);
   });
 
   it('says when the list of masters is unknown', async (t) => {

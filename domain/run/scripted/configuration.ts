@@ -2,6 +2,7 @@ import type { ProgramFault } from '../../cluster/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { quorumOf } from '../../cluster/topology.ts';
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { headlineOf } from '../../diagnosis/finding.ts';
 import { failureOf, programNames, respondsLocally } from '../../diagnosis/programs.ts';
@@ -89,6 +90,24 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
         );
         const isNeeded = isServing && observation.masters.length > 1;
         return (isNeeded ? checkMayChange(master, observation)?.because : undefined) ?? true;
+      },
+    },
+    {
+      description: 'etcd would keep its quorum during a restart',
+      advice:
+        'Add the missing masters with `cpr setup`, or remove the members of masters that no longer exist with `etcdctl member remove`.',
+      check(master, observation) {
+        const restartsEtcd = faultsOn(master, observation).flatMap(restartedFor).includes('etcd');
+        if (!restartsEtcd || !respondsLocally(master, 'etcd')) return true;
+        // A member outside the inventory is not checked, and may be down.
+        const { length } = observation.masters;
+        const lists = observation.masters.map(({ member }) => valueOf(member?.members) ?? []);
+        const voters = Math.max(...lists.map((list) => list.filter(({ learner }) => !learner).length));
+        return (
+          voters <= length ||
+          length - 1 >= quorumOf(voters) ||
+          `etcd has ${voters} voters, but the inventory lists ${length}`
+        );
       },
     },
     {

@@ -12,7 +12,7 @@ export const etcdRefusals = {
   },
   QuorumLost: {
     handOver:
-      'Do not remove or restart anything. Bring a second member back. If you cannot, run `cpr recover` with `--runbook EtcdQuorumRestore` to restore quorum with the least data loss.',
+      'Do not remove or restart anything. Bring members back until a majority is running. If you cannot, run `cpr recover` with `--runbook EtcdQuorumRestore` to restore quorum with the least data loss.',
   },
   TwoMembersBad: {
     handOver:

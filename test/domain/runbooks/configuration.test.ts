@@ -11,6 +11,7 @@ import type { OutageRunbook } from '../../../domain/run/scripted/outage.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { configurationRepair as repair } from '../../../domain/runbooks/configuration-repair/runbook.ts';
 import { configurationRollback as rollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
+import { healthyMembers } from '../../../simulator/observations/etcd.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
 import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
 import { unreachableBySsh } from '../../support/observations.ts';
@@ -31,6 +32,10 @@ const swap: Break = (on) => on.fail('kubelet', 'running with swap on is not supp
 const unmounted: Break = (on) => on.exit(api, 'open /etc/audit.yaml: no such file or directory');
 const missingFile: Break = (on) => on.exit(api, 'open /pki/ca.crt: no such file or directory');
 const renamed: Break = (on) => Object.assign(on.config, { nodeName: 'ip-7', files: { [flags]: 'f1' } });
+const oneOfFive: Break = ({ observation }) => {
+  const unlisted = healthyMembers([0, 1, 2, 3, 4].map((index) => `master-${index}`)).slice(3);
+  for (const { member } of observation.masters) knownValue(member!.members).push(...unlisted);
+};
 const unresolved =
   (port: number): Break =>
   (on) =>
@@ -149,6 +154,9 @@ describe('ConfigurationRepair', () => {
     const { because } = decide(repair, [renamed, (on) => on.exit('etcd', 'panic'), healthy]);
     assert.match(because, /etcd or the API server on master-1 is not healthy/);
   });
+
+  it('restarts no serving member if the inventory has only three of five', () =>
+    assert.match(decide(repair, [renamed, healthy, oneOfFive]).because, /etcd has 5 voters/));
 
   it('never starts a kubelet that would create an empty etcd cluster', () => {
     assert.notEqual(
