@@ -96,7 +96,8 @@ function describeEtcd(observation: Observation, cluster: EtcdModel): void {
 function describeNode(observation: Observation, node: SimulatedNode, name: string, now: Date): void {
   const master = masterOf(observation, name);
   if (node.certificate === 'missing' && !node.runsAsAdmin) {
-    const broken = masterOf(shifted(incidentOn(name), now.getTime() - Date.parse(observedAt)), name);
+    const incident = incidentOn(name, healthyObservation([name]));
+    const broken = masterOf(shifted(incident, now.getTime() - Date.parse(observedAt)), name);
     Object.assign(master, { node: broken.node, mirrorPods: broken.mirrorPods, kubelet: broken.kubelet });
   } else if (master.node.known) {
     const leaseAgeMs = readyOf(node) === 'Unknown' ? 300_000 : 0;

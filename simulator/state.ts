@@ -80,8 +80,8 @@ export interface SimulatedNode {
   servingRequests?: ClientCsr[];
   /** Only on a kubeadm master. */
   pki?: SimulatedPki;
-  /** Why the kubelet exits: swap is on, or its configuration was edited. */
-  misconfigured?: { fault: 'swap' | 'edit'; isRepaired: boolean };
+  /** Why the kubelet is down: swap is on, its configuration was edited, or its unit is disabled. */
+  misconfigured?: { fault: 'swap' | 'edit' | 'disabled'; isRepaired: boolean };
   /** How far a run has come on a reinstalled master. */
   blank?: { hasNode: boolean; hasFiles: boolean; hasData?: boolean; isRenewed?: boolean };
   /** A kubeadm master's new address, and the scripts of AddressChange that have run. */
