@@ -28,21 +28,23 @@ import { withWorker } from '../support/workers.ts';
 const temporal = await startTestTemporal();
 after(() => temporal.close());
 const { pem } = await certificate('CN=etcd-ca');
-const nodes = ['master-0', 'master-1', 'master-2'];
+const masterNames = (length: number) => Array.from({ length }, (_, index) => `master-${index}`);
 
 /** May return the result of the restore test. `check` runs when a master is inspected. */
-type Send = ((call: NodeStreamCall) => Promise<{ untested: string } | void>) & { check?: () => void };
+type Send = ((call: NodeStreamCall) => Promise<{ untested: string } | void>) & {
+  check?: (node: string) => void;
+};
 const sendArchive = async ({ body }: NodeStreamCall, snapshot = snapshotOf()) => {
   const archive = await archiveOf(snapshot);
   await body(archive, archive.length);
 };
 
-/** Three healthy masters, of which master-0 leads. test/lab-long/backups runs the real scripts. */
-function mastersThat(send: Send): NodeTransport {
+/** Healthy masters, of which master-0 leads. test/lab-long/backups runs the real scripts. */
+function mastersThat(send: Send, nodes: string[]): NodeTransport {
   const members = nodes.map((name, index) => ({ ID: index + 1, name, clientURLs: [`https://${name}:2379`] }));
   return {
     async run({ node, script }) {
-      send.check?.();
+      send.check?.(node);
       if (script !== 'check-backup-source.sh') throw failure('NodeUnreachable', 'not part of this test');
       const header = { cluster_id: 7, member_id: nodes.indexOf(node) + 1, revision: 4711 };
       const status = [{ Status: { header, version: '3.6.5', leader: 1, dbSize: 200_000 } }];
@@ -71,12 +73,12 @@ interface Site {
   files: () => string[];
 }
 
-/** Runs `work` with a worker for a cluster of its own. */
+/** Runs `work` with a worker for an OpenShift cluster of its own. */
 async function withSite(
   t: TestContext,
   send: Send,
   work: (site: Site) => Promise<void>,
-  backups = '{ keep: 1 }',
+  { backups = '{ keep: 1 }', nodes = masterNames(3) } = {},
 ) {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-backups-'));
   t.after(() => rmSync(directory, { recursive: true }));
@@ -88,7 +90,7 @@ async function withSite(
   const inventory = await loadInventory(config);
   const onCluster = createClusterActivities(
     (name) => realClusters(inventory)[name],
-    () => mastersThat(send),
+    () => mastersThat(send, nodes),
   );
   const cpr = async (line: string) => {
     const terminal = fakeConsole({ env: { CPR_CONFIG: config, TEMPORAL_ADDRESS: temporal.server.address } });
@@ -125,6 +127,34 @@ test('a backup comes from a follower, and replaces the expired one', (t) =>
     await recordLast(temporal.client, 'EtcdBackup', 'backup-stored');
   }));
 
+for (const { title, size, down, source, witness } of [
+  {
+    title: 'a single master is compared with itself',
+    size: 1,
+    down: [],
+    source: 'master-0',
+    witness: 'master-0',
+  },
+  {
+    title: 'five masters avoids the leader and two that are down',
+    size: 5,
+    down: ['master-1', 'master-2'],
+    source: 'master-3',
+    witness: 'master-4',
+  },
+]) {
+  const check = (node: string) => {
+    if (down.includes(node)) throw failure('NodeUnreachable', 'No route to host');
+  };
+  const send = Object.assign((call: NodeStreamCall) => sendArchive(call), { check });
+  const work = async ({ cpr, files }: Site) => {
+    const { node, backup } = JSON.parse((await cpr('snapshots create -o json')).text).record;
+    assert.deepEqual([node, backup.test.comparedWith], [source, witness]);
+    assert.deepEqual([backup.platform, backup.test.result, files().length], ['openshift', 'passed', 2]);
+  };
+  test(`the backup of ${title}`, (t) => withSite(t, send, work, { nodes: masterNames(size) }));
+}
+
 const breakOffOnMaster1: Send = async (call) => {
   if (call.node !== 'master-1') return sendArchive(call);
   await call.body((await archiveOf(snapshotOf(2e6))).subarray(0, 1e6), 2e6);
@@ -158,7 +188,7 @@ test('a failed backup deletes nothing, and is a finding until one succeeds', (t)
     await cpr('snapshots create');
     await untilFindings(cpr);
   };
-  return withSite(t, send, work, '{ every: 6h, keep: 1 }');
+  return withSite(t, send, work, { backups: '{ every: 6h, keep: 1 }' });
 });
 
 test('a permanent refusal is not retried', (t) => {
@@ -171,7 +201,7 @@ test('a permanent refusal is not retried', (t) => {
     async ({ cpr }) => {
       assert.match((await cpr('snapshots create')).text, /etcd is external.*not temporary/);
       // One attempt, and the cleanup.
-      assert.equal(check.mock.callCount(), 2 * nodes.length);
+      assert.equal(check.mock.callCount(), 2 * 3);
     },
   );
 });
@@ -198,7 +228,7 @@ test('a lost backup and a failed deletion are findings', (t) =>
       assert.equal((await cpr('snapshots create')).code, exitCodes.done);
       await untilFindings(cpr, 'BackupRetentionFailed');
     },
-    '{ every: 6h, keep: 1 }',
+    { backups: '{ every: 6h, keep: 1 }' },
   ));
 
 test('a recovery stops a running backup, and a pause keeps one from starting', (t) => {
@@ -251,5 +281,5 @@ test('the schedule follows the inventory, and its backups appear in the metrics'
         scrape(worker as never, true).then((text) => samples.every((one) => text.includes(one))),
       );
     },
-    '{ every: 30d }',
+    { backups: '{ every: 30d }' },
   ));
