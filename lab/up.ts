@@ -48,7 +48,7 @@ export interface UpOptions extends LabVariant {
   chooseSource?: ChooseSource | undefined;
   /** Delays for a new lab, applied from its first rollout. */
   delays?: Partial<Delays> | undefined;
-  /** Gives each master of a new lab a /var/lib of this size, in memory, which a test can fill. */
+  /** Gives each master of a new lab a /var/lib of this size, which a test can fill. */
   diskBytes?: number;
 }
 

@@ -25,3 +25,11 @@ jobs:
     with:
       arguments: cluster
       cache: cluster
+
+  robustness:
+    uses: ./.github/workflows/test.yaml
+    with:
+      script: test:robustness
+      arguments: --rounds 24
+      cache: lab
+      timeout-minutes: 240

@@ -4,9 +4,12 @@ on:
   workflow_call:
     inputs:
       arguments:
-        description: The arguments of `npm test`
+        description: The arguments of the npm script
         type: string
         required: true
+      script:
+        type: string
+        default: test
       cache:
         description: Jobs that need the same programs share a cache
         type: string
@@ -54,7 +57,7 @@ jobs:
           rm "$RUNNER_TEMP/cache.tar"
 
       # The lab needs root for its namespaces and mounts.
-      - run: sudo -EH env "PATH=$PATH" XDG_CACHE_HOME=/var/cache npm test -- ${{ inputs.arguments }}
+      - run: sudo -EH env "PATH=$PATH" XDG_CACHE_HOME=/var/cache npm run ${{ inputs.script }} -- ${{ inputs.arguments }}
 
       # What is excluded takes seconds to rebuild.
       - name: Pack the cache

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { mustRun, run, type RunOptions, type RunResult } from '../../lib/process.ts';
 import { poll } from '../../lib/wait.ts';
@@ -56,8 +56,11 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
 
 /** Without this, the node's /var/lib is on the host's disk. */
 export async function mountDisk(settings: LabSettings, node: string, bytes: number): Promise<void> {
-  const options = `size=${bytes},X-mount.mkdir`;
-  await mustRun(['mount', '-t', 'tmpfs', '-o', options, node, join(nodeDir(settings, node), 'data')]);
+  const dir = nodeDir(settings, node);
+  const [image, data] = [join(dir, 'disk'), join(dir, 'data')];
+  await mkdir(data, { recursive: true });
+  await mustRun(['mkfs.ext4', '-q', '-m0', '-O', '^has_journal', image, `${bytes / 1024}k`]);
+  await mustRun(['mount', '-o', 'loop,nobarrier', image, data]);
 }
 
 function containerdConfig({ baseRoot, pauseImage }: NodeParts): string {

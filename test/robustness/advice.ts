@@ -46,6 +46,20 @@ const remedies: Record<string, Remedy> = {
     what: 'restore the etcd manifest on',
     run: (lab, node) => restoreManifest(lab, node, etcdManifest(lab, 'etcd-member-stopped')),
   },
+  'etcd-data-lost': {
+    advice:
+      /If the data is lost, move \/etc\/kubernetes\/manifests\/etcd.yaml to \/var\/lib\/etcd-recovery\/etcd.yaml/,
+    what: 'move the etcd manifest away on',
+    run: (lab, node) =>
+      on(
+        lab,
+        node,
+        'sh',
+        '-c',
+        'mkdir -p $0 && mv /etc/kubernetes/manifests/etcd.yaml $0',
+        '/var/lib/etcd-recovery',
+      ),
+  },
   'etcd-full-of-objects': {
     advice: /configmaps.*Delete unneeded objects/,
     what: 'delete the ConfigMaps that filled etcd on',

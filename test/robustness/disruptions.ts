@@ -54,7 +54,8 @@ const starts: Record<Disruption['kind'], Start> = {
     const disk = join(nodeDir(lab.settings, node), 'data');
     if ((await run(['mountpoint', '-q', disk])).code !== 0)
       throw new Error(`${node} has no disk of its own to fill. Take the lab down first.`);
-    await run(['dd', 'if=/dev/zero', `of=${disk}/filler`, 'bs=4M']);
+    // ext4 keeps what it has allocated when it runs out of space.
+    await run(['fallocate', '--length=100G', `${disk}/filler`]);
     return async () => {
       await rm(`${disk}/filler`);
       // Under disk pressure, the kubelet deletes unused images. The lab has no registry to pull them from.

@@ -70,6 +70,6 @@ export class Observer {
       writes.filter(({ key }) => lost.includes(key)),
       this.#plans,
     );
-    return { acknowledged, lost: lost.length };
+    return { acknowledged, lost: writes.filter(({ key, hasData }) => hasData && lost.includes(key)).length };
   }
 }

@@ -6,10 +6,10 @@ import { commandsOf, type ManualStep, stepFor } from './advice.ts';
 import { disrupt } from './disruptions.ts';
 import { Violation } from './invariants/violation.ts';
 import type { Observer } from './observer.ts';
-import { cutsAccess, type InjectedFault, type Schedule } from './schedule.ts';
+import { cutsAccess, type InjectedFault, type Round } from './schedule.ts';
 import type { Site } from './site.ts';
 
-/** How long the screens may offer nothing that helps. A kubelet's back-off reaches 160 s after five restarts. */
+/** A kubelet's back-off reaches 160 s after five restarts. */
 const PATIENCE_MS = 180_000;
 /** Longer than any step's own timeout on a lab. */
 const RUN_MS = 12 * 60_000;
@@ -22,21 +22,22 @@ export class Operator {
   readonly actions: string[] = [];
   readonly #site: Site;
   readonly #observer: Observer;
-  readonly #schedule: Schedule;
+  readonly #round: Round;
   readonly #remaining: Set<InjectedFault>;
   #lastLine = '';
 
-  constructor(site: Site, observer: Observer, schedule: Schedule) {
+  constructor(site: Site, observer: Observer, round: Round) {
     this.#site = site;
     this.#observer = observer;
-    this.#schedule = schedule;
-    this.#remaining = new Set(schedule.faults);
+    this.#round = round;
+    this.#remaining = new Set(round.faults);
   }
 
   /** Returns once `cpr diagnose` reports a healthy cluster. */
   async restoreHealth(): Promise<void> {
+    const { patienceMs = PATIENCE_MS } = this.#round;
     let progressAt = Date.now();
-    while (Date.now() - progressAt < PATIENCE_MS && this.actions.length < MAX_ACTIONS) {
+    while (Date.now() - progressAt < patienceMs && this.actions.length < MAX_ACTIONS) {
       const { code, stdout } = await this.#site.cpr('diagnose', '-o', 'json');
       if (code === 0) return;
       const findings: Finding[] = JSON.parse(stdout || '{}').findings ?? [];
@@ -95,8 +96,6 @@ export class Operator {
   async #attend(firstScreen: string): Promise<RunState> {
     const { cpr, signal } = this.#site;
     const answered = new Set<string | undefined>([undefined]);
-    const questionOf = (state?: RunState) =>
-      state?.blocked?.nonce ?? (state?.phase === 'waiting-for-approval' ? state.gate?.id : undefined);
     const needsOperator = (state?: RunState) => Boolean(state?.outcome) || !answered.has(questionOf(state));
     for (let failures = 0; answered.size < MAX_ACTIONS;) {
       const state = await poll(this.#site.state, {
@@ -127,7 +126,7 @@ export class Operator {
     if (state.gate!.votesNeeded > 1) await approve('barbara');
     await this.#observer.approving(screen);
     this.#log(`approving ${state.runbook} for ${state.plan!.target}`);
-    const { disruption } = this.#schedule;
+    const { disruption } = this.#round;
     const down = [...this.#remaining].filter(cutsAccess).map(({ node }) => node);
     const reachable = lab.masters.filter((node) => !down.includes(node));
     const [disrupted] = await Promise.all([
@@ -169,4 +168,9 @@ export class Operator {
     if (line !== this.#lastLine) this.#site.log(line);
     this.#lastLine = line;
   }
+}
+
+/** Identifies the decision or approval that the run is waiting for, if any. */
+function questionOf(state: RunState | undefined): string | undefined {
+  return state?.blocked?.nonce ?? (state?.phase === 'waiting-for-approval' ? state.gate?.id : undefined);
 }

@@ -8,14 +8,14 @@ import { saveHistories, saveLines, saveNodeLogs } from './evidence.ts';
 import { checkNoLeftovers, checkNoSecrets, plantSecret } from './invariants/leftovers.ts';
 import { Observer } from './observer.ts';
 import { Operator } from './operator.ts';
-import type { Schedule } from './schedule.ts';
+import type { Round } from './schedule.ts';
 import { openSite, type SiteOptions } from './site.ts';
 
 /** Plays one round on the running lab, which must be healthy. If it throws, the evidence stays in the directory. */
-export async function playRound(schedule: Schedule, options: SiteOptions) {
+export async function playRound(round: Round, options: SiteOptions) {
   await using site = await openSite(options);
   const { lab, signal, directory } = site;
-  const { faults } = schedule;
+  const { faults } = round;
   // What the faults of earlier rounds have saved is outdated.
   await rm(join(lab.dir, 'faults'), { recursive: true, force: true });
   const canary = await plantSecret(lab);
@@ -30,7 +30,7 @@ export async function playRound(schedule: Schedule, options: SiteOptions) {
       site.log(`injected ${name}`);
     }
     const observer = new Observer(lab, writer, faults);
-    const operator = new Operator(site, observer, schedule);
+    const operator = new Operator(site, observer, round);
     await observer.forbidChanges();
     await operator.restoreHealth();
     const writes = await observer.reportedHealthy();

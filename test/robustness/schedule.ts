@@ -28,12 +28,17 @@ export interface InjectedFault {
   node: string;
 }
 
-export interface Schedule {
+export interface Round {
+  faults: InjectedFault[];
+  disruption?: Disruption;
+  /** How long the screens may offer nothing that helps. */
+  patienceMs?: number;
+}
+
+export interface Schedule extends Round {
   seed: number;
   kubernetes: KubernetesMinor;
   masters: 1 | 3;
-  faults: InjectedFault[];
-  disruption?: Disruption;
 }
 
 /** Consecutive seeds share a lab, which takes a minute to start. */

@@ -61,8 +61,8 @@ export async function checkNoSecrets(lab: Lab, directory: string, canary: string
 export function containsAny(text: string, secrets: string[]): boolean {
   return (
     secrets.some((secret) => text.includes(secret)) ||
-    text
-      .matchAll(/[A-Za-z0-9+/]{40,}/g)
-      .some(([encoded]) => containsAny(Buffer.from(encoded, 'base64').toString('latin1'), secrets))
+    [...text.matchAll(/[A-Za-z0-9+/]{40,}/g)].some(([encoded]) =>
+      containsAny(Buffer.from(encoded, 'base64').toString('latin1'), secrets),
+    )
   );
 }

@@ -1,20 +1,20 @@
-export type Invariant =
-  | 'no write lost'
-  | 'one cluster'
-  | 'no repair without approval'
-  | 'quorum kept'
-  | 'recovered is true'
-  | 'healthy is true'
-  | 'no leftovers'
-  | 'no secrets'
-  | 'no dead end';
+export const INVARIANTS = [
+  'no write lost',
+  'one cluster',
+  'no repair without approval',
+  'quorum kept',
+  'recovered is true',
+  'healthy is true',
+  'no leftovers',
+  'no secrets',
+  'no dead end',
+] as const;
+
+export type Invariant = (typeof INVARIANTS)[number];
 
 export class Violation extends Error {
-  readonly invariant: Invariant;
-
   constructor(invariant: Invariant, evidence: string) {
     super(`Violated "${invariant}": ${evidence}`);
-    this.invariant = invariant;
   }
 }
 

@@ -51,7 +51,7 @@ function injectedSplit(writes: readonly Write[], faults: readonly InjectedFault[
 
 /** Once etcd accepts writes, it keeps accepting them until the run ends. `outage` is the campaign's own doing. */
 export function checkQuorumKept(writes: readonly Write[], plan: ApprovedPlan, outage?: Period): void {
-  if (/Downtime: .*\bAPI (is|stays|also)\b/.test(plan.screen)) return;
+  if (/[Dd]owntime: [^.]*\bAPI (is|may be|stays|also)\b/.test(plan.screen)) return;
   const times = writes
     .filter(({ at, hasData }) => hasData && at >= plan.from && at <= plan.to)
     .map(({ at }) => at);
