@@ -27,9 +27,11 @@ import { measureEtcd } from './bench/runbooks/etcd.ts';
 import { incidents } from './bench/runbooks/incidents.ts';
 import { kubeadmIncidents } from './bench/runbooks/kubeadm-incidents.ts';
 import { measureKubelet } from './bench/runbooks/kubelet.ts';
+import { outages } from './bench/runbooks/outages.ts';
 import { measureQuorum } from './bench/runbooks/quorum.ts';
 import { measureResume } from './bench/runbooks/resume.ts';
 import { measureRunbook } from './bench/runbooks/runbook.ts';
+import { measureService } from './bench/service.ts';
 import { measureStart } from './bench/start.ts';
 import { abortOnInterrupt } from './interrupt.ts';
 
@@ -47,7 +49,10 @@ const { values, positionals } = parseArgs({
   },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|replacement|rebuild|start|checks|fleet|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- service|restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|replacement|rebuild|start|checks|fleet|archive] [-- -o json]
+
+service [RUNBOOK...]: On three kubeadm masters and then on one, time each runbook from its approval until clients
+are served again, against a script. Reports the medians of three. A running lab limits it to the runbooks for its size.
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -148,7 +153,8 @@ try {
   process.env['TEMPORAL_CLI_PATH'] = await resolveTemporalBinary({ progress, signal });
   const incident = incidents[positionals[0] ?? ''];
   const onKubeadm = kubeadmIncidents[positionals[0] ?? ''];
-  if (onKubeadm) {
+  if (positionals[0] === 'service') await benchService(positionals.slice(1));
+  else if (onKubeadm) {
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 3 });
     printRunbook(values.output, await measureRunbook(onKubeadm, lab, log));
   } else if (positionals[0] === 'backup') {
@@ -184,4 +190,20 @@ try {
   }
 } finally {
   if (!ranBefore) await labDown({ progress });
+}
+
+async function benchService(names: string[]): Promise<void> {
+  const running = await openLab();
+  const rows = [];
+  for (const masters of [3, 1] as const) {
+    const chosen = outages[masters].filter(({ runbook }) => names.length === 0 || names.includes(runbook));
+    if (chosen.length === 0 || (running && running.masters.length !== masters)) continue;
+    rows.push(
+      ...(await measureService(await labUp({ progress, signal, platform: 'kubeadm', masters }), chosen, log)),
+    );
+    if (!running) await labDown({ progress });
+  }
+  if (rows.length === 0)
+    throw new Error(`No benchmark of ${names.join(', ') || 'any runbook'} fits this lab.`);
+  printRepairs(values.output, rows);
 }

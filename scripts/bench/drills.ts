@@ -11,7 +11,7 @@ import { giveFile, restoreWithoutCpr, takeBackup } from '../../test/lab-long/dri
 import { bootBlankMachine, localKubectl } from '../../test/lab-long/drills/support/machines.ts';
 import { installCpr, newPerson } from '../../test/lab-long/rescue/support/person.ts';
 import { approve } from '../../test/lab-long/rescue/support/rescue-lab.ts';
-import type { RepairTimes } from './repairs.ts';
+import type { RepairTimes } from './repair-times.ts';
 
 /**
  * Reinstalls a master twice, and brings it back with `cpr rescue` and with a script. With three masters that is a

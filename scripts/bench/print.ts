@@ -1,7 +1,7 @@
 import type { ArchiveCost } from './archive.ts';
 import type { CheckRates } from './checks.ts';
 import type { DiagnosisCost } from './diagnosis.ts';
-import type { RepairTimes } from './repairs.ts';
+import { type RepairTimes, targetMs } from './repair-times.ts';
 import type { RescueTimes } from './rescue.ts';
 import type { Share } from './runbooks/etcd-shares.ts';
 import type { EtcdTimes } from './runbooks/etcd.ts';
@@ -150,7 +150,11 @@ export function printRepairs(format: Format, times: RepairTimes[]): void {
   }
   for (const { fault, scriptMs, runbookMs, load } of times) {
     row(`${fault}, load ${load.toFixed(1)}`, 'seconds', 'scripts');
-    for (const [what, ms] of Object.entries({ script: scriptMs, runbook: runbookMs }))
+    for (const [what, ms] of Object.entries({
+      script: scriptMs,
+      runbook: runbookMs,
+      target: targetMs(scriptMs),
+    }))
       row(`  ${what}`, secondsOf(ms), (ms / scriptMs).toFixed(1));
   }
 }

@@ -10,14 +10,7 @@ import {
 } from '../../test/lab-long/rescue/support/outages.ts';
 import { installCpr } from '../../test/lab-long/rescue/support/person.ts';
 import { approve, rescuesOn } from '../../test/lab-long/rescue/support/rescue-lab.ts';
-
-/** Until the API server is ready: from the start of the script, and from the approval. */
-export interface RepairTimes {
-  fault: string;
-  scriptMs: number;
-  runbookMs: number;
-  load: number;
-}
+import type { RepairTimes } from './repair-times.ts';
 
 /** Repairs each outage twice after a reboot: with a script, and with `cpr rescue` from the installed package. */
 export async function measureRepairs(lab: Lab, say: (text: string) => void): Promise<RepairTimes[]> {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readyNodes } from '../../../lab/cluster/api/health.ts';
 import { approvePending } from '../../../lab/cluster/api/signing-requests.ts';
 import type { Lab } from '../../../lab/lab.ts';
+import { succeeds } from '../../../lib/wait.ts';
 import type { Runbook } from '../../../test/temporal/support/recoveries.ts';
 
 /** A fault that a runbook fixes, and the quickest manual fix for it. */
@@ -98,16 +99,10 @@ async function approveUntilServing(lab: Lab, nodes: readonly string[]): Promise<
   });
 }
 
-async function acceptsWrites({ api }: Lab): Promise<boolean> {
-  const name = `bench-${process.pid}`;
+export async function acceptsWrites({ api }: Lab): Promise<boolean> {
+  const name = `bench-${crypto.randomUUID()}`;
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } };
-  const written = await api.send('POST', CONFIG_MAPS, object).then(
-    () => true,
-    () => false,
-  );
-  // If a lost response left the ConfigMap behind, every later sample would fail.
-  await api.send('DELETE', `${CONFIG_MAPS}/${name}`).catch(() => {});
-  return written;
+  return await succeeds(api.send('POST', CONFIG_MAPS, object));
 }
 
 export async function until(holds: () => Promise<boolean>): Promise<void> {
