@@ -21,7 +21,7 @@ import type {
 export interface Gateway {
   readonly place: TemporalTarget;
   /** Runs a health check that does not propose a recovery. Throws `NoWorker` if no worker is running. */
-  diagnose(cluster: string, options: WaitOptions): Promise<HealthCheckResult>;
+  diagnose(cluster: string, options: DiagnoseOptions): Promise<HealthCheckResult>;
   /** The observation from a new health check, or from the earlier one identified by `check`. */
   gather(
     cluster: string,
@@ -120,6 +120,10 @@ export interface TemporalTarget {
 export interface WaitOptions {
   signal?: AbortSignal | undefined;
   timeoutMs: number;
+}
+
+export interface DiagnoseOptions extends WaitOptions {
+  findingsOnly?: boolean;
 }
 
 export interface RunRef {

@@ -111,7 +111,7 @@ async function tryPropose(
   request: HealthCheckInput,
 ): Promise<Proposal> {
   const choice = chooseRunbook(findings);
-  if (!choice) return {};
+  if (!choice || request.findingsOnly) return {};
   if (!history.known)
     return { notProposed: `Could not determine whether a recovery is open: ${history.why}` };
   try {
@@ -179,7 +179,7 @@ function clusterUnreachable(cluster: string, why: string): Finding {
 }
 
 function readInput(input: unknown): HealthCheckInput {
-  const { cluster, propose, calledBy, withinMs, forIncident } = fieldsOf(input) ?? {};
+  const { cluster, propose, calledBy, withinMs, forIncident, findingsOnly } = fieldsOf(input) ?? {};
   const by = textOf(calledBy).slice(0, 200);
   if (typeof cluster === 'string' && cluster.trim() !== '' && typeof propose === 'boolean')
     return {
@@ -188,6 +188,7 @@ function readInput(input: unknown): HealthCheckInput {
       ...(by === '' ? {} : { calledBy: by }),
       ...(typeof withinMs === 'number' && withinMs > 0 && { withinMs }),
       ...(forIncident === true && { forIncident }),
+      ...(findingsOnly === true && { findingsOnly }),
     };
   throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
 }

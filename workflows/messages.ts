@@ -140,6 +140,8 @@ export interface HealthCheckInput {
   withinMs?: number;
   /** Started by the cluster's `Incident` workflow, which wants the result. */
   forIncident?: true;
+  /** Do not evaluate the runbook, which can take 20 seconds: the caller is about to start it. */
+  findingsOnly?: true;
 }
 
 /** Sent to a triggered `HealthCheck` when another trigger arrives, possibly for a fault it has not observed yet. */

@@ -60,7 +60,7 @@ async function chooseRunbook(
   // Joining a custom runbook would present its plan as the repair.
   const joined = open?.status === 'RUNNING' && recoveries.find(({ name }) => name === open.runbook);
   if (joined) return { runbook: joined.name };
-  const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal };
+  const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal, findingsOnly: true };
   return chooseRecovery(
     showWaiting(context, `Inspecting ${cluster}`, () => gateway.diagnose(cluster, options)),
     node,

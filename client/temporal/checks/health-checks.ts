@@ -14,7 +14,7 @@ import {
   triggeredCheckId,
 } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
-import type { WaitOptions } from '../../gateway.ts';
+import type { DiagnoseOptions, WaitOptions } from '../../gateway.ts';
 import type { Session } from '../connection/connect.ts';
 import { grpcCodes, hasName, isGrpcCode, translated } from '../connection/errors.ts';
 import { startAndWait, startUnlessOpen, withinDeadline } from '../runs/messaging.ts';
@@ -27,12 +27,17 @@ const MAX_TRIES = 5;
 export async function diagnose(
   session: Session,
   cluster: string,
-  options: WaitOptions,
+  options: DiagnoseOptions,
   workflowId = newDiagnosisId(cluster),
 ): Promise<HealthCheckResult> {
   // Leaves time for the partial result to arrive.
   const withinMs = Math.max(options.timeoutMs / 2, options.timeoutMs - 3000);
-  const input: HealthCheckInput = { cluster, propose: false, withinMs };
+  const input: HealthCheckInput = {
+    cluster,
+    propose: false,
+    withinMs,
+    ...(options.findingsOnly && { findingsOnly: true }),
+  };
   const attempt = { place: session.place, cluster, doing: `inspect ${cluster}` };
   const start = {
     workflowId,
