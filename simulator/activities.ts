@@ -78,7 +78,7 @@ export function activitiesOn(
 
 /** One observation is enough, because the model never changes on its own. */
 function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): VerifyResult {
-  const { node: name, server, since, stage, bootstrapOwed = false, etcdWasUnhealthy } = input;
+  const { node: name, server, since, stage, bootstrapOwed = false, etcdWasUnhealthy, cannotReport } = input;
   const master = masterOf(observationOf(cluster, now), name);
   const { kubelet, node, mirrorPods, etcd, apiServer } = master;
   if (!kubelet.known || !node.known || !mirrorPods.known || !etcd.known || !apiServer.known)
@@ -98,6 +98,7 @@ function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): Verif
     since,
     bootstrapOwed,
     etcdWasUnhealthy,
+    cannotReport,
   });
   if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
   return { proofs, evidence: kubelet.value };

@@ -24,9 +24,11 @@ const optionalManifests: Record<string, string> = {
   '11-observe-health.yaml': 'a diagnosis reports some checks as unknown',
   '21-node-certificates.yaml': 'NodeCertificates cannot create a plan',
   '25-own-request.yaml': 'KubeletAuthRecovery cannot create a manual CSR',
-  '30-override-lease.yaml': 'EtcdRecovery cannot set a temporary override if it needs one',
-  '40-etcd-observe.yaml': 'EtcdRecovery cannot create a plan',
-  '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates or pause health checks',
+  '30-override-lease.yaml':
+    'EtcdRecovery, EtcdQuorumRestore and MasterReplacement cannot set a temporary override if they need one',
+  '40-etcd-observe.yaml':
+    'EtcdRecovery cannot create a plan, and neither a restore nor a master replacement can finish',
+  '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates, and no runbook can pause health checks',
   'kubeadm/41-etcd-recovery.yaml': 'a recovery cannot pause health checks',
 };
 /** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */

@@ -26,6 +26,7 @@ interface RestartCheck {
   observation: Observation;
   node: string;
   rung?: KubeletStrategy;
+  failedMasters?: string[] | undefined;
   /** Set when checking before a temporary cluster-admin grant rather than before a restart. */
   lending?: true;
 }
@@ -59,11 +60,11 @@ export function createDecideActivities() {
     }) => diagnose(input.observation, input.open, input.etcd),
     judgeDebt: async (input: { observation: Observation; node: string; first?: WatchedCertificate }) =>
       assessFollowUp(input.observation, input.node, input.first),
-    async objectToRestart({ observation, node, rung, lending }: RestartCheck): Recheck {
+    async objectToRestart({ observation, node, rung, lending, failedMasters }: RestartCheck): Recheck {
       const because =
         lending && rung !== undefined
-          ? checkBeforeBreakGlass(observation, node, rung)
-          : checkBeforeRestart(observation, node, rung);
+          ? checkBeforeBreakGlass(observation, node, rung, failedMasters)
+          : checkBeforeRestart(observation, node, rung, failedMasters);
       if (because === undefined) return {};
       return { because, ...(isAnotherStarting(observation, node) ? { passes: true } : {}) };
     },

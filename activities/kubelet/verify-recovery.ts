@@ -1,8 +1,9 @@
 import type { KubeletEvidence } from '../../domain/cluster/kubelet/evidence.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
 import type { RunRef } from '../../domain/run/activities.ts';
-import type { PriorFaults, VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
+import type { VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
+import type { PriorFaults } from '../../domain/run/prior-faults.ts';
 import {
   certificateFault,
   verifyFinalized,

@@ -21,6 +21,7 @@ import { clockFindings, hostFindings, unitFindings } from './findings/node/host.
 import { machineFindings } from './findings/node/machine.ts';
 import { manifestFindings } from './findings/node/manifests.ts';
 import { nodeFindings } from './findings/node/node.ts';
+import { stalledFindings } from './findings/node/stalled.ts';
 import { podFindings, staticPodFindings } from './findings/node/static-pods.ts';
 import { operatorFindings } from './findings/operators.ts';
 import { platformFindings } from './findings/platform.ts';
@@ -43,6 +44,7 @@ const entries = {
   ...certificateFindings,
   ...controlPlaneCertificateFindings,
   ...authenticationFindings,
+  ...stalledFindings,
   ...nodeFindings,
   ...connectionFindings,
   ...apiFindings,

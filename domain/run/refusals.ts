@@ -75,7 +75,7 @@ export const commonRefusals = {
   },
   OtherMasterUnhealthy: {
     handOver:
-      'Fix the other master first: changing this one now would risk the control plane. If one master has a broken kubelet and another a failed etcd member, no runbook repairs either: repair the kubelet manually, then run `cpr recover` for the member.',
+      'Fix the other master first: changing this one now would risk the control plane. `cpr diagnose` shows its fault, and `cpr recover` without options repairs faults in a safe order.',
     onSingleMaster: 'Repair the control plane first. `cpr diagnose` shows the cause.',
     reobserve: 'was-shown',
   },
@@ -106,7 +106,7 @@ export const commonRefusals = {
   },
   EtcdWouldStartEmpty: {
     handOver:
-      'If the etcd disk is only unmounted, mount it. If the data is lost, move /etc/kubernetes/manifests/etcd.yaml to /var/lib/etcd-recovery/etcd.yaml, repair the kubelet manually, then run `cpr recover` for the member.',
+      'If the etcd disk is only unmounted, mount it. If the data is lost, move /etc/kubernetes/manifests/etcd.yaml to /var/lib/etcd-recovery/etcd.yaml, then run `cpr recover` for the kubelet, and again for the member.',
   },
   NoRoomForBackup: { handOver: 'Free up space under /var on the node, then try again.' },
   ClassNotSupported: {

@@ -1,5 +1,6 @@
 import { isFixedBy } from '../diagnosis/causes.ts';
 import type { Finding } from '../diagnosis/finding.ts';
+import { stalledFindings } from '../diagnosis/findings/node/stalled.ts';
 import type { Runbook } from '../run/runbook.ts';
 import { runbooks } from './index.ts';
 
@@ -25,8 +26,9 @@ export function chooseRunbook(findings: Finding[], named?: string): Choice | und
     const node = nodes.length === 1 || runbook.oneAfterAnother ? nodes[0] : undefined;
     return [{ runbook, finding, ...(node === undefined ? {} : { node }) }];
   });
-  // Findings are in dependency order, so a restore does not precede the renewal that it needs.
-  const first = relevant.find((one) => one.repairFirst && choices.some(({ finding }) => finding === one));
+  const urgent = relevant.filter((one) => one.repairFirst && choices.some(({ finding }) => finding === one));
+  // Everything needs the kubelet and the runtime. The rest is in dependency order: a renewal precedes a restore.
+  const first = urgent.find(({ code }) => code in stalledFindings) ?? urgent[0];
   return choices.find(({ finding }) => finding === first) ?? choices[0];
 }
 

@@ -124,7 +124,7 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'generated',
-    description: 'random messages and pairs of faults on a Temporal server',
+    description: 'random messages, pairs of faults and other cluster sizes',
     onRequest: true,
     suites: [suite('temporal/generated/*')],
     run: onTemporal,

@@ -12,6 +12,7 @@ import type {
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../kubelet/actions.ts';
 import { simulationOf } from '../platforms.ts';
+import { spaceOn } from './database.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
 import { serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
@@ -150,6 +151,9 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
       const id = pins.target.member?.id;
       if (!model.members.some((member) => member.id === id)) return unchanged(`${id} is no longer listed.`);
       model.members = model.members.filter((member) => member.id !== id);
+      // Its successor gets a copy of a survivor's file.
+      const { fileBytes = {} } = model.database ?? {};
+      fileBytes[pins.target.node] = spaceOn(model, pins.executor.node).fileBytes;
       return change(cluster, `remove ${id}`, `Removed ${id}.`);
     },
     addMember: async (input) => {

@@ -2,6 +2,7 @@ import { failure } from '../../activities/failure.ts';
 import type { KubeletRestartActivities } from '../../activities/runbooks/kubelet-restart/activities.ts';
 import { known, type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
 import type { RunRef } from '../../domain/run/activities.ts';
+import type { PriorFaults } from '../../domain/run/prior-faults.ts';
 import type { InspectedKubelet, InspectedNode } from '../../domain/runbooks/kubelet-restart/observation.ts';
 import { approvedNode, change, restartKubeletOn, unchanged } from '../kubelet/actions.ts';
 import { observationOf, readyOf } from '../observe.ts';
@@ -52,6 +53,7 @@ export function simulatedKubeletRestart(
 
     proveKubeletServes: async (input) => {
       const node = approvedNode(cluster, input);
+      if (input.cannotReport && !node.hangs) return serves(node, input);
       if (readyOf(node) !== 'True') throw failure('NotYetHealthy', `Node ${input.node} is not Ready`);
       const master = observationOf(cluster, clock()).masters.find(({ name }) => name === input.node);
       if (master && !valueOf(master.etcd)?.healthy && !input.etcdWasUnhealthy)
@@ -62,9 +64,11 @@ export function simulatedKubeletRestart(
 }
 
 /** No soak time, because the simulated kubelet cannot fail again. */
-function serves(node: SimulatedNode, { node: name, runId }: RunRef) {
+function serves(node: SimulatedNode, { node: name, runId, cannotReport }: RunRef & PriorFaults) {
   if (node.backups[runId]) node.concluded[runId] ??= 'healed';
-  const postconditions = [`the kubelet on ${name} responds`, `Node ${name} is Ready`];
+  const postconditions = cannotReport
+    ? [`nothing on ${name} is hung`]
+    : [`the kubelet on ${name} responds`, `Node ${name} is Ready`];
   return { changed: false, sentence: `Verified: ${postconditions.join('; ')}.`, proofs: postconditions };
 }
 

@@ -109,6 +109,7 @@ describe('the RBAC roles', () => {
 
   it('match every permission listed in the README', () => {
     const lines = readme.split('\n').filter((line) => /^\| (cluster|`)/.test(line));
-    assert.equal(lines.length, granted.length + podTransportRoles.flatMap(grants).length);
+    const all = [...granted, ...podTransportRoles.flatMap(grants)];
+    assert.equal(lines.length, new Set(all.map((grant) => JSON.stringify(grant))).size);
   });
 });

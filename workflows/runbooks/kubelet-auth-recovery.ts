@@ -56,10 +56,10 @@ export function kubeletContext(
       // The soak time has already passed, and the running kubelet does not reread the changed bootstrap kubeconfig.
       const soakMs = stage === 'graduated' ? 0 : run.policy.soakMs;
       const timeoutMs = recoveryTimeMs + soakMs;
-      const { server, bootstrapOwed, etcdWasUnhealthy } = pins;
+      const { server, bootstrapOwed, etcdWasUnhealthy, cannotReport } = pins;
       const since = memory.since ?? run.state.startedAt;
       const followUp = bootstrapOwed && stage === 'graduated' ? { bootstrapOwed } : {};
-      const expected = { server, ...followUp, etcdWasUnhealthy, stage, since };
+      const expected = { server, ...followUp, etcdWasUnhealthy, cannotReport, stage, since };
       const input: VerifyInput = { cluster, node, runId: pins.runId, ...expected, soakMs, timeoutMs };
       const timeouts = {
         startToCloseTimeout: timeoutMs + 30_000,
@@ -126,12 +126,13 @@ async function openFollowUp(
  */
 async function verifyOthersHealthy(
   run: Run,
-  { cluster, target: node, pins: { rung } }: KubeletPlan,
+  { cluster, target: node, pins: { rung, failedMasters } }: KubeletPlan,
   line: string,
   lending?: 'lending',
 ): Promise<void> {
   const about = {
     node,
+    failedMasters,
     ...(rung === undefined ? {} : { rung }),
     ...(lending ? { lending: true as const } : {}),
   };

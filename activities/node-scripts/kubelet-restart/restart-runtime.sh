@@ -1,6 +1,6 @@
-# restart-runtime.sh NODE ATTEMPT OTHERS [HANG]: restarts a hung container runtime or starts a stopped one, at most once
-# per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. Refuses if containers would be
-# killed. HANG is from examine-kubelet.sh.
+# restart-runtime.sh NODE ATTEMPT OTHERS [HANG [keep-etcd]]: restarts a hung container runtime or starts a stopped one,
+# at most once per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. Refuses if containers
+# would be killed. HANG is from examine-kubelet.sh. With `keep-etcd`, the quorum may depend on this node's member.
 # uses: kubelet-stalled
 
 NODE=$1
@@ -82,6 +82,14 @@ if ! systemd::is_stopped; then
 fi
 [ "$others" = well ] || cpr::refuse "$others"
 etcd::refuse_empty_start
+# The kubelet applies a changed manifest as soon as the runtime responds. It creates a file in this directory for each
+# container that it starts.
+if [ "${5:-}" = keep-etcd ]; then
+    started=$(stat -c %Y "$ROOT"/var/lib/kubelet/pods/*/containers/etcd 2>/dev/null | sort -n | tail -n1) || :
+    if [ ! -e "$ETCD_MANIFEST" ] || [ "$(stat -c %Y "$ETCD_MANIFEST")" -gt "${started:-0}" ]; then
+        cpr::refuse "${ETCD_MANIFEST#"$ROOT"} may have changed since etcd started, and the quorum needs this member. If it has not, or a short outage is acceptable, run \`sudo systemctl restart $RUNTIME_UNIT\`, then retry"
+    fi
+fi
 stalled::record_restart "$MARKER"
 systemd::restart "$RUNTIME_UNIT"
 cpr::log "restarted $RUNTIME_UNIT"

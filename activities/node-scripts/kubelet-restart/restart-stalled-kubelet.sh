@@ -1,5 +1,6 @@
-# restart-stalled-kubelet.sh NODE ATTEMPT OTHERS [HANG]: starts a stopped kubelet or restarts a hung one, at most once
-# per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. HANG is from examine-kubelet.sh.
+# restart-stalled-kubelet.sh NODE ATTEMPT OTHERS [HANG [without-api]]: starts a stopped kubelet or restarts a hung one,
+# at most once per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. HANG is from
+# examine-kubelet.sh. With `without-api`, the plan expects that the kubelet cannot reach the API yet.
 # The InvocationID is recorded first. A different one means that the kubelet has been started since.
 # uses: kubelet-stalled
 
@@ -49,6 +50,8 @@ fi
 if [ $ended = no ]; then
     [ "$others" = well ] || cpr::refuse "$others"
     etcd::refuse_empty_start
+fi
+if [ $ended = no ] && [ "${5:-}" != without-api ]; then
     stalled::test_api_access
     case $ACCEPTED in
     yes) ;;

@@ -11,6 +11,7 @@ import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { runScript } from '../../kubelet/run-script.ts';
 import { redact } from '../../redact.ts';
+import { watchForEtcdFault } from './remaining-fault.ts';
 import { checkOtherMasters } from './renew.ts';
 
 const POLL_MS = 1000;
@@ -25,6 +26,7 @@ export async function restartControlPlane(
   { pins: { runId, mode, masters }, node, timeoutMs }: RenewalPlanInput & { node: string; timeoutMs: number },
 ): Promise<ActivityResult> {
   const stopped: string[] = [];
+  const findEtcdFault = watchForEtcdFault(access, mode, [node]);
   const advance = async () => {
     // The script decides, because only the node knows whether an earlier attempt has already stopped anything.
     const others = mode === 'urgent' ? 'well' : await checkOtherMasters(access, node);
@@ -33,17 +35,22 @@ export async function restartControlPlane(
       timeoutMs: SCRIPT_MS,
     });
     stopped.push(...(requireValue(values, 'stopped').match(/[\w./-]+/g) ?? []));
-    return redact(requireValue(values, 'waiting'), 500);
+    const waiting = redact(requireValue(values, 'waiting'), 500);
+    return { waiting, fault: waiting === '' ? undefined : await findEtcdFault() };
   };
   reportWaiting([`for the components on ${node} to restart`]);
-  const waiting = await poll(advance, {
-    until: (reason) => reason === '',
-    onWait: (reason) => reportWaiting([`for the components on ${node} to restart (now: ${reason})`]),
+  const { waiting, fault } = await poll(advance, {
+    until: (last) => last.waiting === '' || last.fault !== undefined,
+    onWait: (last) => reportWaiting([`for the components on ${node} to restart (now: ${last.waiting})`]),
     everyMs: POLL_MS,
     timeoutMs,
     signal: access.signal,
   });
-  if (waiting !== '') throw failure('NotYetHealthy', `${node}, after ${timeoutMs / 1000} s: ${waiting}`);
+  if (waiting !== '' && !fault)
+    throw failure('NotYetHealthy', `${node}, after ${timeoutMs / 1000} s: ${waiting}`);
   const what = stopped.length === 0 ? 'no container needed a restart' : `restarted ${listOf(stopped)}`;
-  return { changed: stopped.length > 0, sentence: `${node}: ${what}, and all components are healthy` };
+  return {
+    changed: stopped.length > 0,
+    sentence: `${node}: ${what}, ${fault ? `but ${fault}` : 'and all components are healthy'}`,
+  };
 }

@@ -16,6 +16,7 @@ import { parsePem } from '../../host/parse-certificate-files.ts';
 import { runScript } from '../../kubelet/run-script.ts';
 import { redact } from '../../redact.ts';
 import { waitUntilStable } from '../../wait-until-stable.ts';
+import { watchForEtcdFault } from './remaining-fault.ts';
 
 const POLL_MS = 1000;
 
@@ -23,7 +24,7 @@ const POLL_MS = 1000;
 export async function proveCertificatesInUse(
   access: ClusterAccess,
   {
-    pins: { runId, masters },
+    pins: { runId, masters, mode },
     nodes,
     soakMs,
     timeoutMs,
@@ -59,11 +60,36 @@ export async function proveCertificatesInUse(
       return { proofs: [], missing: [messageOf(error)] };
     }
   };
-  const { proofs } = await waitUntilStable(
-    checkOnce,
+  const findEtcdFault = watchForEtcdFault(access, mode, nodes);
+  const { proofs, remainingFault } = await waitUntilStable(
+    async (): Promise<VerificationResult & Pick<ActivityResult, 'remainingFault'>> => {
+      const result = await checkOnce();
+      const fault = result.missing.length > 0 ? await findEtcdFault() : undefined;
+      return fault
+        ? {
+            proofs: ['no certificate on disk is expired', ...result.proofs],
+            missing: [],
+            remainingFault: fault,
+          }
+        : result;
+    },
     (missing) => failure('NotYetHealthy', `verification failed after ${timeoutMs / 1000} s: ${missing}`),
-    { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the control plane to respond' },
+    {
+      soakMs,
+      timeoutMs,
+      pollMs: POLL_MS,
+      signal,
+      goal: 'for the control plane to respond',
+      isFinal: (last) => 'remainingFault' in last,
+    },
   );
+  if (remainingFault)
+    return {
+      changed: false,
+      sentence: `the certificates are renewed, but ${remainingFault}`,
+      proofs,
+      remainingFault,
+    };
   return { changed: false, sentence: 'the new certificates are in use, and the controllers work', proofs };
 }
 

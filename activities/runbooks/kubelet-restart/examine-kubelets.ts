@@ -36,7 +36,8 @@ const runtimeStates = ['answers', 'silent', 'stopped'] as const;
 
 /**
  * Inspects the given node, or else every master and the worker nodes that are not Ready. If the Nodes cannot be read,
- * readiness and cordon state are unknown, so every kubelet is reported as unknown. Throws only if the signal aborts.
+ * readiness and cordon state are unknown, so every kubelet is reported as unknown, unless the API is down: a master's
+ * kubelet may be the reason. Throws only if the signal aborts.
  */
 export async function examineKubelets(
   registry: ClusterRegistry,
@@ -46,7 +47,7 @@ export async function examineKubelets(
   const masters = Object.keys(access.cluster.masters);
   const nodes = await readingOf(readNodes(access, node), 'GET nodes');
   access.signal.throwIfAborted();
-  if (!nodes.known) {
+  if (!nodes.known && nodes.cause === 'ApiForbidden') {
     const unknownNode = (name: string): InspectedNode => ({
       name,
       isMaster: masters.includes(name),
@@ -56,7 +57,9 @@ export async function examineKubelets(
     });
     return { nodes: (node === undefined ? masters : [node]).map(unknownNode), notExamined: 0 };
   }
-  const objects = new Map(nodes.value.map((object) => [object.metadata?.name ?? '', object]));
+  const objects = new Map(
+    (nodes.known ? nodes.value : []).map((object) => [object.metadata?.name ?? '', object]),
+  );
   const workers = [...objects.keys()]
     .filter((name) => !masters.includes(name) && parseNode(objects.get(name)!).ready !== 'True')
     .toSorted();

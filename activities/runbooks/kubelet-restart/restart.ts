@@ -1,17 +1,21 @@
 import type { ActivityResult, RunRef } from '../../../domain/run/activities.ts';
-import type { PriorFaults } from '../../../domain/run/postconditions/kubelet.ts';
-import { verifyKubeletServing } from '../../../domain/runbooks/kubelet-restart/postconditions.ts';
+import type { PriorFaults } from '../../../domain/run/prior-faults.ts';
+import {
+  verifyKubeletServing,
+  verifyOnNode,
+} from '../../../domain/runbooks/kubelet-restart/postconditions.ts';
+import type { Stall } from '../../../domain/runbooks/kubelet-restart/stall.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
-import { messageOf } from '../../failure.ts';
+import { failure, messageOf } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { concludeRun } from '../../kubelet/back-up.ts';
-import { observeNodeHealth } from '../../kubelet/observe-kubelet.ts';
+import { observeNode, observeNodeHealth } from '../../kubelet/observe-kubelet.ts';
 import { startTimeIn } from '../../kubelet/restart.ts';
 import { runScript } from '../../kubelet/run-script.ts';
 import { type Criteria, waitUntilVerified } from '../../kubelet/verify-recovery.ts';
-import { type SoakTimes } from '../../wait-until-stable.ts';
+import { type SoakTimes, waitUntilStable } from '../../wait-until-stable.ts';
 
-export interface RestartInput extends RunRef {
+export interface RestartInput extends RunRef, PriorFaults {
   /** The step's start time in milliseconds. A new value means that a user requested another restart. */
   attempt: number;
   /** From the latest observation of the node. */
@@ -40,7 +44,8 @@ export async function restartRuntime(
   access: ClusterAccess,
   { attempt, hang = '', ...run }: RestartInput,
 ): Promise<ActivityResult> {
-  const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
+  const args = [String(attempt), await checkOtherMasters(access, run), hang];
+  if (run.failedMasters && (await isMemberServing(access, run.node))) args.push('keep-etcd');
   reportWaiting([`for the container runtime on ${run.node} to respond`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
@@ -61,7 +66,8 @@ export async function restartStalledKubelet(
   access: ClusterAccess,
   { attempt, hang = '', ...run }: RestartInput,
 ): Promise<ActivityResult & { startedAt: string }> {
-  const args = [String(attempt), await checkOtherMasters(access, run.node), hang];
+  const args = [String(attempt), await checkOtherMasters(access, run), hang];
+  if (run.cannotReport) args.push('without-api');
   reportWaiting([`for the kubelet on ${run.node} to start`]);
   const { changed, values } = await runScript(access, run, 'restart-stalled-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
@@ -73,15 +79,18 @@ export async function restartStalledKubelet(
 }
 
 /**
- * Returns `well`, or why this master must not be touched: all other masters must be healthy. Worker nodes are exempt.
+ * Returns `well`, or why this master must not be touched: all other masters must be healthy, except those that
+ * the plan lists. Worker nodes are exempt.
  * The script makes the decision, because only the node has a record of what an earlier attempt started.
  */
 async function checkOtherMasters(
   { cluster, transport, signal }: ClusterAccess,
-  node: string,
+  { node, failedMasters = [], cannotReport }: RunRef & PriorFaults,
 ): Promise<string> {
   if (!Object.hasOwn(cluster.masters, node)) return 'well';
-  const others = Object.keys(cluster.masters).filter((name) => name !== node);
+  const others = Object.keys(cluster.masters).filter(
+    (name) => name !== node && !failedMasters.includes(name),
+  );
   const faults = await Promise.all(
     others.map(async (name) => {
       try {
@@ -90,7 +99,9 @@ async function checkOtherMasters(
           timeoutMs: HEALTH_MS,
         });
         if (!etcd.healthy) return `the etcd member on ${name} is not healthy: ${etcd.detail}`;
-        return apiServer.healthy ? [] : `the API server on ${name} is not healthy: ${apiServer.detail}`;
+        return apiServer.healthy || cannotReport
+          ? []
+          : `the API server on ${name} is not healthy: ${apiServer.detail}`;
       } catch (error) {
         signal.throwIfAborted();
         return `could not check the health of ${name}: ${messageOf(error)}`;
@@ -100,16 +111,41 @@ async function checkOtherMasters(
   return faults.flat()[0] ?? 'well';
 }
 
+async function isMemberServing({ transport, signal }: ClusterAccess, node: string): Promise<boolean> {
+  return (await observeNodeHealth(transport, node, { signal, timeoutMs: 2 * HEALTH_MS })).etcd.healthy;
+}
+
+type VerifyInput = RunRef & PriorFaults & SoakTimes & { stall?: Stall };
+
+function waitUntilResponding(
+  { transport, signal }: ClusterAccess,
+  { node, runId, stall, ...times }: VerifyInput,
+) {
+  const check = () =>
+    observeNode(transport, node, { signal, runId }).then(
+      ({ kubelet }) => verifyOnNode(kubelet, stall?.kubelet !== undefined),
+      (error: unknown) => ({ proofs: [], missing: [messageOf(error)] }),
+    );
+  const options = { ...times, pollMs: POLL_MS, signal, goal: `for ${node} to respond` } as const;
+  return waitUntilStable(check, (missing) => failure('NotYetHealthy', `${node}: ${missing}`), options);
+}
+
 /** Also marks the run as finished on the node, so that its directory is not mistaken for a killed run's leftovers. */
 export async function proveKubeletServes(
   access: ClusterAccess,
-  input: RunRef & PriorFaults & SoakTimes,
+  input: VerifyInput,
 ): Promise<ActivityResult & { proofs: string[] }> {
-  const { node, etcdWasUnhealthy } = input;
+  const { node, etcdWasUnhealthy, cannotReport } = input;
   const isMaster = Object.hasOwn(access.cluster.masters, node);
   const verify: Criteria['verify'] = (observed, apiAheadMs) =>
     verifyKubeletServing(observed, { etcdWasUnhealthy, isMaster, apiAheadMs });
-  const { proofs } = await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, { verify });
+  const { proofs } = cannotReport
+    ? await waitUntilResponding(access, input)
+    : await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, { verify });
   const { changed } = await concludeRun(access, { ...input, how: 'healed' });
-  return { changed, sentence: `the kubelet on ${node} is healthy`, proofs };
+  return {
+    changed,
+    sentence: cannotReport ? proofs.join('; ') : `the kubelet on ${node} is healthy`,
+    proofs,
+  };
 }

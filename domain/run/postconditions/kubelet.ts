@@ -1,9 +1,8 @@
 import type { KubeletEvidence } from '../../cluster/kubelet/evidence.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
-import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
-import { platformOf } from '../../platform/index.ts';
-import type { OnPlatform } from '../../platform/platform.ts';
+import type { Health, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
+import type { PriorFaults } from '../prior-faults.ts';
 import { faultOf, type Postcondition } from './postcondition.ts';
 
 /** One observation of a node whose kubelet was restarted. */
@@ -16,22 +15,32 @@ export interface VerificationObservation {
   apiServer: Health;
 }
 
-export interface PriorFaults {
-  /** The node's etcd member had already failed. EtcdRecovery repairs that, but needs a working kubelet first. */
-  etcdWasUnhealthy?: true | undefined;
-}
-
-export function priorFaultsOf(master: MasterObservation | undefined, on: OnPlatform): PriorFaults {
-  // There the node cannot be healthy without its member, which after a reboot may only be waiting for the kubelet.
-  if (platformOf(on).members.apiServerUsesLocalMember) return {};
-  return master?.etcd.known && !master.etcd.value.healthy ? { etcdWasUnhealthy: true } : {};
-}
-
 export interface RestartInfo extends PriorFaults {
   /** The kubelet's start on the node's clock, ISO 8601. Older evidence does not verify the restart. */
   since: string;
   /** API server time minus node time. Pod status uses the former; the start time and the Lease use the latter. */
   apiAheadMs?: number;
+}
+
+export function kubeletRuns({ activeState, subState }: KubeletEvidence['unit']): Postcondition {
+  const isRunning = activeState === 'active' && subState === 'running';
+  return {
+    claim: 'the kubelet is running',
+    fault: isRunning ? undefined : `it is ${activeState}/${subState}`,
+  };
+}
+
+export function kubeletResponds({ healthz }: KubeletEvidence): Postcondition {
+  return { claim: 'the kubelet responds on port 10248', fault: probeFault(healthz) };
+}
+
+export function runtimeResponds({ runtime }: KubeletEvidence): Postcondition {
+  return { claim: 'the container runtime responds', fault: probeFault(runtime) };
+}
+
+function probeFault(result = 'unknown'): string | undefined {
+  if (result === 'answers') return undefined;
+  return `probe result: ${result === 'silent' ? 'no response' : result}`;
 }
 
 /** Postconditions for any node. */
@@ -41,13 +50,7 @@ export function runningPostconditions(
 ): Postcondition[] {
   const status = node.readyReason === '' ? node.ready : `${node.ready} (${node.readyReason})`;
   return [
-    {
-      claim: 'the kubelet is running',
-      fault:
-        unit.activeState === 'active' && unit.subState === 'running'
-          ? undefined
-          : `it is ${unit.activeState}/${unit.subState}`,
-    },
+    kubeletRuns(unit),
     {
       claim: 'the kubelet is renewing its Lease',
       fault: isLeaseFresh(node.leaseRenewedAt, nodeTime, since)

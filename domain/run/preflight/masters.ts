@@ -4,6 +4,7 @@ import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
 import { hasExternalEtcd, isSingleNode } from '../../cluster/topology.ts';
+import type { PriorFaults } from '../prior-faults.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import { remediatorName } from '../remediators/pausing.ts';
 
@@ -15,15 +16,26 @@ export interface Situation {
   target: MasterObservation;
   /** One per master, in inventory order. */
   classes: Classification[];
+  /** The plan's own, if it repairs a kubelet. */
+  priorFaults?: PriorFaults | undefined;
 }
 
 /** With fewer, the inventory may be missing some masters, unless etcd confirms a single node. */
 const minMasters = 3;
 
-/** Only one master is changed at a time, and only while all others are known to be healthy. */
-export function checkOtherMasters({ observation, target, classes }: Situation): CheckResult {
+/** Only one master is changed at a time, and only while all others are known to be healthy, or the plan lists them. */
+export function checkOtherMasters({
+  observation,
+  target,
+  classes,
+  priorFaults = {},
+}: Situation): CheckResult {
   const { masters } = observation;
-  if (masters.length < minMasters && !isCompleteInventory(observation)) {
+  const { failedMasters = [], cannotReport } = priorFaults;
+  const isApiDown = cannotReport && !observation.api.known;
+  // A member that is down can neither list its peers nor be lost to them.
+  const isDown = cannotReport && valueOf(target.etcd)?.healthy === false;
+  if (masters.length < minMasters && !isDown && !isCompleteInventory(observation)) {
     const names = masters.map(({ name }) => name).join(', ');
     return preflightFailure(
       'OtherMasterUnknown',
@@ -35,14 +47,16 @@ export function checkOtherMasters({ observation, target, classes }: Situation): 
       ],
     );
   }
-  for (const other of masters.filter(({ name }) => name !== target.name)) {
-    const failure =
-      checkComponentHealth(other, 'etcd') ??
-      checkComponentHealth(other, 'apiServer') ??
-      checkOtherKubelet(other, classes);
-    if (failure) return failure;
-  }
-  return undefined;
+  return masters
+    .filter(({ name }) => name !== target.name && !failedMasters.includes(name))
+    .map(
+      (other) =>
+        checkComponentHealth(other, 'etcd') ??
+        (isApiDown
+          ? undefined
+          : (checkComponentHealth(other, 'apiServer') ?? checkOtherKubelet(other, classes))),
+    )
+    .find(Boolean);
 }
 
 /** External etcd says nothing about the number of masters, so the Nodes must agree too. */

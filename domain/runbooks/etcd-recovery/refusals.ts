@@ -33,7 +33,7 @@ export const etcdRefusals = {
   },
   LearnerInTheWay: {
     handOver:
-      'Wait for the operator to promote the learner, or find out who added it and why it does not start.',
+      'Find out who added the learner. On OpenShift, wait for the operator to promote it. If it belongs to no master, remove it: `cpr diagnose -o wide` shows its ID.',
   },
   EtcdOutOfSpace: {
     handOver:

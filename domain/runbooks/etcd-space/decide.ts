@@ -14,9 +14,9 @@ import {
   type EtcdSpaceParameters,
   type EtcdSpacePlan,
   hasOneMember,
-  singleNodeDowntime,
   type SpaceActivityInput,
   spaceScripts,
+  specialRisks,
 } from './parameters.ts';
 import {
   afterCompaction,
@@ -26,7 +26,7 @@ import {
   isDefragmenting,
   spaceFacts,
 } from './preflight/disk-space.ts';
-import { checkAlarms, checkMembers } from './preflight/members.ts';
+import { checkAlarms, checkMembers, failedMembersOf } from './preflight/members.ts';
 import { refuseFor, type SpacePreflightFailure } from './refusals.ts';
 import { spaceSteps } from './steps.ts';
 
@@ -41,32 +41,49 @@ export interface SpaceDecision extends DecisionInput {
  * 1. The observation is recent (`EvidenceIncomplete`), and the API serves reads (`ApiUnreachable`).
  * 2. The NOSPACE alarm is active (`EtcdHasRoom`), and no more serious alarm is (`EtcdDataCorrupt`).
  * 3. Each master has a voter in the same cluster (`SurvivorsDisagree`, `LearnerInTheWay`, `UnexpectedMemberCount`),
- *    and each responds (`EtcdMemberSilent`).
+ *    and a quorum responds (`EtcdMemberSilent`).
  * 4. Database and disk sizes are known (`EvidenceIncomplete`), each disk has space for the defragmentation copy
  *    (`NoRoomToDefragment`), and one also has space and tools for a snapshot (`NoRoomForSnapshot`, `EtcdToolMissing`).
  * 5. No member is being defragmented. Otherwise the run waits.
  */
 export function decideEtcdSpace(decision: SpaceDecision): Decision<EtcdSpacePlan> {
-  const { observation, closer } = decision;
+  const { observation, closer, failed } = withoutFailedMembers(decision);
   const failure =
-    withSizeEvidence(checkAlarms(observation), closer) ??
-    checkMembers(observation) ??
+    withSizeEvidence(checkAlarms(decision.observation), closer) ??
+    checkMembers(decision.observation) ??
     checkMeasurements(closer, observation);
   if (failure || !closer) return refuseFor(failure ?? missingMemberIds(observation));
   const unfit = checkDiskSpace(closer) ?? checkSnapshotTool(closer);
   if (unfit) return refuseFor(unfit);
   const evidence = spaceFacts(closer);
-  const busy = closer.members.filter(isDefragmenting).map(({ node }) => node);
+  // A member does not respond while it is defragmented.
+  const busy = decision.closer!.members.filter(isDefragmenting).map(({ node }) => node);
   if (busy.length > 0)
     return wait(
       'DefragmentationInProgress',
       `etcd on ${busy.join(', ')} is already being defragmented`,
       evidence,
     );
-  const params = parametersFor(decision, closer);
+  const params = parametersFor({ ...decision, observation }, closer);
   if ('reason' in params) return refuseFor(params);
-  const plan = planEtcdSpace({ cluster: observation.cluster, pins: params });
+  const plan = planEtcdSpace({
+    cluster: observation.cluster,
+    pins: { ...params, ...(failed.length > 0 && { failed }) },
+  });
   return propose(plan, evidence);
+}
+
+/** Their replacement needs writes, so space is freed without them. */
+function withoutFailedMembers({ observation, closer }: SpaceDecision) {
+  const failed = failedMembersOf(observation);
+  return {
+    failed,
+    observation: {
+      ...observation,
+      masters: observation.masters.filter(({ name }) => !failed.includes(name)),
+    },
+    closer: closer && { ...closer, members: closer.members.filter(({ node }) => !failed.includes(node)) },
+  };
 }
 
 function checkSnapshotTool(measured: SpaceMeasured): SpacePreflightFailure | undefined {
@@ -142,7 +159,7 @@ function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
     ],
     residualRisk: [
       'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
-      ...(hasOneMember(pins) ? [singleNodeDowntime] : []),
+      ...specialRisks(pins),
       `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
       `${platformOf(pins).advice.defragmentationRisk}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
       'Clients that watch from an old revision must relist, as after any compaction.',

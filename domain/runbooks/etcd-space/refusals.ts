@@ -10,8 +10,7 @@ export const spaceRefusals = {
   },
   EtcdDataCorrupt: etcdRefusals.EtcdDataCorrupt,
   EtcdMemberSilent: {
-    handOver:
-      'Recover that member first: find out why etcd is not running there. If its data is lost, see `cpr explain EtcdSpace` for how to free space without it.',
+    handOver: 'Restore the quorum first. `cpr diagnose` shows why etcd is not running there.',
     reobserve: 'always',
   },
   SurvivorsDisagree: etcdRefusals.SurvivorsDisagree,

@@ -13,12 +13,13 @@ export function checkBeforeRestart(
   observation: Observation,
   node: string,
   strategy: KubeletStrategy = 'R2b',
+  failedMasters?: string[],
 ): string | undefined {
   const target = findInspectedMaster(observation, node);
   if (typeof target === 'string') return target;
   const classes = observation.masters.map((master) => classify(master, observation));
   const failure =
-    checkOtherMasters({ observation, target, classes }) ??
+    checkOtherMasters({ observation, target, classes, priorFaults: { failedMasters } }) ??
     // With a bootstrap credential, the kubelet gets its certificate only after the restart.
     (nextCredentials[strategy] === 'bootstrap' ? checkSigner({ observation }) : undefined) ??
     checkManifests({ target });
@@ -33,6 +34,7 @@ export function checkBeforeBreakGlass(
   observation: Observation,
   node: string,
   strategy: KubeletStrategy,
+  failedMasters?: string[],
 ): string | undefined {
   const target = findInspectedMaster(observation, node);
   if (typeof target === 'string') return target;
@@ -42,7 +44,7 @@ export function checkBeforeBreakGlass(
   if (strategy === 'R4b' && !signer) return 'could not determine whether the certificate signer is running';
   if (strategy === 'R4b' && signer?.alive)
     return 'the certificate signer is running again, so the kubelet does not need to run as cluster-admin';
-  return checkBeforeRestart(observation, node, strategy);
+  return checkBeforeRestart(observation, node, strategy, failedMasters);
 }
 
 /** The master, or the reason it cannot be assessed. */

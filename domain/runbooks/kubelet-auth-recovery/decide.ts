@@ -17,6 +17,7 @@ import {
   checkRemediators,
   type Situation,
 } from '../../run/preflight/masters.ts';
+import { priorFaultsOf } from '../../run/prior-faults.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
@@ -70,7 +71,12 @@ function evaluateTarget(
   decision: KubeletDecision,
 ): Decision<KubeletPlan> {
   const { observation, request } = decision;
-  const situation: Situation = { observation, target, classes };
+  const situation: Situation = {
+    observation,
+    target,
+    classes,
+    priorFaults: priorFaultsOf(target, observation),
+  };
   const refusal = targetRefusal(target, seen, classes);
   if (refusal) return refusal;
   const failure = firstPreflightFailure(situation, [checkOtherMasters, checkCsrsReadable, checkRemediators]);

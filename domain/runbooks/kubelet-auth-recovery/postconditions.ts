@@ -6,6 +6,8 @@ import { platformOf } from '../../platform/index.ts';
 import type { OnPlatform } from '../../platform/platform.ts';
 import {
   controlPlanePostconditions,
+  kubeletResponds,
+  kubeletRuns,
   type RestartInfo,
   runningPostconditions,
   type VerificationObservation,
@@ -72,16 +74,17 @@ function recoveredPostconditions(
   const { kubelet } = observed;
   const { node: name, server } = expected;
   const [runs, ...others] = servingPostconditions(observed, expected) as [Postcondition, ...Postcondition[]];
+  const accepted = {
+    claim: `the API server authenticates the kubelet's kubeconfig as ${nodeCommonName(name)}`,
+    fault: identityFault(kubelet.identity, name),
+  };
   return [
     runs,
     {
       claim: `the client certificate has the node's identity: O=system:nodes, CN=${nodeCommonName(name)}`,
       fault: certificateFault(kubelet.clientCertificate, name, kubelet.nodeTime),
     },
-    {
-      claim: `the API server authenticates the kubelet's kubeconfig as ${nodeCommonName(name)}`,
-      fault: identityFault(kubelet.identity, name),
-    },
+    ...(expected.cannotReport ? [] : [accepted]),
     {
       claim: `the kubeconfig is canonical and points to ${server}`,
       fault: kubeconfigFault(kubelet, server),
@@ -94,6 +97,7 @@ function servingPostconditions(
   observed: VerificationObservation,
   expected: RecoveryExpectation,
 ): Postcondition[] {
+  if (expected.cannotReport) return [kubeletRuns(observed.kubelet.unit), kubeletResponds(observed.kubelet)];
   return [...runningPostconditions(observed, expected), ...controlPlanePostconditions(observed, expected)];
 }
 

@@ -36,6 +36,7 @@ export const kubeletAuthRecovery = defineRunbook({
 
 function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
   if (pins.rung === 'R4b') return servingOnly(cluster, target);
+  if (pins.cannotReport) return { sentence: `The kubelet on ${target} runs with a valid certificate.` };
   const sentence = `The kubelet on ${target} is authenticated and can rotate its certificate.`;
   if (!pins.bootstrapOwed) return { sentence };
   const what = `install a long-lived bootstrap kubeconfig on ${target}; without it, the node cannot recover automatically if it loses its certificate again`;

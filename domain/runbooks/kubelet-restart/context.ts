@@ -2,7 +2,7 @@ import type { KubeletActivities } from '../../../activities/runbooks/kubelet-aut
 import type { KubeletRestartActivities } from '../../../activities/runbooks/kubelet-restart/activities.ts';
 import type { StepContext } from '../../run/context.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
-import type { PriorFaults } from '../../run/postconditions/kubelet.ts';
+import type { PriorFaults } from '../../run/prior-faults.ts';
 import type { OnSingleNode } from '../../run/single-node.ts';
 import type { Step } from '../../run/step.ts';
 import type { Stall } from './stall.ts';

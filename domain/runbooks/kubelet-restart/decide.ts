@@ -1,10 +1,8 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
-import type { Observation } from '../../cluster/observation.ts';
 import { evidenceFrom, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
-import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
 import {
   checkEtcdData,
   checkOtherMasters,
@@ -12,6 +10,7 @@ import {
   type Situation,
 } from '../../run/preflight/masters.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
+import { priorFaultRisks, priorFaultsOf } from '../../run/prior-faults.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
 import type { RecoveryRequest } from '../../run/run.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
@@ -23,7 +22,7 @@ import type { KubeletRestartPlan, KubeletRestartPlanInput } from './context.ts';
 import { evidenceOf, type InspectedNode, type KubeletsInspection } from './observation.ts';
 import { checkNode, checkStaticPods, type StalledNode } from './preflight.ts';
 import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
-import { describeStall, stallOf } from './stall.ts';
+import { describeStall, restarted, stallOf } from './stall.ts';
 import { kubeletRestartSteps } from './steps.ts';
 
 export interface KubeletRestartDecision extends DecisionInput {
@@ -34,7 +33,8 @@ export interface KubeletRestartDecision extends DecisionInput {
  * Decides whether restarting a node's kubelet or container runtime is safe and would help. The first failed check
  * determines the refusal:
  *
- * 1. The observation is recent and complete (`EvidenceIncomplete`), and the API server responds (`ApiUnreachable`).
+ * 1. The observation is recent and complete (`EvidenceIncomplete`), and the API server responds (`ApiUnreachable`),
+ *    unless a master is stalled.
  * 2. The named node is in the cluster (`UnknownNode`), or none is named and one is stalled (`NodeHealthy`,
  *    `NodeCordoned`). If several are, the first recoverable one is chosen: each run recovers one node.
  * 3. The node could be inspected (`NodeUnreachable`) and is stalled (`NodeHealthy`).
@@ -45,26 +45,19 @@ export interface KubeletRestartDecision extends DecisionInput {
  * 7. For a master: the other masters are healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`; the run waits for one
  *    that is starting), etcd would not start empty (`EtcdWouldStartEmpty`), and its static pods match their manifests
  *    (`ManifestChanged`).
+ *
+ * Checks 5 and 7 allow for the plan's `PriorFaults`.
  */
 export function decideKubeletRestart(input: KubeletRestartDecision): Decision<KubeletRestartPlan> {
-  const { closer, request } = input;
+  const { closer, request, observation } = input;
+  // The API server is one of the kubelet's pods, so a master's repair must not depend on it.
+  const noApi = checkApiReachable(observation);
+  if (noApi && !closer?.nodes.some((one) => one.isMaster && isStalled(one))) return refuseFor(noApi);
   if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
   if ('kind' in chosen) return chosen;
   const verdicts = chosen.map((node) => evaluateNode(node, input));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
-}
-
-/** The API server is one of the kubelet's pods, so after a reboot a stopped kubelet may be why it is down. */
-export function checkApi(observation: Observation): KubeletRestartPreflightFailure | undefined {
-  const failure = checkApiReachable(observation);
-  const stopped = observation.masters.filter(
-    (master) =>
-      classify(master, observation).standing === 'stopped' && !valueOf(master.kubelet)?.etcdWouldStartEmpty,
-  );
-  if (!failure || stopped.length === 0) return failure;
-  const advice = `The kubelet on ${listOf(stopped.map(({ name }) => name))} is not running: unless it was stopped on purpose, \`sudo systemctl start kubelet\` there also starts the API server`;
-  return { ...failure, because: `${failure.because}. ${advice}` };
 }
 
 function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decision<KubeletRestartPlan> {
@@ -78,9 +71,14 @@ function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decis
       `the kubelet and container runtime on ${name} are responding`,
       evidenceOf(node),
     );
-  const found: StalledNode = { node, seen, stall };
-  const failure = checkNode(found) ?? (isMaster ? checkMaster(found, input) : undefined);
   const { observation, runId, scripts } = input;
+  const priorFaults = priorFaultsOf(
+    observation.masters.find((master) => master.name === name),
+    observation,
+  );
+  if (seen.certificateFault !== undefined) priorFaults.cannotReport = true;
+  const found: StalledNode = { node, seen, stall, priorFaults };
+  const failure = checkNode(found) ?? (isMaster ? checkMaster(found, input) : undefined);
   if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
     return wait('ApiServerStarting', failure.because, failure.evidence);
   if (failure) return refuseFor(failure);
@@ -92,10 +90,7 @@ function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decis
     stall,
     ...onPlatform(observation),
     ...onSingleNode(observation, name),
-    ...priorFaultsOf(
-      observation.masters.find((master) => master.name === name),
-      observation,
-    ),
+    ...priorFaults,
   };
   const plan = planRestart({ cluster: observation.cluster, node: name, because, pins: params });
   const evidence = [...evidenceOf(node), ...evidenceFrom(kubelet.source, seen.traces)];
@@ -119,9 +114,11 @@ function checkMaster(
     return { reason: 'UnknownNode', because, evidence: [] };
   }
   const classes = observation.masters.map((master) => classify(master, observation));
-  const situation: Situation = { observation, target, classes };
+  const situation: Situation = { observation, target, classes, priorFaults: found.priorFaults };
+  // A remediator cannot act without the API.
+  const remediators = observation.api.known ? [checkRemediators] : [];
   return (
-    firstPreflightFailure(situation, [checkOtherMasters, checkRemediators, checkEtcdData]) ??
+    firstPreflightFailure(situation, [checkOtherMasters, ...remediators, checkEtcdData]) ??
     checkStaticPods(found, target)
   );
 }
@@ -176,15 +173,18 @@ function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan {
     target: node,
     because,
     steps: planSteps(kubeletRestartSteps, input, node),
-    proof: [
-      'the kubelet responds on its health port, and the container runtime responds',
-      'the Lease was renewed after the restart, and the Node is Ready',
-      ...(pins.isMaster
-        ? ['every manifest has a mirror pod, and etcd and the API server are healthy on this master']
-        : []),
-    ],
+    proof: pins.cannotReport
+      ? [`the ${restarted(pins.stall)} responds`]
+      : [
+          'the kubelet responds on its health port, and the container runtime responds',
+          'the Lease was renewed after the restart, and the Node is Ready',
+          ...(pins.isMaster
+            ? ['every manifest has a mirror pod, and etcd and the API server are healthy on this master']
+            : []),
+        ],
     residualRisk: [
       ...kubeletDowntime(pins),
+      ...priorFaultRisks(node, pins),
       `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
       'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
       ...platformOf(pins).advice.sshRisks(node),
@@ -204,8 +204,14 @@ export function summaryOfRestart({ target, because, pins }: KubeletRestartPlan) 
     problem: because,
     plan: isStopped ? 'Start the kubelet.' : `Save diagnostics, then restart ${what}.`,
     done: isStopped ? 'Started the kubelet.' : `Restarted ${what}.`,
-    impact: ['Running containers are not affected.', ...kubeletDowntime(pins)].join(' '),
-    success: `Recovered when ${target} is Ready and stays Ready.`,
+    impact: [
+      'Running containers are not affected.',
+      ...kubeletDowntime(pins),
+      ...priorFaultRisks(target, pins),
+    ].join(' '),
+    success: pins.cannotReport
+      ? `Recovered when the ${restarted(pins.stall)} on ${target} keeps responding.`
+      : `Recovered when ${target} is Ready and stays Ready.`,
     afterwards: `Find the root cause, or the fault will recur. The kubelet journal is saved in ${backupDirectory(pins.runId)}/traces on ${target}.`,
   };
 }

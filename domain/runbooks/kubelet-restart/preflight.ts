@@ -2,6 +2,7 @@ import type { ApiFaults } from '../../cluster/kubelet/evidence.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
 import { checkManifests } from '../../run/preflight/masters.ts';
+import type { PriorFaults } from '../../run/prior-faults.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import { listOf, sizeOf } from '../../text.ts';
 import { evidenceOf, type InspectedKubelet, type InspectedNode } from './observation.ts';
@@ -12,6 +13,7 @@ export interface StalledNode {
   node: InspectedNode;
   seen: InspectedKubelet;
   stall: Stall;
+  priorFaults: PriorFaults;
 }
 
 type CheckResult =
@@ -47,7 +49,8 @@ function checkUnit({ node: { name }, seen, stall }: StalledNode): CheckResult {
   return { reason: 'KubeletStarting', because: `the kubelet on ${name} is starting or crash-looping` };
 }
 
-function checkCertificate({ node, seen }: StalledNode): CheckResult {
+function checkCertificate({ node, seen, stall, priorFaults }: StalledNode): CheckResult {
+  if (priorFaults.cannotReport && !stall.kubelet) return undefined;
   const fault =
     seen.certificateFault ?? (seen.api.accepted === 'rejected' ? 'the API server rejects it' : undefined);
   if (fault === undefined) return undefined;
@@ -64,9 +67,9 @@ const connectivityAdvice: Record<keyof ApiFaults, string> = {
   deadConnection: 'the connection closes immediately; check the network path between them',
 };
 
-/** A restarted kubelet that cannot reach the API server is no more useful than a hung one. */
-function checkApiConnectivity({ node, seen }: StalledNode): CheckResult {
-  if (seen.api.accepted !== 'unknown') return undefined;
+/** A restarted kubelet that cannot reach the API server is no more useful than a hung one, unless the API needs it. */
+function checkApiConnectivity({ node, seen, priorFaults }: StalledNode): CheckResult {
+  if (seen.api.accepted !== 'unknown' || priorFaults.cannotReport) return undefined;
   const { fault, detail } = seen.api;
   const why = fault === undefined ? 'see the evidence for the error' : connectivityAdvice[fault];
   const because = `${node.name} cannot reach the API server: ${why}`;
@@ -96,7 +99,7 @@ function checkKillable({ node, seen }: StalledNode): CheckResult {
  * list its pods, and stopping CRI-O also stops the kubelet, so the mirror pods show which manifests existed before.
  */
 export function checkStaticPods(
-  { node, stall }: StalledNode,
+  { node, stall, priorFaults }: StalledNode,
   target: MasterObservation,
 ): KubeletRestartPreflightFailure | undefined {
   const kubelet = valueOf(target.kubelet);
@@ -106,6 +109,8 @@ export function checkStaticPods(
     ]);
   if (stall.runtime === undefined) return checkManifests({ target });
   const pods = valueOf(target.mirrorPods);
+  const hasManifest = (name: string) => kubelet.manifests.some(({ podName }) => podName === name);
+  if (!pods && priorFaults.cannotReport && ['etcd', 'kube-apiserver'].every(hasManifest)) return undefined;
   if (!pods)
     return preflightFailure('EvidenceIncomplete', `could not read the static pods on ${node.name}`, [
       { fact: `${node.name}: mirror pods unknown`, source: target.mirrorPods.source },

@@ -29,7 +29,7 @@ export const kubeletRestartRefusals = {
   },
   CertificateUnusable: {
     handOver:
-      'Start the kubelet if it is stopped (`systemctl start kubelet` on the node), then run `cpr recover` again: another runbook gives it a certificate.',
+      'Run `cpr recover` without options: another runbook gives the kubelet a certificate. On a worker node, first start it with `systemctl start kubelet`.',
   },
   NodeCutOff: {
     handOver: 'Restore connectivity to the API server, then try again. Until then, a restart would not help.',

@@ -1,6 +1,7 @@
 import { defineRunbook } from '../../run/define-runbook.ts';
-import { checkApi, decideKubeletRestart, summaryOfRestart } from './decide.ts';
+import { decideKubeletRestart, summaryOfRestart } from './decide.ts';
 import { kubeletRestartRefusals } from './refusals.ts';
+import { restarted } from './stall.ts';
 import { kubeletRestartSteps } from './steps.ts';
 
 /** Restarts a stopped or hung kubelet whose certificate is valid, or a hung container runtime, on any node. */
@@ -11,14 +12,13 @@ export const kubeletRestart = defineRunbook({
   refusals: kubeletRestartRefusals,
   healthyRefusal: 'NodeHealthy',
   detailActivity: 'examineKubelets',
-  preflight: [checkApi],
   decide: decideKubeletRestart,
   steps: kubeletRestartSteps,
   summary: summaryOfRestart,
-  achieved: ({ target }) => ({
-    sentence: `The kubelet on ${target} is responding again, and its Node is Ready.`,
+  achieved: ({ target, pins }) => ({
+    sentence: pins.cannotReport
+      ? `The ${restarted(pins.stall)} on ${target} is responding again.`
+      : `The kubelet on ${target} is responding again, and its Node is Ready.`,
   }),
   includesWorkers: true,
-  // While etcd is out of space, no kubelet can post its status, so a restart would not help.
-  blockedBy: ['EtcdOutOfSpace'],
 });

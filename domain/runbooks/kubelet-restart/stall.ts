@@ -13,8 +13,10 @@ export function stallOf({ ready }: Pick<InspectedNode, 'ready'>, seen: Inspected
   const kubelet = kubeletFault(seen, ready);
   const { unit, state } = seen.runtime;
   if (kubelet === undefined && state === 'answers') return undefined;
+  // Without a certificate, the kubelet needs another runbook, which needs the runtime.
+  const isLeft = state !== 'answers' && seen.certificateFault !== undefined;
   return {
-    ...(kubelet === undefined ? {} : { kubelet }),
+    ...(kubelet === undefined || isLeft ? {} : { kubelet }),
     ...(state === 'answers' ? {} : { runtime: { unit, was: state === 'stopped' ? 'stopped' : 'hangs' } }),
   };
 }
@@ -25,6 +27,11 @@ function kubeletFault({ unit, healthz }: InspectedKubelet, ready: InspectedNode[
   if (unit.activeState !== 'active') return 'starting';
   // The port may be closed on purpose.
   return healthz === 'refused' && ready !== 'True' ? 'starting' : undefined;
+}
+
+/** The last component that the plan restarts. */
+export function restarted({ kubelet }: Stall): string {
+  return kubelet ? 'kubelet' : 'container runtime';
 }
 
 /** Has no final period, and stays the same as long as the fault does. */

@@ -1,7 +1,9 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
+import { verificationTitle } from '../../run/prior-faults.ts';
 import { runRefOf } from '../kubelet-auth-recovery/steps/backup.ts';
 import { recordsOutcome } from '../kubelet-auth-recovery/steps/verify.ts';
 import type { KubeletRestartContext, KubeletRestartStep } from './context.ts';
+import { restarted } from './stall.ts';
 
 /** A restart destroys the evidence of where the kubelet was hung. */
 const saveDiagnostics: KubeletRestartStep = {
@@ -79,7 +81,8 @@ const restart: KubeletRestartStep = {
 };
 
 function inputOf(context: KubeletRestartContext) {
-  return { ...runRefOf(context), attempt: context.attempt, hang: context.hang };
+  const { failedMasters, cannotReport } = context.plan.pins;
+  return { ...runRefOf(context), failedMasters, cannotReport, attempt: context.attempt, hang: context.hang };
 }
 
 /** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
@@ -87,22 +90,24 @@ const recoveryTimeMs = 4 * 60_000;
 
 const verify: KubeletRestartStep = {
   id: 'verify',
-  title: 'Verify that the node is healthy',
+  title: ({ pins }) => verificationTitle(pins),
   text: ({ node, pins }) => ({
-    sentence: `Verify that the node is healthy: ${node} is serving again and stays healthy`,
+    sentence: `${verificationTitle(pins)}: ${pins.cannotReport ? `the ${restarted(pins.stall)} on ${node} responds again` : `${node} is serving again and stays healthy`}`,
     ...recordsOutcome(pins, '`healed`, once verification passes'),
-    proof:
-      'the kubelet and container runtime respond, the Lease is renewed and the Node is Ready, all stable for the soak time',
+    proof: pins.cannotReport
+      ? 'it keeps responding for the soak time'
+      : 'the kubelet and container runtime respond, the Lease is renewed and the Node is Ready, all stable for the soak time',
   }),
   script: 'observe-kubelet.sh',
   alsoRuns: ['conclude-run.sh'],
   verifies: true,
   run: (context) => {
     const { soakMs } = context;
+    const { etcdWasUnhealthy, cannotReport, stall } = context.plan.pins;
     const timeoutMs = recoveryTimeMs + soakMs;
     const minutes = Math.ceil(timeoutMs / 60_000);
     return context.activities.proveKubeletServes(
-      { ...runRefOf(context), etcdWasUnhealthy: context.plan.pins.etcdWasUnhealthy, soakMs, timeoutMs },
+      { ...runRefOf(context), etcdWasUnhealthy, cannotReport, stall, soakMs, timeoutMs },
       // The cpr worker may be unavailable for a while.
       { startToCloseTimeout: `${minutes + 1}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
     );

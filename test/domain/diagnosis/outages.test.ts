@@ -90,10 +90,10 @@ const cases: [when: string, masters: Change[], causes: string, runbook?: string]
     'ConfigurationRepair',
   ],
   [
-    'starting a kubelet would not restore quorum',
+    'the restore needs a kubelet that is stopped',
     [stopped, panicking, panicking],
     'EtcdQuorumLost, KubeletStopped on master-0',
-    'EtcdQuorumRestore',
+    'ConfigurationRepair',
   ],
   ['two members are corrupt', [corrupt, corrupt, healthy], 'EtcdDataUnreadable', 'EtcdQuorumRestore'],
   ['the only master was reset', [reset], 'MasterReset'],

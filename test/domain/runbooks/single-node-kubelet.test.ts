@@ -71,10 +71,10 @@ test('the check before a restart makes the same distinction', () => {
   assert.match(checkBeforeRestart(incomplete, node) ?? '', /master-0, master-1, master-2/);
 });
 
-test('if the only kubelet is stopped and the API is down, the refusal says how to start it', async () => {
-  const verdict = await restartVerdict({ [node]: { kubeletActive: false } }, ({ observation }) =>
-    listOnly(apiUnreachable(observation), node),
-  );
-  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'ApiUnreachable');
-  assert.match(verdict.because, /master-1 is not running.*systemctl start kubelet/);
+test('the only kubelet is restarted although its etcd and the API are down', async () => {
+  const verdict = await restartVerdict({ [node]: { hangs: 'kubelet' } }, ({ observation }) => {
+    listOnly(apiUnreachable(observation), node);
+    masterOf(observation, node).etcd = known({ healthy: false, detail: 'connection refused' }, '');
+  });
+  assert.equal(verdict.kind, 'proceed', verdict.because);
 });

@@ -77,22 +77,12 @@ function pairsOf(names: string[]): Pair[] {
   );
 }
 
-/** Pairs that no runbook may repair: a title pattern, the refusal and its advice. The first match applies. */
+/** Pairs that no runbook may repair: a title pattern, the refusal or finding, and its advice. The first match applies. */
 const refusals: [title: RegExp, reason: string, advice: RegExp][] = [
-  [/^(kubelet|runtime)-(hung|stopped) and etcd-quorum-lost/, 'MasterUnfit', /systemctl|restart it, then/],
   [/^etcd-data-\S+ and etcd-quorum-lost$/, 'NothingToRestore', /--snapshot/],
-  [
-    /^(kubelet|runtime)-\S+ and etcd-(data|address|bad)\S+ elsewhere/,
-    'OtherMasterUnhealthy',
-    /repair the kubelet manually/,
-  ],
-  [/^etcd-full and etcd-(data|address|bad)/, 'EtcdMemberSilent', /cpr explain EtcdMemberSilent/],
-  [
-    /^(certificates-expired|kubelet-anonymous) and kubelet-stopped$/,
-    'CertificateUnusable',
-    /systemctl start kubelet/,
-  ],
-  [/^kubelet-anonymous and runtime-hung$/, 'EvidenceIncomplete', /systemctl restart crio/],
+  // The member returns with its old file.
+  [/^etcd-full and etcd-bad-/, 'EtcdDatabaseLarge', /defragment/i],
+  [/^etcd-address-change and etcd-address-change/, 'MastersMoved', /cpr explain MastersMoved/],
   // Two members are down, and fixing either cause restores quorum without a restore.
   [/^(?=etcd).*bad-certificate.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /etcd certificates are missing/],
   [/^(?=etcd).*bad-manifest.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /copy in \/etc\/kubernetes/],
@@ -113,7 +103,14 @@ async function recoverAll(recoveries: Recoveries, cluster: TestEtcd) {
     }
     const diagnosis = await checkHealth(recoveries, cluster.name, false);
     if (diagnosis.healthy) return assert.equal(named, undefined);
-    const { runbook } = await chooseRecovery(Promise.resolve(diagnosis));
+    const { runbook, unrepairable } = await chooseRecovery(Promise.resolve(diagnosis));
+    if (unrepairable)
+      return {
+        runbook: 'no runbook',
+        reason: codesOf(diagnosis)[0],
+        sentence: unrepairable.cause,
+        handOver: unrepairable.next,
+      };
     if (runs > 0)
       assert.equal(named, runbook, `the last run names the next one for ${codesOf(diagnosis).join()}`);
     const recovery = await recoveries.start(cluster, {}, runbook as Runbook);

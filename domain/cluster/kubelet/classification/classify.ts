@@ -53,7 +53,10 @@ export function isReached({ kubelet }: MasterObservation): boolean {
 function assess(observed: ObservedKubelet): Assessment {
   const { master, kubelet } = observed;
   if (['inactive', 'failed', 'deactivating'].includes(kubelet.unit.activeState))
-    return assessment('stopped', 'C0', `the kubelet on ${master.name} is not running`);
+    return (
+      stoppedWithoutCertificate(observed) ??
+      assessment('stopped', 'C0', `the kubelet on ${master.name} is not running`)
+    );
   const node = valueOf(master.node);
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
@@ -65,6 +68,20 @@ function assess(observed: ObservedKubelet): Assessment {
   if (foreign) return foreign;
   if (!authenticates) return hostFault(observed) ?? authenticationFault(observed);
   return latentFault(observed) ?? leftoverAdmin(observed) ?? hungFault(observed) ?? servingFault(observed);
+}
+
+/** Starting such a kubelet would not help, and the repair of its certificate ends with a start. */
+function stoppedWithoutCertificate(observed: ObservedKubelet): Assessment | undefined {
+  const { master, kubelet } = observed;
+  const { unitFile = '' } = valueOf(master.host)?.configuration?.kubelet ?? {};
+  const isInService =
+    master.node.known &&
+    kubelet.kubeconfig.state === 'present' &&
+    !['masked', 'disabled', 'not-found'].includes(unitFile);
+  if (!isInService || !clientFileFault(observed) || hostFault(observed)) return undefined;
+  // Its CSRs died with the process that had their key.
+  const found = authenticationFault(observed, 'stopped');
+  return found.standing === 'lost' ? found : undefined;
 }
 
 function assessment(standing: KubeletStatus, kind: KubeletClass, sentence: string): Assessment {
@@ -149,7 +166,7 @@ function networkFault({ master, kubelet }: ObservedKubelet): Assessment | undefi
 }
 
 /** A hung unit is still active, so only a probe detects this. */
-function hungFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
+export function hungFault({ master, kubelet }: Omit<ObservedKubelet, 'observation'>): Assessment | undefined {
   if (kubelet.healthz === 'silent') {
     const sentence = `the kubelet on ${master.name} is hung: it is running but does not respond on its health port`;
     return { ...assessment('ailing', 'C0', sentence), fault: 'hung' };
@@ -159,17 +176,17 @@ function hungFault({ master, kubelet }: ObservedKubelet): Assessment | undefined
   return { ...assessment('ailing', 'C0', sentence), fault: 'runtime-hung' };
 }
 
-function authenticationFault(observed: ObservedKubelet): Assessment {
+function authenticationFault(observed: ObservedKubelet, stopped?: 'stopped'): Assessment {
   const { master, kubelet } = observed;
   const wrong = clientFileFault(observed);
   if (!wrong) return hungFault(observed) ?? networkFault(observed) ?? unexplained(master.name);
-  const sentence = `the client certificate of the kubelet on ${master.name} is ${wrong}`;
+  const sentence = `the client certificate of the ${stopped ? 'stopped ' : ''}kubelet on ${master.name} is ${wrong}`;
   if (needsReplacement(wrong)) return assessment('lost', 'C6', sentence);
   // No new certificate is needed if a valid one is still on disk.
   const [reusable] = reusableFiles(kubelet, master.name);
   return reusable
     ? assessment('lost', 'C3', `${sentence}, but a valid one is in the same directory (${reusable.path})`)
-    : (csrFault(observed) ?? bootstrapFault(observed, sentence));
+    : ((stopped ? undefined : csrFault(observed)) ?? bootstrapFault(observed, sentence));
 }
 
 /** A certificate from an unknown CA can also cause this. Only the API server log shows that. */

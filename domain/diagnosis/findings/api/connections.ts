@@ -99,6 +99,7 @@ export const reachabilityFindings = {
       return {
         severity: 'critical',
         sentence: `The API of ${cluster} and all of its masters are unreachable: the network from the cpr worker is down, the masters are powered off, or their addresses differ from the inventory`,
+        fix: 'Check their power and consoles, and try SSH from the host of the cpr worker.',
         failedOn: { nodes: masters.map(({ name }) => name), needed: masters.length },
         evidence: [
           factOf(api, 'API', () => ''),
@@ -124,7 +125,15 @@ export const reachabilityFindings = {
       const sshError = { fact: master.kubelet.why, source: master.kubelet.source };
       const errors = failuresFromPeers(master, observation);
       if (valueOf(master.node)?.ready === 'True' && !isLeaseStale(master, observation) && errors.length === 0)
-        return { severity: 'warning', sentence, evidence, errors: [sshError] };
+        return {
+          severity: 'warning',
+          sentence,
+          evidence,
+          errors: [sshError],
+          ...(!isReached(master) && {
+            fix: 'Restore SSH access: check sshd and the firewall from its console.',
+          }),
+        };
       const headline = `${master.name} is not Ready and cannot be inspected`;
       return {
         severity: 'critical',

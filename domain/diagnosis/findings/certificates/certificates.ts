@@ -1,3 +1,4 @@
+import { kubeletStartOnApiClock, observedOnApiClock } from '../../../cluster/kubelet/kubelet-csrs.ts';
 import type { KubeletEvidence, PendingKubeletCsr } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
@@ -176,12 +177,9 @@ const maxCsrsShown = 20;
 /** The platform approves CSRs within seconds. A waiting kubelet creates one every 15 minutes, so old CSRs are stale. */
 const pendingAgeMs = { atLeast: 120_000, atMost: hourMs };
 
-/** The newest CSR per node and kind. A master with a stopped or unauthenticated kubelet is a separate finding. */
+/** The newest CSR per node and kind. */
 function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingKubeletCsr[] {
   const { waitingRequests, at } = observation;
-  const lost = masters
-    .filter(({ kubelet }) => kubelet.standing === 'lost' || kubelet.standing === 'stopped')
-    .map(({ master }) => master.name);
   const without = masters.filter(lacksServingCertificate).map(({ master }) => master.name);
   const newest = new Map<string, PendingKubeletCsr>();
   for (const request of valueOf(waitingRequests) ?? []) {
@@ -189,11 +187,26 @@ function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingK
     const age = Date.parse(at) - Date.parse(request.createdAt);
     const isUrgent = request.kind === 'serving' && without.includes(node);
     if (!((isUrgent || age >= pendingAgeMs.atLeast) && age <= pendingAgeMs.atMost)) continue;
-    if (request.kind === 'client' && lost.includes(node)) continue;
+    if (
+      request.kind === 'client' &&
+      masters.some((one) => one.master.name === node && !mayAwait(one, request, observation))
+    )
+      continue;
     const before = newest.get(`${request.kind} ${node}`);
     if (!before || before.createdAt < request.createdAt) newest.set(`${request.kind} ${node}`, request);
   }
   return [...newest.values()];
+}
+
+/** A stopped or unauthenticated kubelet is a separate finding. One that has restarted no longer has the CSR's key. */
+function mayAwait(
+  { master, kubelet }: ObservedMaster,
+  { createdAt }: PendingKubeletCsr,
+  observation: DiagnosisContext['observation'],
+): boolean {
+  if (kubelet.standing === 'lost' || kubelet.standing === 'stopped') return false;
+  const seen = valueOf(master.kubelet);
+  return !(seen && Date.parse(createdAt) < kubeletStartOnApiClock(seen, observedOnApiClock(observation)));
 }
 
 /** Such a node needs a serving certificate now, so its CSR is reported immediately. */

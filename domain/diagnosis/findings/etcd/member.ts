@@ -86,12 +86,7 @@ export const etcdMemberFindings = {
         ...(addressChangesOf(master).length > 0
           ? { remedy: { runbook: 'AddressChange', target: name } }
           : { fix: 'Update the member.' }),
-        commands: [
-          'P=/etc/kubernetes/pki/etcd',
-          "sudo crictl exec $(sudo crictl ps -q --name '^etcd$') etcdctl \\",
-          '--cacert $P/ca.crt --cert $P/peer.crt --key $P/peer.key \\',
-          `member update ${id} --peer-urls ${shellWord(configured.join(','))}`,
-        ],
+        commands: etcdctlOnKubeadm(`member update ${id} --peer-urls ${shellWord(configured.join(','))}`),
       };
     }),
   },
@@ -104,21 +99,44 @@ export const etcdMemberFindings = {
       const list = listing?.view?.members;
       if (!listing || !list?.known) return undefined;
       const voters = list.value.filter(({ learner }) => !learner).length;
-      const orphans = list.value.filter((member) => hasNoNode(member, context));
+      // While it is listed, no failed member can be replaced. On OpenShift, the operator may still be adding it.
+      const isAbandoned = ({ learner, name }: Pick<EtcdMember, 'learner' | 'name'>) =>
+        learner &&
+        name === '' &&
+        voters === context.members.length &&
+        needsManualRepair('manifest', context.observation);
+      const orphans = list.value.filter((member) => isAbandoned(member) || hasNoNode(member, context));
       const left = toleranceOf(voters, voters - orphans.filter(({ learner }) => !learner).length);
-      return orphans.map(({ id, name, peerUrls }) => ({
-        severity: 'warning',
-        sentence: `the etcd member ${name || id} at ${peerUrls.join(', ')} belongs to no Node. If its machine is gone for good, remove the member`,
-        evidence: [
-          { fact: `member ${id}, name "${name}", peer URLs ${peerUrls.join(', ')}`, source: list.source },
-        ],
-        consequences: left === 0 ? ['it counts toward quorum, so one more failure causes an outage'] : [],
-        commands: ['sudo crictl ps --name etcd', 'sudo crictl exec <container> etcdctl member list'],
-        commandsOn: listing.name,
-      }));
+      return orphans.map(({ id, name, peerUrls, learner }) => {
+        const found: Occurrence = {
+          severity: 'warning',
+          sentence: `the etcd member ${name || id} at ${peerUrls.join(', ')} belongs to no Node. If its machine is gone for good, remove the member`,
+          evidence: [
+            { fact: `member ${id}, name "${name}", peer URLs ${peerUrls.join(', ')}`, source: list.source },
+          ],
+          consequences: left === 0 ? ['it counts toward quorum, so one more failure causes an outage'] : [],
+          commands: ['sudo crictl ps --name etcd', 'sudo crictl exec <container> etcdctl member list'],
+          commandsOn: listing.name,
+        };
+        if (!isAbandoned({ learner, name })) return found;
+        return Object.assign(found, {
+          consequences: ['it never started and has no vote, but no other member can be added'],
+          fix: 'Remove it, unless a master is joining from that address.',
+          commands: etcdctlOnKubeadm(`member remove ${id}`),
+        });
+      });
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+function etcdctlOnKubeadm(args: string): string[] {
+  return [
+    'P=/etc/kubernetes/pki/etcd',
+    "sudo crictl exec $(sudo crictl ps -q --name '^etcd$') etcdctl \\",
+    '--cacert $P/ca.crt --cert $P/peer.crt --key $P/peer.key \\',
+    args,
+  ];
+}
 
 /** Certain only if every master's own member has identified itself, because names can be empty or reused. */
 function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean {
@@ -170,6 +188,12 @@ function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] 
   });
 }
 
+const manualRepairs: Partial<Record<Cause, Pick<Occurrence, 'fix'>>> = {
+  manifest: {
+    fix: 'Restore /etc/kubernetes/manifests/etcd.yaml from where it was moved, or from a backup, but only if the data directory still has its data.',
+  },
+};
+
 /** The fault of the only unhealthy member, if it has one of these causes. */
 function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: RunbookName): Occurrence[] {
   const fault = etcd?.fault;
@@ -182,7 +206,7 @@ function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: Runb
       sentence,
       evidence: signals.map(({ fact, source }) => ({ fact, source })),
       consequences: [describeFaultTolerance(etcd.memberStates)],
-      ...(runbook === undefined ? {} : { remedy: { runbook, target: node } }),
+      ...(runbook === undefined ? manualRepairs[fault.cause] : { remedy: { runbook, target: node } }),
     },
   ];
 }

@@ -4,14 +4,10 @@ import { parseNotReadyNodes } from '../../../cluster/kubelet/classification/from
 import { missingMirrorPods } from '../../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { existing, factOf, valueOf } from '../../../cluster/reading.ts';
-import { isAnotherStarting } from '../../../cluster/starting.ts';
 import { platformOf } from '../../../platform/index.ts';
-import { checkOtherMasters } from '../../../run/preflight/masters.ts';
 import { explainCutOff } from '../../configuration/endpoint.ts';
-import { explainStoppedUnit } from '../../configuration/units.ts';
 import {
   type DiagnosisContext,
-  type Explanation,
   type FindingDefinition,
   isWithinMinutes,
   type ObservedMaster,
@@ -19,53 +15,14 @@ import {
   onEachMaster,
   startupSeverity,
 } from '../../definition.ts';
-import { healthyComponents, impactSummary } from '../../impact.ts';
-import { commandsFor, loggedBy, loggedRecently } from '../../own-errors.ts';
+import { healthyComponents } from '../../impact.ts';
+import { loggedBy, loggedRecently } from '../../own-errors.ts';
 import { apiOutages, deeperFaults, hostFaults, runtimeOutages } from '../../possible-causes.ts';
-import { isUnitStopped } from '../../programs.ts';
 import { isKubeletCrashLooping } from './host.ts';
+import { kubeletOutage } from './stalled.ts';
 
 /** Findings about each master's kubelet and Node status. One kubelet fault yields one finding. */
 export const nodeFindings = {
-  KubeletStopped: {
-    headline: "NODE's kubelet is stopped",
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'MasterUpdating',
-      'ContainerRuntimeFailing',
-      'KubeletCrashLooping',
-    ],
-    find: onEachMaster((observed, context) => {
-      const { master, kubelet } = observed;
-      const isStopped = master.kubelet.known
-        ? kubelet.standing === 'stopped'
-        : isUnitStopped(master, 'kubelet');
-      return isStopped ? needsRestart(observed, context, explainStoppedUnit(master, 'kubelet')) : undefined;
-    }),
-  },
-
-  KubeletHung: {
-    headline: "NODE's kubelet is unresponsive",
-    find: onEachMaster((observed, context) =>
-      observed.kubelet.fault === 'hung'
-        ? needsRestart(observed, context, { commands: commandsFor(observed.master, 'kubelet') })
-        : undefined,
-    ),
-  },
-
-  ContainerRuntimeHung: {
-    headline: 'the container runtime on NODE is unresponsive',
-    causedBy: ['ContainerRuntimeFailing'],
-    find: onEachMaster((observed, context) => {
-      const { master, kubelet } = observed;
-      if (isUnitStopped(master, 'runtime') && !valueOf(master.programs)?.containers)
-        return needsRestart(observed, context, explainStoppedUnit(master, 'runtime'));
-      return kubelet.fault === 'runtime-hung'
-        ? needsRestart(observed, context, { commands: commandsFor(master, 'runtime') })
-        : undefined;
-    }),
-  },
-
   /** A restart does not help a kubelet that cannot reach the API. */
   KubeletCutOff: {
     headline: "NODE's kubelet cannot reach the API",
@@ -145,40 +102,6 @@ export const nodeFindings = {
     }),
   },
 } satisfies Record<string, FindingDefinition>;
-
-/** Names KubeletRestart only if nothing shows that it would refuse. */
-function needsRestart(
-  observed: ObservedMaster,
-  context: DiagnosisContext,
-  { fix, ...explanation }: Partial<Explanation>,
-): Occurrence {
-  const { master } = observed;
-  const { observation, masters } = context;
-  const found = { ...kubeletOutage(observed, observation), ...explanation };
-  if (valueOf(master.kubelet)?.etcdWouldStartEmpty)
-    return {
-      ...found,
-      fix: `Do not start it yet: etcd on ${master.name} has no data, and would start a new, empty cluster.`,
-      commands: commandsFor(master, 'kubelet'),
-    };
-  const others = checkOtherMasters({
-    observation,
-    target: master,
-    classes: masters.map(({ kubelet }) => kubelet),
-  });
-  const wouldRefuse =
-    !observation.api.known ||
-    explanation.misconfiguration?.kind === 'unit-masked' ||
-    isKubeletCrashLooping(observed) ||
-    (others?.reason === 'OtherMasterUnhealthy' && !isAnotherStarting(observation, master.name));
-  if (wouldRefuse) return { ...found, ...(fix && { fix }) };
-  return { ...found, remedy: { runbook: 'KubeletRestart', target: master.name } };
-}
-
-function kubeletOutage({ master, kubelet }: ObservedMaster, observation: Observation): Occurrence {
-  const { sentence, evidence } = kubelet;
-  return { severity: 'critical', sentence, evidence, ...impactSummary(master, observation) };
-}
 
 const notReady = onEachMaster((observed, context) => {
   const { master, kubelet } = observed;

@@ -15,7 +15,7 @@ function obstaclesOn(master: ReachableMaster, inspection: Inspection): Obstacle[
   const directory = dataDirectoryOf(master);
   const layout = layoutProblem(host?.data) ?? '';
   return [
-    [stalled === 'runtime', 'the container runtime is not responding (restart it, then the kubelet)'],
+    [stalled === 'runtime', 'the container runtime is not responding (`cpr recover` restarts it)'],
     [stalled === 'kubelet', 'the kubelet is hung (`sudo systemctl restart kubelet`)'],
     [!master.kubeletRuns, 'the kubelet is not running (`sudo systemctl start kubelet`)'],
     ...restoreOn(inspection).obstacles(master),

@@ -2,6 +2,7 @@ import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import type { EtcdMember, MemberView } from '../../../cluster/etcd/member.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
+import { toleranceOf } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { listOf } from '../../../text.ts';
 import { alarmFacts } from '../../etcd-recovery/preflight/cluster.ts';
@@ -38,22 +39,28 @@ interface QueriedMaster {
   view: MemberView;
 }
 
-/** Every master has a responsive voter in the same cluster, and there are no other members. */
-export function checkMembers({ masters, cluster }: Observation): SpacePreflightFailure | undefined {
-  const queried = masters.flatMap(({ name, member }) => (member ? [{ name, view: member }] : []));
-  const unresponsive = queried.filter(({ view }) => valueOf(view.read)?.healthy === false);
-  if (unresponsive.length > 0) {
-    const names = listOf(unresponsive.map(({ name }) => name));
-    const because = `etcd on ${names} is not responding, and a member is defragmented only while all others respond`;
-    return preflightFailure('EtcdMemberSilent', because, queried.map(readFact));
+/** The masters that were reached, and whose member does not respond. */
+export function failedMembersOf({ masters }: Observation): string[] {
+  return masters.filter(({ member }) => valueOf(member?.read)?.healthy === false).map(({ name }) => name);
+}
+
+/** Every master has a voter in the same cluster, or one that is known to have failed. There are no other members. */
+export function checkMembers(observation: Observation): SpacePreflightFailure | undefined {
+  const { masters, cluster } = observation;
+  const all = masters.flatMap(({ name, member }) => (member ? [{ name, view: member }] : []));
+  const failed = failedMembersOf(observation);
+  if (toleranceOf(masters.length, masters.length - failed.length) < 0) {
+    const because = `etcd on ${listOf(failed)} is not responding, and the other members have no quorum`;
+    return preflightFailure('EtcdMemberSilent', because, all.map(readFact));
   }
+  const queried = all.filter(({ name }) => !failed.includes(name));
   const unread = [
     ...masters.flatMap(({ name, member, etcd }) => (member ? [] : [notQueriedFact(name, etcd)])),
     ...queried.flatMap(unreadFactsOf),
   ];
   if (unread.length > 0)
     return preflightFailure('EvidenceIncomplete', 'some etcd members could not be queried', unread);
-  return checkMemberLists(queried, cluster);
+  return checkMemberLists(queried, cluster, masters.length);
 }
 
 function readFact({ name, view }: QueriedMaster): Evidence {
@@ -71,7 +78,11 @@ function unreadFactsOf({ name, view }: QueriedMaster): Evidence[] {
   ]);
 }
 
-function checkMemberLists(queried: QueriedMaster[], cluster: string): SpacePreflightFailure | undefined {
+function checkMemberLists(
+  queried: QueriedMaster[],
+  cluster: string,
+  masters: number,
+): SpacePreflightFailure | undefined {
   const evidence = queried.map(listFact);
   const lists = queried.map(({ view }) => valueOf(view.members) ?? []);
   const clusters = new Set(queried.map(({ view }) => valueOf(view.self)?.clusterId));
@@ -81,10 +92,10 @@ function checkMemberLists(queried: QueriedMaster[], cluster: string): SpacePrefl
   const [members = []] = lists;
   if (members.some(({ learner, clientUrls }) => learner || clientUrls.length === 0))
     return preflightFailure('LearnerInTheWay', 'a member is a learner or has never started', evidence);
-  const isEach = members.length === queried.length && members.every(({ id }) => responders.has(id));
-  // One of two members cannot be defragmented without an outage, which the plan states only for a single node.
-  if (isEach && queried.length !== 2) return undefined;
-  const because = `etcd in ${cluster} has ${members.length} members and the inventory has ${queried.length} masters; they must match, and there must be one, or at least three`;
+  const isEach =
+    members.length <= masters && members.filter(({ id }) => responders.has(id)).length === queried.length;
+  if (isEach && masters !== 2) return undefined;
+  const because = `etcd in ${cluster} has ${members.length} members and the inventory has ${masters} masters; they must match, and there must be one, or at least three`;
   return preflightFailure('UnexpectedMemberCount', because, evidence);
 }
 

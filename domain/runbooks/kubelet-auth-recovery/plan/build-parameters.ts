@@ -4,10 +4,10 @@ import { isOwnSubject } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, csrPredicate, pathsOf } from '../../../cluster/kubelet/names.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { onPlatform, platformOf } from '../../../platform/index.ts';
-import { priorFaultsOf } from '../../../run/postconditions/kubelet.ts';
 import { hasPlatform, operatorsUnhealthyBeforeNode } from '../../../run/postconditions/platform.ts';
 import type { Endpoint } from '../../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret } from '../../../run/preflight/masters.ts';
+import { priorFaultsOf } from '../../../run/prior-faults.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
 import { onSingleNode } from '../../../run/single-node.ts';
 import { findAdminKubeconfig } from '../strategies/break-glass.ts';
@@ -58,7 +58,7 @@ function platformParameters({
   const before = operatorsUnhealthyBeforeNode(observation, target);
   const unwell = before.length === 0 ? {} : { unwellBefore: before };
   const isOnlyFault =
-    !priorFaultsOf(target, observation).etcdWasUnhealthy &&
+    Object.keys(priorFaultsOf(target, observation)).length === 0 &&
     observation.masters.every(({ name, node }) => name === target.name || valueOf(node)?.ready === 'True') &&
     classes.every(({ node, standing }) => node === target.name || standing === 'healthy');
   return {

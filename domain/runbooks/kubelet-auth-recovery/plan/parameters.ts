@@ -1,7 +1,7 @@
 import type { CsrPredicate } from '../../../cluster/kubelet/names.ts';
 import type { PlannedRemediator } from '../../../cluster/platform-view.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
-import type { PriorFaults } from '../../../run/postconditions/kubelet.ts';
+import type { PriorFaults } from '../../../run/prior-faults.ts';
 import type { OnSingleNode } from '../../../run/single-node.ts';
 import type { KubeletStrategy } from '../strategies/strategy.ts';
 

@@ -1,6 +1,7 @@
 import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { priorFaultRisks } from '../../../run/prior-faults.ts';
 import { kubeletDowntime } from '../../../run/single-node.ts';
 import { planSteps } from '../../../run/step.ts';
 import { stepsByStrategy } from '../steps/index.ts';
@@ -23,14 +24,16 @@ export function planRecovery(input: KubeletPlanInput): KubeletPlan {
 }
 
 function successCriteria({ pins }: KubeletPlanInput): string[] {
-  const serving = [
-    'the Lease is fresh and the Node is Ready',
-    'every manifest has a mirror pod with a matching hash and a status newer than the restart',
-    'etcd and the API server are healthy on this master',
-  ];
+  const serving = pins.cannotReport
+    ? ['the kubelet responds']
+    : [
+        'the Lease is fresh and the Node is Ready',
+        'every manifest has a mirror pod with a matching hash and a status newer than the restart',
+        'etcd and the API server are healthy on this master',
+      ];
   if (pins.rung === 'R4b') return serving;
   return [
-    `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName}), and the API server authenticates it as that identity`,
+    `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName})${pins.cannotReport ? '' : ', and the API server authenticates it as that identity'}`,
     `the kubeconfig is canonical and points to ${pins.server}`,
     ...serving,
     ...(pins.bootstrapOwed || !platformOf(pins).credentials.keepsBootstrapKubeconfig
@@ -47,6 +50,7 @@ function residualRiskOf(input: KubeletPlanInput): string[] {
   const { node, pins } = input;
   return [
     ...kubeletDowntime(pins),
+    ...priorFaultRisks(node, pins),
     ...strategyRisks(input),
     `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
     `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
@@ -79,7 +83,9 @@ function strategyRisks(input: KubeletPlanInput): string[] {
 export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPlan) {
   const { rung = 'R2b', platform } = pins;
   const restarts = steps.some(({ id }) => id === 'restart');
-  const served = `${target} is Ready and its pods are running again`;
+  const served = pins.cannotReport
+    ? `the kubelet on ${target} runs with a valid certificate`
+    : `${target} is Ready and its pods are running again`;
   return {
     title:
       rung === 'G'
@@ -96,6 +102,7 @@ export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPl
         ? ['Until cluster-admin is removed, anyone who can read the files on this node has cluster-admin.']
         : []),
       ...kubeletDowntime(pins),
+      ...priorFaultRisks(target, pins),
     ].join(' '),
     success:
       rung === 'R4b'

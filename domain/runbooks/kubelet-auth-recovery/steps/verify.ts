@@ -1,6 +1,7 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { RunParameters } from '../../../run/plan.ts';
+import { verificationTitle } from '../../../run/prior-faults.ts';
 import type { StepText } from '../../../run/step.ts';
 import { listOf } from '../../../text.ts';
 import type { KubeletStep } from '../context.ts';
@@ -17,10 +18,12 @@ export function recordsOutcome({ runId }: RunParameters, to: string): Pick<StepT
 
 export const verify: KubeletStep = {
   id: 'verify',
-  title: 'Verify that the node is healthy',
+  title: ({ pins }) => verificationTitle(pins),
   text: ({ node, pins }) => ({
-    sentence: `Verify that the node is healthy: ${node} has its own identity again and stays healthy`,
-    proof: `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
+    sentence: `${verificationTitle(pins)}: ${node} has its own identity again${pins.cannotReport ? '' : ' and stays healthy'}`,
+    proof: pins.cannotReport
+      ? 'the certificate and kubeconfig are valid, and the kubelet responds, for the soak time'
+      : `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
   }),
   script: 'observe-kubelet.sh',
   verifies: true,

@@ -155,8 +155,8 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
   ],
   ['the node’s time is invalid', 'C8', 'ailing', (kubelet) => (kubelet.nodeTime = 'yesterday')],
   ['the disk is read-only', 'C8', 'ailing', (kubelet) => (kubelet.disk.writable = false)],
-  ['the kubelet is stopped', 'C0', 'stopped', (kubelet) => (kubelet.unit.activeState = 'inactive')],
-  ['the kubelet has failed', 'C0', 'stopped', (kubelet) => (kubelet.unit.activeState = 'failed')],
+  ['the kubelet is stopped', 'C5', 'lost', (kubelet) => (kubelet.unit.activeState = 'inactive')],
+  ['the kubelet has failed', 'C5', 'lost', (kubelet) => (kubelet.unit.activeState = 'failed')],
   [
     'systemd is about to restart it',
     'C5',

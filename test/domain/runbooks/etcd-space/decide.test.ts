@@ -40,6 +40,24 @@ test('under the NOSPACE alarm, the plan has every step needed to clear it, in or
   assert.match(facts, /configmaps \(300 objects, 9 MiB\)/);
 });
 
+function fail(full: FullCluster, node: string): FullCluster {
+  viewOf(full, node).read = known({ healthy: false, detail: 'connection refused' }, '');
+  return full;
+}
+
+test('a failed member is left out, and the plan states the downtime', () => {
+  const { plan } = planOf(fail(fullCluster(), 'master-0'));
+  assert.partialDeepStrictEqual(plan.pins, { failed: ['master-0'], executor: { node: 'master-1' } });
+  assert.doesNotMatch(JSON.stringify(plan.steps), /master-0/);
+  assert.match(plan.residualRisk.join(), /etcd on master-0 has failed.*Downtime: the quorum needs every/);
+});
+
+test('a member that is only being defragmented does not count as failed', () => {
+  const full = fail(fullCluster(), 'master-0');
+  spaceOf(full, 'master-0').isDefragmenting = true;
+  assert.equal(decideSpace(full).kind, 'wait');
+});
+
 const irrelevant: [string, (full: FullCluster) => unknown][] = [
   ['a later observation with different times and less free space', (full) => later(full)],
   [
@@ -146,9 +164,9 @@ const refused: [
   ['the CORRUPT alarm is also active', 'EtcdDataCorrupt', (full) => alarm(full, 'CORRUPT')],
   ['an unknown alarm is active', 'EvidenceIncomplete', (full) => alarm(full, 'OTHER')],
   [
-    'a member fails a linearizable read',
+    'two members fail a linearizable read',
     'EtcdMemberSilent',
-    (full) => (viewOf(full, 'master-1').read = known({ healthy: false, detail: 'connection refused' }, '')),
+    (full) => each.slice(1).map((node) => fail(full, node)),
   ],
   [
     'a member could not be queried',

@@ -116,7 +116,7 @@ test('of several unhealthy nodes, the refusal is about the node that is not Read
 test('the other masters are checked before the fault class, so no fix is suggested on an unhealthy control plane', () => {
   const observation = incidentOn('master-1');
   kubeletOf(observation, 'master-1').bootstrap.accepted = 'yes';
-  masterOf(observation, 'master-0').etcd = known({ healthy: false, detail: '503' }, '');
+  masterOf(observation, 'master-0').apiServer = known({ healthy: false, detail: '503' }, '');
   const verdict = decide(observation);
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'OtherMasterUnhealthy');
 });

@@ -76,7 +76,14 @@ const refused: [string, string, Change][] = [
     'EvidenceIncomplete',
     (observation) => (masterOf(observation, 'master-1').kubelet = unknown('no marker', '', 'OutcomeUnknown')),
   ],
-  ['the kubelet is stopped', 'KubeletStopped', (_, kubelet) => (kubelet.unit.activeState = 'inactive')],
+  [
+    'the kubelet is stopped and has no kubeconfig',
+    'KubeletStopped',
+    (_, kubelet) => {
+      kubelet.unit.activeState = 'inactive';
+      kubelet.kubeconfig = { state: 'missing' };
+    },
+  ],
   [
     'the validity of the credential is unknown',
     'EvidenceIncomplete',
@@ -104,11 +111,6 @@ const refused: [string, string, Change][] = [
     'cpr cannot approve CSRs and break-glass was not requested',
     'PowersMissing',
     (observation) => observation.powers.known && (observation.powers.value.approveRequests = false),
-  ],
-  [
-    'etcd on another master is unhealthy',
-    'OtherMasterUnhealthy',
-    (observation) => (masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '')),
   ],
   [
     'the API server on another master is unhealthy',

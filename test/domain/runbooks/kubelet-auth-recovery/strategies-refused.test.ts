@@ -148,9 +148,9 @@ test('with three lost masters and no signer, the first is granted cluster-admin 
   );
 });
 
-test('no lost master is touched while etcd on another master is unhealthy', () => {
+test('no lost master is touched while the API server on another master is unhealthy', () => {
   const observation = incidentOn('master-2', incidentOn('master-1'));
-  masterOf(observation, 'master-0').etcd = known({ healthy: false, detail: '503' }, '');
+  masterOf(observation, 'master-0').apiServer = known({ healthy: false, detail: '503' }, '');
   const verdict = decide(observation);
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'OtherMasterUnhealthy');
 });

@@ -13,7 +13,14 @@ const onMaster: [string, string, (asked: RestartFixture) => unknown][] = [
     'EvidenceIncomplete',
     ({ decision }) => (decision.now = secondsAfter(decision.now, 660)),
   ],
-  ['the API is unreachable', 'ApiUnreachable', ({ observation }) => apiUnreachable(observation)],
+  [
+    'the API is unreachable, and the node is no master',
+    'ApiUnreachable',
+    ({ observation, node }) => {
+      apiUnreachable(observation);
+      node('master-1').isMaster = false;
+    },
+  ],
   ['the kubelets were not inspected', 'EvidenceIncomplete', ({ decision }) => delete decision.closer],
   ['it is cordoned', 'NodeCordoned', ({ node }) => (node('master-1').cordoned = true)],
   ['its unit is masked', 'KubeletMasked', ({ on }) => (on('master-1').unit.loadState = 'masked')],
@@ -53,10 +60,10 @@ const onMaster: [string, string, (asked: RestartFixture) => unknown][] = [
     ({ on }) => (on('master-1').process!.stuckIn = ['nfs_wait_bit_killable']),
   ],
   [
-    'etcd on another master is unhealthy',
+    'the API server on another master is unhealthy',
     'OtherMasterUnhealthy',
     ({ observation }) =>
-      (masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '')),
+      (masterOf(observation, 'master-2').apiServer = known({ healthy: false, detail: '503' }, '')),
   ],
   [
     'the remediators cannot be read',
