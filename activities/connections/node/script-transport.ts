@@ -164,5 +164,13 @@ function refusal(
   where: string,
   { error = 'no reason given', unbegun }: Record<string, string>,
 ): Error {
-  return failure(errorTypes[verdict], where + error, unbegun === 'yes' ? { unbegun: true } : undefined);
+  // Otherwise the cause would come last, after the shell's line number and command.
+  const cause = /^line \d+: .*No space left on device/s.test(error)
+    ? 'a disk is full (see `df -h /var/lib /etc`): '
+    : '';
+  return failure(
+    errorTypes[verdict],
+    where + cause + error,
+    unbegun === 'yes' ? { unbegun: true } : undefined,
+  );
 }

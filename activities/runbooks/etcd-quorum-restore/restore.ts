@@ -140,6 +140,8 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
       sentence: `etcd on ${pins.first} has a leader but rejects writes because of the ${listOf(alarms)} alarm.`,
     };
   await until('for the API to respond', () => readFromEtcd(context));
+  // The controller manager and the scheduler may have exited again while the API server was starting.
+  await wakeControlPlane(context);
   let firstRevision: number | undefined;
   // API servers renew their own leases every ten seconds.
   await until('for etcd to commit a write', async () => {

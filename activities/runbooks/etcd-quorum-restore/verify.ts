@@ -145,7 +145,8 @@ export async function verifyPlatformRestored(
   { soakMs, timeoutMs }: SoakTimes,
 ): Promise<{ proofs: string[]; notReady: string[] }> {
   const { proofs, notReady } = await waitUntilStable(
-    async () => verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal)),
+    async () =>
+      verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal, { withHosts: true })),
     notYetHealthy,
     { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the control plane to settle' },
   );

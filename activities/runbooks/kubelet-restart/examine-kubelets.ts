@@ -36,8 +36,7 @@ const runtimeStates = ['answers', 'silent', 'stopped'] as const;
 
 /**
  * Inspects the given node, or else every master and the worker nodes that are not Ready. If the Nodes cannot be read,
- * readiness and cordon state are unknown, so every kubelet is reported as unknown, unless the API is down: a master's
- * kubelet may be the reason. Throws only if the signal aborts.
+ * the masters are still inspected, because a kubelet may be the reason. Throws only if the signal aborts.
  */
 export async function examineKubelets(
   registry: ClusterRegistry,
@@ -47,16 +46,6 @@ export async function examineKubelets(
   const masters = Object.keys(access.cluster.masters);
   const nodes = await readingOf(readNodes(access, node), 'GET nodes');
   access.signal.throwIfAborted();
-  if (!nodes.known && nodes.cause === 'ApiForbidden') {
-    const unknownNode = (name: string): InspectedNode => ({
-      name,
-      isMaster: masters.includes(name),
-      cordoned: false,
-      ready: 'Unknown',
-      kubelet: nodes,
-    });
-    return { nodes: (node === undefined ? masters : [node]).map(unknownNode), notExamined: 0 };
-  }
   const objects = new Map(
     (nodes.known ? nodes.value : []).map((object) => [object.metadata?.name ?? '', object]),
   );
@@ -79,7 +68,11 @@ export async function examineKubelets(
   });
   const examined = await Promise.all(inspections);
   access.signal.throwIfAborted();
-  return { nodes: examined, notExamined: node === undefined ? Math.max(workers.length - MAX_WORKERS, 0) : 0 };
+  return {
+    ...(!nodes.known && { nodesUnread: nodes }),
+    nodes: examined,
+    notExamined: node === undefined ? Math.max(workers.length - MAX_WORKERS, 0) : 0,
+  };
 }
 
 /** Returns an empty list if the given node does not exist. */

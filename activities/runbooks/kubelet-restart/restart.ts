@@ -45,7 +45,8 @@ export async function restartRuntime(
   { attempt, hang = '', ...run }: RestartInput,
 ): Promise<ActivityResult> {
   const args = [String(attempt), await checkOtherMasters(access, run), hang];
-  if (run.failedMasters && (await isMemberServing(access, run.node))) args.push('keep-etcd');
+  if ((run.failedMasters ?? run.cannotReport) && (await isMemberServing(access, run.node)))
+    args.push('keep-etcd');
   reportWaiting([`for the container runtime on ${run.node} to respond`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,

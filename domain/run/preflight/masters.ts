@@ -33,9 +33,10 @@ export function checkOtherMasters({
   const { masters } = observation;
   const { failedMasters = [], cannotReport } = priorFaults;
   const isApiDown = cannotReport && !observation.api.known;
-  // A member that is down can neither list its peers nor be lost to them.
-  const isDown = cannotReport && valueOf(target.etcd)?.healthy === false;
-  if (masters.length < minMasters && !isDown && !isCompleteInventory(observation)) {
+  // A member cannot list its peers while it is down, or its certificates are expired.
+  const isUncounted =
+    cannotReport && !target.member?.members.known && unlistedMasters(observation).length === 0;
+  if (masters.length < minMasters && !isUncounted && !isCompleteInventory(observation)) {
     const names = masters.map(({ name }) => name).join(', ');
     return preflightFailure(
       'OtherMasterUnknown',

@@ -1,5 +1,6 @@
 import type { Observation } from '../../cluster/observation.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
+import { mainContainerOf, respondsLocally } from '../../diagnosis/programs.ts';
 import { workersNotReady } from '../../run/postconditions/platform.ts';
 import {
   evaluatePostconditions,
@@ -104,6 +105,7 @@ export function verifyOperatorsSettled(
           .map(({ name }) => `the member on ${name} is not healthy`),
       ),
     },
+    ...schedulerRuns(observation),
   ]);
   return {
     proofs: [...proofs, ...own.proofs],
@@ -129,4 +131,19 @@ function listFault(
   if (revision < expected) return `the revision was not bumped: etcd is at ${revision}, behind ${expected}`;
   if (compared === 0) return 'etcd contains no objects';
   return differing === 0 ? undefined : `${differing} of ${compared} objects differ (${examples.join(', ')})`;
+}
+
+/** It can still be in its back-off when everything else works. Without evidence, nothing is claimed. */
+function schedulerRuns({ masters }: Observation): Postcondition[] {
+  const probes = masters.flatMap(
+    (master) =>
+      mainContainerOf(master, 'kube-scheduler')?.running ?? respondsLocally(master, 'kube-scheduler') ?? [],
+  );
+  if (probes.length === 0) return [];
+  return [
+    {
+      claim: 'a scheduler is running',
+      fault: probes.includes(true) ? undefined : 'it is down on every master',
+    },
+  ];
 }

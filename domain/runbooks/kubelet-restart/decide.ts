@@ -1,6 +1,6 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
-import { evidenceFrom, type Unknown, valueOf } from '../../cluster/reading.ts';
+import { evidenceFrom, factOf, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from '../../run/preflight/masters.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { priorFaultRisks, priorFaultsOf } from '../../run/prior-faults.ts';
-import { firstPreflightFailure } from '../../run/refusals.ts';
+import { firstPreflightFailure, preflightFailure } from '../../run/refusals.ts';
 import type { RecoveryRequest } from '../../run/run.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { kubeletDowntime, onSingleNode } from '../../run/single-node.ts';
@@ -49,15 +49,30 @@ export interface KubeletRestartDecision extends DecisionInput {
  * Checks 5 and 7 allow for the plan's `PriorFaults`.
  */
 export function decideKubeletRestart(input: KubeletRestartDecision): Decision<KubeletRestartPlan> {
-  const { closer, request, observation } = input;
-  // The API server is one of the kubelet's pods, so a master's repair must not depend on it.
-  const noApi = checkApiReachable(observation);
-  if (noApi && !closer?.nodes.some((one) => one.isMaster && isStalled(one))) return refuseFor(noApi);
+  const { closer, request } = input;
+  const failure = checkApi(input);
+  if (failure) return refuseFor(failure);
   if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
   if ('kind' in chosen) return chosen;
   const verdicts = chosen.map((node) => evaluateNode(node, input));
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
+}
+
+/** The API server is one of the kubelet's pods, so a master's repair must not depend on it. */
+function checkApi({
+  observation,
+  closer,
+}: KubeletRestartDecision): KubeletRestartPreflightFailure | undefined {
+  const { nodes = [], nodesUnread } = closer ?? {};
+  const failure = checkApiReachable(observation);
+  if (failure) return nodes.some((one) => one.isMaster && isStalled(one)) ? undefined : failure;
+  return (
+    nodesUnread &&
+    preflightFailure('EvidenceIncomplete', 'could not read the Nodes', [
+      factOf(nodesUnread, 'Nodes', () => ''),
+    ])
+  );
 }
 
 function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decision<KubeletRestartPlan> {

@@ -1,5 +1,5 @@
 import type { ApiFaults, KubeletUnit } from '../../cluster/kubelet/evidence.ts';
-import { type Evidence, evidenceFrom, type Reading } from '../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, type Reading, type Unknown } from '../../cluster/reading.ts';
 import { sizeOf } from '../../text.ts';
 
 /**
@@ -7,6 +7,8 @@ import { sizeOf } from '../../text.ts';
  * all masters plus the worker nodes that are not Ready.
  */
 export interface KubeletsInspection {
+  /** If set, it is unknown which nodes are Ready or cordoned, and no worker node was inspected. */
+  nodesUnread?: Unknown;
   nodes: InspectedNode[];
   /** Worker nodes that are not Ready and were skipped because there are too many for one observation. */
   notExamined: number;

@@ -57,7 +57,7 @@ async function failsAt(
   const call = await prepare(on);
   const before = seen(on);
   failWithFullDisk(on, command);
-  await assert.rejects(run(on, call), /No space left on device/);
+  await assert.rejects(run(on, call), /a disk is full .*No space left on device/);
   const middle = seen(on);
   rmSync(join(on.root, 'fake/die'));
   await run(on, call);

@@ -71,10 +71,16 @@ test('the check before a restart makes the same distinction', () => {
   assert.match(checkBeforeRestart(incomplete, node) ?? '', /master-0, master-1, master-2/);
 });
 
-test('the only kubelet is restarted although its etcd and the API are down', async () => {
-  const verdict = await restartVerdict({ [node]: { hangs: 'kubelet' } }, ({ observation }) => {
-    listOnly(apiUnreachable(observation), node);
-    masterOf(observation, node).etcd = known({ healthy: false, detail: 'connection refused' }, '');
-  });
+test('the only runtime is restarted although expired certificates hide the API and the member list', async () => {
+  const verdict = await restartVerdict({ [node]: { hangs: 'runtime' } }, ({ observation }) =>
+    memberIsSilent(apiUnreachable(observation), node),
+  );
   assert.equal(verdict.kind, 'proceed', verdict.because);
+});
+
+test('a member that lists others shows an incomplete inventory, even without the API', async () => {
+  const verdict = await restartVerdict({ [node]: { hangs: 'runtime' } }, ({ observation }) =>
+    listOnly(apiUnreachable(observation), node),
+  );
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'OtherMasterUnknown');
 });

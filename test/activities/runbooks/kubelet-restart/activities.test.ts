@@ -83,17 +83,14 @@ describe('examineKubelets', () => {
     assert.deepEqual([seen.nodes.length, seen.notExamined], [2 + 8, 3]);
   });
 
-  it('reports every kubelet as unknown while the API cannot list Nodes', async (t) => {
+  it('inspects the masters while the API cannot list Nodes, and says so', async (t) => {
     const { access, clusterAccess, called } = await clusterOf(t, 'silent');
-    const { nodes: seen } = await examineKubelets(access, clusterAccess, { cluster: 'fake' });
+    const { nodesUnread } = await examineKubelets(access, clusterAccess, { cluster: 'fake' });
+    assert.equal(nodesUnread?.source, 'GET nodes');
     assert.deepEqual(
-      seen.map(({ name, kubelet }) => [name, kubelet.known]),
-      [
-        ['master-0', false],
-        ['master-1', false],
-      ],
+      called.map(({ node }) => node),
+      ['master-0', 'master-1'],
     );
-    assert.deepEqual(called, []);
   });
 
   it('examines only the named node, Ready or not', async (t) => {
@@ -114,12 +111,13 @@ describe('restarting a master’s kubelet', () => {
   async function healthArgument(
     t: TestContext,
     output: Record<string, string> | Error,
+    failedMasters: string[] = [],
   ): Promise<string | undefined> {
     const { clusterAccess, called } = await clusterOf(t, [], ({ script }) => {
       if (script === 'restart-stalled-kubelet.sh') return Promise.resolve(restarted);
       return output instanceof Error ? Promise.reject(output) : Promise.resolve(healthyOutput(output));
     });
-    const { sentence } = await restartStalledKubelet(clusterAccess, run);
+    const { sentence } = await restartStalledKubelet(clusterAccess, { ...run, failedMasters });
     assert.match(sentence, /stack traces of the hung kubelet are in the journal/);
     return called.find(({ script }) => script === 'restart-stalled-kubelet.sh')?.args?.[2];
   }
@@ -128,6 +126,12 @@ describe('restarting a master’s kubelet', () => {
     const { clusterAccess, called } = await clusterOf(t, []);
     await assert.rejects(restartRuntime(clusterAccess, run));
     assert.match(called.at(-1)?.args?.[2] ?? '', /could not check the health of master-1/);
+  });
+
+  it('skips only the masters that the plan lists as failed', async (t) => {
+    const down = { 'health.etcd.code': '000 exit 28' };
+    assert.equal(await healthArgument(t, down, ['master-1']), 'well');
+    assert.match((await healthArgument(t, down, ['master-2']))!, /master-1 is not healthy/);
   });
 
   it('passes the health of the other masters to the script', async (t) => {

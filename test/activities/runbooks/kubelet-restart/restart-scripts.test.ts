@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { utimesSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import type { ApplicationFailure } from '@temporalio/common';
 import { fails } from '../../support/failures.ts';
@@ -17,6 +19,8 @@ const restart = (on: StalledNode, attempt = '1', others = 'well') =>
   on.run('restart-stalled-kubelet.sh', attempt, others);
 const restartRuntime = (on: StalledNode, attempt = '1', others = 'well') =>
   on.run('restart-runtime.sh', attempt, others);
+
+const restartKeepingEtcd = (on: StalledNode) => on.run('restart-runtime.sh', '1', 'well', '', 'keep-etcd');
 
 /** Asserts that the script refuses, and that no attempt has changed anything. */
 async function refuses(
@@ -160,6 +164,23 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     assert.deepEqual([output['changed'], output['unit']], ['yes', 'crio']);
     assert.equal((await restartRuntime(on))['changed'], 'no');
     assert.deepEqual(on.systemctlCalls(), ['systemctl restart --no-block crio']);
+  });
+
+  it('keeps a member that the quorum needs from being restarted for a changed manifest', async (t) => {
+    const on = await stalledNode(t, runtimeHung);
+    const [manifest, starts] = [
+      'etc/kubernetes/manifests/etcd-pod.yaml',
+      'var/lib/kubelet/pods/1/containers/etcd',
+    ];
+    const touch = (path: string, time: number) => utimesSync(join(on.root, path), time, time);
+    on.write(manifest, '{}');
+    touch(manifest, 2000);
+    await refuses(on, /may have changed since etcd started/, restartKeepingEtcd);
+    on.write(`${starts}/1`, '');
+    touch(starts, 1000);
+    await refuses(on, /may have changed since etcd started/, restartKeepingEtcd);
+    touch(starts, 3000);
+    assert.equal((await restartKeepingEtcd(on))['changed'], 'yes');
   });
 
   it('keeps waiting while systemd stops a runtime that has closed its socket', async (t) => {

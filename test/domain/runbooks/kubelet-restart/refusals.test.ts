@@ -22,6 +22,11 @@ const onMaster: [string, string, (asked: RestartFixture) => unknown][] = [
     },
   ],
   ['the kubelets were not inspected', 'EvidenceIncomplete', ({ decision }) => delete decision.closer],
+  [
+    'it may be cordoned',
+    'EvidenceIncomplete',
+    ({ closer }) => (closer.nodesUnread = unknown('403', 'GET nodes')),
+  ],
   ['it is cordoned', 'NodeCordoned', ({ node }) => (node('master-1').cordoned = true)],
   ['its unit is masked', 'KubeletMasked', ({ on }) => (on('master-1').unit.loadState = 'masked')],
   [

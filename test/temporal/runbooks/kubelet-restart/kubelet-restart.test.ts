@@ -121,7 +121,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     const run = await restart('refused');
     const { outcome } = await untilFinished(run);
     assert.deepEqual([outcome.status, outcome.reason], ['refused', 'CertificateUnusable']);
-    assert.match(outcome.handOver ?? '', /`systemctl start kubelet`.*`cpr recover`/);
+    assert.match(outcome.handOver ?? '', /`cpr recover` without options/);
     await recordHistory(run, 'restart-refused');
   });
 
