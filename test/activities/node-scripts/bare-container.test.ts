@@ -36,7 +36,7 @@ const cases: [what: string, stderr: string, code: number, forwarded: string][] =
 for (const [what, stderr, code, forwarded] of cases)
   test(`container::exec_without_shell reports ${what}`, () => {
     const script = `${library}\ncontainer::crictl() { echo out; echo "$SAID" >&2; return 1; }\ncontainer::exec_without_shell id 5 etcdctl`;
-    const result = spawnSync('bash', ['-uc', script], {
+    const result = spawnSync('bash', ['--norc', '-uc', script], {
       env: { ...process.env, SAID: stderr },
       encoding: 'utf8',
     });

@@ -34,15 +34,15 @@ test('if the node is repaired manually after approval, the run resolves without 
     await assertNothingDone(since);
   }));
 
-test('if another master fails after approval, the run refuses without changes', () =>
+test('if another master fails after approval, the approval no longer counts', () =>
   whileBroken(fixture.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, since } = await approvedAndHeld('master-2');
     await withFault(fixture.lab, 'etcd-member-stopped', 'master-2', async () => {
       shim.release();
-      const { outcome } = await waitForResult(recovery);
-      assert.equal(outcome.reason, 'OtherMasterUnhealthy', outcome.sentence);
-      assert.match(outcome.evidence.map(({ fact }) => fact).join(), /master-2/);
-      assert.equal(outcome.votes.length, 1, 'the outcome still records the approval');
+      const { gate, plan } = await untilApprovalRequest(recovery, 'plan-2');
+      assert.deepEqual(gate?.votes, []);
+      assert.match(plan!.residualRisk.join(), /etcd on master-2 is not healthy/);
+      await fixture.endRecovery();
     });
     await assertNothingDone(since);
     assert.deepEqual(await kubeletStarts(fixture.lab, node, since), []);

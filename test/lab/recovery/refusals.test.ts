@@ -29,10 +29,10 @@ test('on a node whose kubelet is anonymous', (t) =>
 
     await also('the run is refused while SSH is closed', 'ssh-closed', node, 'NodeUnreachable');
     await also(
-      'the run is refused while etcd on another master is down',
-      'etcd-member-stopped',
+      'the run is refused while another master is unreachable',
+      'ssh-closed',
       'master-2',
-      'OtherMasterUnhealthy',
+      'OtherMasterUnknown',
     );
     await t.test('the run is refused if two CSRs match', () =>
       withFault(fixture.lab, 'rival-csr', node, async () => {

@@ -99,6 +99,11 @@ const cases: Partial<Record<RunbookName, Record<string, Case>>> = {
       faults: { 'etcd-full': [0] },
       effects: ['snapshot through master-0', 'compact', ...on([1, 2, 3, 4, 0], 'defragment'), 'disarm'],
     },
+    'leaves out a failed member': {
+      faults: { 'etcd-full': [0], 'etcd-data-lost': [4] },
+      effects: ['snapshot through master-0', 'compact', ...on([1, 2, 3, 0], 'defragment'), 'disarm'],
+      faultsRemain: true,
+    },
     'refuses while three of five are off': {
       faults: { 'etcd-full': [0], 'node-off': [2, 3, 4] },
       refusal: 'EvidenceIncomplete',

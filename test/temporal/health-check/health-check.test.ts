@@ -133,7 +133,7 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
 
   it('starts nothing that would be refused, and reports why', async () => {
     const { cluster } = recoveries.host(brokenCluster('unsafe'));
-    nodeIn(cluster, 'master-2').etcdHealthy = false;
+    nodeIn(cluster, 'master-2').apiServerHealthy = false;
     const result = await check('unsafe');
     assert.equal(result.recovery, undefined);
     assert.match(result.notProposed ?? '', /master-2/);

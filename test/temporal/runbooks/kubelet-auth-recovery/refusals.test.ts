@@ -19,11 +19,10 @@ const refusals: [string, string, Change][] = [
     'NodeUnreachable',
     (cluster) => (nodeIn(cluster, node).sshReachable = false),
   ],
-  ['its kubelet is stopped', 'KubeletStopped', (cluster) => (nodeIn(cluster, node).kubeletActive = false)],
   [
-    "another master's etcd is unhealthy",
-    'OtherMasterUnhealthy',
-    (cluster) => (nodeIn(cluster, 'master-2').etcdHealthy = false),
+    'its kubelet is only stopped',
+    'KubeletStopped',
+    (cluster) => Object.assign(nodeIn(cluster, node), { kubeletActive: false, certificate: 'present' }),
   ],
   [
     "another master's API server is unhealthy",
