@@ -39,9 +39,11 @@ interface QueriedMaster {
   view: MemberView;
 }
 
-/** The masters that were reached, and whose member does not respond. */
+/** The masters that were reached, and whose member does not respond. A refused connection shows only in `etcd`. */
 export function failedMembersOf({ masters }: Observation): string[] {
-  return masters.filter(({ member }) => valueOf(member?.read)?.healthy === false).map(({ name }) => name);
+  return masters
+    .filter(({ member, etcd }) => (valueOf(member?.read) ?? valueOf(etcd))?.healthy === false)
+    .map(({ name }) => name);
 }
 
 /** Every master has a voter in the same cluster, or one that is known to have failed. There are no other members. */

@@ -52,6 +52,14 @@ test('a failed member is left out, and the plan states the downtime', () => {
   assert.match(plan.residualRisk.join(), /etcd on master-0 has failed.*Downtime: the quorum needs every/);
 });
 
+test('a member whose port is closed counts as failed, but not one that could only not be queried', () => {
+  const full = fullCluster();
+  viewOf(full, 'master-2').read = unknown('connection refused', '');
+  assert.partialDeepStrictEqual(decideSpace(full), { reason: 'EvidenceIncomplete' });
+  full.observation.masters[2]!.etcd = known({ healthy: false, detail: 'connection refused' }, '');
+  assert.partialDeepStrictEqual(planOf(full).plan.pins, { failed: ['master-2'] });
+});
+
 test('a member that is only being defragmented does not count as failed', () => {
   const full = fail(fullCluster(), 'master-0');
   spaceOf(full, 'master-0').isDefragmenting = true;
