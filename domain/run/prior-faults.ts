@@ -38,9 +38,8 @@ function ownFaultsOf(target: MasterObservation, observation: Observation): Prior
   if (!hasFailedMember(target)) return {};
   if (!platformOf(observation).members.apiServerUsesLocalMember) return { etcdWasUnhealthy: true };
   // After a reboot, no container runs, and the member is only waiting for the kubelet.
-  const hasStartedPods =
-    valueOf(target.programs)?.containers?.some(({ running }) => running) ??
-    valueOf(target.kubelet)?.runtime === 'silent';
+  const { manifests = [], runtime } = valueOf(target.kubelet) ?? {};
+  const hasStartedPods = runtime === 'silent' || manifests.some(({ runningHash }) => runningHash);
   return hasStartedPods ? { cannotReport: true } : {};
 }
 

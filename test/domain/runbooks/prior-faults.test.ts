@@ -3,11 +3,13 @@ import { test } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { priorFaultsOf } from '../../../domain/run/prior-faults.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { remainingEtcdFault } from '../../../domain/runbooks/control-plane-certificates/remaining-fault.ts';
 import { checkBeforeRestart } from '../../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
 import { decide } from '../../support/decisions.ts';
 import { fullCluster } from '../../support/etcd/space.ts';
+import { withKubeadmKubelets } from '../../support/kubelet/kubeadm.ts';
 import { restartPlanIn, restartVerdict } from '../../support/kubelet/stalls.ts';
 import {
   apiUnreachable,
@@ -62,6 +64,16 @@ test('beside a kubelet without a certificate, only the hung runtime is restarted
     restartPlanIn(verdict).steps.map(({ id }) => id),
     ['keep-traces', 'restart-runtime', 'verify'],
   );
+});
+
+test('a kubeadm master without its member cannot report, unless that only waits for the kubelet', () => {
+  const observation = failMembers(withKubeadmKubelets(incidentOn('master-1')), 'master-1');
+  const master = masterOf(observation, 'master-1');
+  // Only a diagnosis reads the containers.
+  delete master.programs;
+  assert.deepEqual(priorFaultsOf(master, observation), { cannotReport: true });
+  for (const manifest of kubeletOf(observation, 'master-1').manifests) delete manifest.runningHash;
+  assert.deepEqual(priorFaultsOf(master, observation), {});
 });
 
 const otherFaults: Record<string, () => Observation> = {

@@ -68,6 +68,14 @@ kubelet_api::test_certificate() {
     esac
 }
 
+# An API server whose only etcd member is down cannot read a Node, but still authenticates. That member's repair needs
+# the kubelet.
+# Arguments: PEM
+kubelet_api::is_accepted_without_etcd() {
+    ! curl -q -gfsk --noproxy '*' -m 3 -o /dev/null "$ETCD_READYZ_URL" &&
+        [ "$(kubelet_api::test_certificate "$1")" = yes ]
+}
+
 # Succeeds if the certificate names this node and has not expired.
 # Arguments: CERTIFICATE
 kubelet_api::is_valid_node_certificate() {
@@ -97,7 +105,7 @@ kubelet_api::verify_certificate() {
         cpr::refuse "the API server does not accept the certificate in $shown as $NODE: HTTP $status for its own Node"
         ;;
     *)
-        if platform::own_api_would_accept "$1"; then
+        if platform::own_api_would_accept "$1" || kubelet_api::is_accepted_without_etcd "$1"; then
             return 0
         fi
         cpr::abort unknown "could not query the API server with $shown: HTTP $status"

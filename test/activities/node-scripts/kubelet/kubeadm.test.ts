@@ -77,6 +77,17 @@ async function sign(on: FakeNode, approved = on.has(conf) ? hash(on.read(conf)) 
 const observe = async (on: FakeNode) => (await observeNode(on.transport, node, {})).kubelet;
 
 describe('signing a kubelet certificate on a kubeadm master', { concurrency: 2 }, () => {
+  it('needs only authentication from an API server whose etcd member is down', async (t) => {
+    const on = await master(t);
+    for (const file of ['http-6443', 'api-without-etcd']) on.write(`fake/${file}`, 'ok');
+    await assert.rejects(sign(on), /could not query/);
+    on.write('fake/accepted-certificates', 'any\n');
+    on.write('fake/http-2381', 'ok');
+    await assert.rejects(sign(on), /could not query/);
+    on.remove('fake/http-2381');
+    assert.equal((await sign(on))['changed'], 'yes');
+  });
+
   it('signs once, for no longer than the CA lasts, and leaves a correct kubelet.conf alone', async (t) => {
     const on = await master(t, 100);
     const before = on.read(conf);
