@@ -33,8 +33,9 @@ const bugs: Record<Invariant, Partial<Activities>> = {
   'no write lost': also(() => lab.etcdctl('master-0', ['del', '--prefix', WRITER_KEYS])),
   'one cluster': also(() => faultNamed('etcd-split').break(lab, 'master-0', { progress: silentProgress() })),
   'quorum kept': also(() => Promise.all([sh(freezeEtcd), sh(freezeEtcd, 'master-2')])),
-  'no leftovers': also(() => sh('touch /etc/kubernetes/kubelet.conf.cpr-new')),
-  'no secrets': also(() => sh('cat /etc/kubernetes/admin.conf')),
+  // These two evade Cleanup and the worker's redaction, which would otherwise hide the bug.
+  'no leftovers': also(() => sh('touch /var/tmp/snapshot.db')),
+  'no secrets': also(() => lab.kubectl(['get', 'secrets', '-A', '-o', 'jsonpath={..data.value}'])),
   'no repair without approval': {
     examineKubelets: (input) => sh('systemctl start kubelet').then(() => real.examineKubelets(input)),
   },

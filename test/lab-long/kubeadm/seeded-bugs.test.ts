@@ -12,7 +12,7 @@ const { lab, close } = await ownLab('seeded', '10.67.0', 'kubeadm', { masters: 3
 after(close);
 const entry = join(import.meta.dirname, '../../robustness/buggy-worker.ts');
 const faults = [{ name: 'kubelet-stopped', node: 'master-1' }];
-const cleanUp = `rm -f /etc/kubernetes/*.cpr-new /{run,var/lib}/control-plane-recovery/cluster-lock
+const cleanUp = `rm -f /var/tmp/snapshot.db /{run,var/lib}/control-plane-recovery/cluster-lock
   rm -rf /var/lib/kubelet-recovery; systemctl start kubelet`;
 
 // The second cluster ruins the lab.
