@@ -1,7 +1,8 @@
-# restart-runtime.sh NODE ATTEMPT OTHERS [HANG [keep-etcd]]: restarts a hung container runtime or starts a stopped one,
-# at most once per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. Refuses if containers
-# would be killed. HANG is from examine-kubelet.sh. With `keep-etcd`, the quorum may depend on this node's member.
-# uses: kubelet-stalled
+# restart-runtime.sh NODE ATTEMPT OTHERS [HANG [ETCD]]: restarts a hung container runtime or starts a stopped one, at
+# most once per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. Refuses if containers
+# would be killed. HANG is from examine-kubelet.sh. If the cluster has another fault, ETCD is `keep-etcd` for a member
+# that the quorum may need, or `start-etcd` for one that is down.
+# uses: kubelet-stalled restart
 
 NODE=$1
 attempt=$2
@@ -82,6 +83,9 @@ if ! systemd::is_stopped; then
 fi
 [ "$others" = well ] || cpr::refuse "$others"
 etcd::refuse_empty_start
+if [ "${5:-}" = start-etcd ]; then
+    restart::require_safe_etcd
+fi
 # The kubelet applies a changed manifest as soon as the runtime responds. It creates a file in this directory for each
 # container that it starts.
 if [ "${5:-}" = keep-etcd ]; then

@@ -2,7 +2,7 @@
 # at most once per ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. HANG is from
 # examine-kubelet.sh. With `without-api`, the plan expects that the kubelet cannot reach the API yet.
 # The InvocationID is recorded first. A different one means that the kubelet has been started since.
-# uses: kubelet-stalled
+# uses: kubelet-stalled restart
 
 NODE=$1
 attempt=$2
@@ -51,7 +51,9 @@ if [ $ended = no ]; then
     [ "$others" = well ] || cpr::refuse "$others"
     etcd::refuse_empty_start
 fi
-if [ $ended = no ] && [ "${5:-}" != without-api ]; then
+if [ $ended = no ] && [ "${5:-}" = without-api ]; then
+    restart::require_safe_etcd
+elif [ $ended = no ]; then
     stalled::test_api_access
     case $ACCEPTED in
     yes) ;;

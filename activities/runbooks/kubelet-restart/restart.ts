@@ -45,8 +45,8 @@ export async function restartRuntime(
   { attempt, hang = '', ...run }: RestartInput,
 ): Promise<ActivityResult> {
   const args = [String(attempt), await checkOtherMasters(access, run), hang];
-  if ((run.failedMasters ?? run.cannotReport) && (await isMemberServing(access, run.node)))
-    args.push('keep-etcd');
+  if (run.failedMasters ?? run.cannotReport)
+    args.push((await isMemberServing(access, run.node)) ? 'keep-etcd' : 'start-etcd');
   reportWaiting([`for the container runtime on ${run.node} to respond`]);
   const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
@@ -81,8 +81,8 @@ export async function restartStalledKubelet(
 
 /**
  * Returns `well`, or why this master must not be touched: all other masters must be healthy, except those that
- * the plan lists. Worker nodes are exempt.
- * The script makes the decision, because only the node has a record of what an earlier attempt started.
+ * the plan lists. Worker nodes are exempt. The script makes the decision, because only the node has a record of what an
+ * earlier attempt started.
  */
 async function checkOtherMasters(
   { cluster, transport, signal }: ClusterAccess,

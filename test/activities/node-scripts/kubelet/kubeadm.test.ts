@@ -76,6 +76,15 @@ async function sign(on: FakeNode, approved = on.has(conf) ? hash(on.read(conf)) 
 
 const observe = async (on: FakeNode) => (await observeNode(on.transport, node, {})).kubelet;
 
+it('no kubelet is started during an outage if etcd would drop its other members', async (t) => {
+  const on = await master(t);
+  on.write('etc/kubernetes/manifests/etcd.yaml', manifest('data-dir=/srv/etcd', 'force-new-cluster=true'));
+  await assert.rejects(
+    run(on, 'restart-stalled-kubelet.sh', '1', 'well', '', 'without-api'),
+    /has --force-new-cluster/,
+  );
+});
+
 describe('signing a kubelet certificate on a kubeadm master', { concurrency: 2 }, () => {
   it('needs only authentication from an API server whose etcd member is down', async (t) => {
     const on = await master(t);
