@@ -1,6 +1,6 @@
 import type { KubeletEvidence } from '../../domain/cluster/kubelet/evidence.ts';
-import { onPlatform } from '../../domain/platform/index.ts';
-import type { RunRef } from '../../domain/run/activities.ts';
+import { onPlatform, platformOf } from '../../domain/platform/index.ts';
+import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
 import type { VerificationObservation } from '../../domain/run/postconditions/kubelet.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import type { PriorFaults } from '../../domain/run/prior-faults.ts';
@@ -17,6 +17,7 @@ import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { listMirrorPods } from '../connections/objects/reads.ts';
+import { watchForEtcdFault } from '../etcd/hidden-fault.ts';
 import { failure, messageOf } from '../failure.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 import { observeNode } from './observe-kubelet.ts';
@@ -39,7 +40,7 @@ export interface VerifyInput extends Omit<RunRef, 'scripts'>, PriorFaults {
 
 export type VerificationLevel = 'recovered' | 'graduated' | 'serving';
 
-export interface VerifyResult {
+export interface VerifyResult extends Pick<ActivityResult, 'remainingFault'> {
   /** One sentence per verified condition. */
   proofs: string[];
   evidence: KubeletEvidence;
@@ -62,22 +63,30 @@ export async function verifyKubeletRecovery(
   const criteria: Criteria = {
     verify: (observed, apiAheadMs) =>
       verifiers[input.stage](observed, { ...input, ...onPlatform(cluster), apiAheadMs }),
+    verifyOnNode: (observed) =>
+      verifiers[input.stage](observed, { ...input, ...onPlatform(cluster), cannotReport: true }),
     lacksIdentity: ({ clientCertificate, nodeTime }) =>
       input.stage !== 'serving' && certificateFault(clientCertificate, input.node, nodeTime) !== undefined,
   };
   const access = { cluster, transport, signal };
-  const { proofs, kubelet } = await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, criteria);
-  return { proofs, evidence: kubelet! };
+  const { proofs, kubelet, remainingFault } = await waitUntilVerified(
+    access,
+    { ...input, pollMs: POLL_MS },
+    criteria,
+  );
+  return { proofs, evidence: kubelet!, ...(remainingFault && { remainingFault }) };
 }
 
 export interface Criteria {
   /** `apiAheadMs`: API server time minus node time. */
   verify: (observed: VerificationObservation, apiAheadMs: number) => VerificationResult;
+  /** Replaces `verify` if the repair reveals an etcd fault, which keeps the kubelet's own API server down. */
+  verifyOnNode: (observed: VerificationObservation) => VerificationResult;
   /** Whether a timeout is reported as `IdentityMissing` rather than `NotYetHealthy`. */
   lacksIdentity?: (kubelet: KubeletEvidence) => boolean;
 }
 
-interface CheckResult extends VerificationResult {
+interface CheckResult extends VerificationResult, Pick<ActivityResult, 'remainingFault'> {
   /** Absent if the check failed, in which case `missing` is not empty. */
   kubelet?: KubeletEvidence;
 }
@@ -86,9 +95,13 @@ interface CheckResult extends VerificationResult {
 export function waitUntilVerified(
   access: ClusterAccess,
   { node, runId, ...timing }: Omit<RunRef, 'scripts'> & { soakMs: number; timeoutMs: number; pollMs: number },
-  { verify, lacksIdentity }: Criteria,
+  { verify, verifyOnNode, lacksIdentity }: Criteria,
 ): Promise<CheckResult> {
-  const { transport, signal } = access;
+  const { cluster, transport, signal } = access;
+  const needsOwnMember =
+    platformOf(cluster).members.apiServerUsesLocalMember && Object.hasOwn(cluster.masters, node);
+  const findEtcdFault = watchForEtcdFault(access, [node]);
+  let remainingFault: string | undefined;
   const checkOnce = async (api: Kubernetes): Promise<CheckResult> => {
     try {
       const requestedAt = Date.now();
@@ -100,7 +113,11 @@ export function waitUntilVerified(
       const { kubelet } = seen;
       // The node's clock was read after ours, so the kubelet's start time may be underestimated, never overestimated.
       const apiAheadMs = requestedAt + api.clockOffsetMs() - Date.parse(kubelet.nodeTime);
-      return { ...verify({ ...seen, node: status, mirrorPods: parseMirrorPods(pods) }, apiAheadMs), kubelet };
+      const observed = { ...seen, node: status, mirrorPods: parseMirrorPods(pods) };
+      const result = verify(observed, apiAheadMs);
+      const mayBeHidden = needsOwnMember && result.missing.length > 0 && !seen.etcd.healthy;
+      remainingFault = mayBeHidden ? (remainingFault ?? (await findEtcdFault())) : undefined;
+      return remainingFault ? { ...verifyOnNode(observed), kubelet, remainingFault } : { ...result, kubelet };
     } catch (error) {
       signal.throwIfAborted();
       return { proofs: [], missing: [messageOf(error)] };

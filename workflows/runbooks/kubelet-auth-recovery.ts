@@ -65,10 +65,11 @@ export function kubeletContext(
         startToCloseTimeout: timeoutMs + 30_000,
         scheduleToCloseTimeout: timeoutMs + workerOutageMs,
       };
-      const { proofs } = await observe.verifyKubeletRecovery.executeWithOptions({ ...label, ...timeouts }, [
-        input,
-      ]);
-      run.proofs = proofs;
+      const { proofs, remainingFault } = await observe.verifyKubeletRecovery.executeWithOptions(
+        { ...label, ...timeouts },
+        [input],
+      );
+      Object.assign(run, { proofs, remainingFault });
       return verifiedResult(proofs);
     },
     verifyPlatform: async () => {

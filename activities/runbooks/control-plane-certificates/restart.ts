@@ -7,11 +7,11 @@ import { listOf } from '../../../domain/text.ts';
 import { poll } from '../../../lib/wait.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { requireValue } from '../../connections/node/script-values.ts';
+import { watchForEtcdFault } from '../../etcd/hidden-fault.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { runScript } from '../../kubelet/run-script.ts';
 import { redact } from '../../redact.ts';
-import { watchForEtcdFault } from './remaining-fault.ts';
 import { checkOtherMasters } from './renew.ts';
 
 const POLL_MS = 1000;
@@ -26,7 +26,8 @@ export async function restartControlPlane(
   { pins: { runId, mode, masters }, node, timeoutMs }: RenewalPlanInput & { node: string; timeoutMs: number },
 ): Promise<ActivityResult> {
   const stopped: string[] = [];
-  const findEtcdFault = watchForEtcdFault(access, mode, [node]);
+  // A renewal that can wait began on a healthy cluster, so there a new fault must block it.
+  const findEtcdFault = mode === 'urgent' ? watchForEtcdFault(access, [node]) : undefined;
   const advance = async () => {
     // The script decides, because only the node knows whether an earlier attempt has already stopped anything.
     const others = mode === 'urgent' ? 'well' : await checkOtherMasters(access, node);
@@ -36,7 +37,7 @@ export async function restartControlPlane(
     });
     stopped.push(...(requireValue(values, 'stopped').match(/[\w./-]+/g) ?? []));
     const waiting = redact(requireValue(values, 'waiting'), 500);
-    return { waiting, fault: waiting === '' ? undefined : await findEtcdFault() };
+    return { waiting, fault: waiting === '' ? undefined : await findEtcdFault?.() };
   };
   reportWaiting([`for the components on ${node} to restart`]);
   const { waiting, fault } = await poll(advance, {

@@ -11,12 +11,12 @@ import {
 } from '../../../domain/runbooks/control-plane-certificates/postconditions.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { epochMs, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
+import { watchForEtcdFault } from '../../etcd/hidden-fault.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { parsePem } from '../../host/parse-certificate-files.ts';
 import { runScript } from '../../kubelet/run-script.ts';
 import { redact } from '../../redact.ts';
 import { waitUntilStable } from '../../wait-until-stable.ts';
-import { watchForEtcdFault } from './remaining-fault.ts';
 
 const POLL_MS = 1000;
 
@@ -60,11 +60,11 @@ export async function proveCertificatesInUse(
       return { proofs: [], missing: [messageOf(error)] };
     }
   };
-  const findEtcdFault = watchForEtcdFault(access, mode, nodes);
+  const findEtcdFault = mode === 'urgent' ? watchForEtcdFault(access, nodes) : undefined;
   const { proofs, remainingFault } = await waitUntilStable(
     async (): Promise<VerificationResult & Pick<ActivityResult, 'remainingFault'>> => {
       const result = await checkOnce();
-      const fault = result.missing.length > 0 ? await findEtcdFault() : undefined;
+      const fault = result.missing.length > 0 ? await findEtcdFault?.() : undefined;
       return fault
         ? {
             proofs: ['no certificate on disk is expired', ...result.proofs],

@@ -138,15 +138,19 @@ export async function proveKubeletServes(
 ): Promise<ActivityResult & { proofs: string[] }> {
   const { node, etcdWasUnhealthy, cannotReport } = input;
   const isMaster = Object.hasOwn(access.cluster.masters, node);
-  const verify: Criteria['verify'] = (observed, apiAheadMs) =>
-    verifyKubeletServing(observed, { etcdWasUnhealthy, isMaster, apiAheadMs });
-  const { proofs } = cannotReport
+  const criteria: Criteria = {
+    verify: (observed, apiAheadMs) =>
+      verifyKubeletServing(observed, { etcdWasUnhealthy, isMaster, apiAheadMs }),
+    verifyOnNode: ({ kubelet }) => verifyOnNode(kubelet, true),
+  };
+  const { proofs, remainingFault }: { proofs: string[]; remainingFault?: string } = cannotReport
     ? await waitUntilResponding(access, input)
-    : await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, { verify });
+    : await waitUntilVerified(access, { ...input, pollMs: POLL_MS }, criteria);
   const { changed } = await concludeRun(access, { ...input, how: 'healed' });
   return {
     changed,
-    sentence: cannotReport ? proofs.join('; ') : `the kubelet on ${node} is healthy`,
+    sentence: (cannotReport ?? remainingFault) ? proofs.join('; ') : `the kubelet on ${node} is healthy`,
     proofs,
+    ...(remainingFault && { remainingFault }),
   };
 }

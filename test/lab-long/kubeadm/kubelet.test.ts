@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 import { repair, testKubeletIncidents } from './support/kubelets.ts';
+import { replaceMember } from './support/members.ts';
 
 const kubeadm = await openKubeadmLab(3);
 const { expectCauses, sh } = kubeadm;
@@ -29,3 +31,15 @@ test('a kubelet that did not start after a reboot is started, although its own A
   await repair(t, kubeadm, ['KubeletRestart', 'master-1']);
   await assertHealthyAndClean(kubeadm.fixture);
 });
+
+for (const [runbook, fault] of [
+  ['KubeletAuthRecovery', 'rm /var/lib/kubelet/pki/kubelet-client-*.pem; systemctl start kubelet'],
+  ['KubeletRestart', ':'],
+] as const)
+  test(`${runbook} reports the damaged database that a reboot has hidden, and does not wait for it`, async (t) => {
+    await sh('master-1', `${stopEverything}; ${OVERWRITE_DATABASE}; ${fault}`);
+    await kubeadm.propose(t, runbook);
+    const { outcome } = await kubeadm.complete(t);
+    assert.equal(outcome.nextRunbook, 'EtcdRecovery');
+    await replaceMember(t, kubeadm, 'master-1');
+  });

@@ -1,7 +1,7 @@
-import { isCause } from '../../diagnosis/causes.ts';
-import type { Finding, FindingCode } from '../../diagnosis/finding.ts';
+import { isCause } from './causes.ts';
+import type { Finding, FindingCode } from './finding.ts';
 
-/** No certificate causes these, and expired ones hide them: etcd must run, and be queried, before they show. */
+/** Expired certificates and a broken kubelet hide these without causing them: etcd must run before they show. */
 const etcdFaults = new Set<FindingCode>([
   'EtcdOutOfSpace',
   'EtcdDataUnreadable',
@@ -13,7 +13,7 @@ const etcdFaults = new Set<FindingCode>([
   'EtcdMemberNotRejoined',
 ]);
 
-/** Why these masters cannot become healthy although their certificates are renewed. Its repair needs the renewal first. */
+/** Why these masters cannot become healthy although their certificates and kubelets work again. */
 export function remainingEtcdFault(findings: Finding[], nodes: string[]): Finding | undefined {
   const own = findings.filter(({ node }) => node === undefined || nodes.includes(node));
   if (own.some(({ code }) => code === 'ControlPlaneCertificatesExpired')) return undefined;
