@@ -3,7 +3,7 @@ import type { Classification } from '../../cluster/kubelet/classification/classe
 import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
-import { hasExternalEtcd, isSingleNode } from '../../cluster/topology.ts';
+import { hasExternalEtcd, isSingleNode, quorumOf } from '../../cluster/topology.ts';
 import type { PriorFaults } from '../prior-faults.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import { remediatorName } from '../remediators/pausing.ts';
@@ -58,6 +58,18 @@ export function checkOtherMasters({
           : (checkComponentHealth(other, 'apiServer') ?? checkOtherKubelet(other, classes))),
     )
     .find(Boolean);
+}
+
+/** A member outside the inventory is not checked and may be down, so the other listed ones must be a quorum. */
+export function checkUnlistedVoters({
+  observation: { masters },
+}: Pick<Situation, 'observation'>): CheckResult {
+  const { length } = masters;
+  const lists = masters.map(({ member }) => valueOf(member?.members) ?? []);
+  const voters = Math.max(...lists.map((list) => list.filter(({ learner }) => !learner).length));
+  if (voters <= length || length - 1 >= quorumOf(voters) || hasExternalEtcd(masters)) return undefined;
+  const because = `etcd has ${voters} voters, but the inventory lists ${length}`;
+  return preflightFailure('OtherMasterUnknown', because, masters.flatMap(membersFact));
 }
 
 /** External etcd says nothing about the number of masters, so the Nodes must agree too. */

@@ -2,7 +2,7 @@ import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import type { Health, MasterObservation, Observation } from '../../cluster/observation.ts';
 import type { Reading } from '../../cluster/reading.ts';
 import { evaluatePostconditions, type VerificationResult } from '../postconditions/postcondition.ts';
-import { checkOtherMasters, checkRemediators } from '../preflight/masters.ts';
+import { checkOtherMasters, checkRemediators, checkUnlistedVoters } from '../preflight/masters.ts';
 import { firstPreflightFailure } from '../refusals.ts';
 import type { Condition } from './definition.ts';
 
@@ -38,6 +38,11 @@ function checkHealth(reading: Reading<Health>): true | string {
 
 /** The standard check before every change. */
 export function checkMayChange(target: MasterObservation, observation: Observation) {
+  return checkListedMasters(target, observation) ?? checkUnlistedVoters({ observation });
+}
+
+/** Enough for a change that is known to leave etcd running. */
+export function checkListedMasters(target: MasterObservation, observation: Observation) {
   const classes = observation.masters.map((master) => classify(master, observation));
   return firstPreflightFailure({ observation, target, classes }, [checkOtherMasters, checkRemediators]);
 }

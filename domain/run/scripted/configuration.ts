@@ -2,7 +2,6 @@ import type { ProgramFault } from '../../cluster/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { quorumOf } from '../../cluster/topology.ts';
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { headlineOf } from '../../diagnosis/finding.ts';
 import { failureOf, programNames, respondsLocally } from '../../diagnosis/programs.ts';
@@ -10,8 +9,8 @@ import { causesIn } from '../../diagnosis/repairs/causes.ts';
 import { faultsIn } from '../../diagnosis/repairs/faults.ts';
 import { type ConfigurationRunbook, runbookFor } from '../../diagnosis/repairs/propose.ts';
 import { sentenceCase } from '../../text.ts';
-import { checkBackupSpace, checkManifests } from '../preflight/masters.ts';
-import { checkMayChange, kubeletConnected, nodeReady } from './conditions.ts';
+import { checkBackupSpace, checkManifests, checkUnlistedVoters } from '../preflight/masters.ts';
+import { checkListedMasters, kubeletConnected, nodeReady } from './conditions.ts';
 import { type Condition, scriptStep, verifyStep } from './definition.ts';
 
 /** What ConfigurationRepair and ConfigurationRollback have in common. */
@@ -89,7 +88,7 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
             respondsLocally(master, isComponent(program) ? program : 'etcd'),
         );
         const isNeeded = isServing && observation.masters.length > 1;
-        return (isNeeded ? checkMayChange(master, observation)?.because : undefined) ?? true;
+        return (isNeeded ? checkListedMasters(master, observation)?.because : undefined) ?? true;
       },
     },
     {
@@ -99,15 +98,7 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
       check(master, observation) {
         const restartsEtcd = faultsOn(master, observation).flatMap(restartedFor).includes('etcd');
         if (!restartsEtcd || !respondsLocally(master, 'etcd')) return true;
-        // A member outside the inventory is not checked, and may be down.
-        const { length } = observation.masters;
-        const lists = observation.masters.map(({ member }) => valueOf(member?.members) ?? []);
-        const voters = Math.max(...lists.map((list) => list.filter(({ learner }) => !learner).length));
-        return (
-          voters <= length ||
-          length - 1 >= quorumOf(voters) ||
-          `etcd has ${voters} voters, but the inventory lists ${length}`
-        );
+        return checkUnlistedVoters({ observation })?.because ?? true;
       },
     },
     {

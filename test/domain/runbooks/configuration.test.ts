@@ -7,6 +7,7 @@ import type { FileChange } from '../../../domain/cluster/changes.ts';
 import { diffLines } from '../../../domain/pages/plan-text.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
+import { checkMayChange } from '../../../domain/run/scripted/conditions.ts';
 import type { OutageRunbook } from '../../../domain/run/scripted/outage.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { configurationRepair as repair } from '../../../domain/runbooks/configuration-repair/runbook.ts';
@@ -267,4 +268,12 @@ describe('the verification of a repair', () => {
 
   it('concludes nothing from an unreachable master', () =>
     assert.equal(check((on) => unreachableBySsh(on.observation, 'master-0')).isUnobserved, true));
+});
+
+it('a custom runbook changes no master if the inventory has only three of five', () => {
+  const reasons = [healthy, oneOfFive].map((change) => {
+    const { observation } = observeOutage(healthy, healthy, change);
+    return checkMayChange(observation.masters[0]!, observation)?.because;
+  });
+  assert.deepEqual(reasons, [undefined, 'etcd has 5 voters, but the inventory lists 3']);
 });
