@@ -1,5 +1,6 @@
-# measure-etcd.sh NODE [objects SECONDS]: reports the local member's database usage and whether it responds. With
-# `objects`, reports the size of each resource type, as far as measured within SECONDS. Read-only, takes no lock.
+# measure-etcd.sh NODE [usage | objects SECONDS]: reports the local member's database usage, whether it responds, and
+# its image. `usage` omits the image, which only a plan needs. With `objects`, reports the size of each resource type,
+# as far as measured within SECONDS. Read-only, takes no lock.
 # uses: etcd-membership etcd-tools etcd-space etcd-object-sizes
 
 NODE=$1
@@ -20,7 +21,9 @@ probing=$!
 space::measure
 wait "$probing"
 member::report_responses
-platform::report_etcd_image
+if [ "$mode" != usage ]; then
+    platform::report_etcd_image
+fi
 cpr::report file "$DB_BYTES"
 cpr::report used "$DB_USED_BYTES"
 cpr::report quota "$DB_QUOTA_BYTES"

@@ -85,8 +85,12 @@ export function maxInUseBytes(members: MemberMeasurement[]): number {
 }
 
 /** Transport errors propagate. Throws `OutcomeUnknown` if the member's metrics are incomplete. */
-export async function measureMember(access: NodeAccess, node: string): Promise<MemberMeasurement> {
-  const values = await runScript(access, node, ['measure-etcd.sh'], MEASURE_MS);
+export async function measureMember(
+  access: NodeAccess,
+  node: string,
+  ...mode: ['usage'] | []
+): Promise<MemberMeasurement> {
+  const values = await runScript(access, node, ['measure-etcd.sh', ...mode], MEASURE_MS);
   try {
     return { node, ...parseMember(values) };
   } catch (error) {

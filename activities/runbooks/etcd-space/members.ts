@@ -23,7 +23,7 @@ export async function measureIdleMembers(
   params: EtcdSpaceParameters,
 ): Promise<MemberMeasurement[]> {
   const measure = async () => {
-    const members = await Promise.all(params.members.map(({ node }) => measureMember(access, node)));
+    const members = await Promise.all(params.members.map(({ node }) => measureMember(access, node, 'usage')));
     refuseIfRestartNeeded(members);
     const busy = members.filter(({ isDefragmenting }) => isDefragmenting).map(({ node }) => node);
     return { members, unmet: busy.length > 0 ? `etcd on ${listOf(busy)} is still being defragmented` : '' };

@@ -42,7 +42,9 @@ export async function defragmentNext(
   const [before, after] = [Number(values['before']), Number(values['file'])].map(sizeOf);
   const changed = values['changed'] === 'yes';
   const sentence = `the etcd database on ${node} is ${after}${changed ? ` (was ${before})` : ''}, with ${sizeOf(inUseBytes)} in use`;
-  return { changed, done: false, sentence };
+  // The next step measures every member again before it disarms the alarm.
+  const done = large.length === 1 && Number(values['file']) <= defragmentedSizeLimit(next);
+  return { changed, done, sentence };
 }
 
 function isFragmented(member: MemberMeasurement): boolean {

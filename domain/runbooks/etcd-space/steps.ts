@@ -116,7 +116,7 @@ async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
   const { cluster, pins } = context.plan;
   const { length: count } = pins.members;
   let done = 0;
-  // One extra call confirms that no member is left.
+  // One extra call allows for a member that needs a second attempt.
   for (let number = 1; number <= count + 1; number++) {
     const note = number <= count ? `member ${number} of ${count}` : 'check for remaining members';
     // An abort takes effect between members, because each may take minutes.

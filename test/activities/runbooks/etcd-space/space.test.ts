@@ -142,7 +142,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       const order: string[][] = [];
       for (let round = 0; round < 3; round++) {
         const { done, changed } = await defragmentNext(access, params);
-        assert.deepEqual({ done, changed }, { done: false, changed: true });
+        assert.deepEqual({ done, changed }, { done: round === 2, changed: true });
         order.push(mastersThatRan(masters, ' defrag'));
       }
       assert.deepEqual(order, [['master-0'], ['master-0', 'master-2'], names]);
