@@ -52,8 +52,7 @@ interface ObservationContext {
   /** Shared by a brief observation and the full one that follows, because the scripts are the main load on a master. */
   nodes: Map<string, NodeScripts>;
   ownToken: OwnToken | undefined;
-  /** Whether to run the functional checks. */
-  forDiagnosis: boolean;
+  withFunctions: boolean;
 }
 
 /** A cluster that was powered off for weeks has thousands, and the entire observation is stored. */
@@ -64,6 +63,8 @@ export interface ObserveOptions {
   briefIfWell?: boolean;
   /** Also read each master's host and programs, as a diagnosis does. */
   withHosts?: true;
+  /** Also run the functional checks, as a diagnosis does. */
+  withFunctions?: boolean;
   /** Update the last known good configuration, if the inventory enables it. Only for scheduled health checks. */
   mayRecord?: true;
   /** Anything that is not read by then is unknown. */
@@ -75,7 +76,7 @@ export async function observeControlPlane(
   cluster: ClusterConnection,
   transport: NodeTransport,
   signal: AbortSignal,
-  { briefIfWell = false, withHosts, mayRecord, withinMs }: ObserveOptions = {},
+  { briefIfWell = false, withHosts, withFunctions = briefIfWell, mayRecord, withinMs }: ObserveOptions = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
   const budget = createBudget(briefIfWell ? limits.brief : limits.whole);
@@ -90,7 +91,7 @@ export async function observeControlPlane(
     withHosts: withHosts ?? briefIfWell,
     mayRecord,
   });
-  const context = { cluster, at, budget, nodes, ownToken, forDiagnosis: briefIfWell };
+  const context = { cluster, at, budget, nodes, ownToken, withFunctions };
   const finish = (observation: Observation) => {
     signal.throwIfAborted();
     return deadline.signal.aborted
@@ -150,7 +151,7 @@ async function observe(context: ObservationContext): Promise<Observation> {
     accessOn(cluster).readOverrides(session),
     nodes.workers,
     readUnreachedIfUnhealthy(session, operators, observed),
-    context.forDiagnosis ? readFunctions(session, layout) : undefined,
+    context.withFunctions ? readFunctions(session, layout) : undefined,
   ]);
   const inspected = await Promise.all(
     [...context.nodes].map(async ([name, { kubelet }]) => ({

@@ -146,7 +146,9 @@ export async function verifyPlatformRestored(
 ): Promise<{ proofs: string[]; notReady: string[] }> {
   const { proofs, notReady } = await waitUntilStable(
     async () =>
-      verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal, { withHosts: true })),
+      verifyOperatorsSettled(
+        await observeControlPlane(cluster, transport, signal, { withHosts: true, withFunctions: true }),
+      ),
     notYetHealthy,
     { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the control plane to settle' },
   );

@@ -1,5 +1,6 @@
 import type { Observation } from '../../cluster/observation.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
+import { outageOf } from '../../diagnosis/findings/controllers.ts';
 import { mainContainerOf, respondsLocally } from '../../diagnosis/programs.ts';
 import { workersNotReady } from '../../run/postconditions/platform.ts';
 import {
@@ -133,9 +134,9 @@ function listFault(
   return differing === 0 ? undefined : `${differing} of ${compared} objects differ (${examples.join(', ')})`;
 }
 
-/** It can still be in its back-off when everything else works. Without evidence, nothing is claimed. */
-function schedulerRuns({ masters }: Observation): Postcondition[] {
-  const probes = masters.flatMap(
+/** It can still be in its back-off or its election when all else works. Without evidence, nothing is claimed. */
+function schedulerRuns(observation: Observation): Postcondition[] {
+  const probes = observation.masters.flatMap(
     (master) =>
       mainContainerOf(master, 'kube-scheduler')?.running ?? respondsLocally(master, 'kube-scheduler') ?? [],
   );
@@ -143,7 +144,9 @@ function schedulerRuns({ masters }: Observation): Postcondition[] {
   return [
     {
       claim: 'a scheduler is running',
-      fault: probes.includes(true) ? undefined : 'it is down on every master',
+      fault: probes.includes(true)
+        ? outageOf('kube-scheduler', observation)?.sentence
+        : 'it is down on every master',
     },
   ];
 }

@@ -85,6 +85,9 @@ export function confirmations({ silent, off, intact, restore, alarms }: QuorumPa
   const unconfirmed = silent.filter((node) => !off.includes(node));
   return [
     ...unconfirmed.map((node) => `${node} is unreachable and may have newer data.`),
+    ...(restore && unconfirmed.length > 0
+      ? [`If you can, bring ${listOf(unconfirmed)} back first: that may avoid the data loss.`]
+      : []),
     ...(off.length > 0
       ? [`By approving, you confirm that these machines are powered off and will stay off: ${listOf(off)}.`]
       : []),
