@@ -1,8 +1,10 @@
 /** Helpers for user-facing text. Markdown output is escaped by `pages/markdown.ts`. */
 
-/** Capitalizes the first word, unless it is a node name, which must keep its spelling. */
+/** Capitalizes the first word, unless it is the name of a node or a program, which must keep its spelling. */
 export function sentenceCase(text: string): string {
-  return /^[a-z]+(?![-.\d\w])/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+  return /^(?!(?:etcd|kubeadm|containerd|cpr)\b)[a-z]+(?![-.\d\w])/.test(text)
+    ? text.charAt(0).toUpperCase() + text.slice(1)
+    : text;
 }
 
 /** Control, zero-width and direction override characters, which can make a name look empty or like another name. */

@@ -100,7 +100,7 @@ export const leftoverFindings = {
 
   /** Runs keep this data deliberately, and it must be deleted manually. Only the report would mention it otherwise. */
   EtcdDataKept: {
-    headline: 'etcd on NODE was left stopped by an earlier recovery',
+    headline: 'the etcd manifest on NODE is missing or quarantined',
     find: leftBehind(
       onEachMaster(({ master: { name, kubelet }, left }, { observation }) => {
         if (!kubelet.known || !left || left.etcd.length === 0) return undefined;
@@ -116,7 +116,7 @@ export const leftoverFindings = {
         return {
           severity: isStopped ? 'warning' : 'info',
           sentence: isStopped
-            ? `A finished run left etcd on ${name} stopped: the etcd manifest is in quarantine and has not been replaced`
+            ? `etcd on ${name} cannot start without its manifest, of which the quarantine of a finished run has a copy`
             : kept,
           evidence: evidenceFrom(
             kubelet.source,

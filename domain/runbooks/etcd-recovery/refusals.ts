@@ -16,7 +16,7 @@ export const etcdRefusals = {
   },
   TwoMembersBad: {
     handOver:
-      'Recover one of these members another way first. This recovery replaces one member of an otherwise healthy cluster.',
+      'This recovery replaces one member of an otherwise healthy cluster. Run `cpr diagnose`, and repair any cause other than lost data first. If two members have lost their data, see `cpr explain TwoMembersBad`.',
   },
   TwoCandidates: { handOver: 'Manually identify the broken master before removing anything.' },
   SurvivorsDisagree: {

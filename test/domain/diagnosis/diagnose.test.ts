@@ -102,7 +102,7 @@ for (const [name, expected, change, text] of faults) {
       const { evidence, sentence } = finding;
       assert.ok(headlineOf(finding).length <= 60, headlineOf(finding));
       assert.ok(evidence.length > 0 && evidence.every(({ fact }) => fact !== ''));
-      assert.match(sentence, /^([A-Z\d]|master-).*\.$/);
+      assert.match(sentence, /^([A-Z\d]|master-|etcd ).*\.$/);
     }
   });
 }
