@@ -36,7 +36,7 @@ for (const [runbook, fault] of [
   ['KubeletAuthRecovery', 'rm /var/lib/kubelet/pki/kubelet-client-*.pem; systemctl start kubelet'],
   ['KubeletRestart', ':'],
 ] as const)
-  test(`${runbook} reports the damaged database that a reboot has hidden, and does not wait for it`, async (t) => {
+  test(`after a reboot, ${runbook} does not wait for an etcd member with a damaged database`, async (t) => {
     await sh('master-1', `${stopEverything}; ${OVERWRITE_DATABASE}; ${fault}`);
     await kubeadm.propose(t, runbook);
     const { outcome } = await kubeadm.complete(t);

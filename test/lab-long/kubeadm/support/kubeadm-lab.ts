@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, type TestContext } from 'node:test';
 import { exitCodes } from '../../../../client/exit-codes.ts';
-import { isCause, isFixedBy } from '../../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../../domain/diagnosis/causes.ts';
 import type { Finding } from '../../../../domain/diagnosis/finding.ts';
+import { chooseRunbook } from '../../../../domain/runbooks/choose-runbook.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { on } from '../../../../lab/faults/shared/node-health.ts';
 import type { LabVariant, MasterCount } from '../../../../lib/lab-variants.ts';
@@ -60,7 +61,7 @@ export async function openKubeadmLab(
     await untilFindings(
       fixture,
       `fixed by ${runbook}`,
-      ([first]) => first !== undefined && isFixedBy(runbook, first),
+      (findings) => chooseRunbook(findings)?.runbook.name === runbook,
     );
     const command = runbook === 'Cleanup' ? 'clean' : 'recover';
     await runCpr(fixture, [command, lab.name, '--by=ada', '--timeout=1s', ...flags]);
