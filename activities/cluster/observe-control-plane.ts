@@ -62,7 +62,7 @@ export interface ObserveOptions {
   /** Observe for a diagnosis, which starts with a brief observation and reads the rest only if it finds a problem. */
   briefIfWell?: boolean;
   /** Also read each master's host and programs, as a diagnosis does. */
-  withHosts?: true;
+  withHosts?: boolean;
   /** Also run the functional checks, as a diagnosis does. */
   withFunctions?: boolean;
   /** Update the last known good configuration, if the inventory enables it. Only for scheduled health checks. */
@@ -76,8 +76,9 @@ export async function observeControlPlane(
   cluster: ClusterConnection,
   transport: NodeTransport,
   signal: AbortSignal,
-  { briefIfWell = false, withHosts, withFunctions = briefIfWell, mayRecord, withinMs }: ObserveOptions = {},
+  options: ObserveOptions = {},
 ): Promise<Observation> {
+  const { briefIfWell, withHosts, withFunctions, mayRecord, withinMs } = withDefaults(options);
   const at = new Date().toISOString();
   const budget = createBudget(briefIfWell ? limits.brief : limits.whole);
   using deadline = createDeadline(signal, withinMs);
@@ -88,7 +89,7 @@ export async function observeControlPlane(
   const newSession = () => ({ ...opened, api: api && withReadCache(api, { fromMemory }), fromMemory });
   let session: ApiSession = newSession();
   const nodes = startScripts(transport, cluster, deadline.signal, {
-    withHosts: withHosts ?? briefIfWell,
+    withHosts,
     mayRecord,
   });
   const context = { cluster, at, budget, nodes, ownToken, withFunctions };
@@ -110,6 +111,10 @@ export async function observeControlPlane(
   } finally {
     api?.close();
   }
+}
+
+function withDefaults({ briefIfWell = false, ...options }: ObserveOptions) {
+  return { briefIfWell, withHosts: briefIfWell, withFunctions: briefIfWell, ...options };
 }
 
 async function observe(context: ObservationContext): Promise<Observation> {

@@ -1,5 +1,6 @@
 import { patched } from '@temporalio/workflow';
 import { known } from '../../domain/cluster/reading.ts';
+import { isCause } from '../../domain/diagnosis/causes.ts';
 import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
 import { resultOf } from '../../domain/diagnosis/result.ts';
 import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
@@ -23,7 +24,12 @@ export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending>
         remedy.target !== plan?.target,
     );
     const next = chooseRunbook(findings);
-    if (next?.runbook.command !== 'recover') return ending;
+    if (next?.runbook.command !== 'recover') {
+      const critical = findings.find((one) => isCause(one) && one.severity === 'critical');
+      return critical && ending.status === 'healed'
+        ? advise(`Another fault remains: ${headlineOf(critical)}. Run "cpr diagnose ${cluster}".`)
+        : ending;
+    }
     const { name } = next.runbook;
     const advice = `Another fault remains: ${headlineOf(next.finding)}. "cpr recover ${cluster}" starts ${name}.`;
     return { ...advise(advice), nextRunbook: name };

@@ -82,18 +82,18 @@ function proposeRenewal(input: RenewalDecision, { reached, chosen, mode }: Selec
   );
   if (failure) return refuseFor(failure);
   const { cluster, ownToken, masters } = observation;
+  const all = masters.map(({ name }) => name);
+  const uninspected = all.filter((node) => !reached.some(({ name }) => name === node));
   const params: RenewalParameters = {
     runId,
     scripts,
     ...onPlatform(observation),
     masters: planned.map(({ renewal }) => renewal),
     mode,
+    ...(uninspected.length > 0 && { uninspected }),
     ownTokenExpired: ownToken !== undefined && isTokenExpired(ownToken, now),
   };
-  const plan = planRenewal(
-    { cluster, pins: params },
-    { all: masters.map(({ name }) => name), reached, nowMs },
-  );
+  const plan = planRenewal({ cluster, pins: params }, { all, reached, nowMs });
   const evidence = reached.flatMap(evidenceOf);
   return propose(plan, evidence);
 }

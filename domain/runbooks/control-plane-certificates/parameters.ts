@@ -17,6 +17,8 @@ export interface RenewalParameters extends RunParameters {
    * there are too few others to keep serving. `urgent`: the control plane is impaired, and restarts do not wait for it.
    */
   mode: 'rolling' | 'downtime' | 'urgent';
+  /** The masters that could not be inspected. Their certificates have probably expired too. */
+  uninspected?: string[];
   ownTokenExpired: boolean;
 }
 

@@ -120,15 +120,30 @@ export function summaryOfRenewal({ because, pins }: RenewalPlan) {
     problem: because,
     plan: `Back up the certificates, renew them, and restart the control plane${pins.masters.length > 1 ? ' one master at a time' : ''}.`,
     done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,
-    impact: [impacts[pins.mode], ...otherRestarts(pins)].join(' '),
+    impact: [
+      impacts[pins.mode],
+      ...otherRestarts(pins),
+      ...(pins.uninspected ?? []).map((node) => `${node} could not be inspected, and is not renewed.`),
+    ].join(' '),
     success: 'Recovered when the new certificates are served, the Leases are renewed and a controller acts.',
     afterwards: 'Replace your copies of /etc/kubernetes/admin.conf, such as ~/.kube/config.',
   };
 }
 
 export function resultOfRenewal({ cluster, pins }: RenewalPlan): PlanResult {
+  const left = pins.uninspected && listOf(pins.uninspected);
+  const handOver = [
+    left && `Restore SSH access to ${left}, then run \`cpr recover ${cluster}\` again.`,
+    pins.ownTokenExpired && tokenAdvice(cluster),
+  ]
+    .filter(Boolean)
+    .join(' ');
   return {
     sentence: `The control plane on ${namesOf(pins)} runs with new certificates.`,
-    ...(pins.ownTokenExpired && { handOver: tokenAdvice(cluster) }),
+    ...(left && {
+      serving: true,
+      owed: { what: `A check of the certificates on ${left}`, keptBy: 'the health check' },
+    }),
+    ...(handOver && { handOver }),
   };
 }

@@ -39,7 +39,8 @@ for (const [runbook, fault] of [
   test(`after a reboot, ${runbook} does not wait for an etcd member with a damaged database`, async (t) => {
     await sh('master-1', `${stopEverything}; ${OVERWRITE_DATABASE}; ${fault}`);
     await kubeadm.propose(t, runbook);
-    const { outcome } = await kubeadm.complete(t);
+    await kubeadm.approve();
+    const { outcome } = await kubeadm.expectOutcome(t, 'owed');
     assert.equal(outcome.nextRunbook, 'EtcdRecovery');
     await replaceMember(t, kubeadm, 'master-1');
   });

@@ -27,6 +27,7 @@ interface Case {
   /** Some faults are not this runbook's to repair. Otherwise, the cluster must end healthy. */
   faultsRemain?: true;
   refusal?: string;
+  status?: 'owed';
 }
 
 const all = [0, 1, 2, 3, 4];
@@ -118,6 +119,7 @@ const cases: Partial<Record<RunbookName, Record<string, Case>>> = {
     'renews expired certificates while two of five are off': {
       faults: { 'certificates-expired': [0], 'node-off': [0, 1] },
       effects: renewals([2, 3, 4]),
+      status: 'owed',
       faultsRemain: true,
     },
   },
@@ -232,7 +234,7 @@ describe('other topologies', { concurrency: 4, timeout: 600_000 }, () => {
       recoveries.host(cluster);
       const { size, request, refusal, effects = [], faultsRemain } = one;
       const { outcome, state } = await run(cluster, runbook, request);
-      assert.equal(outcome.reason ?? outcome.status, refusal ?? 'healed', outcome.sentence);
+      assert.equal(outcome.reason ?? outcome.status, refusal ?? one.status ?? 'healed', outcome.sentence);
       assert.deepEqual(cluster.effects, effects);
       assert.equal(await mastersAtOnce(latestRun(recoveries, name)), 1);
       if (!refusal && !faultsRemain) assertHealthy(state, size);

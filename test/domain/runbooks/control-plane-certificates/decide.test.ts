@@ -9,6 +9,7 @@ import { planOf } from '../../../../domain/run/plan.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { InspectedMaster } from '../../../../domain/runbooks/control-plane-certificates/observation.ts';
 import type { RenewalPlan } from '../../../../domain/runbooks/control-plane-certificates/parameters.ts';
+import { resultOfRenewal } from '../../../../domain/runbooks/control-plane-certificates/plan.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
 import { withKubeadmPki } from '../../../../simulator/runbooks/control-plane-certificates.ts';
 import { healthyCluster } from '../../../simulator/state.ts';
@@ -299,4 +300,10 @@ describe('ControlPlaneCertificates refuses', () => {
       const verdict = await decide(days, change);
       assert.equal(verdict.kind === 'refuse' && verdict.reason, reason, verdict.because);
     });
+});
+
+it('a renewal that leaves out an unreachable master does not report the cluster as recovered', async () => {
+  const { serving, owed } = resultOfRenewal(await planFor(-1, ({ cutOff }) => cutOff(1)));
+  assert.deepEqual([serving, owed?.what], [true, 'A check of the certificates on master-1']);
+  assert.equal(resultOfRenewal(await planFor(-1)).serving, undefined);
 });
