@@ -54,7 +54,7 @@ export function describeQuorumImpact(now: VoterCount, change: 'remove' | 'remove
 
 function describeVoterCount({ voters, healthy }: VoterCount): string {
   const tolerated = toleranceOf(voters, healthy);
-  const needed = `${voters} voters, ${quorumOf(voters)} needed for quorum, ${healthy} healthy:`;
+  const needed = `${voters} ${voters === 1 ? 'voter' : 'voters'}, ${quorumOf(voters)} needed for quorum, ${healthy} healthy:`;
   if (tolerated < 0) return `${needed} quorum is lost.`;
   if (tolerated === 0) return `${needed} no further failure is tolerated.`;
   return `${needed} ${tolerated} more can fail.`;

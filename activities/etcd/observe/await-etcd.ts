@@ -13,6 +13,7 @@ import {
   type DataHash,
   unsettledIn,
   verifyEtcdRecovered,
+  withoutDeferred,
 } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { sleep } from '../../../lib/wait.ts';
 import { type ApiSession, openApiSession, read } from '../../cluster/api-session.ts';
@@ -215,7 +216,7 @@ function createRecoveryChecker(access: ClusterAccess, params: GoalParameters): C
       const isVoter = missingForVoter(observation.masters, params).length === 0;
       return { ...verification, machine: isVoter ? undefined : waitsForMachine(observation.masters, params) };
     }
-    const fresh = await readHashes(access, observation);
+    const fresh = await readHashes(access, withoutDeferred(observation, params));
     const all = verifyEtcdRecovered(observation, fresh, expected);
     if (all.missing.length === 0) hashes = fresh;
     return { ...all, seenAt };

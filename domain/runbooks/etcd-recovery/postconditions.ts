@@ -31,10 +31,11 @@ export interface DataHash {
  * ClusterOperator/etcd lags by ten minutes.
  */
 export function verifyEtcdRecovered(
-  observation: EtcdObservation,
+  seen: EtcdObservation,
   hashes: DataHash[],
   { pins, raftGapAtMost }: { pins: GoalParameters; raftGapAtMost: number },
 ): VerificationResult {
+  const observation = withoutDeferred(seen, pins);
   const assessment = assess(observation);
 
   return evaluatePostconditions([
@@ -54,6 +55,14 @@ export function verifyEtcdRecovered(
     { claim: 'all members have the same data at the same revision', fault: hashFault(assessment, hashes) },
     ...platformPostconditions(observation)(assessment, pins),
   ]);
+}
+
+/** A deferred master on which etcd has started since is verified like any other. */
+export function withoutDeferred(observation: EtcdObservation, { deferred }: GoalParameters): EtcdObservation {
+  const masters = observation.masters.filter(
+    ({ name, view }) => !deferred?.includes(name) || view.self.known,
+  );
+  return { ...observation, masters };
 }
 
 const platformPostconditions = perPlatform({

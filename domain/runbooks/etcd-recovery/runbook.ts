@@ -1,5 +1,6 @@
 import { isCause } from '../../diagnosis/causes.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { listOf } from '../../text.ts';
 import { decideEtcdRecovery } from './decide.ts';
 import { summaryOfEtcdPlan } from './plan/summary.ts';
 import { etcdRefusals } from './refusals.ts';
@@ -38,8 +39,12 @@ export const etcdRecovery = defineRunbook({
       'The surviving members disagree about the member list, so the change is not repeated until they agree. Check that they can reach each other, then retry: the step first queries them for the status of the member.',
   },
   summary: summaryOfEtcdPlan,
-  achieved: ({ cluster, target }) => ({
+  achieved: ({ cluster, target, pins: { deferred } }) => ({
     sentence: `Every etcd member in ${cluster} is a healthy voter again, including ${target}, and all have the same data.`,
+    ...(deferred && {
+      serving: true,
+      owed: { what: `A member on ${listOf(deferred)}`, keptBy: 'the health check' },
+    }),
   }),
   healthCheckInput: (input, { etcd, etcdPolicy }) => ({
     ...input,

@@ -6,12 +6,16 @@ import { OVERWRITE_DATABASE } from '../../../lab/faults/etcd/data.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
+import { cpr } from '../../lab/support/cpr.ts';
+import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { watchClusters } from '../etcd-quorum/support/clusters.ts';
 import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
+import { replaceMember } from './support/members.ts';
 
-const { fixture, lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(3);
+const kubeadm = await openKubeadmLab(3);
+const { fixture, lab, apply, propose, complete, losingNoWrite, sh } = kubeadm;
 
 test('quorum is lost, and the worker is killed three times: one cluster accepts writes, and the init node joins it', async (t) => {
   const writer = await startWriter(lab);
@@ -69,4 +73,20 @@ test('etcd is full, and the worker is killed during defragmentation: no write is
     await complete(t, { script: 'defragment-etcd', when: 'begun' });
   });
   await assertHealthyAndClean(fixture);
+});
+
+test('a restore is aborted before any master has joined: two more runs add them', async (t) => {
+  await apply('etcd-quorum-lost', 'master-1');
+  await propose(t, 'EtcdQuorumRestore');
+  await kubeadm.approveUntil({ script: 'start-etcd', when: 'ended' });
+  await cpr(fixture, ['abort', lab.name, '--by=ada', '--reason=by mistake']);
+  kubeadm.shim.release();
+  assert.equal((await waitForResult(kubeadm.current())).outcome.status, 'aborted');
+  await losingNoWrite(t, async () => {
+    assert.match((await propose(t, 'EtcdRecovery')).shown, /Until later runs add master-2/);
+    assert.match(await cpr(fixture, ['status', lab.name], 6), /Quorum +No margin/);
+    await kubeadm.approve();
+    assert.equal((await kubeadm.expectOutcome(t, 'owed')).outcome.nextRunbook, 'EtcdRecovery');
+  });
+  await replaceMember(t, kubeadm, 'master-2');
 });

@@ -4,15 +4,14 @@ import type { EtcdObservation } from '../observation.ts';
 import { type Rollout, rolloutOf } from '../operator/rollout.ts';
 import { nextSighting, type Sighting } from '../sighting.ts';
 import { type ClusterView, clusterViewOf } from './cluster-view.ts';
+import { deferAllButOne, type Deferral } from './deferred.ts';
 import { type Fault, faultOf } from './fault.ts';
 import { type MemberState, memberStatesOf } from './member-state.ts';
 
 /** What one observation shows. Preflight checks decide whether anything may be done about it. */
-export interface Assessment {
+export interface Assessment extends Deferral {
   observation: EtcdObservation;
   clusterView: ClusterView;
-  /** One per master, in inventory order. */
-  memberStates: MemberState[];
   /** Masters whose member is unhealthy or missing. */
   broken: MemberState[];
   /** Undefined unless exactly one master is broken and its member is identified. */
@@ -30,8 +29,12 @@ export function canAssess(observation: EtcdObservation | undefined): observation
 export function assess(observation: EtcdObservation): Assessment {
   const { masters, operator, before, at } = observation;
   const clusterView = clusterViewOf(observation);
-  const memberStates = memberStatesOf(masters, clusterView);
-  const stuck = platformOf(observation).members.promotesLearners ? [] : ['joining'];
+  const all = memberStatesOf(masters, clusterView);
+  const { promotesLearners } = platformOf(observation).members;
+  const { memberStates, deferred } = promotesLearners
+    ? { memberStates: all, deferred: [] }
+    : deferAllButOne(all, clusterView);
+  const stuck = promotesLearners ? [] : ['joining'];
   const broken = memberStates.filter(({ state }) => ['bad', 'absent', 'unmatched', ...stuck].includes(state));
   const [only, ...more] = broken;
   const isOne = only !== undefined && more.length === 0 && only.state !== 'unmatched';
@@ -41,7 +44,7 @@ export function assess(observation: EtcdObservation): Assessment {
   const seen = fault ? faultKey(fault) : joiningIn(memberStates);
   const sighting =
     seen === undefined ? undefined : nextSighting(before, { fault: seen, rollOut: positionOf(rollOut), at });
-  return { observation, clusterView, memberStates, broken, fault, rollOut, sighting };
+  return { observation, clusterView, memberStates, deferred, broken, fault, rollOut, sighting };
 }
 
 /** Passed to the next observation as `before`. Undefined if no fault was seen. */

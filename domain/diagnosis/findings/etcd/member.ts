@@ -180,9 +180,16 @@ function repairableFault(cause: FaultKind, headline: string): FindingDefinition 
 /** The assessment names at most one member, and none if it lacks evidence. Each master's files still show data faults. */
 function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] {
   if (quorumLoss(context)) return [];
+  const { fault: first, deferred = [] } = context.etcd ?? {};
   return context.members.flatMap((member): Occurrence[] => {
     const fault = dataFaultOf(member);
-    if (fault?.cause !== wanted || member.name === context.etcd?.fault?.node) return [];
+    if (fault && deferred.includes(member.name)) {
+      const sentence = `${member.name} has no etcd member either, and can be added after ${first?.node}`;
+      return wanted === 'not-rejoined'
+        ? [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence }]
+        : [];
+    }
+    if (fault?.cause !== wanted || member.name === first?.node) return [];
     const sentence = `the etcd member on ${member.name} ${wanted === 'data-lost' ? 'has lost' : 'cannot read'} its data`;
     return [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence }];
   });
@@ -213,7 +220,10 @@ function memberFault({ etcd }: DiagnosisContext, causes: Cause[], runbook?: Runb
 
 function describeFaultTolerance(statuses: MemberState[]): string {
   const healthy = statuses.filter(({ state }) => state === 'healthy').length;
-  const left = toleranceOf(statuses.length, healthy);
+  const left = toleranceOf(
+    statuses.filter(({ state, member }) => state !== 'absent' && !member?.learner).length,
+    healthy,
+  );
   const count = `${healthy} of ${statuses.length} etcd members are healthy`;
   if (left < 0) return `${count}, too few for quorum`;
   return left === 0

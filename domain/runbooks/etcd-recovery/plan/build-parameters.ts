@@ -66,11 +66,16 @@ export function parametersFor(input: PlanInput): EtcdParameters | EtcdPreflightF
     ...dataDirectoriesOf([[fault.node, valueOf(state.master.host)]]),
     executor,
     survivors,
+    ...deferredIn(assessment),
     certificates: certificateRenewal(state, observation.at, { kind, rollOut }),
     overrides: overridesForm(valueOf(observation.operator)?.overrides),
     remediators: remediatorsToPause(valueOf(observation.remediators)),
     recipient: valueOf(observation.copies)?.recipient ?? '',
   };
+}
+
+function deferredIn({ deferred }: Assessment): Pick<EtcdParameters, 'deferred'> {
+  return deferred.length > 0 ? { deferred } : {};
 }
 
 function quarantineBeside({ fault, state, assessment }: PlanInput): string[] {

@@ -32,6 +32,8 @@ export interface EtcdParameters extends RunParameters, QuarantineParameters {
   executor: MemberRef;
   /** The members that must agree, including the executor. */
   survivors: MemberRef[];
+  /** The other masters without a member, each of which needs a run of its own. */
+  deferred?: string[];
   certificates: CertificateRenewal;
   /** The previous state of `spec.unsupportedConfigOverrides`. Reverting the override restores its contents. */
   overrides: 'absent' | 'empty' | 'other keys';
@@ -50,7 +52,7 @@ export interface MemberParameters
 /** The subset of the parameters needed to check whether a goal is reached. */
 export interface GoalParameters extends Pick<
   EtcdParameters,
-  'clusterId' | 'strategy' | 'survivors' | 'overrides'
+  'clusterId' | 'strategy' | 'survivors' | 'deferred' | 'overrides'
 > {
   target: Omit<EtcdParameters['target'], 'nodeUid'>;
   certificates: Pick<CertificateRenewal, 'cure'>;

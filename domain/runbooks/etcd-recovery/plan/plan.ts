@@ -5,6 +5,7 @@ import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd
 import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
 import { planSteps } from '../../../run/step.ts';
+import { listOf } from '../../../text.ts';
 import { recoveryOn } from '../platforms.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 import { etcdSteps } from '../steps/index.ts';
@@ -41,10 +42,10 @@ function successCriteriaFor(params: EtcdParameters): string[] {
   ];
 }
 
-function residualRisk(params: EtcdParameters, { clusterView, observation }: Assessment): string[] {
+function residualRisk(params: EtcdParameters, { clusterView, observation, deferred }: Assessment): string[] {
   const { target, executor, runId, strategy } = params;
   const quarantine = quarantineDirectory(params, target.node);
-  const voters = observation.masters.length;
+  const voters = observation.masters.length - deferred.length;
   const left = strategy === 'replace' ? voters - 1 : voters;
   const tolerance = toleranceOf(left, voters - 1);
   const versions = clusterView.survivors.flatMap(({ master }) => valueOf(master.view.status)?.version ?? []);
@@ -52,6 +53,9 @@ function residualRisk(params: EtcdParameters, { clusterView, observation }: Asse
     tolerance === 0
       ? `Until ${target.node} is a healthy voter again, one more failure causes an outage.`
       : `Until ${target.node} is a healthy voter again, ${tolerance} more can fail.`,
+    ...(deferred.length > 0
+      ? [`Until later runs add ${listOf(deferred)}, etcd has only ${voters} voters.`]
+      : []),
     `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it. Its encrypted copy follows the retention setting in the inventory.`,
     ...(etcdScripts.quarantine in params.scripts
       ? [

@@ -33,6 +33,10 @@ export function checkTarget(
       evidence,
     );
   }
+  if (assessment.deferred.includes(named ?? '')) {
+    const because = `${named} can be added only after ${namesOf(broken.map(({ master }) => master))}`;
+    return preflightFailure('TwoMembersBad', because, evidence);
+  }
   return checkCandidates(assessment, named, evidence);
 }
 
@@ -115,7 +119,8 @@ export function checkLearners({ clusterView, memberStates }: Assessment): EtcdPr
 export function checkMemberCount(assessment: Assessment): EtcdPreflightFailure | undefined {
   const { clusterView, memberStates, observation } = assessment;
   const target = targetOf(assessment);
-  if (!target) return undefined;
+  // Masters are deferred only while every voter is healthy, so none is removed.
+  if (!target || assessment.deferred.length > 0) return undefined;
   const healthy = memberStates.filter(({ state }) => state === 'healthy').length;
   const count = { voters: clusterView.voters.length, healthy };
   const because = checkVoterCount(
@@ -185,14 +190,15 @@ export function checkSurvivorHealth(
   );
 }
 
-/** Every member reported as healthy must have responded directly, and there must be at least two. */
+/** Every member reported as healthy must have responded directly: at least two, unless there is only one voter. */
 export function checkSurvivorsResponded(assessment: Assessment): EtcdPreflightFailure | undefined {
   const { clusterView, memberStates } = assessment;
   const responded = new Set(clusterView.survivors.map(({ master }) => master.name));
   const unqueried = memberStates.filter(
     ({ state, master }) => state === 'healthy' && !responded.has(master.name),
   );
-  if (unqueried.length === 0 && responded.size >= 2) return undefined;
+  const needed = assessment.deferred.length > 0 ? clusterView.voters.length : 2;
+  if (unqueried.length === 0 && responded.size >= needed) return undefined;
   const names = namesOf(unqueried.map(({ master }) => master));
   return preflightFailure(
     'EvidenceIncomplete',

@@ -4,6 +4,7 @@ import type { EtcdHost, EtcdObservation } from '../../../../domain/cluster/etcd/
 import { known, notOnPlatform, unknown } from '../../../../domain/cluster/reading.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
+import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideAfter, decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { certificateBroken, dataCorrupt, dataLost, memberRemoved } from '../../../support/etcd/faults.ts';
 import { etcdMaster, healthyCluster, knownValue } from '../../../support/etcd/observations.ts';
@@ -24,8 +25,8 @@ function onKubeadm(observation: EtcdObservation, host: Partial<EtcdHost> = {}): 
   return { ...observation, ...operators, platformName: 'kubeadm', remediators: known([], '') };
 }
 
-function stopped(observation: EtcdObservation): EtcdObservation {
-  const target = etcdMaster(observation, 'master-2');
+function stopped(observation: EtcdObservation, node = 'master-2'): EtcdObservation {
+  const target = etcdMaster(observation, node);
   target.pod = known({ state: 'absent' }, '');
   knownValue(target.host).manifest = { state: 'quarantined' };
   return observation;
@@ -118,4 +119,58 @@ test('the snapshot is taken on a master whose image can verify it', () => {
     knownValue(etcdMaster(observation, other).host).image = image;
     assert.equal(outcomeOf(decideEtcd(observation)), 'refuse EtcdToolMissing');
   }
+});
+
+/** master-1 and master-2 are fenced, as a restore leaves them until they join. */
+function twoFenced(size: number, removed = ['master-2', 'master-1']): EtcdObservation {
+  const observation = healthyCluster(Array.from({ length: size }, (_, index) => `master-${index}`));
+  for (const node of ['master-1', 'master-2']) stopped(dataLost(node, observation), node);
+  for (const node of removed) memberRemoved(observation, node);
+  Object.assign(hostOf(observation, 'master-1'), {
+    kubeletResponds: true,
+    peerUrl: 'https://10.78.0.12:2380',
+  });
+  return onKubeadm(observation);
+}
+
+function hostOf(observation: EtcdObservation, node: string): EtcdHost {
+  return knownValue(etcdMaster(observation, node).host);
+}
+
+for (const size of [3, 5]) {
+  test(`two fenced masters of ${size} are added one at a time, and no member is removed`, () => {
+    const plan = planFor(twoFenced(size));
+    assert.deepEqual([plan.target, plan.pins.deferred], ['master-1', ['master-2']]);
+    assert.deepEqual(
+      idsOf(plan),
+      replacement.filter((id) => id !== 'remove-member'),
+    );
+    assert.equal(checkBeforeChange(twoFenced(size), plan, { policy: defaultEtcdPolicy }, 'data'), undefined);
+    assert.equal(etcdRecovery.achieved(plan, []).owed?.what, 'A member on master-2');
+  });
+
+  for (const node of ['master-1', 'master-2'])
+    test(`neither of two masters of ${size} is added unless ${node} is known to be fenced`, () => {
+      const plan = planFor(twoFenced(size));
+      for (const change of [
+        (seen: EtcdObservation) => (hostOf(seen, node).data.state = 'present'),
+        (seen: EtcdObservation) => (hostOf(seen, node).data.state = 'unknown'),
+        (seen: EtcdObservation) => (hostOf(seen, node).manifest = hostOf(seen, 'master-0').manifest),
+        (seen: EtcdObservation) => (etcdMaster(seen, node).host = unknown('no route to host', '')),
+      ]) {
+        const observation = twoFenced(size);
+        change(observation);
+        assert.equal(decideEtcd(observation).kind, 'refuse', String(change));
+        assert.ok(checkBeforeChange(observation, plan, { policy: defaultEtcdPolicy }, 'data'));
+      }
+    });
+}
+
+test('a failed voter is not removed while another master has no member', () => {
+  assert.equal(outcomeOf(decideEtcd(twoFenced(5, ['master-2']))), 'refuse TwoMembersBad');
+});
+
+test('a deferred master is not reported as healthy when it is named', () => {
+  const request = { cluster: 'lab', requester: 'anna', origin: 'cli', node: 'master-2' } as const;
+  assert.match(decideEtcd(twoFenced(3), { request }).because, /only after master-1/);
 });

@@ -1,0 +1,36 @@
+import { valueOf } from '../../reading.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { MemberState } from './member-state.ts';
+
+export interface Deferral {
+  /** One per master that is not deferred, in inventory order. */
+  memberStates: MemberState[];
+  /** The masters without a member that later runs add. */
+  deferred: string[];
+}
+
+/**
+ * An interrupted restore leaves several masters without a member. They can be added one at a time, provided that no
+ * voter has failed, and that none of them has data of its own, which could be newer than the cluster's.
+ */
+export function deferAllButOne(all: MemberState[], { voters, survivors }: ClusterView): Deferral {
+  const states = all.map((one): MemberState => {
+    // No other member can confirm the health of the only voter.
+    const isOnlyVoter = voters.length === 1 && one.state === 'unknown' && one.master === survivors[0]?.master;
+    return isOnlyVoter && one.member?.id === survivors[0]?.memberId ? { ...one, state: 'healthy' } : one;
+  });
+  const missing = states.filter(({ state }) => state !== 'healthy');
+  const first = missing.find(({ member }) => member?.learner) ?? missing.find(isFenced);
+  const later = missing.filter((one) => one !== first);
+  if (later.length === 0 || !later.every(isFenced)) return { memberStates: all, deferred: [] };
+  return {
+    memberStates: states.filter((one) => !later.includes(one)),
+    deferred: later.map(({ master }) => master.name),
+  };
+}
+
+function isFenced({ state, master: { host, pod } }: MemberState): boolean {
+  const { manifest, data } = valueOf(host) ?? {};
+  const isStopped = manifest?.state === 'quarantined' && valueOf(pod)?.state === 'absent';
+  return state === 'absent' && isStopped && (data?.state === 'missing' || data?.state === 'empty');
+}
