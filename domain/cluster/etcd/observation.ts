@@ -126,6 +126,7 @@ export interface EtcdHost {
   peerUrl?: string;
   /** An address that etcd is configured to listen on, and that the node does not have. */
   missingAddress?: string;
+  /** Also true between two long runs of a kubelet that systemd keeps restarting. */
   kubeletResponds?: boolean;
   apiServerReady?: boolean;
   image?: EtcdImage;

@@ -236,6 +236,17 @@ kubeadm::exec_in_etcd() {
     fi
 }
 
+# Succeeds if systemd is about to restart a kubelet that ran for over a minute, which is long enough to start etcd.
+# While its own API server is down, a new kubelet exits every 100 s, because it cannot register its CSINode.
+kubeadm::_kubelet_will_return() {
+    timeout 5 systemctl show kubelet -p SubState,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic |
+        awk -F= '{ unit[$1] = $2 }
+            END {
+                ran = unit["ExecMainExitTimestampMonotonic"] - unit["ExecMainStartTimestampMonotonic"]
+                exit !(unit["SubState"] == "auto-restart" && ran > 60000000)
+            }'
+}
+
 # No operator reports on this member, and its pod status in the API is outdated while the member is down.
 kubeadm::report_etcd_pod() {
     local id as_kubelet=() address=${ETCD_FLAGS["listen-peer-urls"]%%,*}
@@ -256,7 +267,7 @@ kubeadm::report_etcd_pod() {
         fi
         ;;
     esac
-    if curl -q -s --noproxy '*' -m 5 -o /dev/null http://127.0.0.1:10248/healthz; then
+    if curl -q -s --noproxy '*' -m 5 -o /dev/null http://127.0.0.1:10248/healthz || kubeadm::_kubelet_will_return; then
         cpr::report kubelet responds
     else
         cpr::report kubelet down
