@@ -46,7 +46,7 @@ export class Observer {
     if (this.#checkUnchanged) await this.forbidChanges();
   }
 
-  async runEnded({ runbook, plan, outcome, steps }: RunState): Promise<void> {
+  async runEnded({ plan, outcome, steps }: RunState): Promise<void> {
     const open = this.#plans.filter(({ to }) => to === Infinity);
     if (open.length === 0) return;
     for (const one of open) one.to = Date.now();
@@ -55,7 +55,7 @@ export class Observer {
     checkQuorumKept(this.#writer.writes, open.at(-1)!, outage);
     // The verification may have passed just before the disruption.
     const withinMs = outage && outage.to > open[0]!.from ? 180_000 : 5000;
-    if (outcome?.status === 'healed') await checkRecovered(this.#lab, runbook, plan!.target, withinMs);
+    if (outcome?.status === 'healed') await checkRecovered(this.#lab, plan!, open.at(-1)!.screen, withinMs);
     this.#isGuarded ||= steps.some(({ id }) => id === 'guard');
     await this.forbidChanges();
   }

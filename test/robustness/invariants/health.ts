@@ -63,13 +63,20 @@ const promises: Record<string, Probe[]> = {
 
 const everything = [...new Set(Object.values(promises).flat()), nodeIsReady, leasesAreRenewed];
 
-export function checkRecovered(lab: Lab, runbook: string, target: string, withinMs: number): Promise<void> {
+export function checkRecovered(
+  lab: Lab,
+  { runbook, target }: { runbook: string; target: string },
+  approvedScreen: string,
+  withinMs: number,
+): Promise<void> {
+  // A kubelet without a certificate needs a second run.
+  const isRuntimeOnly = approvedScreen.includes('Recovered when the container runtime');
   const named = lab.masters.filter((node) => target.includes(node));
   return check(
     'recovered is true',
     lab,
     named.length > 0 ? named : lab.masters,
-    promises[runbook] ?? everything,
+    isRuntimeOnly ? [runtimeResponds] : (promises[runbook] ?? everything),
     withinMs,
   );
 }

@@ -286,3 +286,24 @@ describe('the platform of a node', { concurrency: 4 }, () => {
     await assert.rejects(run(node, 'quarantine-etcd.sh'), /is named 'cp-9'/);
   });
 });
+
+it('a kubelet between two runs can start etcd only if its last run was long', async (t) => {
+  const node = master(t);
+  node.write('fake/die', 'curl() { return 7; }');
+  for (const [SubState, seconds, expected] of [
+    ['auto-restart', 100, true],
+    ['auto-restart', 1, false],
+    ['dead', 100, false],
+  ] as const) {
+    node.unit({
+      SubState,
+      ExecMainStartTimestampMonotonic: '9000000000',
+      ExecMainExitTimestampMonotonic: `${9000 + seconds}000000`,
+    });
+    assert.equal(
+      parseHost(await run(node, 'observe-etcd.sh')).kubeletResponds,
+      expected,
+      `${SubState} ${seconds}`,
+    );
+  }
+});
