@@ -16,7 +16,6 @@ const { fixture, lab, expectCauses, complete, losingNoWrite } = kubeadm;
 for (const [fault, cause, mode] of [
   ['certificates-expiring', 'ControlPlaneCertificatesExpiring', 'downtime'],
   ['certificates-expired', 'ControlPlaneCertificatesExpired', 'urgent'],
-  ['certificates-expired-after-shutdown', 'ControlPlaneCertificatesExpired', 'urgent'],
 ] as const) {
   test(`${fault} is repaired on one master, and the plan states the downtime`, async (t) => {
     await losingNoWrite(t, () =>

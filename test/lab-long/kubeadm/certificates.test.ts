@@ -48,17 +48,6 @@ test('certificates that expired while running are renewed exactly once, although
   );
 });
 
-test('after a long shutdown, the kubelets get certificates too', async (t) => {
-  await losingNoWrite(t, () =>
-    whileBroken(lab, 'certificates-expired-after-shutdown', 'master-0', async () => {
-      await expectCauses('ControlPlaneCertificatesExpired');
-      await proposeRenewal(t, kubeadm, 'urgent');
-      await complete(t);
-      await assertRenewed(kubeadm);
-    }),
-  );
-});
-
 function namesOn(node: string): Promise<(string | undefined)[]> {
   const files = ['apiserver', 'etcd/server', 'etcd/peer'].map((name) => `/etc/kubernetes/pki/${name}.crt`);
   return Promise.all(

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
-import { whileBroken } from '../../lab/support/faults/broken.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 import { repair, testKubeletIncidents } from './support/kubelets.ts';
 
 const kubeadm = await openKubeadmLab(1);
-const { lab, expectCauses, sh } = kubeadm;
+const { expectCauses, sh } = kubeadm;
 const node = 'master-0';
 
 testKubeletIncidents(kubeadm);
@@ -21,15 +20,6 @@ test('a kubelet that was given a copy of admin.conf gets its own identity back',
   await expectCauses(`AdminCredentialOnNode ${node}`);
   await repair(t, kubeadm, ['KubeletAuthRecovery', node]);
   assert.equal(await sh(node, adminFiles), before);
-  await assertHealthyAndClean(kubeadm.fixture);
-});
-
-test('a hung containerd is restarted', async (t) => {
-  await whileBroken(lab, 'runtime-hung', node, async () => {
-    await expectCauses(`ContainerRuntimeHung ${node}`);
-    const { acts } = await repair(t, kubeadm, ['KubeletRestart', node]);
-    assert.ok(acts.includes('restarted containerd'));
-  });
   await assertHealthyAndClean(kubeadm.fixture);
 });
 

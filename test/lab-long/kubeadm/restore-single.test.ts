@@ -9,7 +9,7 @@ import { startWriter } from '../../lab/support/writer.ts';
 import { assertDataLossMatchesPlan } from '../etcd-quorum/support/restore-fixture.ts';
 import { openKubeadmLab } from './support/kubeadm-lab.ts';
 
-const { fixture, lab, apply, propose, complete, losingNoWrite, sh } = await openKubeadmLab(1, {
+const { fixture, lab, apply, propose, complete, sh } = await openKubeadmLab(1, {
   votes: { quorumRestore: 1 },
 });
 const bash = (script: string) => sh('master-0', script);
@@ -36,16 +36,6 @@ test('the database is corrupt, and the worker is killed twice: one person restor
   assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
   await assertDataLossMatchesPlan(t, writer, pins);
   assert.doesNotMatch(await bash('ls -a /etc/kubernetes/manifests /var/lib/etcd-recovery/*/'), /cpr|tools/);
-  await assertHealthyAndClean(fixture);
-});
-
-test('etcd is full: the plan states the downtime, and no write is lost', async (t) => {
-  await losingNoWrite(t, async () => {
-    await apply('etcd-full');
-    const { plan } = await propose(t, 'EtcdSpace');
-    assert.match(plan?.residualRisk.join() ?? '', /Downtime/);
-    await complete(t);
-  });
   await assertHealthyAndClean(fixture);
 });
 

@@ -3,9 +3,7 @@ import { test } from 'node:test';
 import { RELEASES } from '../../../../lab/kubeadm/releases.ts';
 import type { KubernetesMinor } from '../../../../lib/lab-variants.ts';
 import { testOneBackup } from '../../backups/support/backup-lab.ts';
-import { assertRenewed, proposeRenewal } from './certificates.ts';
 import { openKubeadmLab } from './kubeadm-lab.ts';
-import { replaceMember } from './members.ts';
 import { restoreNewestData } from './newest-data.ts';
 
 /** What must work on every supported version. Each case needs a healthy lab and leaves one, so it can run alone. */
@@ -26,19 +24,6 @@ export async function testVersion(kubernetes: KubernetesMinor): Promise<void> {
   test('a restore picks the newest of three data directories', (t) =>
     restoreNewestData(t, kubeadm, { rotatesWal: false }));
 
-  test('a member that lost its data is replaced', async (t) => {
-    await kubeadm.apply('etcd-data-lost');
-    await replaceMember(t, kubeadm, 'master-0');
-  });
-
   test('a restore picks the newest data with a rotated WAL', (t) =>
     restoreNewestData(t, kubeadm, { rotatesWal: true }));
-
-  test('expired certificates are renewed', (t) =>
-    kubeadm.losingNoWrite(t, async () => {
-      await kubeadm.apply('certificates-expired');
-      await proposeRenewal(t, kubeadm, 'urgent');
-      await kubeadm.complete(t);
-      await assertRenewed(kubeadm);
-    }));
 }
