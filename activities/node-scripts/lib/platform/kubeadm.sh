@@ -249,7 +249,7 @@ kubeadm::_kubelet_will_return() {
 
 # No operator reports on this member, and its pod status in the API is outdated while the member is down.
 kubeadm::report_etcd_pod() {
-    local id as_kubelet=() address=${ETCD_FLAGS["listen-peer-urls"]%%,*}
+    local as_kubelet=() address=${ETCD_FLAGS["listen-peer-urls"]%%,*}
     if [ -n "${ETCD_POD[joinTemplate]:-}" ] && [ -n "${ETCD_FLAGS[name]:-}" ]; then
         cpr::report peerUrl "${ETCD_FLAGS["initial-advertise-peer-urls"]:-}"
     fi
@@ -282,10 +282,18 @@ kubeadm::report_etcd_pod() {
         cpr::report apiServer ready
     fi
     etcd_tools::report_image "$(etcd::choose_container <"$WORK_DIR/containers")"
-    id=$(awk '$2 == "CONTAINER_EXITED" { print $3; exit }' "$WORK_DIR/containers")
-    if [ -n "$id" ]; then
-        cpr::report lastExit "$(container::crictl 5 inspect "$id" | jq -r '.status | "\(.exitCode) \(.reason)"' || :)"
-    fi
+    # When etcd crashes again, the kubelet removes the exited container that was listed.
+    kubeadm::_report_last_exit <"$WORK_DIR/containers" ||
+        kubeadm::_report_last_exit <<<"$(etcd::list_containers "$NODE")" || :
+}
+
+# Reads the output of etcd::list_containers. Fails if the newest exited container cannot be inspected.
+kubeadm::_report_last_exit() {
+    local id status
+    id=$(awk '$2 == "CONTAINER_EXITED" { print $3; exit }')
+    [ -n "$id" ] || return 0
+    status=$(container::crictl 5 inspect "$id" | jq -r '.status | "\(.exitCode) \(.reason)"') || return
+    cpr::report lastExit "$status"
 }
 
 kubeadm::report_etcd_image() {

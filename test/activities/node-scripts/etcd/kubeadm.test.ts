@@ -307,3 +307,18 @@ it('a kubelet between two runs can start etcd only if its last run was long', as
     );
   }
 });
+
+it('a member that crashes again while it is observed is still reported as failed', async (t) => {
+  const node = master(t);
+  const labels = {
+    'io.kubernetes.pod.namespace': 'kube-system',
+    'io.kubernetes.pod.name': 'etcd-master-2',
+  };
+  const exited = { metadata: { name: 'etcd' }, state: 'CONTAINER_EXITED', createdAt: '1', labels };
+  node.write('fake/containers.json', JSON.stringify({ containers: [{ ...exited, id: 'older' }] }));
+  node.write('fake/inspect/newer', JSON.stringify({ status: { exitCode: 2, reason: 'Error' } }));
+  node.write('fake/die', 'curl() { sed -i s/older/newer/ "$CPR_ROOT/fake/containers.json"; return 7; }');
+  const { containers, lastExit } = await run(node, 'observe-etcd.sh');
+  assert.match(containers!, /older/);
+  assert.equal(lastExit, '2 Error');
+});
