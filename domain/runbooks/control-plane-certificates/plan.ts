@@ -133,7 +133,8 @@ export function summaryOfRenewal({ because, pins }: RenewalPlan) {
 export function resultOfRenewal({ cluster, pins }: RenewalPlan): PlanResult {
   const left = pins.uninspected && listOf(pins.uninspected);
   const handOver = [
-    left && `Restore SSH access to ${left}, then run \`cpr recover ${cluster}\` again.`,
+    left &&
+      `${left} could not be inspected. Run \`cpr diagnose ${cluster}\` to see why, then \`cpr recover ${cluster}\` again.`,
     pins.ownTokenExpired && tokenAdvice(cluster),
   ]
     .filter(Boolean)
