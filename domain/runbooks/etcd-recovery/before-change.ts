@@ -1,4 +1,5 @@
 import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
+import { isStopped } from '../../cluster/etcd/assessment/signals.ts';
 import type { EtcdMember, EtcdObservation, MemberView } from '../../cluster/etcd/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
@@ -85,9 +86,7 @@ export function checkBeforeChange(
 /** An etcd that can still start would lead a cluster of its own once its member is removed. */
 function checkStopped({ masters }: EtcdObservation, params: EtcdParameters): string | undefined {
   const target = masters.find(({ name }) => name === params.target.node);
-  const isStopped =
-    valueOf(target?.host)?.manifest.state === 'quarantined' && valueOf(target?.pod)?.state === 'absent';
-  return isStopped || !platformOf(params).members.startsWithoutData
+  return (target && isStopped(target)) || !platformOf(params).members.startsWithoutData
     ? undefined
     : `etcd on ${params.target.node} is not known to be stopped, and could start a second cluster`;
 }

@@ -1,6 +1,7 @@
 import { valueOf } from '../../reading.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { MemberState } from './member-state.ts';
+import { isStopped } from './signals.ts';
 
 export interface Deferral {
   /** One per master that is not deferred, in inventory order. */
@@ -29,8 +30,7 @@ export function deferAllButOne(all: MemberState[], { voters, survivors }: Cluste
   };
 }
 
-function isFenced({ state, master: { host, pod } }: MemberState): boolean {
-  const { manifest, data } = valueOf(host) ?? {};
-  const isStopped = manifest?.state === 'quarantined' && valueOf(pod)?.state === 'absent';
-  return state === 'absent' && isStopped && (data?.state === 'missing' || data?.state === 'empty');
+function isFenced({ state, master }: MemberState): boolean {
+  const data = valueOf(master.host)?.data.state;
+  return state === 'absent' && isStopped(master) && (data === 'missing' || data === 'empty');
 }

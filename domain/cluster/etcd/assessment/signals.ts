@@ -154,6 +154,11 @@ export function hasFailed({ pod }: EtcdMaster): boolean {
   return etcd !== undefined && !etcd.ready && (etcd.lastTermination?.exitCode ?? 0) !== 0;
 }
 
+/** etcd does not run, and the kubelet cannot start it. */
+export function isStopped({ host, pod }: EtcdMaster): boolean {
+  return valueOf(host)?.manifest.state === 'quarantined' && valueOf(pod)?.state === 'absent';
+}
+
 function containersOf(pod: EtcdMaster['pod']): ContainerState[] {
   return pod.known && pod.value.state === 'present' ? pod.value.containers : [];
 }

@@ -4,10 +4,12 @@ import type { EtcdHost, EtcdObservation } from '../../../../domain/cluster/etcd/
 import { known, notOnPlatform, unknown } from '../../../../domain/cluster/reading.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
+import { verifyEtcdRecovered } from '../../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideAfter, decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { certificateBroken, dataCorrupt, dataLost, memberRemoved } from '../../../support/etcd/faults.ts';
 import { etcdMaster, healthyCluster, knownValue } from '../../../support/etcd/observations.ts';
+import { sameHashes } from '../../../support/etcd/recovered.ts';
 
 /** The same fault on master-2 of a kubeadm cluster, where it also makes the Node NotReady. */
 function onKubeadm(observation: EtcdObservation, host: Partial<EtcdHost> = {}): EtcdObservation {
@@ -173,4 +175,15 @@ test('a failed voter is not removed while another master has no member', () => {
 test('a deferred master is not reported as healthy when it is named', () => {
   const request = { cluster: 'lab', requester: 'anna', origin: 'cli', node: 'master-2' } as const;
   assert.match(decideEtcd(twoFenced(3), { request }).because, /only after master-1/);
+});
+
+test('verification expects no member on a deferred master, unless etcd has started there', () => {
+  const { pins } = planFor(twoFenced(3));
+  const observation = onKubeadm(memberRemoved(stopped(dataLost()), 'master-2'));
+  hostOf(observation, 'master-1').apiServerReady = true;
+  const missing = () =>
+    verifyEtcdRecovered(observation, sameHashes(observation), { pins, raftGapAtMost: 1000 }).missing;
+  assert.deepEqual(missing(), []);
+  etcdMaster(observation, 'master-2').view.self = etcdMaster(healthyCluster(), 'master-2').view.self;
+  assert.match(missing().join(), /3 voters/);
 });
