@@ -11,15 +11,20 @@ import { giveFile, restoreWithoutCpr, takeBackup } from '../../test/lab-long/dri
 import { bootBlankMachine, localKubectl } from '../../test/lab-long/drills/support/machines.ts';
 import { installCpr, newPerson } from '../../test/lab-long/rescue/support/person.ts';
 import { approve } from '../../test/lab-long/rescue/support/rescue-lab.ts';
-import type { RepairTimes } from './repair-times.ts';
+import { medianOfThree, type RepairTimes } from './repair-times.ts';
 
 /**
- * Reinstalls a master twice, and brings it back with `cpr rescue` and with a script. With three masters that is a
+ * Reinstalls a master, and brings it back with `cpr rescue` and with a script. With three masters that is a
  * replacement, and with one a rebuild. Both are timed until the same end state, cpr from the approval.
  */
 export async function measureDrill(lab: Lab, say: (text: string) => void): Promise<RepairTimes[]> {
   say('Installing the package');
-  const person = await newPerson(lab, await installCpr());
+  const path = await installCpr();
+  return [await medianOfThree(() => measureOnce(lab, path, say))];
+}
+
+async function measureOnce(lab: Lab, path: string, say: (text: string) => void): Promise<RepairTimes> {
+  const person = await newPerson(lab, path);
   const node = lab.masters.at(-1)!;
   const backup = lab.masters.length === 1 ? (await takeBackup(lab)).path : undefined;
   const runbook = backup ? 'ControlPlaneRebuild' : 'MasterReplacement';
@@ -41,7 +46,7 @@ export async function measureDrill(lab: Lab, say: (text: string) => void): Promi
   const scriptMs = await timeUntilServing(lab, node, () =>
     backup ? restoreWithoutCpr(lab, backup) : replaceManually(lab, node),
   );
-  return [{ fault: runbook, scriptMs, runbookMs, load: loadavg()[0] ?? 0 }];
+  return { fault: runbook, scriptMs, runbookMs, load: loadavg()[0] ?? 0 };
 }
 
 /** Until the master's own API server shows that it is Ready, and that a controller manager has been active since. */

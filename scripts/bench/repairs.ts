@@ -10,9 +10,9 @@ import {
 } from '../../test/lab-long/rescue/support/outages.ts';
 import { installCpr } from '../../test/lab-long/rescue/support/person.ts';
 import { approve, rescuesOn } from '../../test/lab-long/rescue/support/rescue-lab.ts';
-import type { RepairTimes } from './repair-times.ts';
+import { medianOfThree, type RepairTimes } from './repair-times.ts';
 
-/** Repairs each outage twice after a reboot: with a script, and with `cpr rescue` from the installed package. */
+/** Repairs each outage after a reboot, with a script, and with `cpr rescue` from the installed package. */
 export async function measureRepairs(lab: Lab, say: (text: string) => void): Promise<RepairTimes[]> {
   say('Installing the package');
   const { sh, breakAll, startRescue, record, person, untilDiagnosed } = await outagesOn(
@@ -25,7 +25,7 @@ export async function measureRepairs(lab: Lab, say: (text: string) => void): Pro
     return performance.now() - began;
   }
   /** `inject` returns the script that repairs the fault. */
-  async function measure(
+  async function measureOnce(
     runbook: string,
     fault: string,
     inject: () => Promise<string>,
@@ -40,6 +40,7 @@ export async function measureRepairs(lab: Lab, say: (text: string) => void): Pro
     const scriptMs = await timeUntilReady(() => sh('master-0', script));
     return { fault, scriptMs, runbookMs, load: loadavg()[0] ?? 0 };
   }
+  const measure: typeof measureOnce = (...args) => medianOfThree(() => measureOnce(...args));
   const measureOutage = (runbook: string, [fault, outage]: [string, Outage]) =>
     measure(runbook, fault, () => breakAll(outage).then(() => outage.manually));
   const rows: RepairTimes[] = [];
