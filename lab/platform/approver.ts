@@ -1,5 +1,4 @@
-import 'reflect-metadata';
-import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension } from '@peculiar/x509';
+import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension } from '../../lib/x509.ts';
 import { approve, type Csr, listCsrs, SERVING_SIGNER } from '../cluster/api/signing-requests.ts';
 import { readDelays } from './delays.ts';
 import type { Loop } from './loops.ts';

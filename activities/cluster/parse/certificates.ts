@@ -1,8 +1,11 @@
-import 'reflect-metadata';
-import { Pkcs10CertificateRequest, SubjectAlternativeNameExtension, X509Certificate } from '@peculiar/x509';
 import type { CertificateFacts } from '../../../domain/cluster/observation.ts';
 import type { AlternativeNames } from '../../../domain/runbooks/node-certificates/predicate.ts';
 import { memoize } from '../../../lib/memoize.ts';
+import {
+  Pkcs10CertificateRequest,
+  SubjectAlternativeNameExtension,
+  X509Certificate,
+} from '../../../lib/x509.ts';
 import { redact, verbatim } from '../../redact.ts';
 
 const subjectAlternativeName = '2.5.29.17';

@@ -1,7 +1,6 @@
-import 'reflect-metadata';
-import { SubjectAlternativeNameExtension, X509Certificate } from '@peculiar/x509';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { CertificateFacts } from '../../../domain/cluster/etcd/observation.ts';
+import { SubjectAlternativeNameExtension, X509Certificate } from '../../../lib/x509.ts';
 import type { SecretObject } from '../../connections/objects/objects.ts';
 import { verbatim } from '../../redact.ts';
 

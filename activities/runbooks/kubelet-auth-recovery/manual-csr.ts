@@ -1,10 +1,9 @@
-import 'reflect-metadata';
 import { createHash } from 'node:crypto';
-import { Pkcs10CertificateRequest } from '@peculiar/x509';
 import { mismatchesOf } from '../../../domain/cluster/kubelet/csr.ts';
 import { clientSigner, type CsrPredicate, manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
 import type { ActivityResult, RunRef } from '../../../domain/run/activities.ts';
 import type { FileWithHash } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { Pkcs10CertificateRequest } from '../../../lib/x509.ts';
 import { parseCsr } from '../../cluster/parse/objects.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { isConflict } from '../../connections/api/kubernetes-errors.ts';

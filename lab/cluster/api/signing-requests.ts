@@ -1,5 +1,4 @@
-import 'reflect-metadata';
-import { Pkcs10CertificateRequest } from '@peculiar/x509';
+import { Pkcs10CertificateRequest } from '../../../lib/x509.ts';
 import { MASTERS, WORKER } from '../../settings.ts';
 import { BOOTSTRAPPER_USER } from '../certificates/cluster-pki.ts';
 import { type Api, listOf } from './client.ts';

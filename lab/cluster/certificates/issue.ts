@@ -1,4 +1,3 @@
-import 'reflect-metadata';
 import { generateKeyPairSync, randomBytes, type webcrypto } from 'node:crypto';
 import {
   BasicConstraintsExtension,
@@ -13,7 +12,7 @@ import {
   SubjectAlternativeNameExtension,
   X509Certificate,
   X509CertificateGenerator,
-} from '@peculiar/x509';
+} from '../../../lib/x509.ts';
 
 /** A certificate and its private key, both PEM (the key in PKCS #8). */
 export interface KeyPair {

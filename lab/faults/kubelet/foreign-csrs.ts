@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { join } from 'node:path';
-import { Pkcs10CertificateRequestGenerator } from '@peculiar/x509';
 import { forEachConcurrently } from '../../../lib/for-each-concurrently.ts';
 import { during } from '../../../lib/progress.ts';
+import { Pkcs10CertificateRequestGenerator } from '../../../lib/x509.ts';
 import { type Api, type ApiCredential, create, listOf, openApi, remove } from '../../cluster/api/client.ts';
 import { CLIENT_SIGNER, CSRS, listCsrs } from '../../cluster/api/signing-requests.ts';
 import { pairOf, SERVER_CA } from '../../cluster/certificates/cluster-pki.ts';
@@ -11,7 +11,6 @@ import { binding } from '../../cluster/initial-objects.ts';
 import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
-import 'reflect-metadata';
 import { deleteSavedFiles, savedDir } from '../shared/saved-files.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;

@@ -1,5 +1,4 @@
-import 'reflect-metadata';
-import { X509Certificate } from '@peculiar/x509';
+import { X509Certificate } from '../../../lib/x509.ts';
 import { type ClusterPki, pairOf } from '../../cluster/certificates/cluster-pki.ts';
 import type { KeyPair } from '../../cluster/certificates/issue.ts';
 import { base64 } from '../../cluster/node-files/kubeconfig.ts';

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import 'reflect-metadata';
-import { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } from '@peculiar/x509';
 import type { Csr } from '../../../lab/cluster/api/signing-requests.ts';
 import { reasonNotToApprove } from '../../../lab/platform/approver.ts';
 import type { MachineObject } from '../../../lab/platform/machines.ts';
+import { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } from '../../../lib/x509.ts';
 
 const ADDRESS = '10.78.0.23';
 

@@ -1,13 +1,12 @@
-import 'reflect-metadata';
 import assert from 'node:assert/strict';
 import { createHash, X509Certificate } from 'node:crypto';
 import { readdirSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { BasicConstraintsExtension } from '@peculiar/x509';
 import { parse } from 'yaml';
 import { observeNode } from '../../../../activities/kubelet/observe-kubelet.ts';
 import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
+import { BasicConstraintsExtension } from '../../../../lib/x509.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fakeNode, type FakeNode, kubeconfigText } from '../../support/fakes/node.ts';
 

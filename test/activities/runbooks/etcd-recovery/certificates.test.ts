@@ -1,11 +1,10 @@
-import 'reflect-metadata';
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { SubjectAlternativeNameExtension } from '@peculiar/x509';
 import { renewCertificates } from '../../../../activities/runbooks/etcd-recovery/certificates.ts';
 import { forceRedeployment } from '../../../../activities/runbooks/etcd-recovery/redeploy.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import type { CertificateRenewal } from '../../../../domain/runbooks/etcd-recovery/plan/strategy.ts';
+import { SubjectAlternativeNameExtension } from '../../../../lib/x509.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import { etcdParameters as paramsWith } from '../../support/fakes/masters.ts';

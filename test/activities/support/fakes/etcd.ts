@@ -1,9 +1,8 @@
-import 'reflect-metadata';
 import type { TestContext } from 'node:test';
-import { SubjectAlternativeNameExtension } from '@peculiar/x509';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
 import type { NodeScriptCall, NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
+import { SubjectAlternativeNameExtension } from '../../../../lib/x509.ts';
 import { certificate } from '../certificates.ts';
 import { memberOutput, members, reach, status } from '../etcd/etcdctl-output.ts';
 import { database } from '../etcd/node.ts';

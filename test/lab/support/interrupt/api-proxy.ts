@@ -1,12 +1,11 @@
-import 'reflect-metadata';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, request as forward } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { SubjectAlternativeNameExtension, X509CertificateGenerator } from '@peculiar/x509';
 import { parse, stringify } from 'yaml';
 import type { Lab } from '../../../../lab/lab.ts';
 import { apiIntName } from '../../../../lab/settings.ts';
+import { SubjectAlternativeNameExtension, X509CertificateGenerator } from '../../../../lib/x509.ts';
 
 /** A proxy for the lab's API that can withhold a response. It forwards the caller's bearer token. */
 export interface ApiProxy extends AsyncDisposable {
