@@ -6,6 +6,7 @@ import { after, before, describe, it, type TestContext } from 'node:test';
 import { runCommandLine } from '../../client/command-line.ts';
 import { run, type RunResult } from '../../lib/process.ts';
 import { writtenTextOf } from '../../worker/config/written-text.ts';
+import { type HealthCheckResult, recoveryWorkflowId, resolveStepUpdate } from '../../workflows/messages.ts';
 import { fakeConsole } from '../client/support/console.ts';
 import { removeAccount, restoreAccount, writeAdminKubeconfig } from './support/administrator.ts';
 import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
@@ -65,16 +66,9 @@ describe('cpr setup', () => {
     assert.equal((await stat(join(site, 'prod.kubeconfig'))).mode & 0o777, 0o600);
     await fixture.startWorker({ inventory });
     const diagnosis = await cpr(['diagnose', 'prod', '-o', 'json']);
-    const { healthy, findings } = JSON.parse(diagnosis.stdout) as {
-      healthy: boolean;
-      findings: { code: string }[];
-    };
-    // The lab has no snapshots.
-    assert.deepEqual(
-      [healthy, findings.map((one) => one.code)],
-      [true, ['NoRecentSnapshot']],
-      diagnosis.stdout,
-    );
+    const { healthy, findings } = JSON.parse(diagnosis.stdout) as HealthCheckResult;
+    // The notes depend on whether an earlier test has left a snapshot.
+    assert.deepEqual([healthy, findings.filter(({ severity }) => severity !== 'info')], [true, []]);
   });
 
   it('records the actual host keys of the nodes', async () => {
