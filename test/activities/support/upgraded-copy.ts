@@ -17,7 +17,7 @@ const copied = [
 
 /**
  * Builds a next release in which every node script has changed and the current ones are archived. The new
- * mutating scripts fail immediately, so a run only works if the archived ones are sent.
+ * scripts of plans fail immediately, so a run only works if the archived ones are sent.
  */
 export function makeUpgradedCopy(): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-upgraded-'));
@@ -37,8 +37,8 @@ export function makeUpgradedCopy(): string {
   keep('present');
   for (const name of nodeScripts) {
     const file = join(directory, 'activities/node-scripts', filesOf(name).at(-1)!);
-    const isReadOnly = /^(observe|read|hash|stream)-/.test(name);
-    const first = isReadOnly ? '# The next release.' : 'cpr::fail "this text was not approved"';
+    const isOutsidePlans = /^(observe|read|hash|stream|lock)-/.test(name);
+    const first = isOutsidePlans ? '# The next release.' : 'cpr::fail "this text was not approved"';
     writeFileSync(file, `${first}\n${readFileSync(file, 'utf8')}`);
   }
   keep();
