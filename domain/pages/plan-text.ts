@@ -1,6 +1,6 @@
 import type { Change, Plan, PlanStep } from '../run/plan.ts';
 import { invisible, wrapWords } from '../text.ts';
-import { block, code, list, plain, safe, table } from './markdown.ts';
+import { block, code, list, paragraphs, plain, safe, table } from './markdown.ts';
 import { headingOf } from './summaries.ts';
 
 /** Renders everything that an approval covers, for a terminal, at most 100 columns wide. */
@@ -64,13 +64,17 @@ function riskCell({ risk, pointOfNoReturn }: PlanStep): string {
 
 /** What an approval covers in addition to the steps. */
 export function planNotes(plan: Plan): string {
-  const named = pinnedScripts(plan);
-  const parts = ['Success criteria:', '', list(plan.proof.map((one) => safe(one)))];
-  if (named.length > 0) {
-    const lines = named.map(([name, sha256]) => `${code(name)} SHA-256 ${code(sha256)}`);
-    parts.push('', 'Scripts that may run as root on the node:', '', list(lines));
-  }
-  return parts.join('\n');
+  return paragraphs(successCriteria(plan), scriptList(plan));
+}
+
+export function successCriteria(plan: Plan): string {
+  return paragraphs('Success criteria:', list(plan.proof.map((one) => safe(one))));
+}
+
+/** Empty if the plan runs no script. */
+export function scriptList(plan: Plan): string {
+  const lines = list(pinnedScripts(plan).map(([name, sha256]) => `${code(name)} SHA-256 ${code(sha256)}`));
+  return lines && paragraphs('Scripts that may run as root on the node:', lines);
 }
 
 /** A step names only its main script, not those for its checks or its rollback. */

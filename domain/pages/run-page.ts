@@ -4,7 +4,7 @@ import { isAbortable, type Outcome, type RunState, type StepState } from '../run
 import { labelOf } from './labels.ts';
 import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts';
 import { evidenceTable, refusedMessages } from './parts.ts';
-import { diffBlock, planNotes, planTable } from './plan-text.ts';
+import { diffBlock, planTable, scriptList, successCriteria } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
 import { menuFor, shellWord, waitingSections } from './waiting.ts';
@@ -24,6 +24,7 @@ export function renderDetails(state: RunState): string {
     plan(state),
     timeline(state),
     refusedMessages(state),
+    scripts(state),
   ]);
 }
 
@@ -130,8 +131,14 @@ function plan(state: RunState): string {
     safe(state.plan.because, 800),
     planTable(state.plan, 'short'),
     diffBlock(state.plan),
-    planNotes(state.plan),
+    successCriteria(state.plan),
   );
+}
+
+/** Apart from the plan, because the hashes can take half of the size limit. */
+function scripts(state: RunState): string {
+  const listed = state.plan ? scriptList(state.plan) : '';
+  return listed && paragraphs('### Scripts', listed);
 }
 
 function timeline(state: RunState): string {

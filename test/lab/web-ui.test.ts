@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import type { WorkflowHandle } from '@temporalio/client';
 import { exitCodes } from '../../client/exit-codes.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
@@ -26,6 +26,7 @@ before(async () => {
   await fixture.startWorker();
   browser = await launchBrowser(fixture.temporal.server.uiUrl, screenshots);
 });
+afterEach(() => fixture.endRecovery());
 after(async () => {
   await browser[Symbol.asyncDispose]();
   await fixture[Symbol.asyncDispose]();

@@ -226,3 +226,12 @@ test('the page of a run that was reset does not claim that nothing has been chan
   assert.doesNotMatch(page, /nothing has been changed|nothing is changed/);
   assert.match(page, /may have made changes before it was reset/);
 });
+
+test('a long list of script hashes does not displace the plan or the events', () => {
+  const state = waitingRun();
+  const scripts = Object.fromEntries(
+    Array.from({ length: 150 }, (_, index) => [`${index}.sh`, 'a'.repeat(64)]),
+  );
+  const page = renderDetails({ ...state, plan: { ...state.plan!, pins: { ...state.plan!.pins, scripts } } });
+  assert.match(page, /### Plan.*point of no return.*### Recent events.*Truncated/s);
+});
