@@ -25,6 +25,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
   before(async () => {
     await installPrometheus();
     temporal = await startTestTemporal();
+    await startRunOfAnotherVersion(temporal);
     directory = await mkdtemp(join(tmpdir(), 'cpr-monitoring-'));
     const config = join(directory, 'clusters.yaml');
     const clusters = {
@@ -92,20 +93,33 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
     await first.executeUpdate('abort', { args: [{ by: 'ada', reason: 'a drill' }] });
     await first.result();
     await untilApprovalRequest(await startRecovery(temporal, { cluster }));
-    const taskQueue = runbookQueue;
     await workflow.start('Brake', {
       workflowId: pauseWorkflowId(cluster),
-      taskQueue,
+      taskQueue: runbookQueue,
       args: [{ cluster, by: 'ada', reason: 'a drill' }],
-    });
-    // No worker can continue this run or report how long it has been blocked.
-    await workflow.start('OfAnotherVersion', {
-      workflowId: 'recovery/east',
-      taskQueue,
-      searchAttributes: { ClusterId: ['east'], RunbookPhase: ['blocked'] },
     });
   }
 });
+
+/** A blocked run whose history no worker can replay. Call before a worker polls. */
+async function startRunOfAnotherVersion({ client }: TestTemporal): Promise<void> {
+  const { workflowService, options } = client;
+  const { namespace } = options;
+  await client.workflow.start('KubeletAuthRecovery', {
+    workflowId: 'recovery/east',
+    taskQueue: runbookQueue,
+    args: [{ cluster: 'east', requester: 'ada' }],
+    searchAttributes: { ClusterId: ['east'], RunbookPhase: ['blocked'] },
+  });
+  const { taskToken } = await client.withDeadline(Date.now() + 60_000, () =>
+    workflowService.pollWorkflowTaskQueue({ namespace, taskQueue: { name: runbookQueue } }),
+  );
+  const startTimer = {
+    commandType: 3,
+    startTimerCommandAttributes: { timerId: 'unknown', startToFireTimeout: { nanos: 1e8 } },
+  };
+  await workflowService.respondWorkflowTaskCompleted({ namespace, taskToken, commands: [startTimer] });
+}
 
 /** Selectors for each metric and label that a rule uses, with any label value. */
 async function selectorsOfRules(): Promise<string[]> {
