@@ -118,6 +118,7 @@ async function startRunOfAnotherVersion({ client }: TestTemporal): Promise<void>
     commandType: 3,
     startTimerCommandAttributes: { timerId: 'unknown', startToFireTimeout: { nanos: 1e8 } },
   };
+  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- there is no name to import
   await workflowService.respondWorkflowTaskCompleted({ namespace, taskToken, commands: [startTimer] });
 }
 

@@ -6,7 +6,7 @@ import { after, before, describe, it, type TestContext } from 'node:test';
 import { runCommandLine } from '../../client/command-line.ts';
 import { run, type RunResult } from '../../lib/process.ts';
 import { writtenTextOf } from '../../worker/config/written-text.ts';
-import { type HealthCheckResult, recoveryWorkflowId, resolveStepUpdate } from '../../workflows/messages.ts';
+import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { fakeConsole } from '../client/support/console.ts';
 import { removeAccount, restoreAccount, writeAdminKubeconfig } from './support/administrator.ts';
 import { type LabFixture, openLabFixture } from './support/lab-fixture.ts';
