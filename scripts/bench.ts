@@ -79,10 +79,10 @@ rescue: On one broken kubeadm master, time \`cpr diagnose ssh://\` and \`cpr res
 from the installed package.
 
 repairs: On one rebooted kubeadm master, repair common outages with a script and with a runbook, and time each
-from the approval until the API server is ready. Leaves a running lab at another address.
+from the approval until the API server is ready. Reports medians of three. Changes the address of a running lab.
 
 replacement, rebuild: Reinstall one of three kubeadm masters, or the only one. Bring it back with a script of the
-manual steps and with \`cpr rescue\`, and time each until it serves.
+manual steps and with \`cpr rescue\`, and time each until it serves. Reports medians of three.
 
 checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
