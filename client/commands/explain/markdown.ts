@@ -6,12 +6,19 @@ type Link = (target: string, linkText: string, before: string) => string | undef
 /** Renders the Markdown of the project's own pages for a terminal. Other Markdown may not work. */
 export function renderMarkdown(text: string, link: Link, style: Style): string {
   const blocks: string[] = [];
-  const lines = text.replaceAll('\r', '').split('\n');
+  const lines = unindentFences(text.replaceAll('\r', '')).split('\n');
   while (lines.length > 0) {
     const block = takeBlock(lines);
     if (block.length > 0) blocks.push(renderBlock(block, link, style));
   }
   return blocks.join('\n\n');
+}
+
+/** Code in a list item is indented, and must not be wrapped like the item's text. */
+function unindentFences(text: string): string {
+  return text.replaceAll(/^( +)```.*?^\1```$/gms, (block, indent: string) =>
+    `\n${block}`.replaceAll(`\n${indent}`, '\n'),
+  );
 }
 
 /** Removes and returns the next block: a heading, fenced code, or the lines up to a blank line. */

@@ -94,6 +94,7 @@ describe('cpr explain', () => {
   it('fits a terminal of 80 columns, except for code, and shows no Markdown', async () => {
     for (const { name } of manual) {
       const { out } = await cpr(`explain ${name.replaceAll(/[^\w -]/g, ' ')}`);
+      assert.doesNotMatch(out, /```/, name);
       for (const line of out.split('\n').filter((each) => !each.startsWith('    '))) {
         assert.ok(line.length <= 80 || /`[^`]{60,}/.test(line), `${name}: ${line}`);
         assert.doesNotMatch(line.replaceAll(/`[^`]*`/g, ''), /\]\(|\*\*|^#|^\||<!--/, `${name}: ${line}`);
