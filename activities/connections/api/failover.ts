@@ -142,7 +142,6 @@ async function race(
       await route.probe({ ...limits, timeoutMs: PROBE_MS, signal });
       return route;
     } catch (error) {
-      route.close();
       reasons.push(`${nameOf(route)}: ${redact(reasonOf(error), 100)}`);
       throw error;
     }

@@ -92,9 +92,20 @@ function firstLine(text: string): string {
 /** TLS over the stream that `dial` opens. */
 export class DialedAgent extends Agent {
   private readonly dial: () => Duplex;
+  private isDestroyed = false;
   constructor(dial: () => Duplex) {
     super({ keepAlive: true, maxSockets: MAX_CONNECTIONS });
     this.dial = dial;
+  }
+
+  override destroy(): void {
+    this.isDestroyed = true;
+    super.destroy();
+  }
+
+  /** A pending call can connect after `destroy`. Unlike an idle socket, its ssh would keep this process from exiting. */
+  override keepSocketAlive(socket: Duplex) {
+    return !this.isDestroyed && super.keepSocketAlive(socket);
   }
 
   override createConnection(options: ConnectionOptions): Duplex {

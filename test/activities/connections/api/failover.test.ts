@@ -1,3 +1,4 @@
+import { poll } from '../../../../lib/wait.ts';
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
@@ -224,6 +225,16 @@ describe('the route to the API', { concurrency: 4 }, () => {
       masters.slice(1).flatMap(({ calls }) => calls),
       [],
     );
+  });
+
+  it('keeps no connection that a pending call opens after the client has closed', async (t) => {
+    const { api, open } = await clusterWith(t, cut);
+    await api.get('/x');
+    const pending = Array.from({ length: 8 }, () => api.get('/x'));
+    api.close();
+    await Promise.allSettled(pending);
+    await poll(() => open.size === 0, { everyMs: 1, maxTries: 50 });
+    assert.equal(open.size, 0);
   });
 
   it('closes its connections to masters when the client closes', async (t) => {
