@@ -241,7 +241,9 @@ function healthOf(values: Values, name: string, isHealthy: (body: string) => boo
 /** After 401 or 403 the health is unknown, which counts as unhealthy. */
 function describeHttpError(status: string, body: string): string {
   if (status === '401' || status === '403') return `HTTP ${status}: responding, but not reporting its health`;
-  return redact(`HTTP ${status}: ${body}`, 120);
+  // The checks that passed would crowd out those that failed.
+  const detail = body.replaceAll(/^\[(?:\+.*)?$/gm, '').trim();
+  return redact(`HTTP ${status}${detail && `: ${detail}`}`, 120);
 }
 
 function describeCurlError(exit = '?'): string {

@@ -138,8 +138,11 @@ describe('restarting a master’s kubelet', () => {
     assert.equal(await healthArgument(t, {}), 'well');
     const down = await healthArgument(t, { 'health.etcd.code': '000 exit 28' });
     assert.equal(down, 'the etcd member on master-1 is not healthy: no response within 3 s');
-    const api = await healthArgument(t, { 'health.api.code': '500', 'health.api.body': 'etcd failed' });
-    assert.match(api ?? '', /the API server on master-1 is not healthy: HTTP 500/);
+    const api = await healthArgument(t, {
+      'health.api.code': '500',
+      'health.api.body': '[+]ping ok\n[-]etcd failed\n[+]po',
+    });
+    assert.match(api ?? '', /the API server on master-1 is not healthy: HTTP 500: \[-\]etcd failed$/);
     const gone = await healthArgument(t, failure('NodeUnreachable', 'no route'));
     assert.equal(gone, 'could not check the health of master-1: no route');
   });
