@@ -34,6 +34,7 @@ export async function openApiSession(
   transport: NodeTransport,
   budget: Budget,
   signal: AbortSignal,
+  { retryEndpoint = false } = {},
 ): Promise<ApiSession> {
   const source = 'GET /version';
   try {
@@ -42,6 +43,7 @@ export async function openApiSession(
       signal,
       timeoutMs: CALL_TIMEOUT_MS,
       keep: true,
+      retryEndpoint,
     });
     const version = readVersion(api).then(({ gitVersion = '' }) => endpointOf(api, gitVersion));
     return { api, endpoint: readingOf(version, source) };

@@ -82,7 +82,10 @@ export async function observeControlPlane(
   const at = new Date().toISOString();
   const budget = createBudget(briefIfWell ? limits.brief : limits.whole);
   using deadline = createDeadline(signal, withinMs);
-  const opened = await openApiSession(cluster, transport, budget, deadline.signal);
+  // A diagnosis must not report an earlier failure of the endpoint as current.
+  const opened = await openApiSession(cluster, transport, budget, deadline.signal, {
+    retryEndpoint: briefIfWell,
+  });
   const api = opened.api && briefIfWell ? withResponseLimit(opened.api) : opened.api;
   const ownToken = await readOwnToken(cluster.api);
   const fromMemory = briefIfWell;

@@ -19,7 +19,10 @@ export interface ClusterAccess {
   signal: AbortSignal;
 }
 
-type ConnectOptions = Pick<KubernetesOptions, 'budget' | 'signal' | 'timeoutMs' | 'keep'>;
+type ConnectOptions = Pick<KubernetesOptions, 'budget' | 'signal' | 'timeoutMs' | 'keep'> & {
+  /** Ignore a cached fallback route. */
+  retryEndpoint?: boolean;
+};
 
 /** Connects to the API while `work` runs. Without a budget, only the activity's timeout limits it. */
 export async function withApi<T>(
@@ -53,7 +56,9 @@ export async function connectTo(
     serverNames,
     dial: () => dial(name, apiPortOf(cluster.masters[name])),
   }));
-  return clientFor(target, { ...options, masters, memory: routeCacheFor(cluster) });
+  const memory = routeCacheFor(cluster);
+  if (options.retryEndpoint) memory.note(undefined);
+  return clientFor(target, { ...options, masters, memory });
 }
 
 const fallbackRoutes = new Map<string, { detour: FallbackRoute; until: number }>();

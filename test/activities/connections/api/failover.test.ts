@@ -1,4 +1,3 @@
-import { poll } from '../../../../lib/wait.ts';
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectTcp } from 'node:net';
@@ -10,6 +9,7 @@ import { isConflict, isNotFound } from '../../../../activities/connections/api/k
 import { connectKubernetes, type Kubernetes } from '../../../../activities/connections/api/kubernetes.ts';
 import { isFailure } from '../../../../activities/failure.ts';
 import { openshift } from '../../../../domain/platform/openshift.ts';
+import { poll } from '../../../../lib/wait.ts';
 import { servingCertificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import {

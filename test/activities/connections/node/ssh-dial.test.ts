@@ -91,7 +91,8 @@ describe('an SSH tunnel', { concurrency: 4 }, () => {
 
   it('carries TLS to the API server on a master when the endpoint is unreachable', async (t) => {
     const master = await fakeApi(t, ({ path }) => ({ body: { path } }));
-    const endpoint = await fakeApi(t, () => 'cut');
+    let isDown = true;
+    const endpoint = await fakeApi(t, () => (isDown ? 'cut' : { body: {} }));
     const { transport } = stubSsh(t, () => toPort(master.server));
     const cluster = clusterWith('master-1', endpoint.kubeconfig);
     const api = await connectTo(cluster, transport, { budget: createBudget(), signal: never });
@@ -108,6 +109,11 @@ describe('an SSH tunnel', { concurrency: 4 }, () => {
     assert.deepEqual(await next.get('/c'), { path: '/c' });
     assert.equal(endpoint.calls.length, soFar, 'the next activity reuses the route');
     assert.match(next.detour()?.because ?? '', /hang up|ECONNRESET/, 'the reason is kept');
+
+    isDown = false;
+    using retried = await connectTo(cluster, transport, { retryEndpoint: true });
+    await retried.get('/d');
+    assert.equal(retried.detour(), undefined);
   });
 
   it('is not used when the transport cannot dial', async (t) => {
