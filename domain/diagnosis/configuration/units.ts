@@ -1,4 +1,5 @@
 import type { HostConfiguration, UnitMisconfiguration } from '../../cluster/configuration.ts';
+import type { HostUnit } from '../../cluster/host.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { shellWord } from '../../shell.ts';
@@ -185,5 +186,20 @@ function editAndRestart(change: string, file: string, unit: string): Pick<Explan
   return {
     fix: `${change}, then restart ${unit}.`,
     commands: [`sudoedit ${shellWord(file)}`, `sudo systemctl restart ${unit}`],
+  };
+}
+
+/** kubeadm does not order the two units, so this is common during a boot. */
+export function explainEarlyStart(
+  master: MasterObservation,
+  { restarts, error = '' }: HostUnit,
+): Partial<Explanation> | undefined {
+  const runtimeResponds = valueOf(master.programs)?.containers !== undefined;
+  if (restarts > 0 || !runtimeResponds || !/dial unix \S+: connect: /.test(error)) return undefined;
+  return {
+    headline: `${master.name}'s kubelet is about to restart`,
+    sentence: `the kubelet on ${master.name} exited once, because it could not connect to the container runtime, which now responds`,
+    fix: 'Wait for systemd to restart the kubelet, then diagnose again.',
+    commands: ['systemctl status kubelet'],
   };
 }

@@ -222,3 +222,22 @@ for (const [kind, [pattern, change]] of Object.entries(cases))
     const shown = found.map((one) => [headlineOf(one), one.sentence, one.errors?.[0]?.fact]);
     assert.doesNotMatch(shown.join(), /quorum|most |every master|before the reboot/);
   });
+
+for (const [restarts, headline] of [
+  [0, /kubelet is about to restart/],
+  [1, /kubelet is crash-looping/],
+] as const)
+  test(`a kubelet that cannot connect to a working runtime after ${restarts} restarts`, () => {
+    const found = diagnoseOutage((on) => {
+      on.fail('kubelet', 'dial unix /run/containerd/containerd.sock: connect: no such file or directory');
+      on.host.units.kubelet.restarts = restarts;
+    });
+    assert.match(
+      found
+        .filter(isCause)
+        .map((one) => headlineOf(one))
+        .join(),
+      headline,
+    );
+    assert.equal(chooseRunbook(found), undefined);
+  });

@@ -4,7 +4,12 @@ import type { MasterObservation, Observation } from '../../../cluster/observatio
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { formatDuration, listOf, sizeOf } from '../../../text.ts';
 import { explainRuntimeState } from '../../configuration/runtime-state.ts';
-import { explainConfigError, explainKubeletExit, explainRunningRuntime } from '../../configuration/units.ts';
+import {
+  explainConfigError,
+  explainEarlyStart,
+  explainKubeletExit,
+  explainRunningRuntime,
+} from '../../configuration/units.ts';
 import {
   type FindingDefinition,
   type ObservedMaster,
@@ -127,6 +132,7 @@ export const unitFindings = {
       if (!unit || !isKubeletCrashLooping(observed)) return undefined;
       return {
         ...crashLoop(`the kubelet on ${master.name}`, unit, observed),
+        ...explainEarlyStart(master, unit),
         ...explainKubeletExit(master, unit.error ?? ''),
         ...impactSummary(master, observation),
       };
