@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
-import { changeDelays } from '../../lab/platform/delays.ts';
+import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
 import { mustRun } from '../../lib/process.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import { serverCertificate } from '../activities/support/certificates.ts';
@@ -20,9 +20,7 @@ import { recoverFrom } from './support/etcd-cases.ts';
 import { openEtcdFixture } from './support/etcd-recoveries.ts';
 import { ownLab } from './support/own-lab.ts';
 
-/** A dedicated lab with a fast etcd operator, as in test/lab-etcd. */
-const { lab, close } = await ownLab('aro', '10.89.0', 'main');
-changeDelays(lab.settings, { installerWaitSeconds: 3, etcdWaitsForClosedConnections: false });
+const { lab, close } = await ownLab('aro', '10.89.0', 'main', { delays: SHORT_DELAYS });
 const names = { subscription: '0b1f6471-1bf0-4dda-aec3-cb9272f09590', group: 'prod', cluster: 'prod-eu-1' };
 const resourceId = `/subscriptions/${names.subscription}/resourceGroups/${names.group}/providers/Microsoft.RedHatOpenShift/openShiftClusters/${names.cluster}`;
 const fixture = await openEtcdFixture({ seenFor: '20s' }, { azure: { resourceId, location: 'westeurope' } });

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { withFault } from '../../lab/support/faults/broken.ts';
 import type { LabFixture } from '../../lab/support/lab-fixture.ts';
 import { recoverFrom } from '../support/etcd-cases.ts';
@@ -14,7 +15,7 @@ import { ownLab } from '../support/own-lab.ts';
  * Needs a dedicated lab because a node's address changes permanently. Uses the older operator; 416.test.ts has its
  * other cases.
  */
-const { lab, close } = await ownLab('recreach', '10.90.0', '4.16');
+const { lab, close } = await ownLab('recreach', '10.90.0', '4.16', { delays: SHORT_DELAYS });
 after(close);
 const NODE = 'master-1';
 const policy = { seenFor: '20s' };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
+import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
 import { recoverFrom, requireHealthyEtcd } from '../support/etcd-cases.ts';
@@ -10,7 +11,7 @@ import { retainedPaths } from '../support/leftovers.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 /** Needs a dedicated lab because a node's address changes permanently. */
-const { lab, close } = await ownLab('recplace', '10.91.0', 'main');
+const { lab, close } = await ownLab('recplace', '10.91.0', 'main', { delays: SHORT_DELAYS });
 const fixture = await openEtcdFixture({ inPlace: true, seenFor: '20s' });
 await fixture.startWorker();
 after(async () => {

@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { type Breakpoint, makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import type { WorkerProcess } from '../../temporal/support/worker-process.ts';
@@ -11,7 +12,7 @@ import { memberLines } from '../support/etcd-operator.ts';
 import { openEtcdFixture, untilRun } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-const { lab, close } = await ownLab('reckill', '10.99.0', 'main');
+const { lab, close } = await ownLab('reckill', '10.99.0', 'main', { delays: SHORT_DELAYS });
 // Other files cover the default of two observations two minutes apart.
 const fixture = await openEtcdFixture({ seenFor: '20s' });
 const shim = makeSshShim();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
+import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
 import { fingerprint } from '../../lab/support/checks/fingerprint.ts';
@@ -12,7 +13,7 @@ import { openEtcdFixture, recoverEtcd } from '../support/etcd-recoveries.ts';
 import { preservedState, retainedPaths } from '../support/leftovers.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-const { lab, close } = await ownLab('recno', '10.94.0', 'main');
+const { lab, close } = await ownLab('recno', '10.94.0', 'main', { delays: SHORT_DELAYS });
 /** With no wait time, conditions that the run would wait for are refused immediately. */
 const fixture = await openEtcdFixture({ patience: '0s' });
 await fixture.startWorker();
