@@ -32,19 +32,22 @@ export async function inspectReplacement(
   const name = node ?? (await observing).masters.find(hasNoEtcd)?.name ?? '';
   const entry = Object.hasOwn(cluster.masters, name) ? cluster.masters[name] : undefined;
   const isRescue = cluster.session !== undefined;
-  if (!entry) return { ...(await observing), isRescue };
-  const [etcd, nodeUid, own] = await Promise.all([
-    observing,
+  const observeOthers = async () => {
+    const etcd = await observing;
+    const others = etcd.masters.flatMap((master) =>
+      master.name === name ? [] : { name: master.name, reading: master.host },
+    );
+    return { ...etcd, ...(await inspectInstallation(access, others, etcd.api.known)), isRescue };
+  };
+  if (!entry) return await observeOthers();
+  const [common, nodeUid, own] = await Promise.all([
+    observeOthers(),
     readingOf(
       findNode(access, name).then((found) => ({ ...(found?.metadata?.uid && { uid: found.metadata.uid }) })),
       `GET nodes/${name}`,
     ),
     inspectOn(cluster)(registry, access, { name, entry }, replace),
   ]);
-  const others = etcd.masters.flatMap((master) =>
-    master.name === name ? [] : { name: master.name, reading: master.host },
-  );
-  const installation = await inspectInstallation(access, others, etcd.api.known);
   signal.throwIfAborted();
-  return { ...etcd, ...installation, ...own, old: { name, entry, nodeUid }, isRescue };
+  return { ...common, ...own, old: { name, entry, nodeUid } };
 }

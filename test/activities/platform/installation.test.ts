@@ -5,6 +5,7 @@ import { runBounded } from '../../../activities/connections/bounded-command.ts';
 import { createScriptTransport } from '../../../activities/connections/node/script-transport.ts';
 import { observeNodeHealth } from '../../../activities/kubelet/observe-kubelet.ts';
 import { askForInstallation } from '../../../activities/platform/read-installation.ts';
+import { inspectReplacement } from '../../../activities/runbooks/master-replacement/inspect.ts';
 import type { PlatformName } from '../../../domain/platform/platform.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { healthyObservation } from '../../../simulator/observations/control-plane.ts';
@@ -41,7 +42,7 @@ async function masterWith(
     ...createScriptTransport(cluster, 'ssh', (_, text, limits) => runBounded(shell, text, limits)),
   };
   const { installation } = await askForInstallation({ cluster, transport, signal: t.signal });
-  return { installation, transport, calls: api.calls };
+  return { installation, cluster, transport, calls: api.calls };
 }
 
 describe('the installation of a master', { concurrency: 2 }, () => {
@@ -62,6 +63,13 @@ describe('the installation of a master', { concurrency: 2 }, () => {
     it(`is not ${listed} with /${file}`, async (t) => {
       assert.partialDeepStrictEqual((await masterWith(t, listed, { [file]: '' })).installation, { mismatch });
     });
+
+  it('is known to a replacement that names no master, whose advice would be to power one off', async (t) => {
+    const { cluster, transport } = await masterWith(t, 'openshift', kubeadm);
+    const access = { cluster, transport, signal: t.signal };
+    const { installation } = await inspectReplacement({} as never, access, { cluster: cluster.name });
+    assert.equal(installation?.mismatch?.platformName, 'kubeadm');
+  });
 
   it('is read from the API if the files show nothing', async (t) => {
     const { installation } = await masterWith(t, 'kubeadm', {}, 'v1.31.2-eks-7f9249a');
