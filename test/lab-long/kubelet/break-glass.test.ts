@@ -62,6 +62,13 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
     });
 
     await faultNamed('signer-stopped').healByForce(lab, node, options);
+    // The signer now issues the kubelet's pending CSR, which would make a plan outdated.
+    const hasOwnCertificate = async () => {
+      const file = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+      const { stdout } = await lab.sh(node, ['openssl', 'x509', '-noout', '-subject', '-in', file]);
+      return stdout.includes(`system:node:${node}`) || stdout;
+    };
+    await waitUntil('the kubelet has its own certificate', hasOwnCertificate, { withinMs: 120_000 });
     // The follow-up would start the same recovery within minutes, but a user can start it sooner.
     const second = await fixture.recover();
     const { plan: finalizingPlan, at: again } = await approveAll(second);
