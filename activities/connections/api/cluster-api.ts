@@ -20,7 +20,7 @@ export interface ClusterAccess {
 }
 
 type ConnectOptions = Pick<KubernetesOptions, 'budget' | 'signal' | 'timeoutMs' | 'keep'> & {
-  /** Ignore a cached fallback route. */
+  /** Discard a cached fallback route. */
   retryEndpoint?: boolean;
 };
 

@@ -241,7 +241,7 @@ function healthOf(values: Values, name: string, isHealthy: (body: string) => boo
 /** After 401 or 403 the health is unknown, which counts as unhealthy. */
 function describeHttpError(status: string, body: string): string {
   if (status === '401' || status === '403') return `HTTP ${status}: responding, but not reporting its health`;
-  // The checks that passed would crowd out those that failed.
+  // The checks that passed would crowd out those that failed. The body may be truncated after a `[`.
   const detail = body.replaceAll(/^\[(?:\+.*)?$/gm, '').trim();
   return redact(`HTTP ${status}${detail && `: ${detail}`}`, 120);
 }
