@@ -11,6 +11,7 @@ import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-
 import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { cpr } from '../lab/support/cpr.ts';
 import { whileBroken } from '../lab/support/faults/broken.ts';
+import { firewallRules } from '../lab/support/faults/scripted-fault.ts';
 import { waitForResult } from '../lab/support/lab-fixture.ts';
 import { untilApprovalRequest } from '../temporal/support/recoveries.ts';
 import { ownFixture } from './support/kubelet-lab.ts';
@@ -35,6 +36,12 @@ after(() => reachable.close());
 
 test('the worker image completes a recovery as a non-root user with a read-only root', async (t) => {
   t.diagnostic(`the archive has ${Math.round(image.bytes / 1e6)} MB`);
+  // The worker runs on a master, and the lab's firewall drops SSH between nodes.
+  for (const master of lab.masters) {
+    const ssh = firewallRules(master, `INPUT -s ${lab.address(hostNode)} -p tcp --dport 22 -j ACCEPT`);
+    await ssh.inject(lab);
+    t.after(() => ssh.revert(lab));
+  }
   await importImage(lab, hostNode, image.file);
   t.after(() => removeWorkerPod(lab));
   await runWorkerPod(fixture, hostNode, reachable.address);
