@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after, afterEach, test } from 'node:test';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { resolveStepUpdate } from '../../../workflows/messages.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
@@ -20,6 +20,8 @@ const fixture = await ownFixture();
 const { lab } = fixture;
 const shim = makeSshShim();
 after(() => shim.remove());
+// A worker of an earlier test would reuse its SSH connections, whose host keys it has already verified.
+afterEach(() => fixture.killWorkers());
 const worker = { path: shim.directory };
 
 /** The scripts that each set of faults leads to. Each script is interrupted at its worst moment. */
@@ -68,13 +70,12 @@ async function assertRecoversDespite(
   await requireHealthy(lab);
   const healthy = await captureBaseline(lab, node);
   await whileAllBroken(lab, node, faults, async () => {
-    const first = await fixture.startWorker(worker);
+    await fixture.startWorker(worker);
     disturb();
     const recovery = await fixture.recover();
     const { at } = await approveAll(recovery);
     await disturbed(recovery);
     const { outcome } = await waitForResult(recovery);
-    await first.kill();
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
     const messages = (await journalEntries(lab, node, at)).map(({ message }) => message);
@@ -89,7 +90,7 @@ test("the kubelet exits while approval is pending, as it does every five minutes
   await requireHealthy(lab);
   const healthy = await captureBaseline(lab, node);
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
-    const runningWorker = await fixture.startWorker();
+    await fixture.startWorker();
     const startedAt = Date.now() / 1000;
     const recovery = await fixture.recover();
     const { gate: first } = await untilApprovalRequest(recovery);
@@ -102,7 +103,6 @@ test("the kubelet exits while approval is pending, as it does every five minutes
     t.diagnostic(`the kubelet exited ${(Date.now() / 1000 - startedAt).toFixed(0)} s after the run started`);
     const { at } = await approveAll(recovery);
     const { outcome, state } = await waitForResult(recovery);
-    await runningWorker.kill();
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(state.gate?.digest, first?.digest, 'the plan has not changed');
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
@@ -115,7 +115,7 @@ test('without space for the backup, the run blocks with a clear error and contin
   await requireHealthy(lab);
   const healthy = await captureBaseline(lab, node);
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
-    const runningWorker = await fixture.startWorker();
+    await fixture.startWorker();
     const before = await root('cat /etc/kubernetes/kubeconfig | sha256sum');
     const recovery = await fixture.recover();
     const { at } = await approveAll(recovery);
@@ -131,7 +131,6 @@ test('without space for the backup, the run blocks with a clear error and contin
     } as const;
     await recovery.executeUpdate(resolveStepUpdate, { args: [retry] });
     const { outcome } = await waitForResult(recovery);
-    await runningWorker.kill();
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
   });
@@ -152,7 +151,7 @@ const refused: [what: string, spoil: () => Promise<AsyncDisposable>, reasons: Re
 for (const [what, arrange, reasons, message] of refused) {
   test(`${what}: refused with a specific reason, and nothing is changed`, () =>
     whileBroken(lab, 'kubelet-anonymous', node, async () => {
-      const runningWorker = await fixture.startWorker();
+      await fixture.startWorker();
       const before = await fingerprint(lab, node);
       {
         await using _ = await arrange();
@@ -162,7 +161,6 @@ for (const [what, arrange, reasons, message] of refused) {
         assert.match(JSON.stringify(outcome), message);
         assert.ok(outcome.handOver, 'the outcome includes a next step');
       }
-      await runningWorker.kill();
       assert.equal(await fingerprint(lab, node), before);
     }));
 }

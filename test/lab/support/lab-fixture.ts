@@ -24,6 +24,7 @@ export interface LabFixture extends AsyncDisposable {
   startWorker(options?: WorkerOptions): Promise<WorkerProcess>;
   /** Whether a worker of this fixture is still running. */
   hasWorker(): boolean;
+  killWorkers(): Promise<void>;
   /** Starts a recovery of the lab. Disposing of the fixture terminates any open recovery. */
   recover(request?: Partial<RecoveryRequest>): Promise<Recovery>;
   /** Terminates the open recovery, if any, to release the cluster lock for the next test. */
@@ -49,6 +50,7 @@ export async function openLabFixture(
   const directory = mkdtempSync(join(tmpdir(), 'cpr-lab-test-'));
   const inventory = writeInventory(lab, directory, 'clusters', change);
   const workers = new Set<WorkerProcess>();
+  const killWorkers = async () => void (await Promise.all([...workers].map((worker) => worker.kill())));
   return {
     lab,
     temporal,
@@ -78,12 +80,13 @@ export async function openLabFixture(
       return worker;
     },
     hasWorker: () => workers.size > 0,
+    killWorkers,
     recover: (request) =>
       startRecovery(temporal, { cluster: lab.name, node: lab.masters[1] ?? 'master-0', ...request }),
     endRecovery: () => endRecovery(temporal, lab),
     [Symbol.asyncDispose]: async () => {
       await endRecovery(temporal, lab);
-      await Promise.all([...workers].map((worker) => worker.kill()));
+      await killWorkers();
       await temporal.close();
       rmSync(directory, { recursive: true, force: true });
     },
