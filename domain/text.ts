@@ -7,6 +7,11 @@ export function sentenceCase(text: string): string {
     : text;
 }
 
+/** Capitalizes the text and ends it with one period. A quoted error may already have one. */
+export function asSentence(text: string): string {
+  return sentenceCase(text.endsWith('.') ? text : `${text}.`);
+}
+
 /** Control, zero-width and direction override characters, which can make a name look empty or like another name. */
 export const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 

@@ -1,4 +1,4 @@
-import { excerpt, sentenceCase } from '../text.ts';
+import { asSentence, excerpt } from '../text.ts';
 import { isBlank, schemaError, textOf, timeOf } from './input.ts';
 import type { StatementRefusal } from './refusals.ts';
 import {
@@ -80,7 +80,7 @@ function formRefusal<Name extends string>(
     ];
   const known = [...own, ...optional, 'by', 'reason', ...signedFieldNames, 'signature'];
   const fault = schemaError(fields, known, signed ? [...own, ...signedFieldNames] : own);
-  return fault === undefined ? undefined : [malformed, `${sentenceCase(fault)}.`];
+  return fault === undefined ? undefined : [malformed, asSentence(fault)];
 }
 
 function authorRefusal({ by, reason }: Fields): CheckResult {

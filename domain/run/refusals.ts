@@ -1,5 +1,5 @@
 import type { Evidence } from '../cluster/reading.ts';
-import { sentenceCase } from '../text.ts';
+import { asSentence } from '../text.ts';
 import type { Refuse } from './verdict.ts';
 
 /** A reason for a run to make no changes. Its key in the table is its name, which has a section in docs/refusals.md. */
@@ -35,7 +35,7 @@ export function createRefusers<Reason extends string>(table: Record<Reason, Refu
   const refuseFor = ({ reason, because, evidence }: PreflightFailure<Reason>): Refuse => ({
     kind: 'refuse',
     reason,
-    because: `${sentenceCase(because)}.`,
+    because: asSentence(because),
     evidence,
     handOver: `${table[reason].handOver} See \`cpr explain ${reason}\`.`,
   });

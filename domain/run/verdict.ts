@@ -1,5 +1,5 @@
 import type { Evidence } from '../cluster/reading.ts';
-import { sentenceCase } from '../text.ts';
+import { asSentence } from '../text.ts';
 import type { Plan } from './plan.ts';
 
 /** The decision for one observation. A refusal is also a result, with its own evidence. */
@@ -40,7 +40,7 @@ export interface Refuse {
 /** Pass `because` without a final period. */
 export function wait(reason: string, because: string, evidence: Evidence[], untilMs?: number): Wait {
   const end = untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() };
-  return { kind: 'wait', reason, because: `${sentenceCase(because)}.`, evidence, ...end };
+  return { kind: 'wait', reason, because: asSentence(because), evidence, ...end };
 }
 
 export function propose<P extends Plan>(plan: P, evidence: Evidence[]): Decision<P> {

@@ -1,5 +1,5 @@
 import { testTurnedOff } from '../../../domain/backups/record.ts';
-import { sentenceCase } from '../../../domain/text.ts';
+import { asSentence } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
@@ -18,7 +18,7 @@ export async function createBackup(context: Context, cluster: string): Promise<E
     gateway.backUp(cluster, { signal: io.signal, pollMs, onProgress }),
   );
   if (result.status === 'skipped') {
-    const text = `No backup was taken. ${sentenceCase(result.reason)}. See \`cpr status ${cluster}\`.`;
+    const text = `No backup was taken. ${asSentence(result.reason)} See \`cpr status ${cluster}\`.`;
     await printResult(context, { data: result, text: () => wrapKeepingCode(text) });
     return exitCodes.refused;
   }

@@ -5,7 +5,7 @@ import { headingOf } from '../../../domain/pages/summaries.ts';
 import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
 import type { Outcome, OutcomeStatus, RunState, StepState } from '../../../domain/run/run.ts';
 import type { Wait } from '../../../domain/run/verdict.ts';
-import { cut, formatDuration, sentenceCase } from '../../../domain/text.ts';
+import { asSentence, cut, formatDuration, sentenceCase } from '../../../domain/text.ts';
 import { renderPaused } from '../pause.ts';
 import {
   joinNonEmpty,
@@ -136,7 +136,7 @@ function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
     '',
     ...(approvers ? [labeled('Approvers', approvers, style)] : []),
     ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
-    ...(owed ? [labeled('Follow-up', `${sentenceCase(owed.what)}. Tracked by ${owed.keptBy}.`, style)] : []),
+    ...(owed ? [labeled('Follow-up', `${asSentence(owed.what)} Tracked by ${owed.keptBy}.`, style)] : []),
     ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),
     hidesReport ? '' : labeled('Report', '', style, [`cpr report ${state.cluster}`]),
   ]

@@ -70,7 +70,7 @@ export function targetRefusal(
   }
   if (!kubelet.known) {
     const reason = isReached(target) ? 'EvidenceIncomplete' : 'NodeUnreachable';
-    return refuse(reason, `${sentence}: ${kubelet.why}`, evidence);
+    return refuse(reason, `${name} could not be inspected: ${kubelet.why}`, evidence);
   }
   switch (standing) {
     case 'healthy': {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { known } from '../../../../domain/cluster/reading.ts';
+import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { type Change, decide, decideChanged, named } from '../../../support/decisions.ts';
 import {
   healthyObservation,
@@ -111,6 +111,13 @@ test('of several unhealthy nodes, the refusal is about the node that is not Read
   const verdict = decide(observation);
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NodeUnreachable');
   assert.match(verdict.because, /^master-2/);
+});
+
+test("a refusal quotes SSH's error once, and ends with one period", () => {
+  const observation = incidentOn('master-1');
+  const why = 'master-1 is unreachable via ssh: exit code 255: Host key verification failed.';
+  masterOf(observation, 'master-1').kubelet = unknown(why, '', 'NodeUnreachable');
+  assert.equal(decide(observation).because, `master-1 could not be inspected: ${why}`);
 });
 
 test('the other masters are checked before the fault class, so no fix is suggested on an unhealthy control plane', () => {
