@@ -70,6 +70,15 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
+    "the endpoint leads to the API server of an empty cluster, which rejects cpr's token",
+    ['EtcdSplit on master-1', 'ApiUnreachable < EtcdSplit on master-1'],
+    (observation) => {
+      formsOwnCluster(observation);
+      viewOf(observation, 'master-1').isEmpty = true;
+      observation.api = unknown('GET /version: 401 Unauthorized', '', 'ApiForbidden');
+    },
+  ],
+  [
     'two of three members are down',
     [
       'EtcdQuorumLost',

@@ -59,6 +59,7 @@ export const apiFindings = {
     causedBy: [...etcdOutages, 'ClusterUnreachable'],
     causedOnMastersBy: [
       'ApiServerUnhealthy',
+      'EtcdSplit',
       'ContainerRuntimeFailing',
       'KubeletCrashLooping',
       'KubeletStopped',
@@ -75,6 +76,11 @@ export const apiFindings = {
           sentence: `The API of ${cluster} responds, but does not authenticate cpr: ${api.why}`,
           evidence: [factOf(api, 'API', () => '')],
           errors: authenticationErrors(masters),
+          // An API server that uses an empty etcd does not know cpr's service account.
+          failedOn: {
+            nodes: masters.filter(({ member }) => member?.isEmpty).map(({ name }) => name),
+            needed: 1,
+          },
         };
       return {
         severity: 'critical',
