@@ -92,7 +92,7 @@ const kubeadm: PlatformRecovery = {
     proof: 'etcd is stopped',
   },
   abortMeans:
-    'the health checks that this run paused are resumed, and the master stays without a voting member; `cpr recover` plans the rest',
+    'the master has no voting member until `cpr recover` adds one, and any remediation that this run paused is resumed',
 };
 
 export const recoveryOn = perPlatform({ openshift, kubeadm });
