@@ -3,7 +3,8 @@ import { after, test } from 'node:test';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
-import { waitForResult } from '../../lab/support/lab-fixture.ts';
+import { approve, waitForResult } from '../../lab/support/lab-fixture.ts';
+import { startRecovery } from '../../temporal/support/recoveries.ts';
 import { recoverFrom, requireHealthyEtcd } from '../support/etcd-cases.ts';
 import { memberLines } from '../support/etcd-operator.ts';
 import { openEtcdFixture, recoverEtcd } from '../support/etcd-recoveries.ts';
@@ -32,6 +33,13 @@ test('an address change is repaired in place, keeping the member and its data, e
     const { state } = await recoverFrom(t, fixture, {
       fault: 'etcd-address-change',
       node: NODE,
+      // machine-approver leaves the serving CSR pending while the Machine has the old address.
+      async afterward({ outcome }) {
+        assert.equal(outcome.nextRunbook, 'NodeCertificates');
+        const next = await startRecovery(fixture.temporal, { cluster: lab.name }, 'NodeCertificates');
+        await approve(next);
+        assert.equal((await waitForResult(next)).outcome.status, 'healed');
+      },
       kept: (paths) => assert.deepEqual(quarantined(paths), [], 'no data was quarantined'),
     });
     const steps = state.steps.map(({ id }) => id);

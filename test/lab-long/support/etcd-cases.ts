@@ -29,6 +29,8 @@ export interface EtcdCase {
   meanwhile?: (recovery: Recovery) => Promise<unknown>;
   /** Runs after the fault is applied and before the recovery starts. */
   beforehand?: () => Promise<unknown>;
+  /** Runs after the recovery, and before the whole cluster must be healthy. */
+  afterward?: (result: RecoveryResult) => Promise<unknown>;
   /** Starts the recovery in a different way than `cpr recover`. */
   ask?: () => Promise<Recovery>;
   /** The fault is already applied. */
@@ -78,6 +80,7 @@ export async function recoverFrom(
   await assertCertificatesHaveAddress(lab, node);
   await assertNothingLeft(lab, before, result.report);
   assert.equal(result.state.refusedCount, 0);
+  await of.afterward?.(result);
   // After an address change, OpenShift's kube-apiserver operator does this.
   await updateEtcdServers(lab);
   await assertHealthyAndClean(fixture);
