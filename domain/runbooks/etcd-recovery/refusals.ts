@@ -33,7 +33,7 @@ export const etcdRefusals = {
   },
   LearnerInTheWay: {
     handOver:
-      'Find out who added the learner. On OpenShift, wait for the operator to promote it. If it belongs to no master, remove it: `cpr diagnose -o wide` shows its ID.',
+      'Find out who added the learner. On OpenShift, wait for the operator to promote it. If it belongs to no master, remove it with `etcdctl member remove <id>`.',
   },
   EtcdOutOfSpace: {
     handOver:

@@ -5,6 +5,7 @@ import { memberStateFacts, type NamedReading, namesOf, unreadFacts } from '../..
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import { checkVoterCount } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
+import { listOf } from '../../../text.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
 
 export function checkTarget(
@@ -13,7 +14,7 @@ export function checkTarget(
 ): EtcdPreflightFailure | undefined {
   const { observation, memberStates, broken } = assessment;
   const { masters, cluster } = observation;
-  const evidence = memberStateFacts(memberStates);
+  const evidence = memberFacts(assessment);
   if (named !== undefined && !masters.some(({ name }) => name === named)) {
     const fact = `masters of ${cluster}: ${namesOf(masters)}`;
     return preflightFailure('UnknownNode', `${named} is not a master of ${cluster}`, [
@@ -80,6 +81,17 @@ function checkCandidates(
   return undefined;
 }
 
+/** Includes the members that match no master, which may be the reason for the refusal. */
+function memberFacts({ clusterView, memberStates }: Assessment): Evidence[] {
+  const unmatched = clusterView.members
+    .filter(({ id }) => !memberStates.some(({ member }) => member?.id === id))
+    .map(({ id, name, peerUrls }) => ({
+      fact: `also listed: member ${id}, name "${name}", at ${peerUrls.join(', ')}`,
+      source: 'member list of the surviving members',
+    }));
+  return [...memberStateFacts(memberStates), ...unmatched];
+}
+
 function healthyBecause(named: string | undefined, cluster: string): string {
   return named === undefined ? `every etcd member of ${cluster} is healthy` : `etcd on ${named} is healthy`;
 }
@@ -104,15 +116,17 @@ function unreadViews({ observation: { masters } }: Assessment): Evidence[] {
 }
 
 /** Membership must not change while any member other than the target is not a voter on a master. */
-export function checkLearners({ clusterView, memberStates }: Assessment): EtcdPreflightFailure | undefined {
+export function checkLearners(assessment: Assessment): EtcdPreflightFailure | undefined {
+  const { clusterView, memberStates } = assessment;
   const joining = memberStates.some(({ state }) => state === 'joining');
   const broken = memberStates.some(({ state }) => ['bad', 'absent'].includes(state));
   const pending = clusterView.members.filter((member) => member.learner || !hasStarted(member));
   if (pending.length === 0 || (joining && !broken && pending.length === 1)) return undefined;
+  const named = listOf(pending.map(({ id, peerUrls }) => `${id} at ${peerUrls.join(', ')}`));
   return preflightFailure(
     'LearnerInTheWay',
-    'a member that is still a learner or has not started blocks the recovery',
-    memberStateFacts(memberStates),
+    `a member that is still a learner or has not started blocks the recovery: ${named}`,
+    memberFacts(assessment),
   );
 }
 
@@ -130,7 +144,7 @@ export function checkMemberCount(assessment: Assessment): EtcdPreflightFailure |
   );
   return because === undefined
     ? undefined
-    : preflightFailure('UnexpectedMemberCount', because, memberStateFacts(memberStates));
+    : preflightFailure('UnexpectedMemberCount', because, memberFacts(assessment));
 }
 
 export function checkSurvivorHealth(
@@ -203,7 +217,7 @@ export function checkSurvivorsResponded(assessment: Assessment): EtcdPreflightFa
   return preflightFailure(
     'EvidenceIncomplete',
     `some surviving members could not be queried directly: ${names}`,
-    memberStateFacts(memberStates),
+    memberFacts(assessment),
   );
 }
 

@@ -261,6 +261,18 @@ test('a survivor that did not report its member ID is named in the evidence', ()
   );
 });
 
+test('a learner without a master is named, so that it can be removed', () => {
+  assert.match(decideEtcd(with99({ learner: true })).because, /abcdef at https:\/\/10\.78\.0\.99:2380/);
+});
+
+test('the evidence lists a member that matches no master', () => {
+  const { evidence } = decideEtcd(withStrayMember());
+  assert.deepEqual(
+    evidence.slice(3).map(({ fact }) => fact),
+    ['also listed: member abcdef, name "ghost", at https://10.78.0.99:2380'],
+  );
+});
+
 for (const [name, observation, decision] of allowed) {
   test(`the recovery proceeds when ${name}`, () => {
     const verdict = decideEtcd(observation, { scripts: etcdScripts, ...decision });
