@@ -209,3 +209,14 @@ test('EtcdRecovery is not chosen for a removed member whose machine has another 
   assert.equal(found.find(({ code }) => code === 'EtcdMemberNotRejoined')?.cause?.code, 'HostKeyRejected');
   assert.equal(chooseRunbook(found), undefined);
 });
+
+test('the advice for a member that was added again but has not started is to wait', () => {
+  const etcd = dataLost();
+  for (const survivor of ['master-0', 'master-1']) {
+    const members = knownValue(etcdMaster(etcd, survivor).view.members);
+    Object.assign(members[2]!, { name: '', clientUrls: [], learner: true });
+  }
+  const [found] = findings(etcd);
+  assert.equal(found?.code, 'EtcdMemberDataLost');
+  assert.match(found.fix ?? '', /already been added\. Wait/);
+});

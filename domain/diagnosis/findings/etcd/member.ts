@@ -191,8 +191,17 @@ function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] 
     }
     if (fault?.cause !== wanted || member.name === first?.node) return [];
     const sentence = `the etcd member on ${member.name} ${wanted === 'data-lost' ? 'has lost' : 'cannot read'} its data`;
-    return [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence }];
+    const advice = adviceWhileJoining(member.name, context);
+    return [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence, ...advice }];
   });
+}
+
+/** A new member has no data until it starts, which must not prompt a second repair. */
+function adviceWhileJoining(node: string, { etcd }: DiagnosisContext): Pick<Occurrence, 'fix'> {
+  if (!etcd?.memberStates.some(({ master, state }) => master.name === node && state === 'joining')) return {};
+  return {
+    fix: 'A new member has already been added. Wait for it to start, and check its log if it does not.',
+  };
 }
 
 const manualRepairs: Partial<Record<Cause, Pick<Occurrence, 'fix'>>> = {
