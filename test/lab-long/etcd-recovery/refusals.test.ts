@@ -7,7 +7,7 @@ import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
 import { fingerprint } from '../../lab/support/checks/fingerprint.ts';
 import { withFault } from '../../lab/support/faults/broken.ts';
 import { waitForResult } from '../../lab/support/lab-fixture.ts';
-import { requireHealthyEtcd, whileEtcdBroken } from '../support/etcd-cases.ts';
+import { requireHealthyEtcd, requireSteady, whileEtcdBroken } from '../support/etcd-cases.ts';
 import { memberLines } from '../support/etcd-operator.ts';
 import { openEtcdFixture, recoverEtcd } from '../support/etcd-recoveries.ts';
 import { preservedState, retainedPaths } from '../support/leftovers.ts';
@@ -58,7 +58,7 @@ test('lost data combined with a second fault is refused', async (t) => {
 
 /** The learner must be added first, because etcd rejects new members while one is unhealthy. */
 test('lost data and a leftover learner: LearnerInTheWay', async () => {
-  await requireHealthyEtcd(lab);
+  await requireSteady(lab);
   const learner = faultNamed('etcd-learner-left');
   try {
     await learner.break(lab, NODE, options);
