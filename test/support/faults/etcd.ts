@@ -79,6 +79,15 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
+    'the endpoint leads only some requests to the API server of an empty cluster',
+    ['EtcdSplit on master-1', 'ApiRequestsFailing < EtcdSplit on master-1'],
+    (observation) => {
+      formsOwnCluster(observation);
+      viewOf(observation, 'master-1').isEmpty = true;
+      observation.workers = unknown('GET /api/v1/nodes: 401 Unauthorized', '', 'ApiForbidden');
+    },
+  ],
+  [
     'two of three members are down',
     [
       'EtcdQuorumLost',

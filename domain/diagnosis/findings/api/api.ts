@@ -50,6 +50,7 @@ export const apiFindings = {
   ApiRequestsFailing: {
     headline: 'the API server on NODE is ready, but fails requests',
     causedBy: [...etcdOutages, ...restarts, 'ClockSkew', 'ControlPlaneCertificateInvalid'],
+    causedOnMastersBy: ['EtcdSplit'],
     program: 'kube-apiserver',
     find: (context) => [...failedLocalReads(context), ...rejectedReads(context)],
   },
@@ -76,11 +77,7 @@ export const apiFindings = {
           sentence: `The API of ${cluster} responds, but does not authenticate cpr: ${api.why}`,
           evidence: [factOf(api, 'API', () => '')],
           errors: authenticationErrors(masters),
-          // An API server that uses an empty etcd does not know cpr's service account.
-          failedOn: {
-            nodes: masters.filter(({ member }) => member?.isEmpty).map(({ name }) => name),
-            needed: 1,
-          },
+          failedOn: withEmptyEtcd(masters),
         };
       return {
         severity: 'critical',
@@ -218,9 +215,15 @@ function rejectedReads({ observation }: DiagnosisContext): Occurrence[] {
         "the API accepted cpr's credential for some requests, and rejected it for others with 401 Unauthorized",
       evidence: rejected.slice(0, 5).map(({ why, source }) => ({ fact: why, source })),
       errors: authenticationErrors(masters),
+      failedOn: withEmptyEtcd(masters),
       commands: commandsFor(undefined, 'kube-apiserver'),
     },
   ];
+}
+
+/** An API server that uses an empty etcd does not know cpr's service account. */
+function withEmptyEtcd(masters: MasterObservation[]): NonNullable<Occurrence['failedOn']> {
+  return { nodes: masters.filter(({ member }) => member?.isEmpty).map(({ name }) => name), needed: 1 };
 }
 
 function authenticationErrors(masters: MasterObservation[]): Evidence[] {
