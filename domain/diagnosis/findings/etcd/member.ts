@@ -197,7 +197,8 @@ function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] 
 }
 
 /** A new member has no data until it starts, which must not prompt a second repair. */
-function adviceWhileJoining(node: string, { etcd }: DiagnosisContext): Pick<Occurrence, 'fix'> {
+function adviceWhileJoining(node: string, { etcd, observation }: DiagnosisContext): Pick<Occurrence, 'fix'> {
+  if (!platformOf(observation).members.promotesLearners) return {};
   if (!etcd?.memberStates.some(({ master, state }) => master.name === node && state === 'joining')) return {};
   return {
     fix: 'A new member has already been added. Wait for it to start, and check its log if it does not.',
