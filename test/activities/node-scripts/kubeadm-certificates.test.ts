@@ -22,8 +22,9 @@ import {
 } from '../runbooks/control-plane-certificates/kubeadm-master.ts';
 
 const skip =
-  !(process.platform === 'linux' && process.getuid?.() === 0 && canUseConda()) &&
-  'The real kubeadm needs root and micromamba on x86-64 Linux.';
+  process.platform === 'linux' && process.getuid?.() === 0 && canUseConda()
+    ? 'FAKETIME' in process.env && 'kubeadm ignores faketime.'
+    : 'The real kubeadm needs root and micromamba on x86-64 Linux.';
 const kubeadm = skip ? '' : join(await ensureFromConda({ progress: silentProgress() }), 'kubeadm');
 const pki = 'etc/kubernetes/pki';
 
