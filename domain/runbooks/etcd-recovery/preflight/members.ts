@@ -2,6 +2,7 @@ import { specMismatches } from '../../../cluster/etcd/addresses.ts';
 import { type Assessment, targetOf } from '../../../cluster/etcd/assessment/assess.ts';
 import { hasStarted, membersWithoutMaster } from '../../../cluster/etcd/assessment/cluster-view.ts';
 import { memberStateFacts, type NamedReading, namesOf, unreadFacts } from '../../../cluster/etcd/facts.ts';
+import type { EtcdMember } from '../../../cluster/etcd/observation.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import { checkVoterCount } from '../../../cluster/topology.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
@@ -67,10 +68,7 @@ function checkCandidates(
   }
   if (!target || (named !== undefined && named !== target.master.name)) {
     if (memberStates.some(({ state }) => state === 'joining')) return undefined;
-    const known = memberStates.map(({ member }) => member);
-    const strays = membersWithoutMaster(assessment.clusterView.members, observation.masters).filter(
-      (one) => !known.includes(one),
-    );
+    const strays = membersWithoutMaster(unmatchedMembers(assessment), observation.masters);
     return target || strays.length === 0
       ? preflightFailure('EtcdHealthy', healthyBecause(named, observation.cluster), [
           ...evidence,
@@ -81,15 +79,17 @@ function checkCandidates(
   return undefined;
 }
 
+function unmatchedMembers({ clusterView, memberStates }: Assessment): EtcdMember[] {
+  return clusterView.members.filter((one) => !memberStates.some(({ member }) => member === one));
+}
+
 /** Includes the members that match no master, which may be the reason for the refusal. */
-function memberFacts({ clusterView, memberStates }: Assessment): Evidence[] {
-  const unmatched = clusterView.members
-    .filter(({ id }) => !memberStates.some(({ member }) => member?.id === id))
-    .map(({ id, name, peerUrls }) => ({
-      fact: `also listed: member ${id}, name "${name}", at ${peerUrls.join(', ')}`,
-      source: 'member list of the surviving members',
-    }));
-  return [...memberStateFacts(memberStates), ...unmatched];
+function memberFacts(assessment: Assessment): Evidence[] {
+  const unmatched = unmatchedMembers(assessment).map(({ id, name, peerUrls }) => ({
+    fact: `also listed: member ${id}, name "${name}", at ${peerUrls.join(', ')}`,
+    source: 'member list of the surviving members',
+  }));
+  return [...memberStateFacts(assessment.memberStates), ...unmatched];
 }
 
 function healthyBecause(named: string | undefined, cluster: string): string {
