@@ -25,8 +25,7 @@ import {
 const noOpenRuns = known({ runs: [], leaseWatched: false }, 'Temporal');
 
 /** The first observation found an unhealthy member on master-2. */
-function findings(etcd?: EtcdObservation) {
-  const observation = healthyObservation();
+function findings(etcd?: EtcdObservation, observation = healthyObservation()) {
   masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '');
   return diagnose(observation, noOpenRuns, etcd);
 }
@@ -210,7 +209,7 @@ test('EtcdRecovery is not chosen for a removed member whose machine has another 
   assert.equal(chooseRunbook(found), undefined);
 });
 
-test('the advice for a member that was added again but has not started is to wait', () => {
+test('the advice for a member that was added again but has not started is to wait, if an operator promotes it', () => {
   const etcd = dataLost();
   for (const survivor of ['master-0', 'master-1']) {
     const members = knownValue(etcdMaster(etcd, survivor).view.members);
@@ -219,4 +218,8 @@ test('the advice for a member that was added again but has not started is to wai
   const [found] = findings(etcd);
   assert.equal(found?.code, 'EtcdMemberDataLost');
   assert.match(found.fix ?? '', /already been added\. Wait/);
+  const onKubeadm = findings(etcd, { ...healthyObservation(), platformName: 'kubeadm' });
+  const lost = onKubeadm.find(({ code }) => code === 'EtcdMemberDataLost');
+  assert.ok(lost);
+  assert.doesNotMatch(lost.fix ?? '', /Wait/);
 });
