@@ -81,12 +81,13 @@ async function probe(
     const { status, text } = await sendCall(address, { method: 'GET', path, changes: false }, limits);
     const isNotReady = mustBeReady && path === '/readyz' && status !== 200;
     if (isNotReady || status >= 500 || status === 429)
-      throw new Error(`GET ${path}: ${status} ${firstLine(text)}`);
+      throw new Error(`GET ${path}: ${status} ${reasonIn(text)}`);
   }
 }
 
-function firstLine(text: string): string {
-  return messageOf(text.split('\n', 1)[0]).slice(0, 100);
+/** A failed /readyz also lists the checks that passed. */
+function reasonIn(body: string): string {
+  return messageOf(/^\[-\]\S+ failed/m.exec(body)?.[0] ?? body.split('\n', 1)[0]).slice(0, 100);
 }
 
 /** TLS over the stream that `dial` opens. */

@@ -41,7 +41,9 @@ const cut: Responder = () => 'cut';
 const losesPosts: Responder = (call) => (call.method === 'POST' ? 'cut' : healthy(call));
 const hang: Responder = () => 'hang';
 const unready: Responder = ({ path }) =>
-  path === '/readyz' ? { status: 500, body: '[-]etcd failed' } : healthy({ path } as FakeCall);
+  path === '/readyz'
+    ? { status: 500, body: '[+]ping ok\n[+]log ok\n[-]etcd failed: reason withheld\nreadyz check failed' }
+    : healthy({ path } as FakeCall);
 
 const ready =
   (status: number): Responder =>
