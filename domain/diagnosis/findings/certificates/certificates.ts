@@ -201,12 +201,15 @@ function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingK
 /** A stopped or unauthenticated kubelet is a separate finding. One that has restarted no longer has the CSR's key. */
 function mayAwait(
   { master, kubelet }: ObservedMaster,
-  { createdAt }: PendingKubeletCsr,
+  { createdAt, requester }: PendingKubeletCsr,
   observation: DiagnosisContext['observation'],
 ): boolean {
   if (kubelet.standing === 'lost' || kubelet.standing === 'stopped') return false;
   const seen = valueOf(master.kubelet);
-  return !(seen && Date.parse(createdAt) < kubeletStartOnApiClock(seen, observedOnApiClock(observation)));
+  if (seen) return !(Date.parse(createdAt) < kubeletStartOnApiClock(seen, observedOnApiClock(observation)));
+  // A bootstrap credential cannot renew the Node's Lease.
+  const hasJoinedSince = Date.parse(valueOf(master.node)?.leaseRenewedAt ?? '') > Date.parse(createdAt);
+  return requester.startsWith('system:node:') || !hasJoinedSince;
 }
 
 /** Such a node needs a serving certificate now, so its CSR is reported immediately. */
