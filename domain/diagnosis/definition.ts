@@ -81,6 +81,8 @@ export interface DiagnosisContext {
   members: ObservedMember[];
   /** From the detailed etcd observation. Undefined if none was made or the operator could not be read. */
   etcd: Assessment | undefined;
+  /** The API did not respond to the detailed etcd observation, which is the later one. */
+  hasApiFailed: boolean;
   open: Reading<OpenWork>;
 }
 

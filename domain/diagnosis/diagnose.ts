@@ -39,6 +39,7 @@ export function diagnose(
     })),
     members: observedMembers(observation, etcd),
     etcd: canAssess(etcd) ? assess(etcd) : undefined,
+    hasApiFailed: etcd?.masters.every(({ node }) => !node.known && node.cause === 'ApiUnreachable') ?? false,
     open,
   };
   const found = causesFirst(

@@ -223,3 +223,15 @@ test('the advice for a member that was added again but has not started is to wai
   assert.ok(lost);
   assert.doesNotMatch(lost.fix ?? '', /Wait/);
 });
+
+test('a valid Lease rules out a lost quorum only while the API still responds', () => {
+  const observation = unreachableBySsh(healthyObservation(), 'master-1');
+  const etcd = memberDown(dataLost(), 'master-1');
+  const { view } = etcdMaster(etcd, 'master-0');
+  knownValue(view.status).leader = '0';
+  view.read = known({ healthy: false, detail: 'timed out' }, '');
+  const isQuorumLost = () => findings(etcd, observation).some(({ code }) => code === 'EtcdQuorumLost');
+  assert.equal(isQuorumLost(), false);
+  for (const master of etcd.masters) master.node = unknown('timed out', 'GET nodes', 'ApiUnreachable');
+  assert.equal(isQuorumLost(), true);
+});

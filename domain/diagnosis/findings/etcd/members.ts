@@ -133,11 +133,16 @@ interface DataFault {
  * not failed, but it confirms that unreachable members are down. Evidence that etcd still commits (a read, an alarm,
  * a recently renewed Lease) rules out quorum loss.
  */
-export function quorumLoss({ members, observation }: DiagnosisContext): ObservedMember[] | undefined {
+export function quorumLoss({
+  members,
+  observation,
+  hasApiFailed,
+}: DiagnosisContext): ObservedMember[] | undefined {
   const [leaderless, others] = [members.filter(lacksLeader), members.filter((one) => !lacksLeader(one))];
   const down = others.filter(({ health }) => (health.known ? !health.value.healthy : leaderless.length > 0));
   const isCommitting =
-    valueOf(observation.signer)?.alive === true ||
+    // An API server's cache still has a valid Lease in the first seconds of an outage.
+    (valueOf(observation.signer)?.alive === true && !hasApiFailed) ||
     members.some((member) => !down.includes(member) && canRead(member)) ||
     members.some(({ view }) => valueOf(view?.alarms)?.length) ||
     // Without quorum, the API could not have returned Nodes for the must-gather.
