@@ -1,5 +1,5 @@
 import { kubeletStartOnApiClock, observedOnApiClock } from '../../../cluster/kubelet/kubelet-csrs.ts';
-import type { KubeletEvidence, PendingKubeletCsr } from '../../../cluster/observation.ts';
+import type { KubeletEvidence, Observation, PendingKubeletCsr } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { listOf, shortListOf } from '../../../text.ts';
@@ -178,7 +178,8 @@ const maxCsrsShown = 20;
 const pendingAgeMs = { atLeast: 120_000, atMost: hourMs };
 
 /** The newest CSR per node and kind. */
-function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingKubeletCsr[] {
+function newestPendingCsrs(context: DiagnosisContext): PendingKubeletCsr[] {
+  const { observation, masters } = context;
   const { waitingRequests, at } = observation;
   const without = masters.filter(lacksServingCertificate).map(({ master }) => master.name);
   const newest = new Map<string, PendingKubeletCsr>();
@@ -187,11 +188,7 @@ function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingK
     const age = Date.parse(at) - Date.parse(request.createdAt);
     const isUrgent = request.kind === 'serving' && without.includes(node);
     if (!((isUrgent || age >= pendingAgeMs.atLeast) && age <= pendingAgeMs.atMost)) continue;
-    if (
-      request.kind === 'client' &&
-      masters.some((one) => one.master.name === node && !mayAwait(one, request, observation))
-    )
-      continue;
+    if (request.kind === 'client' && !isAwaited(request, context)) continue;
     const before = newest.get(`${request.kind} ${node}`);
     if (!before || before.createdAt < request.createdAt) newest.set(`${request.kind} ${node}`, request);
   }
@@ -199,17 +196,23 @@ function newestPendingCsrs({ observation, masters }: DiagnosisContext): PendingK
 }
 
 /** A stopped or unauthenticated kubelet is a separate finding. One that has restarted no longer has the CSR's key. */
-function mayAwait(
-  { master, kubelet }: ObservedMaster,
-  { createdAt, requester }: PendingKubeletCsr,
-  observation: DiagnosisContext['observation'],
+function isAwaited(request: PendingKubeletCsr, { observation, masters }: DiagnosisContext): boolean {
+  const { master, kubelet } = masters.find((one) => one.master.name === nodeOf(request)) ?? {};
+  if (kubelet?.standing === 'lost' || kubelet?.standing === 'stopped') return false;
+  const seen = valueOf(master?.kubelet);
+  if (!seen) return request.requester.startsWith('system:node:') || !hasJoinedSince(request, observation);
+  return !(Date.parse(request.createdAt) < kubeletStartOnApiClock(seen, observedOnApiClock(observation)));
+}
+
+/** A bootstrap credential cannot renew a Node's Lease. Without a controller manager, Ready may be outdated. */
+function hasJoinedSince(
+  { node, createdAt }: PendingKubeletCsr,
+  { masters, workers, signer }: Observation,
 ): boolean {
-  if (kubelet.standing === 'lost' || kubelet.standing === 'stopped') return false;
-  const seen = valueOf(master.kubelet);
-  if (seen) return !(Date.parse(createdAt) < kubeletStartOnApiClock(seen, observedOnApiClock(observation)));
-  // A bootstrap credential cannot renew the Node's Lease.
-  const hasJoinedSince = Date.parse(valueOf(master.node)?.leaseRenewedAt ?? '') > Date.parse(createdAt);
-  return requester.startsWith('system:node:') || !hasJoinedSince;
+  const master = masters.find(({ name }) => name === node);
+  if (master) return Date.parse(valueOf(master.node)?.leaseRenewedAt ?? '') > Date.parse(createdAt);
+  const worker = valueOf(workers)?.find(({ name }) => name === node);
+  return worker?.ready === 'True' && valueOf(signer)?.alive === true;
 }
 
 /** Such a node needs a serving certificate now, so its CSR is reported immediately. */

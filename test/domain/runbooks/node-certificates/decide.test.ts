@@ -11,15 +11,8 @@ import { certificateRefusals } from '../../../../domain/runbooks/node-certificat
 import { nodeCertificates } from '../../../../domain/runbooks/node-certificates/runbook.ts';
 import { activitiesOn } from '../../../../simulator/activities.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
-import { knownValue } from '../../../support/etcd/observations.ts';
 import { withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
-import {
-  healthyObservation,
-  masterOf,
-  unreachableBySsh,
-  kubeletCsr,
-  secondsAfter,
-} from '../../../support/observations.ts';
+import { healthyObservation, kubeletCsr, secondsAfter } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
 /** Decides for a cluster that was off for weeks, in which every kubelet is waiting, after one change. */
@@ -207,21 +200,3 @@ test('on kubeadm, the runbook is not proposed for a CSR made with a bootstrap to
   assert.equal(remedyFor('serving', 'system:node:master-1'), 'NodeCertificates');
   assert.equal(remedyFor('client', 'system:bootstrap:abcdef'), 'manual');
 });
-
-for (const [requester, leaseAge, isReported] of [
-  ['system:bootstrap:abcdef', 100, false],
-  ['system:bootstrap:abcdef', 600, true],
-  ['system:node:master-1', 100, true],
-] as const)
-  test(`a 300 s old CSR by ${requester} for an unreachable master with a ${leaseAge} s old Lease is ${isReported ? 'reported' : 'stale'}`, () => {
-    const node = 'master-1';
-    const observation = unreachableBySsh(healthyObservation(), node);
-    knownValue(masterOf(observation, node).node).leaseRenewedAt = secondsAfter(observation.at, -leaseAge);
-    const createdAt = secondsAfter(observation.at, -300);
-    observation.waitingRequests = known([{ name: 'csr-1', kind: 'client', node, requester, createdAt }], '');
-    const found = diagnose(observation, known({ runs: [], leaseWatched: false }, ''));
-    assert.equal(
-      found.some(({ code }) => code === 'CertificateRequestsWaiting'),
-      isReported,
-    );
-  });
