@@ -19,8 +19,8 @@ import { type ManifestFault, removeManifest, restoreManifest } from '../shared/m
 import { leaseOf, on, untilHealthy } from '../shared/node-health.ts';
 
 const REQUESTS = 2;
-/** Kubernetes and systemd record whole seconds, so two CSRs in the same second would be indistinguishable. */
-const APART_MS = 1_500;
+/** cpr knows when a kubelet started only to within a few seconds: see `kubeletStartOnApiClock`. */
+const APART_MS = 10_000;
 
 export const kubeletRequestsPending: Fault = {
   name: 'kubelet-requests-pending',
