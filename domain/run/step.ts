@@ -103,3 +103,20 @@ export function findStep<S extends ExecutableStep<never, never>>(
 export function scriptsOf(steps: readonly ExecutableStep<never, never>[]): string[] {
   return [...new Set(steps.flatMap(({ script = [], alsoRuns = [] }) => [script, alsoRuns].flat()))];
 }
+
+/** The hashes of the only scripts that a plan may run. A plan with an empty hash is refused. */
+export function pinScripts(hashes: Record<string, string>, names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(names.map((name) => [name, hashes[name] ?? '']));
+}
+
+/** Read-only. A step that waits runs a diagnosis, to find a fault that makes the wait futile. */
+const diagnosisScripts: NodeScriptName[] = ['observe-kubelet.sh', 'observe-host.sh', 'observe-etcd.sh'];
+
+/** During an upgrade, the hashes can be from a worker that lacks some scripts. Only planned steps require theirs. */
+export function pinStepScripts(
+  hashes: Record<string, string>,
+  steps: readonly ExecutableStep<never, never>[],
+): Record<string, string> {
+  const names = [...scriptsOf(steps), ...diagnosisScripts].filter((name) => name in hashes);
+  return pinScripts(hashes, names);
+}

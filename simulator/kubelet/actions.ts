@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { failure } from '../../activities/failure.ts';
 import { codeWithHash, nodeScripts } from '../../activities/node-scripts/scripts.ts';
 import type { KubeletActivities } from '../../activities/runbooks/kubelet-auth-recovery/activities.ts';
@@ -137,15 +136,20 @@ export function approvedNode(
   { node: name, scripts }: NodeRef & { scripts?: Record<string, string> },
 ): SimulatedNode {
   const node = reachableNode(cluster, name);
-  if (isDeepStrictEqual(scripts, cluster.scripts) || areAvailable(scripts)) return node;
+  if (areAvailable(cluster, scripts)) return node;
   const sentence = `${name}: this worker does not have the approved node scripts; start a worker of the approved version, then retry`;
   throw failure('PreconditionFailed', sentence);
 }
 
 /** After a worker upgrade, the approved scripts may be from an earlier release. */
-function areAvailable(approved: Record<string, string> = {}): boolean {
+function areAvailable({ scripts }: SimulatedCluster, approved: Record<string, string> = {}): boolean {
   const names = nodeScripts.filter((name) => approved[name] !== undefined);
-  return names.length > 0 && names.every((name) => codeWithHash(name, approved[name]) !== undefined);
+  return (
+    names.length > 0 &&
+    names.every(
+      (name) => approved[name] === scripts[name] || codeWithHash(name, approved[name]) !== undefined,
+    )
+  );
 }
 
 /** A kubelet with a certificate just runs. Without one, it submits a CSR if its bootstrap credential is accepted. */

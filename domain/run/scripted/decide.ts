@@ -6,7 +6,7 @@ import type { PlanStep } from '../plan.ts';
 import { checkEtcdData } from '../preflight/masters.ts';
 import { commonRefusals, createRefusers, type Refusal } from '../refusals.ts';
 import type { DecisionInput } from '../runbook.ts';
-import { planStep, type StepText } from '../step.ts';
+import { pinScripts, planStep, type StepText } from '../step.ts';
 import { type Decision, propose, type Refuse } from '../verdict.ts';
 import { checkMayChange, evaluateConditions } from './conditions.ts';
 import type { Action, ScriptedDefinition, ScriptedPlan, ScriptStep, VerifyStep } from './definition.ts';
@@ -131,6 +131,7 @@ function buildPlan(
   );
   const firstIrreversible = planned.find(({ risk }) => risk === 'irreversible');
   if (firstIrreversible) firstIrreversible.pointOfNoReturn = true;
+  const used = Object.values(actions).flatMap(({ script = [], rollback = [] }) => [script, rollback].flat());
   return {
     runbook: name,
     cluster: observation.cluster,
@@ -141,7 +142,8 @@ function buildPlan(
     residualRisk: [
       `The scripts' logs and files stay in /var/lib/cpr-runbooks/${runId} on ${listOf(nodes)} until you delete them.`,
     ],
-    pins: params,
+    // A custom runbook is given only its own scripts and their runner.
+    pins: repairsOutage ? { ...params, scripts: pinScripts(scripts, used) } : params,
   };
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../../overrides/leftovers.ts';
 import { onPlatform } from '../../platform/index.ts';
 import { describePause, findLeftoverPauses, type LeftoverPause } from '../../run/remediators/pausing.ts';
-import { planSteps } from '../../run/step.ts';
+import { pinStepScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
 import type { CleanupPlanInput } from './context.ts';
 import { evaluateNode, evidenceOf, type NodeCleanup, type NodeDecision } from './node.ts';
@@ -92,7 +92,7 @@ function proceedWithPlan(
     pins: {
       runId,
       ...onPlatform(observation),
-      scripts: node ? scripts : {},
+      scripts: node ? pinStepScripts(scripts, cleanupSteps) : {},
       ...(node?.bootstrap ? { bootstrap: node.bootstrap } : {}),
       leases: leases.held.map(({ lease, back }) => ({ lease, back })),
       ...(pauses.resumable.length > 0 ? { pauses: pauses.resumable } : {}),

@@ -6,6 +6,7 @@ import { onPlatform, platformOf } from '../../platform/index.ts';
 import { checkEtcdData, checkManifests } from '../../run/preflight/masters.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
+import { pinStepScripts } from '../../run/step.ts';
 import { type Decision, propose, type Refuse } from '../../run/verdict.ts';
 import { evidenceOf, isExpired, isUrgent, needsRenewal, renewalOf } from './needs.ts';
 import type { CertificatesInspection, Master } from './observation.ts';
@@ -13,6 +14,7 @@ import type { MasterRenewal, RenewalParameters, RenewalPlan } from './parameters
 import { planRenewal } from './plan.ts';
 import { checkAllHealthy, checkClock, checkRenewable, checkRuntime, checkTools } from './preflight.ts';
 import { refuse, refuseFor, type RenewalPreflightFailure } from './refusals.ts';
+import { renewalSteps } from './steps.ts';
 
 export interface RenewalDecision extends DecisionInput {
   closer?: CertificatesInspection;
@@ -86,7 +88,7 @@ function proposeRenewal(input: RenewalDecision, { reached, chosen, mode }: Selec
   const uninspected = all.filter((node) => !reached.some(({ name }) => name === node));
   const params: RenewalParameters = {
     runId,
-    scripts,
+    scripts: pinStepScripts(scripts, renewalSteps),
     ...onPlatform(observation),
     masters: planned.map(({ renewal }) => renewal),
     mode,

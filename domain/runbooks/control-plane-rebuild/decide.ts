@@ -12,7 +12,7 @@ import {
 } from '../../run/preflight/new-machine.ts';
 import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { planSteps, scriptsOf } from '../../run/step.ts';
+import { pinScripts, planSteps, scriptsOf } from '../../run/step.ts';
 import { type Decision, propose, type Refuse } from '../../run/verdict.ts';
 import { listOf } from '../../text.ts';
 import { type BackupContents, type RebuildObservation, signsOfLife } from './observation.ts';
@@ -61,7 +61,7 @@ export function decideRebuild({
   const { settings, time, snapshot, filesSha256, node } = backup;
   const pins: RebuildParameters = {
     runId,
-    scripts: Object.fromEntries(scriptsOf(rebuildSteps).map((script) => [script, scripts[script] ?? ''])),
+    scripts: pinScripts(scripts, scriptsOf(rebuildSteps)),
     ...onPlatform(observation),
     machine: {
       name,

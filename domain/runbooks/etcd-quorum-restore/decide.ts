@@ -2,6 +2,7 @@ import { canQuarantineBeside, dataDirectoriesOf } from '../../cluster/etcd/quara
 import { onPlatform } from '../../platform/index.ts';
 import type { EtcdPolicy } from '../../run/policy/policy.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
+import { pinScripts } from '../../run/step.ts';
 import { type Decision, propose, wait } from '../../run/verdict.ts';
 import { inspectionFacts } from './facts.ts';
 import {
@@ -104,7 +105,7 @@ function parametersFor(
     ...dataDirectoriesOf(reachedIn(inspection).map(({ name, host }) => [name, host])),
     ...restoreOn(inspection).joinParameters(inspection),
     runId,
-    scripts: Object.fromEntries(quorumScripts(inspection).map((name) => [name, scripts[name] ?? ''])),
+    scripts: pinScripts(scripts, quorumScripts(inspection)),
     hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
     quarantineBeside: mastersWhere(inspection, ({ host }) => canQuarantineBeside(host)),
     unauthenticated: mastersWhere(inspection, ({ unauthenticated }) => unauthenticated),

@@ -6,7 +6,7 @@ import { valueOf } from '../../cluster/reading.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
-import { planSteps } from '../../run/step.ts';
+import { pinScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, wait } from '../../run/verdict.ts';
 import { checkSnapshotTools } from '../etcd-recovery/preflight/target.ts';
 import type { SpaceMeasured } from './observation.ts';
@@ -121,7 +121,7 @@ function parametersFor(
   const executor = members.find(({ node }) => withSpace.includes(node));
   if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))
     return missingMemberIds(observation);
-  const named = Object.fromEntries(needed.map((name) => [name, scripts[name] ?? '']));
+  const named = pinScripts(scripts, needed);
   const custom = details.members.flatMap(({ node, space }) => {
     const directory = valueOf(space)?.directory;
     return directory === undefined ? [] : [[node, directory] as const];

@@ -20,12 +20,14 @@ import {
 import { priorFaultsOf } from '../../run/prior-faults.ts';
 import { firstPreflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
+import { pinStepScripts } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { sentenceCase } from '../../text.ts';
 import { buildParameters } from './plan/build-parameters.ts';
 import type { KubeletPlan } from './plan/parameters.ts';
 import { planRecovery } from './plan/plan.ts';
 import { type KubeletPreflightFailure, refuse, refuseFor } from './refusals.ts';
+import { kubeletSteps } from './steps/index.ts';
 import { chooseStrategy, mostUsefulReason } from './strategies/choose-strategy.ts';
 import { kubeletStrategies, type KubeletStrategy, type StrategyInput } from './strategies/strategy.ts';
 import { chooseTargets, type ChosenTarget, targetRefusal } from './target.ts';
@@ -149,7 +151,10 @@ function planFor(
   if ('reason' in endpoint) return refuseFor(endpoint);
   const secretRefusal = bootstrapSecretRefusal(input, strategy, endpoint);
   if (secretRefusal) return secretRefusal;
-  const params = buildParameters(input, strategy, endpoint, { runId, scripts });
+  const params = buildParameters(input, strategy, endpoint, {
+    runId,
+    scripts: pinStepScripts(scripts, kubeletSteps),
+  });
   if (!params)
     return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);
   const because = planRationale(input, strategy);

@@ -15,7 +15,7 @@ import { firstPreflightFailure, preflightFailure } from '../../run/refusals.ts';
 import type { RecoveryRequest } from '../../run/run.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { kubeletDowntime, onSingleNode } from '../../run/single-node.ts';
-import { planSteps } from '../../run/step.ts';
+import { pinStepScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { listOf, sentenceCase } from '../../text.ts';
 import type { KubeletRestartPlan, KubeletRestartPlanInput } from './context.ts';
@@ -100,7 +100,7 @@ function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decis
   const because = `${sentenceCase(describeStall(name, stall))}.`;
   const params = {
     runId,
-    scripts,
+    scripts: pinStepScripts(scripts, kubeletRestartSteps),
     isMaster,
     stall,
     ...onPlatform(observation),

@@ -2,7 +2,7 @@ import { factOf, valueOf } from '../../cluster/reading.ts';
 import { describeQuorumImpact } from '../../cluster/topology.ts';
 import { onPlatform } from '../../platform/index.ts';
 import { remediatorsToPause } from '../../run/remediators/pausing.ts';
-import { planSteps, scriptsOf } from '../../run/step.ts';
+import { pinScripts, planSteps, scriptsOf } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import type { ReplacementDecision } from './context.ts';
 import { checkOldMachine, findMembership, type Membership } from './membership.ts';
@@ -64,9 +64,7 @@ function commonParameters(
   }
   return {
     runId,
-    scripts: Object.fromEntries(
-      scriptsOf(replacementOn(observation).steps).map((script) => [script, scripts[script] ?? '']),
-    ),
+    scripts: pinScripts(scripts, scriptsOf(replacementOn(observation).steps)),
     ...onPlatform(observation),
     clusterId,
     target: { node: name, ...(member && { member: { id: member.id, peerUrls: member.peerUrls } }) },

@@ -5,7 +5,7 @@ import { checkSigner } from '../../run/preflight/masters.ts';
 import { type PreflightFailure, preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { kubeletDowntime, onSingleNode } from '../../run/single-node.ts';
-import { planSteps } from '../../run/step.ts';
+import { pinStepScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { listOf, shortListOf } from '../../text.ts';
 import type { NodeCertificatePlan, NodeCertificatePlanInput } from './context.ts';
@@ -49,7 +49,7 @@ export function decideNodeCertificates(input: CertificateDecision): Decision<Nod
     ...(request.node === undefined ? {} : { node: request.node }),
     pins: {
       runId,
-      scripts,
+      scripts: pinStepScripts(scripts, certificateSteps),
       ...onPlatform(observation),
       ...onSingleNode(observation, namesOf(true)[0]),
       masters: namesOf(true),

@@ -105,6 +105,7 @@ describe('ConfigurationRepair', () => {
       ),
     );
     assert.deepEqual(plan.pins.actions['start-units-master-0']!.args, ['kubelet', 'enable']);
+    assert.deepEqual(Object.keys(plan.pins.scripts), ['start-units.sh', 'check-changes.sh']);
   });
 
   it('also enables a unit that another correction starts', () => {

@@ -15,6 +15,7 @@ import { onPlatform } from '../../../platform/index.ts';
 import type { EtcdPolicy } from '../../../run/policy/policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { pinScripts } from '../../../run/step.ts';
 import { recoveryOn } from '../platforms.ts';
 import { withSnapshotSpace } from '../preflight/target.ts';
 import type { EtcdPreflightFailure } from '../refusals.ts';
@@ -56,7 +57,7 @@ export function parametersFor(input: PlanInput): EtcdParameters | EtcdPreflightF
   return {
     ...onPlatform(observation),
     runId: decision.runId,
-    scripts: pick(decision.scripts, scriptsNeeded(input)),
+    scripts: pinScripts(decision.scripts, scriptsNeeded(input)),
     clusterId: clusterView.clusterId,
     cause,
     strategy,
@@ -119,10 +120,6 @@ function memberRefs({ clusterView }: Assessment): MemberRef[] {
     memberId,
     peerUrls: clusterView.members.find(({ id }) => id === memberId)?.peerUrls ?? [],
   }));
-}
-
-function pick(scripts: Record<string, string>, names: string[]): Record<string, string> {
-  return Object.fromEntries(names.map((name) => [name, scripts[name] ?? '']));
 }
 
 /** Empty differs from absent: anything but null counts as set, and blocks upgrades with "setting: []". */

@@ -29,6 +29,7 @@ export const bootstrap: KubeletStep = {
     proof: 'the API server accepts the new kubeconfig from the node',
   }),
   script: 'install-bootstrap.sh',
+  alsoRuns: ['read-bootstrap.sh'],
   run: (context) => context.activities.installBootstrapCredential(bootstrapInput(context)),
   rollback: restoreBackup,
 };
@@ -54,6 +55,7 @@ const finalization: KubeletStep = {
     };
   },
   script: 'install-bootstrap.sh',
+  alsoRuns: ['read-bootstrap.sh'],
   run: (context) => context.activities.installDurableBootstrap(bootstrapInput(context)),
   rollback: restoreBackup,
 };

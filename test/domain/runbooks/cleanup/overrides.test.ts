@@ -106,7 +106,8 @@ describe('the cleanup plan for a leftover override', () => {
       const plan = planned(change);
       assert.equal(plan.target, 'master-1');
       assert.deepEqual(idsOf(plan), ['lease-etcd-unsafe-override', 'conclude-0b1c2d3e4f50', 'verify']);
-      assert.equal(plan.pins.scripts, scripts);
+      assert.equal(plan.pins.scripts['restore-kubelet.sh'], scripts['restore-kubelet.sh']);
+      assert.equal(plan.pins.scripts['install-admin.sh'], undefined);
     }
   });
 
