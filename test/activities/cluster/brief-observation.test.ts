@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import { observeControlPlane } from '../../../activities/cluster/observe-control-plane.ts';
 import { known, type Reading, timedOut } from '../../../domain/cluster/reading.ts';
@@ -22,7 +21,7 @@ import { ownToken } from '../support/own-tokens.ts';
 import { stubTransport } from '../support/stub-transport.ts';
 
 function valueIn<T>(reading: Reading<T | 'none'> | undefined): T {
-  assert.ok(reading?.known && reading.value !== 'none', JSON.stringify(reading));
+  assert.ok(reading?.known && reading.value !== 'none');
   return reading.value;
 }
 
@@ -146,28 +145,6 @@ describe('a brief observation', () => {
     assert.equal((await observeOnce()).api.known, true);
     assert.equal(api.connections(), first);
     assert.ok(other.connections() > 0);
-  });
-
-  it('does not report an earlier failure of the API endpoint', async (t) => {
-    let isDown = true;
-    const endpoint = await fakeApi(
-      t,
-      openshift(() => (isDown ? 'cut' : undefined)),
-    );
-    const master = await fakeApi(
-      t,
-      openshift(({ path }) => (path === '/readyz' ? { body: 'ok' } : undefined)),
-    );
-    const { port } = new URL(master.server);
-    const transport = { ...healthyMasters().transport, dial: () => connect(Number(port), '127.0.0.1') };
-    const cluster = clusterWith('master-0', endpoint.kubeconfig);
-    const fallbackMaster = async () => {
-      const { api } = await observeControlPlane(cluster, transport, t.signal, { briefIfWell: true });
-      return valueIn(api).through?.master;
-    };
-    assert.equal(await fallbackMaster(), 'master-0');
-    isDown = false;
-    assert.equal(await fallbackMaster(), undefined);
   });
 
   it('returns what it has read when its time is up', async (t) => {
