@@ -114,6 +114,8 @@ export class DialedAgent extends Agent {
     const socket = connect({ ...options, socket: stream });
     // The stream's error has the cause; the TLS error only reports that the connection broke.
     stream.on('error', (error) => socket.destroy(error));
+    // The call that requested this socket may have been aborted, and an error without a listener ends the process.
+    socket.on('error', () => {});
     socket.on('close', () => stream.destroy());
     return socket;
   }

@@ -17,10 +17,12 @@ export function dialBySsh(argv: readonly string[], node: string): Duplex {
   child.stderr.on('data', (chunk: Buffer) => {
     stderr = (stderr + chunk.toString('utf8')).slice(-STDERR_BYTES);
   });
+  // Write errors are ignored: the exit status of ssh is more informative than a broken pipe.
+  child.stdin.on('error', () => {});
   const stream = new Duplex({
     read: () => void child.stdout.resume(),
-    write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, done),
-    final: (done) => void child.stdin.end(done),
+    write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),
+    final: (done) => void child.stdin.end(() => done()),
     destroy: (error, done) => {
       killGroup(child.pid);
       done(error);
@@ -29,8 +31,6 @@ export function dialBySsh(argv: readonly string[], node: string): Duplex {
   child.stdout.on('data', (chunk: Buffer) => {
     if (!stream.push(chunk)) child.stdout.pause();
   });
-  // The exit status of ssh is more informative than a broken pipe.
-  child.stdin.on('error', () => {});
   child.on('error', (error: NodeJS.ErrnoException) => {
     const why = error.code === 'ENOENT' ? 'ssh is not installed on this host' : error.message;
     stream.destroy(new Error(why));

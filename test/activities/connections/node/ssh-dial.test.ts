@@ -9,6 +9,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createBudget } from '../../../../activities/connections/api/budget.ts';
 import { connectTo } from '../../../../activities/connections/api/cluster-api.ts';
+import { DialedAgent } from '../../../../activities/connections/api/route.ts';
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
 import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
 import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
@@ -68,6 +69,26 @@ describe('an SSH tunnel', { concurrency: 4 }, () => {
     const stream = transport.dial!('master-1', 6443);
     const [error] = (await once(stream, 'error')) as [Error];
     assert.equal(error.message, 'master-1: Host key verification failed.');
+  });
+
+  it('reports the error from ssh, not the broken pipe of a later write', async (t) => {
+    const { transport, file } = stubSsh(
+      t,
+      (at) =>
+        `exec <&-; echo closed; until [ -e '${at('written')}' ]; do sleep 0.01; done; echo refused >&2; exit 255`,
+    );
+    const stream = transport.dial!('master-1', 6443);
+    await once(stream, 'data');
+    stream.write('hello', () => writeFileSync(file('written'), ''));
+    const [error] = (await once(stream, 'error')) as [Error];
+    assert.equal(error.message, 'master-1: refused');
+  });
+
+  it('causes no uncaught exception if it fails while no call uses it', async (t) => {
+    const { transport } = stubSsh(t, () => 'echo refused >&2; exit 255');
+    const socket = new DialedAgent(() => transport.dial!('master-1', 6443)).createConnection({});
+    await until(() => socket.closed);
+    assert.equal(socket.errored?.message, 'master-1: refused');
   });
 
   it('kills ssh and its child processes when closed', async (t) => {
