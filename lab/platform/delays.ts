@@ -39,10 +39,15 @@ export const DEFAULT_DELAYS: Delays = {
   fsyncSeconds: 0.01,
 };
 
-/** For tests that are not about the operator's timing. */
-export const SHORT_DELAYS: Partial<Delays> = {
+/** For tests that depend on how soon the operator reacts, but not on how long its rollouts take. */
+export const SHORT_ROLLOUTS: Partial<Delays> = {
   installerWaitSeconds: 2,
   etcdWaitsForClosedConnections: false,
+};
+
+/** For tests that are not about the operator's timing. */
+export const SHORT_DELAYS: Partial<Delays> = {
+  ...SHORT_ROLLOUTS,
   operatorLeaseSeconds: 20,
   operatorLagFactor: 0.2,
 };

@@ -5,9 +5,7 @@ import { patchSpec } from '../support/etcd-operator.ts';
 import { openEtcdFixture } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/**
- * The same cases as in main.test.ts, with the older operator. Needs a dedicated lab because a node's address changes.
- */
+/** Uses the older operator. Needs a dedicated lab because a node's address changes. */
 const { lab, close } = await ownLab('rec416', '10.98.0', '4.16', { delays: SHORT_DELAYS });
 // Other files cover the default of two observations two minutes apart.
 const fixture = await openEtcdFixture({ seenFor: '20s' });

@@ -3,7 +3,7 @@ import { after, test, type TestContext } from 'node:test';
 import type { RunState } from '../../../domain/run/run.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { type EtcdMember, parseMembers } from '../../../lab/faults/shared/etcd-members.ts';
-import { changeDelays, DEFAULT_DELAYS, readDelays } from '../../../lab/platform/delays.ts';
+import { changeDelays, DEFAULT_DELAYS, readDelays, SHORT_ROLLOUTS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { requestsByCpr, writesByCpr } from '../../lab/support/checks/audit.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
@@ -26,7 +26,7 @@ import { assertNothingLeft, preservedState, removeRetained, retainedPaths } from
 import { ownLab } from '../support/own-lab.ts';
 
 const progress = silentProgress();
-const { lab, close } = await ownLab('recraces', '10.93.0', 'main');
+const { lab, close } = await ownLab('recraces', '10.93.0', 'main', { delays: SHORT_ROLLOUTS });
 // Other files cover the default of two observations two minutes apart.
 const fixture = await openEtcdFixture({ seenFor: '20s' });
 const shim = makeSshShim();

@@ -22,13 +22,14 @@ import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
+import { SHORT_ROLLOUTS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { memberLines, revisionOf, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 /** Needs a dedicated lab because the tests remove a member. */
-const { lab, close } = await ownLab('etcdacts', '10.97.0', 'main');
+const { lab, close } = await ownLab('etcdacts', '10.97.0', 'main', { delays: SHORT_ROLLOUTS });
 after(close);
 const progress = silentProgress();
 

@@ -17,13 +17,14 @@ import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { EtcdParameters, EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
+import { SHORT_ROLLOUTS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 /** Needs a dedicated lab: each of the four faults is observed for at least two minutes. */
-const { lab, close } = await ownLab('etcdlook', '10.97.0', 'main');
+const { lab, close } = await ownLab('etcdlook', '10.97.0', 'main', { delays: SHORT_ROLLOUTS });
 after(close);
 const progress = silentProgress();
 
