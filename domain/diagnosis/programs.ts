@@ -18,8 +18,18 @@ import { valueOf } from '../cluster/reading.ts';
 
 /** Determines the state of the programs on a master. */
 
-function containersOf({ name, programs }: MasterObservation, component: Component): ContainerState[] {
-  return (valueOf(programs)?.containers ?? []).filter(({ pod }) => componentOfPod(pod, name) === component);
+function containersOf(master: MasterObservation, component: Component): ContainerState[] {
+  const listed = (valueOf(master.programs)?.containers ?? []).filter(
+    ({ pod }) => componentOfPod(pod, master.name) === component,
+  );
+  return isRenamed(master)
+    ? listed.filter(({ running, lastExit }) => running || (lastExit && isCrash(lastExit)))
+    : listed;
+}
+
+/** A kubelet that starts under another name replaces its static pods with ones that the observation does not list. */
+function isRenamed({ name, host }: MasterObservation): boolean {
+  return (valueOf(host)?.configuration?.nodeName ?? name) !== name;
 }
 
 export function mainContainerOf(master: MasterObservation, component: Component): ContainerState | undefined {
@@ -97,6 +107,7 @@ export function failureOf(master: MasterObservation, component: Component): stri
     return 'is not running, and has no valid manifest in /etc/kubernetes/manifests';
   if (failed)
     return failed === main ? stateOf(failed) : `has a container, ${failed.name}, that ${stateOf(failed)}`;
+  if (isRenamed(master)) return undefined;
   // An archive may lack the pod.
   return main || master.kubelet.known ? 'is not running' : undefined;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { components } from '../../../domain/cluster/programs.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { isCause, isCausedBy } from '../../../domain/diagnosis/causes.ts';
 import { headlineOf, nameOf } from '../../../domain/diagnosis/finding.ts';
@@ -45,6 +46,15 @@ const newKey: Change = (on) =>
   unreachableBySsh(on.observation, on.master.name, 'Host key verification failed.');
 const renamed: Change = ({ master }) =>
   (master.kubelet = unknown("the machine at this address is named 'a', not 'b'", '', 'PreconditionFailed'));
+/** Every component works, in a pod with the new name. Only the pods from before the reboot are listed. */
+const rebootedAsAnother: Change = (on) => {
+  on.config.nodeName = `${on.master.name}.example.test`;
+  for (const component of components)
+    Object.assign(on.container(component), {
+      running: false,
+      lastExit: { code: 255, reason: 'Unknown', at: observedAt },
+    });
+};
 const unreadyFor =
   (seconds: number): Change =>
   (on) => {
@@ -124,6 +134,28 @@ for (const [when, masters, causes, runbook] of cases)
     assert.equal(found.filter(isCause).map(nameOf).join(', '), causes);
     assert.equal(chooseRunbook(found)?.runbook.name, runbook);
   });
+
+test('the pods of a former hostname do not count as failed components', () => {
+  const found = diagnoseOutage(rebootedAsAnother, rebootedAsAnother, rebootedAsAnother);
+  assert.deepEqual([...new Set(found.map(({ code }) => code))], ['NodeNameChanged']);
+});
+
+test('a component that fails its health check under a new hostname is still reported', () => {
+  const failing: Change = (on) => {
+    rebootedAsAnother(on);
+    on.host.health['kube-scheduler'] = { healthy: false, detail: 'connection refused' };
+  };
+  const found = diagnoseOutage(failing, failing, failing).find(({ code }) => code === 'SchedulerDown');
+  assert.match(found?.sentence ?? '', /fails its health check/);
+});
+
+test('a crash is still reported if the hostname has changed under a running kubelet', () => {
+  const found = diagnoseOutage((on) => {
+    on.config.nodeName = 'ip-7';
+    on.exit('kube-scheduler', 'invalid profile');
+  });
+  assert.match(JSON.stringify(found), /invalid profile/);
+});
 
 test('an unfamiliar error is one finding only if every master has the same one', () => {
   const [first, ...effects] = diagnoseOutage(crashing('a'), crashing('a'), crashing('a'));
