@@ -7,9 +7,13 @@ export function sentenceCase(text: string): string {
     : text;
 }
 
-/** Capitalizes the text and ends it with one period. A quoted error may already have one. */
+/** For text that ends with a quoted error or a person's reason, which may have its own punctuation. */
+export function withPeriod(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}
+
 export function asSentence(text: string): string {
-  return sentenceCase(text.endsWith('.') ? text : `${text}.`);
+  return sentenceCase(withPeriod(text));
 }
 
 /** Control, zero-width and direction override characters, which can make a name look empty or like another name. */

@@ -1,5 +1,6 @@
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import type { RecoveryPause } from '../../domain/run/run.ts';
+import { withPeriod } from '../../domain/text.ts';
 import { oneLine, wrap } from './text.ts';
 import { formatTime } from './time.ts';
 import type { View } from './view.ts';
@@ -21,7 +22,12 @@ export function renderPauseStatus(cluster: string, reading: PauseReading, view: 
 /** Who paused recoveries, when and why, and how to resume them. */
 export function renderPaused(cluster: string, pause: RecoveryPause, { now, style }: View): string {
   const paused = style.red(
-    wrap(`${pausedLine(pause, now)}. No changes are made until recoveries are resumed.`, '  ', undefined, ''),
+    wrap(
+      `${withPeriod(pausedLine(pause, now))} No changes are made until recoveries are resumed.`,
+      '  ',
+      undefined,
+      '',
+    ),
   );
   // An unreadable pause state counts as paused, so there may be nothing to resume.
   return pause.assumed ? paused : `${paused}\nTo resume:\n  cpr resume ${cluster} --reason '…'`;

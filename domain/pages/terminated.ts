@@ -1,5 +1,6 @@
 import { describeRemainingChanges, mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import type { Outcome, RunState } from '../run/run.ts';
+import { withPeriod } from '../text.ts';
 import { plain } from './markdown.ts';
 import { nextSteps } from './next-steps.ts';
 
@@ -26,7 +27,7 @@ export function asTerminated(last: RunState, termination: Termination): RunState
     outcome: {
       status: 'terminated',
       reason: wasReset ? 'Reset' : 'Terminated',
-      sentence: `${text}. ${describeRemainingChanges(state)}`,
+      sentence: `${withPeriod(text)} ${describeRemainingChanges(state)}`,
       evidence: [],
       handOver: wasReset
         ? `The recovery continues in a new run. Run "cpr watch ${state.cluster}" to follow it.`

@@ -4,6 +4,7 @@ import { mustSign, payloadFor } from '../approvals/validate-command.ts';
 import { approvalPayload } from '../approvals/validate-response.ts';
 import { changesBeforeReset } from '../run/outcome/run-effects.ts';
 import type { BlockedStep, RunState } from '../run/run.ts';
+import { withPeriod } from '../text.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, responsesTable } from './parts.ts';
 
@@ -25,7 +26,7 @@ function paused({ paused: pause, cluster }: RunState): string {
     : `To resume, see the workflow ${code(`brake/${cluster}`)} or run ${code(`cpr resume ${shellWord(cluster)} --reason '…'`)}.`;
   return paragraphs(
     '### Recoveries are paused',
-    `${pausedText(pause)}. No new change starts until recoveries are resumed. ${howToResume}`,
+    `${withPeriod(pausedText(pause))} No new change starts until recoveries are resumed. ${howToResume}`,
   );
 }
 

@@ -7,6 +7,7 @@ import { commonRefusals } from '../../domain/run/refusals.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import type { PlanResult } from '../../domain/run/runbook.ts';
 import type { Proceed, Refuse, Verdict } from '../../domain/run/verdict.ts';
+import { withPeriod } from '../../domain/text.ts';
 import type { Ending, Run, Stop, Withdrawal } from './run.ts';
 
 /** What a run does next: execute this plan, request approval for it, or end. */
@@ -66,7 +67,7 @@ export function stopped(state: RunState, { how, by, reason: why }: Stop): Ending
   return {
     status,
     reason,
-    sentence: `${by} ${did}: ${why}. ${describeRemainingChanges(state)}`,
+    sentence: `${by} ${did}: ${withPeriod(why)} ${describeRemainingChanges(state)}`,
     evidence: [],
     handOver: nextSteps(state),
   };

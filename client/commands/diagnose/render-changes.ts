@@ -1,6 +1,6 @@
 import type { FileChange } from '../../../domain/cluster/changes.ts';
 import type { Change, ChangeReport, WhatChanged } from '../../../domain/diagnosis/what-changed.ts';
-import { cutMiddle, listOf } from '../../../domain/text.ts';
+import { cutMiddle, listOf, withPeriod } from '../../../domain/text.ts';
 import { joinNonEmpty, labeled, PAGE_WIDTH, plural } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
@@ -13,7 +13,7 @@ const DIFF_WIDTH = PAGE_WIDTH - 15;
 /** The related changes with the start of their diffs, or else the latest ones. With `wide`, everything. */
 export function renderChanges({ changes, recordErrors = [] }: ChangeReport, view: View): string {
   const notes = recordErrors.map(
-    ({ node, error }) => `The configuration of ${node} could not be recorded: ${error}.`,
+    ({ node, error }) => `The configuration of ${node} could not be recorded: ${withPeriod(error)}`,
   );
   return joinNonEmpty([
     changes ? renderList(changes, view) : '',

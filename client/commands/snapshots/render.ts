@@ -1,6 +1,6 @@
 import type { BackupResult } from '../../../domain/backups/backup.ts';
 import { type CopyRecord, isTested } from '../../../domain/backups/record.ts';
-import { formatDuration, sizeOf } from '../../../domain/text.ts';
+import { formatDuration, sizeOf, withPeriod } from '../../../domain/text.ts';
 import type { CopyCheck, FoundCopy } from '../../../worker/storage/copies.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { joinNonEmpty, labeled, oneLine, plural, table, WIDE, wrap } from '../../render/text.ts';
@@ -66,7 +66,7 @@ export function renderBackup(result: BackupResult & { status: 'stored' }, { styl
       'Test',
       test.result === 'passed'
         ? `Restored in ${formatDuration(test.durationMs)}, with the same hash as the live member on ${test.comparedWith}.`
-        : `Skipped: ${test.reason}.`,
+        : `Skipped: ${withPeriod(test.reason)}`,
       style,
     ),
     labeled('Retention', deleted > 0 ? `${plural(deleted, 'older backup')} deleted.` : '', style),

@@ -119,6 +119,13 @@ describe('cpr status', () => {
     const all = await cpr('status', { ...gateway, ...runThrough(waiting()), openRuns: async () => [] });
     assert.match(all.out, /Paused by olga: the switch/);
   });
+
+  it('adds no second period to a reason', async () => {
+    const brake = { ...activePause, reason: 'Call Olga.' };
+    const { gateway } = fakePauseGateway({ read: async () => ({ state: 'on', brake }) });
+    const { out } = await cpr('status lab', { ...gateway, ...runThrough(waiting()) });
+    assert.match(out, /Call Olga\.\s+No\s+changes/);
+  });
 });
 
 function fakePauseGateway(given: Partial<PauseGateway>) {

@@ -25,14 +25,15 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
       timeline.some(({ text }) => text.startsWith('Step backup failed and is waiting for a decision since')),
     );
 
-    await resolveStep(recovery, { ...because, stepId: 'backup', action: 'skip' });
+    const reason = 'there is a nightly backup.';
+    await resolveStep(recovery, { ...because, reason, stepId: 'backup', action: 'skip' });
     const { outcome, state, report } = await untilFinished(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const skipped = state.steps.find(({ id }) => id === 'backup');
     assert.equal(skipped?.state, 'skipped');
     assert.match(
       skipped?.note ?? '',
-      /Skipped by grace: there is a nightly backup.*nothing can be rolled back/,
+      /Skipped by grace: there is a nightly backup\. .*nothing can be rolled back/,
     );
     assert.match(report, /\| `backup` \| skipped \|/);
     assert.ok(!simulator.cluster.effects.includes('back up master-1'));

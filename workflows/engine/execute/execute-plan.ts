@@ -6,6 +6,7 @@ import type { ResolveAction, StepState } from '../../../domain/run/run.ts';
 import type { Runbook } from '../../../domain/run/runbook.ts';
 import { findStep, type RollbackResult } from '../../../domain/run/step.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
+import { withPeriod } from '../../../domain/text.ts';
 import { labelled } from '../../temporal/activities.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
@@ -151,7 +152,7 @@ async function decide(run: Run, step: PlanStep, failure: Failure, advice: string
 
 function skip(run: Run, step: PlanStep, { by, reason }: Decision): void {
   const means = step.skipMeans === undefined ? '' : ` Consequence: ${step.skipMeans}`;
-  mark(stateOf(run, step.id)!, 'skipped', `Skipped by ${by}: ${reason}.${means}`);
+  mark(stateOf(run, step.id)!, 'skipped', `Skipped by ${by}: ${withPeriod(reason)}${means}`);
   logEvent(run, `Step ${step.id} was skipped by ${by} (${reason}).${means}`);
 }
 

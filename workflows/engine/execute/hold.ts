@@ -1,4 +1,5 @@
 import { pausedBy, type PauseReading } from '../../../domain/approvals/pause.ts';
+import { withPeriod } from '../../../domain/text.ts';
 import { pauseWorkflowId } from '../../messages.ts';
 import { labelled, pauseWatch, readPauseOf } from '../../temporal/activities.ts';
 import { unless } from '../../temporal/background-task.ts';
@@ -48,7 +49,7 @@ interface Shown {
 
 function show(run: Run, reading: Exclude<PauseReading, { state: 'off' }>, before?: Shown): Shown {
   const pause = pausedBy(reading, run.state.paused?.since ?? now());
-  const text = `Paused by ${pause.by}: ${pause.reason}. No action starts until recoveries are resumed`;
+  const text = `Paused by ${pause.by}: ${withPeriod(pause.reason)} No action starts until recoveries are resumed`;
   run.state.paused = pause;
   if (text !== before?.text) {
     logEvent(run, text);

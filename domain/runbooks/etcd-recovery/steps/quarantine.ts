@@ -7,6 +7,7 @@ import {
 import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { RollbackResult } from '../../../run/step.ts';
+import { withPeriod } from '../../../text.ts';
 import { deletionHint, type EtcdContext, type EtcdStep } from '../context.ts';
 import { needsQuarantine } from '../plan/strategy.ts';
 import { recoveryOn } from '../platforms.ts';
@@ -80,7 +81,7 @@ async function restore(context: EtcdContext): Promise<RollbackResult> {
   } catch (error) {
     const { type, message } = context.describeFailure(error);
     if (type !== 'MemberRemoved') throw error;
-    const sentence = `The data stays in ${quarantineDirectory(pins, target.node)} on ${target.node}: ${message}.`;
+    const sentence = `The data stays in ${quarantineDirectory(pins, target.node)} on ${target.node}: ${withPeriod(message)}`;
     return { changed: false, kept: true, sentence };
   }
 }
