@@ -35,8 +35,13 @@ test('with the configured API endpoint down, the whole recovery goes through a m
     const original = readFileSync(join(lab.dir, 'cpr.kubeconfig'), 'utf8');
     const unreachable = original.replace(/^(\s+server: https:\/\/[\d.]+):\d+$/m, '$1:6499');
     assert.notEqual(unreachable, original);
-    await fixture.startWorker({ inventory: fixture.inventoryWith(unreachable) });
-    const { report } = await recoverFrom(t, fixture, { fault: 'etcd-data-lost', node: NODE });
+    const worker = await fixture.startWorker({ inventory: fixture.inventoryWith(unreachable) });
+    const { report } = await recoverFrom(t, fixture, {
+      fault: 'etcd-data-lost',
+      node: NODE,
+      // The diagnosis is not healthy while the endpoint is down.
+      afterward: () => worker.kill().then(() => fixture.startWorker()),
+    });
     assert.match(report, /API server on master-\d/);
   });
 });
