@@ -107,9 +107,12 @@ export function failureOf(master: MasterObservation, component: Component): stri
     return 'is not running, and has no valid manifest in /etc/kubernetes/manifests';
   if (failed)
     return failed === main ? stateOf(failed) : `has a container, ${failed.name}, that ${stateOf(failed)}`;
-  if (isRenamed(master)) return undefined;
-  // An archive may lack the pod.
-  return main || master.kubelet.known ? 'is not running' : undefined;
+  return isListComplete(master, main) ? 'is not running' : undefined;
+}
+
+/** An archive may lack the pod. */
+function isListComplete(master: MasterObservation, main: ContainerState | undefined): boolean {
+  return !isRenamed(master) && (main !== undefined || master.kubelet.known);
 }
 
 function unitFailureOf({ name, activeState, subState }: HostUnit): string | undefined {

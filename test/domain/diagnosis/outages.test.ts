@@ -55,6 +55,10 @@ const rebootedAsAnother: Change = (on) => {
       lastExit: { code: 255, reason: 'Unknown', at: observedAt },
     });
 };
+const failingAsAnother: Change = (on) => {
+  rebootedAsAnother(on);
+  on.host.health['kube-scheduler'] = { healthy: false, detail: 'connection refused' };
+};
 const unreadyFor =
   (seconds: number): Change =>
   (on) => {
@@ -141,11 +145,9 @@ test('the pods of a former hostname do not count as failed components', () => {
 });
 
 test('a component that fails its health check under a new hostname is still reported', () => {
-  const failing: Change = (on) => {
-    rebootedAsAnother(on);
-    on.host.health['kube-scheduler'] = { healthy: false, detail: 'connection refused' };
-  };
-  const found = diagnoseOutage(failing, failing, failing).find(({ code }) => code === 'SchedulerDown');
+  const found = diagnoseOutage(failingAsAnother, failingAsAnother, failingAsAnother).find(
+    ({ code }) => code === 'SchedulerDown',
+  );
   assert.match(found?.sentence ?? '', /fails its health check/);
 });
 

@@ -8,7 +8,7 @@ import { ownLab } from '../support/own-lab.ts';
  * Uses the newer operator; realistic-delays.test.ts has its other cases.
  * Needs a dedicated lab because a node's address changes permanently.
  */
-const { lab, close } = await ownLab('recmain', '10.97.0', 'main', { delays: SHORT_DELAYS });
+const { close } = await ownLab('recmain', '10.97.0', 'main', { delays: SHORT_DELAYS });
 const fixture = await openEtcdFixture({ seenFor: '20s' });
 await fixture.startWorker();
 after(async () => {
