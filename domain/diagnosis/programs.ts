@@ -110,7 +110,7 @@ export function failureOf(master: MasterObservation, component: Component): stri
   return isListComplete(master, main) ? 'is not running' : undefined;
 }
 
-/** An archive may lack the pod. */
+/** An archive may lack the pod, and so may the observation of a renamed master. */
 function isListComplete(master: MasterObservation, main: ContainerState | undefined): boolean {
   return !isRenamed(master) && (main !== undefined || master.kubelet.known);
 }

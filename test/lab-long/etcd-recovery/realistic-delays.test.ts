@@ -5,7 +5,7 @@ import { patchSpec } from '../support/etcd-operator.ts';
 import { openEtcdFixture } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** The default policy, and an operator as slow as the real one: over ten minutes a case. The other files shorten both. */
+/** The default policy, and an operator as slow as the real one: over ten minutes a case. */
 const { lab, close } = await ownLab('recslow', '10.97.0', 'main');
 const fixture = await openEtcdFixture();
 await fixture.startWorker();
