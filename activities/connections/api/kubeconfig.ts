@@ -74,15 +74,18 @@ export async function readKubeconfig(
 
 /** A connection that is idle for longer may have died silently, which costs more than a new handshake. */
 const KEPT_MS = 5000;
-const kept = new Map<string, { same: string; agent: Agent }>();
+/** A load balancer sends only new connections to an API server that has restarted, so old ones would hide its faults. */
+const MAX_AGE_MS = 30_000;
+const kept = new Map<string, { same: string; agent: Agent; since: number }>();
 
 /** Reuses the previous observation's agent if possible. The token is not part of a connection and may differ. */
 function keptAgent(name: string, same: string, fresh: Agent): Agent {
-  const last = kept.get(name);
-  if (last?.same === same) return last.agent;
+  const found = kept.get(name);
+  const last = found?.same === same ? found : undefined;
+  if (last && Date.now() - last.since < MAX_AGE_MS) return last.agent;
   fresh.options.timeout = KEPT_MS;
   // Otherwise each connection parses the CAs and the client's key again.
-  fresh.options.secureContext = createSecureContext(fresh.options);
-  kept.set(name, { same, agent: fresh });
+  fresh.options.secureContext = last?.agent.options.secureContext ?? createSecureContext(fresh.options);
+  kept.set(name, { same, agent: fresh, since: Date.now() });
   return fresh;
 }

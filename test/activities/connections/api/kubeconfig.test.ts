@@ -33,6 +33,7 @@ it('reads a UTF-16 kubeconfig saved by PowerShell, and resolves paths relative t
 });
 
 it('reuses connections while only the token in the kubeconfig changes', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
   const file = kubeconfigPath(t);
   writeFileSync(join(file, '../client.crt'), (await servingCertificate('client')).pem);
   const agentFor = async (text: string) => {
@@ -53,4 +54,19 @@ it('reuses connections while only the token in the kubeconfig changes', async (t
     assert.notEqual(agent, last, change);
     last = agent;
   }
+});
+
+it('opens new connections every 30 seconds, so that they reach an API server that has restarted', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  const file = kubeconfigPath(t);
+  writeFileSync(file, kubeconfig);
+  const agentAfter = async (ms: number) => {
+    t.mock.timers.tick(ms);
+    return (await readKubeconfig(file, { keep: true })).agent;
+  };
+  const first = await agentAfter(0);
+  assert.equal(await agentAfter(29_000), first);
+  const second = await agentAfter(1000);
+  assert.notEqual(second, first);
+  assert.equal(await agentAfter(1000), second);
 });
