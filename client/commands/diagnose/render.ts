@@ -31,8 +31,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
   const blocks = [
     renderHeadline(result, first, view.style),
     first ? renderCause(first, result, view.style) : '',
-    renderChanges(result, view),
-    first && !view.isRepairNext ? renderFix(result, first, view) : '',
+    ...renderChangesAndFix(result, first, view),
     renderOthers(result, others, view),
     notes.map((note) => labeled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
     renderChecks(result, view),
@@ -47,6 +46,13 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     view.wide ? renderEvidence(result, view) : '',
   ];
   return joinNonEmpty(blocks, '\n\n');
+}
+
+/** Changes that are unrelated to the cause must not push the fix off the first screen. */
+function renderChangesAndFix(result: DisplayedResult, first: Finding | undefined, view: View): string[] {
+  const changes = renderChanges(result, view);
+  const fix = first && !view.isRepairNext ? renderFix(result, first, view) : '';
+  return result.changes?.items.some(({ related }) => related) ? [changes, fix] : [fix, changes];
 }
 
 /** Evidence keeps its original timestamps, so that they can be matched against logs. */

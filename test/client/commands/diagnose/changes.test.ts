@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { renderChanges } from '../../../../client/commands/diagnose/render-changes.ts';
+import { renderHealth } from '../../../../client/commands/diagnose/render.ts';
 import type { FileChange, HostChanges } from '../../../../domain/cluster/changes.ts';
 import type { Program } from '../../../../domain/cluster/programs.ts';
-import { whatChanged } from '../../../../domain/diagnosis/what-changed.ts';
+import { type Change, whatChanged } from '../../../../domain/diagnosis/what-changed.ts';
 import { styleFor } from '../../../../lib/style.ts';
 import { knownValue } from '../../../support/etcd/observations.ts';
 import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../../support/faults/outage.ts';
+import { healthCheck } from '../../support/states.ts';
 
 const file = (path: string, program: Program, day = 1): FileChange => ({
   path,
@@ -94,4 +96,14 @@ it('counts unrelated changes, and lists them in the wide output', () => {
 
 it('says who owns the files on OpenShift', () => {
   assert.match(renderChanges(report(unmounted, 'openshift'), view), /Operators own these files/);
+});
+
+it('shows the changes before the fix only if one of them is related to the cause', () => {
+  const labels = (items: Change[]) =>
+    renderHealth({ ...healthCheck(diagnoseOutage(unmounted)), changes: { items, masters: [] } }, view).match(
+      /^(Changed|Fix)/gm,
+    );
+  const { items } = report(unmounted).changes!;
+  assert.deepEqual(labels(items), ['Changed', 'Fix']);
+  assert.deepEqual(labels(items.filter((item) => !item.related)), ['Fix', 'Changed']);
 });
