@@ -10,6 +10,7 @@ import { parseCertificateFiles } from './parse-certificate-files.ts';
 import { parseConfiguration } from './parse-configuration.ts';
 import { parseProbes } from './parse-probes.ts';
 import { parseHostUnit, parsePrograms } from './parse-programs.ts';
+import { parsePublicKeys } from './parse-public-keys.ts';
 
 export interface HostObservation {
   host: HostState;
@@ -46,6 +47,7 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
   const runtime = redact(requireValue(values, 'runtimeName'), 40);
   const ports = parsePorts(values['ports']);
   const configuration = parseConfiguration(values);
+  const serviceAccountKeys = parsePublicKeys(values['serviceAccountKeys'] ?? '');
   return {
     clockAheadMs: { min: endedMs - call.receivedMs, max: epochMs(values, 'startedAt') - call.sentMs },
     fileSystems: parseFileSystems(values),
@@ -64,6 +66,7 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
     ...parseProbes(values),
     ...(values['peerUrls'] && { peerUrls: redact(values['peerUrls']).split(',') }),
     ...(configuration && { configuration }),
+    ...(serviceAccountKeys && { serviceAccountKeys }),
     ...(values['recordError'] && { recordError: redact(values['recordError']) }),
     certificates: parseCertificateFiles(values['certificates'] ?? ''),
   };

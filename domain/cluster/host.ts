@@ -33,6 +33,8 @@ export interface HostState {
   /** Dry-run pod creations through the local API server. Empty if the kubelet has no usable certificate. */
   admission: AdmissionProbe[];
   certificates: ControlPlaneCertificate[];
+  /** Fingerprints of the keys that verify service account tokens. Only on kubeadm, and only if all were read. */
+  serviceAccountKeys?: string[];
   /** etcd's `--initial-advertise-peer-urls`, where the manifest has that flag. */
   peerUrls?: string[];
   /** Only read if a unit, a container or a probe has failed. */

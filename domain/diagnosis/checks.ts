@@ -112,7 +112,7 @@ const definitions = {
     needs: evidence.etcdMembers,
   },
   'API reads': {
-    failsWith: ['ApiUnreachable', 'ApiRequestsFailing'],
+    failsWith: ['ApiUnreachable', 'ApiRequestsFailing', 'ServiceAccountKeysDiffer'],
     needs: ({ api, origin, workers }) => [origin ? workers : api],
   },
   'API writes': {

@@ -3,6 +3,7 @@ import { admissionFindings } from './findings/api/admission.ts';
 import { apiFindings, permissionFindings } from './findings/api/api.ts';
 import { authenticationFindings } from './findings/api/authentication.ts';
 import { connectionFindings, reachabilityFindings } from './findings/api/connections.ts';
+import { serviceAccountKeyFindings } from './findings/api/service-account-keys.ts';
 import { archiveFindings } from './findings/archive.ts';
 import { certificateFindings } from './findings/certificates/certificates.ts';
 import {
@@ -48,6 +49,7 @@ const entries = {
   ...nodeFindings,
   ...connectionFindings,
   ...apiFindings,
+  ...serviceAccountKeyFindings,
   ...admissionFindings,
   ...controllerFindings,
   ...staticPodFindings,

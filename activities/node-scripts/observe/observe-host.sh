@@ -1,6 +1,7 @@
 # observe-host.sh NODE [record|files]: reports this master's resources, units, static pod containers and recent errors,
-# and probes its connections. Returns certificates, configuration and log lines, which the worker redacts, but no key.
-# Read-only, except that `record` updates the last known good configuration. `files` reports only the tracked files.
+# and probes its connections. Returns certificates, configuration and log lines, which the worker redacts, but no
+# private key. Read-only, except that `record` updates the last known good configuration. `files` reports only the
+# tracked files.
 # uses: host-probes host-logs host-configuration kubeadm-pki host-changes record-update
 
 NODE=$1
@@ -102,6 +103,26 @@ fullest_directories() {
 
 report_file_systems
 
+# Reports the public keys that verify service account tokens, or nothing if one of them is unknown.
+# The flag is repeated during a rotation, and may name a private key.
+report_service_account_keys() {
+    local flag=$'--service-account-key-file=(/[^"\',[:space:]]+)(.*)' rest file keys=''
+    manifest::read "$API_MANIFEST"
+    [ -n "${POD_FLAGS["service-account-key-file"]:-}" ] || return 0
+    file::read "$API_MANIFEST"
+    rest=$FILE_TEXT
+    while [[ $rest =~ $flag ]]; do
+        rest=${BASH_REMATCH[2]}
+        manifest::host_path file "${BASH_REMATCH[1]}"
+        [ -f "$file" ] || return 0
+        file::read "$file"
+        [[ $FILE_TEXT == *'PUBLIC KEY-----'* && $FILE_TEXT != *'PRIVATE KEY'* ]] || return 0
+        keys+=$FILE_TEXT$'\n'
+    done
+    cpr::report serviceAccountKeys "$keys"
+}
+
+report_service_account_keys
 cpr::report_output certificates platform::print_certificates
 
 wait "$probing" || cpr::fail 'could not probe the control plane'

@@ -145,6 +145,15 @@ export const componentFaults: Fault[] = [
     /401 Unauthorized/,
   ],
   [
+    'one master has another service account key',
+    ['ServiceAccountKeysDiffer'],
+    (observation) => {
+      for (const { name } of observation.masters)
+        hostOf(observation, name).serviceAccountKeys = [name === 'master-1' ? 'b2' : 'a1'];
+    },
+    /a1 on master-0 and master-2; b2 on master-1/,
+  ],
+  [
     'one API server rejects cpr’s token, so that some reads fail',
     ['ApiRequestsFailing', 'NodeNotReady on master-1 < ApiRequestsFailing'],
     (observation) => {
