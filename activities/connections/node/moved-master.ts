@@ -12,8 +12,12 @@ import type { NodeTransport } from './transport.ts';
 export interface MasterAddresses {
   /** The last known address, or else the inventory's. Throws `UnknownNode`. */
   first(node: string): string;
-  /** All addresses except `tried`, most likely first. */
-  others(node: string, tried: string, signal: AbortSignal | undefined): AsyncIterable<string>;
+  /** All addresses except `tried`, most likely first. Without the API's, if it does not respond in time. */
+  others(
+    node: string,
+    tried: string,
+    limits: Pick<CommandLimits, 'signal' | 'timeoutMs'>,
+  ): AsyncIterable<string>;
   /** Records whether the master responded at this address. */
   note(node: string, address: string, isThere: boolean): void;
 }
@@ -34,11 +38,12 @@ export function createMasterAddresses(
     JSON.stringify([cluster.name, cluster.api.kubeconfig, node, masterOf(cluster, node).address]);
   return {
     first: (node) => moved.get(keyOf(node)) ?? masterOf(cluster, node).address,
-    async *others(node, tried, signal) {
+    async *others(node, tried, { signal, timeoutMs }) {
       const { address } = masterOf(cluster, node);
       if (address !== tried) yield address;
-      for (const next of (await findAddresses?.(node, signal)) ?? [])
-        if (next !== tried && next !== address) yield next;
+      const either = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(signal ? [signal] : [])]);
+      const found = await findAddresses?.(node, either).catch(() => signal?.throwIfAborted());
+      for (const next of found ?? []) if (next !== tried && next !== address) yield next;
     },
     note(node, address, isThere) {
       if (isThere && address !== masterOf(cluster, node).address) moved.set(keyOf(node), address);
@@ -52,7 +57,7 @@ type SendTo = (address: string, limits: CommandLimits) => Promise<CommandResult>
 /**
  * Tries each address in turn until the script starts on the right machine. Once started there, it is never sent again,
  * whatever the outcome. If it starts nowhere, returns the first address's result with the errors from all addresses.
- * All attempts share one script timeout.
+ * All attempts and the search for addresses share one script timeout.
  */
 export async function sendToMaster(
   addresses: MasterAddresses,
@@ -60,8 +65,8 @@ export async function sendToMaster(
   sendTo: SendTo,
 ): Promise<CommandResult> {
   const deadline = Date.now() + limits.timeoutMs;
+  const remaining = () => ({ ...limits, timeoutMs: Math.max(deadline - Date.now(), 1) });
   const attempt = async (address: string) => {
-    const timeoutMs = Math.max(deadline - Date.now(), 1);
     const { take } = limits;
     let taken = false;
     const watched = take && {
@@ -70,7 +75,7 @@ export async function sendToMaster(
         return take(chunk);
       },
     };
-    const end = await sendTo(address, { ...limits, timeoutMs, ...watched });
+    const end = await sendTo(address, { ...remaining(), ...watched });
     // A script prints its start marker before it does anything else.
     const begun = taken || /^@@cpr-begin /m.test(end.stdout);
     const isThere = begun && !isOtherMachine(end);
@@ -82,7 +87,7 @@ export async function sendToMaster(
   const { end, isElsewhere } = await attempt(firstAddress);
   if (!isElsewhere) return end;
   const errors = [end.stderr.trim()];
-  for await (const address of addresses.others(node, firstAddress, limits.signal)) {
+  for await (const address of addresses.others(node, firstAddress, remaining())) {
     if (Date.now() >= deadline) break;
     const other = await attempt(address);
     if (other.isThere) return other.end;

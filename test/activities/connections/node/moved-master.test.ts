@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
 import {
   type FindAddresses,
@@ -82,6 +83,14 @@ describe('a master whose address changed', { concurrency: 4 }, () => {
     at(NEW, works);
     await transport.run(call);
     assert.deepEqual(dialed(), [OLD, NEW]);
+  });
+
+  it('is reported as unreachable when the script times out, even if the API hangs', async (t) => {
+    const { transport } = network(t, async (_, signal) => {
+      await setTimeout(60_000, undefined, { signal });
+      return assert.fail('the search outlasted the script');
+    });
+    await assert.rejects(transport.run({ ...call, timeoutMs: 200 }), /master-1 is unreachable via ssh/);
   });
 
   it('is found even if another host now has its old address', async (t) => {
