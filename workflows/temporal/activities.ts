@@ -80,12 +80,14 @@ export function observeBriefly(
   summary: string,
   options: ObserveOptions & RoutineRequest,
 ): Promise<Observation | RoutineCheck>;
-export async function observeBriefly(cluster: string, summary: string, options = {}) {
+export async function observeBriefly(cluster: string, summary: string, options: ObserveOptions = {}) {
+  // A person who waits gets a partial result, which would be lost if the activity timed out.
+  const limit = options.withinMs !== undefined && { withinMs: Math.min(options.withinMs, 50_000) };
   for (;;) {
     try {
       return await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
         { ...labelled(summary), scheduleToCloseTimeout: '60s' },
-        [{ cluster, briefIfWell: true, ...options }],
+        [{ cluster, briefIfWell: true, ...options, ...limit }],
       );
     } catch (error) {
       if (describeFailure(error).type !== 'WorkerBusy') throw error;

@@ -38,7 +38,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     labeled(
       'Partial',
       result.cost.cutShort === timedOut
-        ? 'The diagnosis timed out. Run it again with a longer --timeout.'
+        ? 'The diagnosis timed out. Run it again. If you set --timeout, increase it.'
         : '',
       view.style,
     ),

@@ -19,6 +19,7 @@ const names = [
   'unsafe',
   'no-policy',
   'recorded',
+  'patient',
 ];
 
 describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
@@ -84,6 +85,22 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
     const result = await check('well');
     assert.equal(result.healthy, true);
     assert.deepEqual(result.findings, []);
+  });
+
+  it('ends the observation before its activity times out, however long the caller waits', async () => {
+    recoveries.host(healthyCluster('patient'));
+    const run = await recoveries.temporal.client.workflow.start('HealthCheck', {
+      workflowId: 'diagnose/patient/1',
+      taskQueue: runbookQueue,
+      args: [{ cluster: 'patient', propose: false, withinMs: 177_000 }],
+    });
+    await run.result();
+    const { events } = await run.fetchHistory();
+    const [{ input, scheduleToCloseTimeout } = {}] = events!.flatMap(
+      (event) => event.activityTaskScheduledEventAttributes ?? [],
+    );
+    const { withinMs } = JSON.parse(String(Buffer.from(input!.payloads![0]!.data!)));
+    assert.ok(withinMs < Number(scheduleToCloseTimeout!.seconds) * 1000, `${withinMs} ms`);
   });
 
   it('reports a cluster that it cannot reach as a finding', async () => {

@@ -54,7 +54,8 @@ export async function openRestoreFixture(
     heal: (fault: string, node: string) =>
       faultNamed(fault).healByForce(lab, node, { progress: silentProgress() }),
     async recover(...flags: string[]) {
-      await runCpr(fixture, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
+      const { stderr } = await runCpr(fixture, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
+      assert.doesNotMatch(stderr, /The diagnosis failed/);
       return current();
     },
     /** Approves as both approvers and returns the approved plan parameters. */
