@@ -6,13 +6,13 @@ import { test, type TestContext } from 'node:test';
 import type { FindingCode } from '../../domain/diagnosis/finding.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
+import { SHORT_ROLLOUTS } from '../../lab/platform/delays.ts';
 import { addressOf } from '../../lab/settings.ts';
 import { silentProgress } from '../../lib/progress.ts';
 import type { HealthCheck } from '../../workflows/health-check.ts';
 import { type HealthCheckResult, runbookQueue } from '../../workflows/messages.ts';
 import { cpr, runCpr } from '../lab/support/cpr.ts';
 import { ownFixture } from './support/kubelet-lab.ts';
-import { assertNoFalseAlarms } from './support/no-false-alarms.ts';
 
 /**
  * The first finding that `cpr diagnose` must report for each fault. `node --test --test-name-pattern=kubelet-hung` runs
@@ -54,12 +54,9 @@ const REPORTED_WITHIN_MS = 3 * 60_000;
 /** Operators and conditions lag behind a repaired master. */
 const QUIET_WITHIN_MS = 5 * 60_000;
 
-const fixture = await ownFixture('main');
+const fixture = await ownFixture('main', undefined, { delays: SHORT_ROLLOUTS });
 const { lab } = fixture;
 let worker = await fixture.startWorker();
-
-test('a rollout and a cordoned worker node cause no false alarm for ten minutes', (t) =>
-  assertNoFalseAlarms(t, fixture, 10 * 60_000));
 
 for (const [name, code] of FIRST) {
   test(`${name}: the first finding is ${code}, and it clears after the repair`, async (t) => {

@@ -1,26 +1,23 @@
 import assert from 'node:assert/strict';
-import type { TestContext } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { faultNamed } from '../../../lab/faults/index.ts';
-import { silentProgress } from '../../../lib/progress.ts';
-import type { HealthCheck } from '../../../workflows/health-check.ts';
-import { recoveryWorkflowId, runbookQueue } from '../../../workflows/messages.ts';
-import type { LabFixture } from '../../lab/support/lab-fixture.ts';
+import { faultNamed } from '../../lab/faults/index.ts';
+import { silentProgress } from '../../lib/progress.ts';
+import type { HealthCheck } from '../../workflows/health-check.ts';
+import { recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
+import { ownFixture } from './support/kubelet-lab.ts';
 
 /** Faults that simulate routine activity in a healthy cluster. */
 const ORDINARY = ['worker-cordoned', 'etcd-rolling-out'];
 const NODE = 'master-1';
 const EVERY_MS = 5_000;
+const FOR_MS = 10 * 60_000;
 
-/**
- * Runs repeated health checks, like a schedule, during a rollout and with a cordoned worker node. Asserts that nothing
- * above info severity is reported and no recovery starts.
- */
-export async function assertNoFalseAlarms(
-  t: TestContext,
-  { lab, temporal }: LabFixture,
-  forMs: number,
-): Promise<void> {
+const fixture = await ownFixture('main');
+const { lab, temporal } = fixture;
+await fixture.startWorker();
+
+test('for ten minutes, a rollout and a cordoned worker node cause no warning and start no recovery', async (t) => {
   const options = { progress: silentProgress() };
   const { workflow } = temporal.client;
   const noted = new Set<string>();
@@ -29,7 +26,7 @@ export async function assertNoFalseAlarms(
   let checks = 0;
   try {
     for (const name of ORDINARY) await faultNamed(name).break(lab, NODE, options);
-    for (const end = Date.now() + forMs; Date.now() < end; await sleep(EVERY_MS)) {
+    for (const end = Date.now() + FOR_MS; Date.now() < end; await sleep(EVERY_MS)) {
       const { findings, healthy, recovery, notProposed } = await workflow.execute<typeof HealthCheck>(
         'HealthCheck',
         {
@@ -49,4 +46,4 @@ export async function assertNoFalseAlarms(
   } finally {
     for (const name of ORDINARY) await faultNamed(name).healByForce(lab, NODE, options);
   }
-}
+});
