@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import type { FindingCode } from '../../domain/diagnosis/finding.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { SHORT_ROLLOUTS } from '../../lab/platform/delays.ts';
+import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
 import { addressOf } from '../../lab/settings.ts';
 import { silentProgress } from '../../lib/progress.ts';
 import type { HealthCheck } from '../../workflows/health-check.ts';
@@ -54,7 +54,7 @@ const REPORTED_WITHIN_MS = 3 * 60_000;
 /** Operators and conditions lag behind a repaired master. */
 const QUIET_WITHIN_MS = 5 * 60_000;
 
-const fixture = await ownFixture('main', undefined, { delays: SHORT_ROLLOUTS });
+const fixture = await ownFixture('main', undefined, { delays: SHORT_DELAYS });
 const { lab } = fixture;
 let worker = await fixture.startWorker();
 

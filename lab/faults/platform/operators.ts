@@ -5,7 +5,7 @@ import type { ClusterOperator } from '../../operator/controllers/status.ts';
 import { untilOperatorSettled } from '../../operator/install.ts';
 import { seconds, withCondition } from '../../operator/rules/conditions.ts';
 import type { ReportedCondition } from '../../operator/rules/types.ts';
-import { changeDelays, resetDelays } from '../../platform/delays.ts';
+import { changeDelays, DEFAULT_DELAYS, resetDelays } from '../../platform/delays.ts';
 import { CLUSTER_OPERATORS } from '../../platform/objects/cluster.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
@@ -13,6 +13,8 @@ import { startRollout } from '../shared/rollout.ts';
 
 const AUTHENTICATION = `${CLUSTER_OPERATORS}/authentication`;
 const SLOW = 'disk metrics exceeded';
+/** After an etcd outage, the operator first waits for the leader lease of its predecessor. */
+const OPERATOR_REACTS_MS = (DEFAULT_DELAYS.operatorLeaseSeconds + 60) * 1000;
 const AN_HOUR_MS = 3600_000;
 
 /** Operator conditions that occur while the masters themselves are healthy. */
@@ -43,14 +45,14 @@ export const operatorReports: readonly Fault[] = [
       const isReported = async () =>
         (await etcdDegradedMessage(lab)).includes(SLOW) || 'the operator has not reported slow disks yet';
       const text = 'the etcd operator reports slow disks';
-      await showWaiting(progress, text, isReported, { withinMs: 60_000, signal });
+      await showWaiting(progress, text, isReported, { withinMs: OPERATOR_REACTS_MS, signal });
     },
     async back(lab, _node, { progress, signal }) {
       resetDelays(lab.settings, 'fsyncSeconds', 'degradedAfterSeconds');
       const isCleared = async () =>
         !(await etcdDegradedMessage(lab)).includes(SLOW) || 'the operator still reports slow disks';
       const text = 'the etcd operator no longer reports slow disks';
-      await showWaiting(progress, text, isCleared, { withinMs: 60_000, signal });
+      await showWaiting(progress, text, isCleared, { withinMs: OPERATOR_REACTS_MS, signal });
     },
   }),
   platformState({
