@@ -68,7 +68,7 @@ const states: Record<string, [path: string, broken: RegExp]> = {
     /"unsupportedConfigOverrides":{"useUnsupportedUnsafeNonHANonProductionUnstableEtcd":true}/,
   ],
   'upgrade-in-progress': [`${CLUSTER_VERSIONS}/version`, /"state":"Partial"/],
-  'release-unknown': [`${CLUSTER_VERSIONS}/version`, /"desired":{[^}]*"version":"4\.17\.9"/],
+  'release-unknown': [`${CLUSTER_VERSIONS}/version`, /"desired":{[^}]*"version":"4\.13\.9"/],
   'machine-config-updating': [POOL, /"status":"True","type":"Updating"/],
   'topology-single': [INFRASTRUCTURE, /"controlPlaneTopology":"SingleReplica"/],
 };
