@@ -86,11 +86,13 @@ describe('a master whose address changed', { concurrency: 4 }, () => {
   });
 
   it('is reported as unreachable when the script times out, even if the API hangs', async (t) => {
-    const { transport } = network(t, async (_, signal) => {
-      await setTimeout(60_000, undefined, { signal });
-      return assert.fail('the search outlasted the script');
+    let search: AbortSignal | undefined;
+    const { transport } = network(t, (_, signal) => {
+      search = signal;
+      return setTimeout(20_000, [], { signal });
     });
     await assert.rejects(transport.run({ ...call, timeoutMs: 200 }), /master-1 is unreachable via ssh/);
+    assert.equal(search?.aborted, true);
   });
 
   it('is found even if another host now has its old address', async (t) => {
