@@ -11,7 +11,7 @@ export interface WhatChanged {
   items: Change[];
   /** What each failing master was compared with. */
   masters: { node: string; record: HostChanges['record']; incomplete?: string }[];
-  /** Set if the files must not be edited on the node. */
+  /** Set if a related file must not be edited on the node. */
   advice?: string;
 }
 
@@ -56,7 +56,9 @@ export function whatChanged(observation: Observation, findings: readonly Finding
   const masters = inspected.map(({ master, changes: { record, incomplete } }) =>
     incomplete ? { node: master.name, record, incomplete } : { node: master.name, record },
   );
-  const advice = items.some(({ kind }) => kind === 'file') && platformOf(observation).advice.onChangedFiles;
+  // Reverting a MachineConfig reboots the masters, so a recent write alone is no reason to advise it.
+  const isFileRelated = items.some(({ kind, related }) => kind === 'file' && related);
+  const advice = isFileRelated && platformOf(observation).advice.onChangedFiles;
   return {
     ...(masters.length > 0 && { changes: { items, masters, ...(advice && { advice }) } }),
     ...(recordErrors.length > 0 && { recordErrors }),

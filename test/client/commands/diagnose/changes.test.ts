@@ -98,6 +98,13 @@ it('says who owns the files on OpenShift', () => {
   assert.match(renderChanges(report(unmounted, 'openshift'), view), /Operators own these files/);
 });
 
+it('does not advise reverting files that are unrelated to the cause', () => {
+  const swap = report((on) => on.fail('kubelet', 'running with swap on is not supported'), 'openshift');
+  const screen = renderChanges(swap, { ...view, wide: true });
+  assert.match(screen, /\/unrelated-0 modified/);
+  assert.doesNotMatch(screen, /Revert/);
+});
+
 it('shows the changes before the fix only if one of them is related to the cause', () => {
   const labels = (items: Change[]) =>
     renderHealth({ ...healthCheck(diagnoseOutage(unmounted)), changes: { items, masters: [] } }, view).match(
