@@ -78,8 +78,9 @@ diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five 
 rescue: On one broken kubeadm master, time \`cpr diagnose ssh://\` and \`cpr rescue\` up to its approval prompt,
 from the installed package.
 
-repairs: On one rebooted kubeadm master, repair common outages with a script and with a runbook, and time each
-from the approval until the API server is ready. Reports medians of three. Changes the address of a running lab.
+repairs: On one rebooted kubeadm master, repair a disabled kubelet, an edited manifest and a new address, with a
+script and with a runbook. Time each until the API server is ready. Reports medians of three. Changes the address
+of a running lab.
 
 replacement, rebuild: Reinstall one of three kubeadm masters, or the only one. Bring it back with a script of the
 manual steps and with \`cpr rescue\`, and time each until it serves. Reports medians of three.

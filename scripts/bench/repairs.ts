@@ -12,7 +12,7 @@ import { installCpr } from '../../test/lab-long/rescue/support/person.ts';
 import { approve, rescuesOn } from '../../test/lab-long/rescue/support/rescue-lab.ts';
 import { medianOfThree, type RepairTimes } from './repair-times.ts';
 
-/** Repairs each outage after a reboot, with a script, and with `cpr rescue` from the installed package. */
+/** Repairs one outage per runbook after a reboot, with a script, and with `cpr rescue` from the installed package. */
 export async function measureRepairs(lab: Lab, say: (text: string) => void): Promise<RepairTimes[]> {
   say('Installing the package');
   const { sh, breakAll, startRescue, record, person, untilDiagnosed } = await outagesOn(
@@ -25,12 +25,7 @@ export async function measureRepairs(lab: Lab, say: (text: string) => void): Pro
     return performance.now() - began;
   }
   /** `inject` returns the script that repairs the fault. */
-  async function measureOnce(
-    runbook: string,
-    fault: string,
-    inject: () => Promise<string>,
-  ): Promise<RepairTimes> {
-    say(fault);
+  async function measureOnce(runbook: string, inject: () => Promise<string>): Promise<RepairTimes> {
     await inject();
     const terminal = startRescue();
     await approve(terminal, runbook);
@@ -38,19 +33,17 @@ export async function measureRepairs(lab: Lab, say: (text: string) => void): Pro
     await terminal.exits(0);
     const script = await inject();
     const scriptMs = await timeUntilReady(() => sh('master-0', script));
-    return { fault, scriptMs, runbookMs, load: loadavg()[0] ?? 0 };
+    say(`${runbook}: ${runbookMs.toFixed(0)} ms, script ${scriptMs.toFixed(0)} ms`);
+    return { fault: runbook, scriptMs, runbookMs, load: loadavg()[0] ?? 0 };
   }
   const measure: typeof measureOnce = (...args) => medianOfThree(() => measureOnce(...args));
-  const measureOutage = (runbook: string, [fault, outage]: [string, Outage]) =>
-    measure(runbook, fault, () => breakAll(outage).then(() => outage.manually));
-  const rows: RepairTimes[] = [];
+  const injecting = (outage: Outage) => () => breakAll(outage).then(() => outage.manually);
   await sh('master-0', 'rm -rf /var/lib/control-plane-recovery/configuration');
-  for (const one of Object.entries(correctedOutages))
-    rows.push(await measureOutage('ConfigurationRepair', one));
+  const rows = [await measure('ConfigurationRepair', injecting(correctedOutages['a disabled kubelet']))];
   await record();
   rows.push(
-    await measureOutage('ConfigurationRollback', Object.entries(rolledBackOutages)[0]!),
-    await measure('AddressChange', 'a new address', async () => {
+    await measure('ConfigurationRollback', injecting(rolledBackOutages['a file outside the volumes'])),
+    await measure('AddressChange', async () => {
       const { from, to } = await rebootAtNewAddress(lab, 'master-0');
       person.trustHostKeys();
       await untilDiagnosed(/address of master-0 changed/);

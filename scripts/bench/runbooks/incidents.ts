@@ -13,7 +13,7 @@ export interface Incident {
   node: string;
   /** Inventory policy in addition to the tests'. */
   policy?: object;
-  /** Waits for later effects of the fault, before either recovery starts. */
+  /** Completes the fault or waits for its later effects, before either recovery starts. */
   settle?: (lab: Lab) => Promise<void>;
   /** Equivalent commands without any checks, keyed by the runbook's step IDs where they correspond. */
   bare: (lab: Lab) => Record<string, () => Promise<unknown>>;
@@ -92,7 +92,7 @@ export async function areServing(lab: Lab, nodes: readonly string[]): Promise<bo
 }
 
 /** Repeatedly approves the newest CSR of each of these nodes. */
-async function approveUntilServing(lab: Lab, nodes: readonly string[]): Promise<void> {
+export async function approveUntilServing(lab: Lab, nodes: readonly string[]): Promise<void> {
   await until(async () => {
     await approvePending(lab.api, { clientsOf: nodes });
     return areServing(lab, nodes);

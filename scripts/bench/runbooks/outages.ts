@@ -1,6 +1,15 @@
+import { listCsrs } from '../../../lab/cluster/api/signing-requests.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { ETCD_TOOLS } from '../../../lab/settings.ts';
-import { acceptsWrites, areServing, asRoot, type Incident, incidents } from './incidents.ts';
+import {
+  acceptsWrites,
+  approveUntilServing,
+  areServing,
+  asRoot,
+  type Incident,
+  incidents,
+  until,
+} from './incidents.ts';
 import { kubeadmIncidents } from './kubeadm-incidents.ts';
 
 /** Without a version, kubeadm asks the API or the internet. */
@@ -17,6 +26,17 @@ function restoreDatabase(lab: Lab): string {
     ${ETCD_TOOLS}/etcdutl snapshot restore member/snap/db --skip-hash-check --data-dir new --bump-revision 1000000000 \\
       --mark-compacted --name master-0 --initial-cluster master-0=${url} --initial-advertise-peer-urls ${url}
     rm -r member; mv new/member .; rmdir new; systemctl start kubelet`;
+}
+
+/** kubeadm has no approver for serving CSRs. */
+async function startWithServingCsr(lab: Lab): Promise<void> {
+  await asRoot(
+    lab,
+    'master-0',
+    `cd /var/lib/kubelet; grep -q serverTLSBootstrap config.yaml || echo 'serverTLSBootstrap: true' >>config.yaml
+    rm -f pki/kubelet.* pki/kubelet-server-*; systemctl start kubelet`,
+  );
+  await until(async () => (await listCsrs(lab.api)).some(({ pending }) => pending));
 }
 
 /** What `npm run bench -- service` measures, by the number of kubeadm masters. */
@@ -54,6 +74,15 @@ export const outages: Record<1 | 3, Incident[]> = {
       node: 'master-0',
       bare: (lab) => ({ restore: () => asRoot(lab, 'master-0', restoreDatabase(lab)) }),
       isRecovered: acceptsWrites,
+    },
+    // Last, because the kubelet keeps its new setting.
+    {
+      runbook: 'NodeCertificates',
+      fault: 'kubelet-stopped',
+      node: 'master-0',
+      settle: startWithServingCsr,
+      bare: (lab) => ({ approve: () => approveUntilServing(lab, lab.masters) }),
+      isRecovered: (lab) => areServing(lab, lab.masters),
     },
   ],
 };
