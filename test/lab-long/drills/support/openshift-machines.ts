@@ -70,12 +70,17 @@ async function boot(lab: Lab, slot: string, name: string, address: string): Prom
     stringify(apiServerPod(input, slot), { lineWidth: 0, aliasDuplicateObjects: false }),
     { own: address, etcd: lab.masters.map((node) => lab.address(node)) },
   );
+  // Swaps the names: the file also lists the masters of larger labs, and a kubelet needs exactly one address.
+  const renamedHosts = hosts(settings).replaceAll(
+    /\S+/g,
+    (word) => ({ [name]: slot, [slot]: name })[word] ?? word,
+  );
   createNode(settings, slot, input.images, [
     ...filesOf(input, pki, slot).filter(
       ({ path }) => !/\/etcd-(pod|certs)/.test(path) && `/${path}` !== ETCD_BOOTSTRAP_MARK,
     ),
     { path: 'etc/hostname', content: `${name}\n` },
-    { path: 'etc/hosts', content: hosts(settings).replace(slot, name) },
+    { path: 'etc/hosts', content: renamedHosts },
     { path: 'etc/systemd/system/kubelet.service', content: kubeletUnit(name) },
     { path: 'etc/kubernetes/manifests/kube-apiserver-pod.yaml', content: apiServer },
     {
