@@ -133,10 +133,11 @@ function call(
   });
 }
 
-/** If a member is unavailable (no leader, shutting down), another member may respond. Other errors are final. */
+/** If a member is unavailable (no leader, shutting down) or a learner, another may respond. Other errors are final. */
 function errorOf(status: number, text: string): Error {
   const message = responseMessage(text);
-  return status === 503 || status === 504 ? new Error(message) : new EtcdError(message);
+  const isRetryable = status === 503 || status === 504 || message.includes('rpc not supported for learner');
+  return isRetryable ? new Error(message) : new EtcdError(message);
 }
 
 /** Member health for the quorum guard and the conditions. Up to 60 s stale, or 90 s with a dead member. */

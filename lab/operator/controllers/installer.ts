@@ -1,5 +1,6 @@
 import { create, remove } from '../../cluster/api/client.ts';
 import type { PodObject } from '../../cluster/api/objects.ts';
+import { DEFAULT_DELAYS } from '../../platform/delays.ts';
 import type { Operator, Sync } from '../context.ts';
 import { PODS } from '../objects.ts';
 import { newNodeStatus } from '../own-status.ts';
@@ -74,9 +75,23 @@ async function install(view: View, operator: Operator, status: NodeStatus): Prom
   const owner = view.object('configmap', `revision-status-${status.targetRevision}`)?.metadata.uid;
   const delay = status.lastFailedCount > 0 ? retryDelayMs(status.lastFailedCount) : 0;
   if (!owner || !due('installer', installerName(status), delay)) return;
-  const wait = isFromInstallation(view, status) ? FIRST_WAIT : operator.delays().installerWaitSeconds;
+  const wait = isFromInstallation(view, status)
+    ? FIRST_WAIT
+    : installerWaitSeconds(operator, status.nodeName);
   await create(api, PODS, installerPod({ status, image: images.etcdImage, owner, wait }));
   log(`installer pod ${installerName(status)}`);
+}
+
+/**
+ * A learner's pod is ready before its promotion, so the rollout moves on. As on OpenShift, only this wait then keeps
+ * one of the two voters from restarting first, so tests cannot shorten it.
+ */
+export function installerWaitSeconds(operator: Operator, node: string): number {
+  const configured = operator.delays().installerWaitSeconds;
+  const members = operator.liveMembers();
+  const voters = typeof members === 'object' ? members.filter(({ learner }) => !learner) : [];
+  const isOneOfTwo = voters.length === 2 && voters.some(({ name }) => name === node);
+  return isOneOfTwo ? Math.max(configured, DEFAULT_DELAYS.installerWaitSeconds) : configured;
 }
 
 /** True if the node still runs the pod from the lab's installation, so the cluster is not in use yet. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createDebouncer, type Operator } from '../../../lab/operator/context.ts';
+import { installerWaitSeconds } from '../../../lab/operator/controllers/installer.ts';
 import { memberController } from '../../../lab/operator/controllers/membership.ts';
 import { syncStatus } from '../../../lab/operator/controllers/status.ts';
 import { syncEndpoints } from '../../../lab/operator/controllers/target-config.ts';
@@ -9,7 +10,7 @@ import { openStatus } from '../../../lab/operator/own-status.ts';
 import { PROFILES } from '../../../lab/operator/rules/profiles.ts';
 import type { Member, MemberHealth } from '../../../lab/operator/rules/types.ts';
 import type { View } from '../../../lab/operator/view.ts';
-import { DEFAULT_DELAYS } from '../../../lab/platform/delays.ts';
+import { DEFAULT_DELAYS, SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { healthy, machine, master, member, operand, three } from './support.ts';
 
 /**
@@ -72,6 +73,19 @@ test('a change of the lag factor applies to a pending reaction', async (t) => {
   factor = 0.2;
   await syncEndpoints(view, operator);
   assert.equal(written.length, 1);
+});
+
+test('a shortened rollout leaves time for a promotion before it restarts one of two voters', () => {
+  const waits = (members: Member[]) => {
+    const { operator } = operatorWith({
+      delays: () => ({ ...DEFAULT_DELAYS, ...SHORT_DELAYS }),
+      liveMembers: () => members,
+    });
+    return view.masters.map(({ name }) => installerWaitSeconds(operator, name));
+  };
+  assert.deepEqual(waits(three(member)), [2, 2, 2]);
+  assert.deepEqual(waits([member(0), member(1)]), [30, 30, 2]);
+  assert.deepEqual(waits([member(0), member(1), { ...member(2), learner: true }]), [30, 30, 2]);
 });
 
 test('the members stay degraded for 45 seconds after they become healthy', async (t) => {

@@ -54,6 +54,11 @@ test('an unavailable member is skipped, but a rejection is final', async () => {
   });
 });
 
+test("a learner is skipped, as by etcd's own client", async () => {
+  const learner = await startFakeMember(400, { message: 'etcdserver: rpc not supported for learner' });
+  assert.equal((await etcdAt(learner, await startFakeMember(200, LIST)).members()).length, 2);
+});
+
 test('a member that responds is healthy, and an unstarted member is not probed', async () => {
   const url = await startFakeMember(200, {});
   const results = await etcdAt(url).health([
