@@ -7,7 +7,7 @@ import { powerOff } from '../../../lab/faults/shared/power.ts';
 import { definition, fields, text } from '../../../lab/platform/crds/schema.ts';
 import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { startPlatform, stopPlatform } from '../../../lab/platform/process.ts';
-import { startWriter } from '../../lab/support/writer.ts';
+import { longestPauseMs, QUORUM_LOST_MS, startWriter } from '../../lab/support/writer.ts';
 import { approve, hostKeyPrompt, openRescueLab } from '../rescue/support/rescue-lab.ts';
 import { editApiServer, withAddresses } from '../support/etcd-servers.ts';
 import { commandIn, expectNoKeys, openSite } from './support/drill-lab.ts';
@@ -25,10 +25,11 @@ async function startWriting(t: TestContext) {
   t.after(() => writer.stop());
   return async () => {
     const { acknowledged, lost, writes } = await writer.finish();
-    const gap = Math.max(...writes.slice(1).map(({ at }, index) => at - writes[index]!.at));
+    const gap = longestPauseMs(writes);
     t.diagnostic(`${acknowledged} writes were acknowledged, at most ${gap} ms apart`);
     assert.ok(acknowledged > 10);
     assert.deepEqual(lost, []);
+    assert.ok(gap < QUORUM_LOST_MS, `etcd accepted no write for ${gap} ms`);
   };
 }
 

@@ -107,6 +107,7 @@ test('address change during a rollout: the stale certificates are detected and r
       fault: 'etcd-address-change-mid-roll-out',
       node: 'master-0',
       beforehand,
+      mayLoseQuorum: true,
     });
   } finally {
     changeDelays(lab.settings, before);

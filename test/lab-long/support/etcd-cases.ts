@@ -10,7 +10,7 @@ import { silentProgress } from '../../../lib/progress.ts';
 import { type RecoveryResult, stateQuery } from '../../../workflows/messages.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { approve, approveRequest, type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
-import { startWriter } from '../../lab/support/writer.ts';
+import { longestPauseMs, QUORUM_LOST_MS, startWriter } from '../../lab/support/writer.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import { assertCertificatesHaveAddress, assertEtcdHealthy } from './etcd-health.ts';
 import { revisionOf, untilCondition, untilSettled, untilThreeVoters } from './etcd-operator.ts';
@@ -35,6 +35,8 @@ export interface EtcdCase {
   ask?: () => Promise<Recovery>;
   /** The fault is already applied. */
   broken?: true;
+  /** The member fails during a rollout, which restarts the others regardless. */
+  mayLoseQuorum?: true;
   /** Receives the paths that the run intentionally kept on the masters. */
   kept?: (paths: string[]) => void;
 }
@@ -73,9 +75,13 @@ export async function recoverFrom(
   // The writer runs until it is stopped, so stop it on failure too.
   await recovered.catch(() => writer.finish().catch(() => {}));
   const result = await recovered;
-  const { acknowledged, failed, lost } = await writer.finish();
-  t.diagnostic(`the writer: ${acknowledged} writes acknowledged, ${failed.length} failed`);
+  const { acknowledged, failed, lost, writes } = await writer.finish();
+  const gap = longestPauseMs(writes);
+  t.diagnostic(
+    `the writer: ${acknowledged} writes acknowledged, at most ${gap} ms apart, ${failed.length} failed`,
+  );
   assert.deepEqual(lost, [], 'no acknowledged write is lost');
+  if (!of.mayLoseQuorum) assert.ok(gap < QUORUM_LOST_MS, `etcd accepted no write for ${gap} ms`);
   assert.ok(acknowledged > 50, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
   await assertCertificatesHaveAddress(lab, node);
   await assertNothingLeft(lab, before, result.report);

@@ -91,6 +91,13 @@ export async function startWriter(lab: Lab): Promise<Writer> {
   };
 }
 
+/** An election and a timed-out request take about 10 s. Restarting a member without quorum takes over a minute. */
+export const QUORUM_LOST_MS = 30_000;
+
+export function longestPauseMs(writes: readonly Write[]): number {
+  return Math.max(0, ...writes.slice(1).map(({ at }, index) => at - writes[index]!.at));
+}
+
 interface KeyValue {
   key: string;
   value: string;
