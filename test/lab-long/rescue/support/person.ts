@@ -114,8 +114,11 @@ function inTerminal([command = '', ...args]: string[]) {
     /** Returns the screen, unwrapped. Fails at an unexpected prompt. */
     async exits(expected: number): Promise<string> {
       await poll(() => child.exitCode !== null || isAsking(), { everyMs: 100, timeoutMs: 1_200_000 });
+      // `script` exits with 0 when it is terminated.
+      const hasExited = child.exitCode !== null;
       child.kill();
       const [code] = await exited;
+      assert.ok(hasExited, `the command did not exit:\n${screen()}`);
       assert.equal(code, expected, screen());
       return screen().replaceAll(/\s+/g, ' ');
     },
