@@ -5,7 +5,7 @@
 changes::begin "$1" "$2" update-peer-url
 address::set "$3" "$4"
 ETCD_HOST=$5
-# The member's ID and peer URLs before the change.
+# The member's ID, and its peer URLs before and after the change.
 ORIGINAL=$STEP_DIR/peer-urls
 
 # Waits for the member list, because a single master's etcd has only just been started.
@@ -34,6 +34,19 @@ update_member() {
     [ "$MOVED_PEER_URLS" = "$3" ] || cpr::fail "etcd did not update the member: $(cpr::last_error)"
 }
 
+# A manual address change can leave the peer URL behind, so etcd may list an even older address than the manifest did.
+# Sets OLD_ADDRESS to it, if the member has one URL, the machine lacks its address, and the manifest has the new one.
+adopt_stale_address() {
+    local listed addresses url='^\["https?://(([0-9.]+)|\[([0-9a-f:]+)\]):[0-9]+"\]$'
+    [[ $MOVED_PEER_URLS =~ $url ]] || return 0
+    listed=${BASH_REMATCH[2]}${BASH_REMATCH[3]}
+    addresses=$(address::list)
+    [[ $addresses != *" $listed "* ]] || return 0
+    if [[ ${ETCD_FLAGS["initial-advertise-peer-urls"]:-} == *[/[]"$NEW_ADDRESS"[]:]* ]]; then
+        address::set "$listed" "$NEW_ADDRESS"
+    fi
+}
+
 if [ "$2" = run ]; then
     address::require_moved
 elif [ ! -e "$ORIGINAL" ]; then
@@ -41,10 +54,11 @@ elif [ ! -e "$ORIGINAL" ]; then
 fi
 await_member
 if [ ! -e "$ORIGINAL" ]; then
-    cpr::write_file "$ORIGINAL" "$MOVED_MEMBER_ID $MOVED_PEER_URLS"$'\n'
+    adopt_stale_address
+    after=$(address::replace <<<"$MOVED_PEER_URLS")
+    cpr::write_file "$ORIGINAL" "$MOVED_MEMBER_ID $MOVED_PEER_URLS $after"$'\n'
 fi
-read -r id before <"$ORIGINAL"
-after=$(address::replace <<<"$before")
+read -r id before after <"$ORIGINAL"
 if [ "$2" = run ]; then
     update_member "$id" "$before" "$after"
 else

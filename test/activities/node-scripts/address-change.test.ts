@@ -162,3 +162,21 @@ test('a ConfigMap is updated and restored, unless it was edited', async (t) => {
   on.write('fake/config', 'edited');
   await assert.rejects(run('rollback'), /was edited/);
 });
+
+for (const [title, listed, expected] of [
+  ['from before an earlier move is updated', '192.0.2.9', to],
+  ['with a host name is kept', 'master-1.test', 'master-1.test'],
+  ['with another address of the machine is kept', '198.51.100.1', '198.51.100.1'],
+]) {
+  test(`a peer URL ${title}`, async (t) => {
+    const on = movedMaster(t);
+    on.write(etcd, on.read(etcd).replaceAll(from, to));
+    on.write('fake/member.json', JSON.stringify({ ID: '160', peerURLs: [`https://${listed}:2380`] }));
+    fakeCommand(on, 'ip', `echo '2: eth0 inet ${to}/24'; echo '3: eth1 inet 198.51.100.1/24'`);
+    for (const mode of ['run', 'run', 'rollback']) {
+      await runOn(on, `update-peer-url ${mode} ${from} ${to} localhost`);
+      const { peerURLs } = JSON.parse(on.read('fake/member.json'));
+      assert.deepEqual(peerURLs, [`https://${mode === 'run' ? expected : listed}:2380`]);
+    }
+  });
+}

@@ -14,10 +14,15 @@ address::set() {
     NEW_ADDRESS=$2
 }
 
+# Prints the machine's addresses, each between spaces.
+address::list() {
+    ip -o address show | awk '{ sub("/.*", "", $4); printf " %s ", $4 }'
+}
+
 # Refuses unless the machine has the new address and not the old one.
 address::require_moved() {
     local addresses
-    addresses=$(ip -o address show | awk '{ sub("/.*", "", $4); printf " %s ", $4 }')
+    addresses=$(address::list)
     [[ $addresses != *" $OLD_ADDRESS "* ]] || cpr::refuse "$NODE has its old address, $OLD_ADDRESS"
     [[ $addresses == *" $NEW_ADDRESS "* ]] || cpr::refuse "$NODE does not have the address $NEW_ADDRESS"
 }
