@@ -75,17 +75,18 @@ test('a change of the lag factor applies to a pending reaction', async (t) => {
   assert.equal(written.length, 1);
 });
 
+const installerWaits = (members: Member[]) => {
+  const { operator } = operatorWith({
+    delays: () => ({ ...DEFAULT_DELAYS, ...SHORT_DELAYS }),
+    liveMembers: () => members,
+  });
+  return view.masters.map(({ name }) => installerWaitSeconds(operator, name));
+};
+
 test('a shortened rollout leaves time for a promotion before it restarts one of two voters', () => {
-  const waits = (members: Member[]) => {
-    const { operator } = operatorWith({
-      delays: () => ({ ...DEFAULT_DELAYS, ...SHORT_DELAYS }),
-      liveMembers: () => members,
-    });
-    return view.masters.map(({ name }) => installerWaitSeconds(operator, name));
-  };
-  assert.deepEqual(waits(three(member)), [2, 2, 2]);
-  assert.deepEqual(waits([member(0), member(1)]), [30, 30, 2]);
-  assert.deepEqual(waits([member(0), member(1), { ...member(2), learner: true }]), [30, 30, 2]);
+  assert.deepEqual(installerWaits(three(member)), [2, 2, 2]);
+  assert.deepEqual(installerWaits([member(0), member(1)]), [30, 30, 2]);
+  assert.deepEqual(installerWaits([member(0), member(1), { ...member(2), learner: true }]), [30, 30, 2]);
 });
 
 test('the members stay degraded for 45 seconds after they become healthy', async (t) => {
