@@ -163,18 +163,26 @@ test('a ConfigMap is updated and restored, unless it was edited', async (t) => {
   await assert.rejects(run('rollback'), /was edited/);
 });
 
-for (const [title, listed, expected] of [
-  ['from before an earlier move is updated', '192.0.2.9', to],
-  ['with a host name is kept', 'master-1.test', 'master-1.test'],
-  ['with another address of the machine is kept', '198.51.100.1', '198.51.100.1'],
+for (const { title, listed, expected = listed, old = from, current = to, advertised = current } of [
+  { title: 'from before an earlier move is updated', listed: '192.0.2.9', expected: to },
+  {
+    title: 'from before an earlier IPv6 move is updated',
+    old: '2001:db8::a',
+    current: '2001:db8::b',
+    listed: '[2001:db8::9]',
+    expected: '[2001:db8::b]',
+  },
+  { title: 'with a host name is kept', listed: 'master-1.test' },
+  { title: 'with another address of the machine is kept', listed: '198.51.100.1' },
+  { title: 'is kept if the manifest advertises another address', listed: '192.0.2.9', advertised: `${to}0` },
 ]) {
   test(`a peer URL ${title}`, async (t) => {
-    const on = movedMaster(t);
-    on.write(etcd, on.read(etcd).replaceAll(from, to));
+    const on = movedMaster(t, [old, current]);
+    on.write(etcd, on.read(etcd).replaceAll(old, advertised));
     on.write('fake/member.json', JSON.stringify({ ID: '160', peerURLs: [`https://${listed}:2380`] }));
-    fakeCommand(on, 'ip', `echo '2: eth0 inet ${to}/24'; echo '3: eth1 inet 198.51.100.1/24'`);
+    fakeCommand(on, 'ip', `echo '2: eth0 inet ${current}/24'; echo '3: eth1 inet 198.51.100.1/24'`);
     for (const mode of ['run', 'run', 'rollback']) {
-      await runOn(on, `update-peer-url ${mode} ${from} ${to} localhost`);
+      await runOn(on, `update-peer-url ${mode} ${old} ${current} localhost`);
       const { peerURLs } = JSON.parse(on.read('fake/member.json'));
       assert.deepEqual(peerURLs, [`https://${mode === 'run' ? expected : listed}:2380`]);
     }
