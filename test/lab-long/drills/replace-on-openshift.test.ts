@@ -7,7 +7,7 @@ import { powerOff } from '../../../lab/faults/shared/power.ts';
 import { definition, fields, text } from '../../../lab/platform/crds/schema.ts';
 import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { startPlatform, stopPlatform } from '../../../lab/platform/process.ts';
-import { longestPauseMs, QUORUM_LOST_MS, startWriter } from '../../lab/support/writer.ts';
+import { assertWritesKept, startWriter } from '../../lab/support/writer.ts';
 import { approve, hostKeyPrompt, openRescueLab } from '../rescue/support/rescue-lab.ts';
 import { editApiServer, withAddresses } from '../support/etcd-servers.ts';
 import { commandIn, expectNoKeys, openSite } from './support/drill-lab.ts';
@@ -23,14 +23,7 @@ const apply = (object: object) => lab.kubectl(['apply', '-f', '-'], { input: JSO
 async function startWriting(t: TestContext) {
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  return async () => {
-    const { acknowledged, lost, writes } = await writer.finish();
-    const gap = longestPauseMs(writes);
-    t.diagnostic(`${acknowledged} writes were acknowledged, at most ${gap} ms apart`);
-    assert.ok(acknowledged > 10);
-    assert.deepEqual(lost, []);
-    assert.ok(gap < QUORUM_LOST_MS, `etcd accepted no write for ${gap} ms`);
-  };
+  return async () => assertWritesKept(t, await writer.finish());
 }
 
 async function setUp(t: TestContext) {

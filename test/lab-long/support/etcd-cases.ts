@@ -10,7 +10,7 @@ import { silentProgress } from '../../../lib/progress.ts';
 import { type RecoveryResult, stateQuery } from '../../../workflows/messages.ts';
 import { assertHealthyAndClean } from '../../lab/support/checks/end-state.ts';
 import { approve, approveRequest, type LabFixture, waitForResult } from '../../lab/support/lab-fixture.ts';
-import { longestPauseMs, QUORUM_LOST_MS, startWriter } from '../../lab/support/writer.ts';
+import { assertWritesKept, startWriter } from '../../lab/support/writer.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 import { assertCertificatesHaveAddress, assertEtcdHealthy } from './etcd-health.ts';
 import { revisionOf, untilCondition, untilSettled, untilThreeVoters } from './etcd-operator.ts';
@@ -75,14 +75,7 @@ export async function recoverFrom(
   // The writer runs until it is stopped, so stop it on failure too.
   await recovered.catch(() => writer.finish().catch(() => {}));
   const result = await recovered;
-  const { acknowledged, failed, lost, writes } = await writer.finish();
-  const gap = longestPauseMs(writes);
-  t.diagnostic(
-    `the writer: ${acknowledged} writes acknowledged, at most ${gap} ms apart, ${failed.length} failed`,
-  );
-  assert.deepEqual(lost, [], 'no acknowledged write is lost');
-  if (!of.mayLoseQuorum) assert.ok(gap < QUORUM_LOST_MS, `etcd accepted no write for ${gap} ms`);
-  assert.ok(acknowledged > 50, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
+  assertWritesKept(t, await writer.finish(), of);
   await assertCertificatesHaveAddress(lab, node);
   await assertNothingLeft(lab, before, result.report);
   assert.equal(result.state.refusedCount, 0);

@@ -1,4 +1,6 @@
+import assert from 'node:assert/strict';
 import { request } from 'node:https';
+import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { etcdCredential } from '../../../lab/cluster/node-files/paths.ts';
 import type { Lab } from '../../../lab/lab.ts';
@@ -92,10 +94,19 @@ export async function startWriter(lab: Lab): Promise<Writer> {
 }
 
 /** An election and a timed-out request take about 10 s. Restarting a member without quorum takes over a minute. */
-export const QUORUM_LOST_MS = 30_000;
+const QUORUM_LOST_MS = 30_000;
 
-export function longestPauseMs(writes: readonly Write[]): number {
-  return Math.max(0, ...writes.slice(1).map(({ at }, index) => at - writes[index]!.at));
+/** No acknowledged write was lost, and etcd kept its quorum. */
+export function assertWritesKept(
+  t: TestContext,
+  { acknowledged, failed, lost, writes }: WriterRecord,
+  { mayLoseQuorum = false } = {},
+): void {
+  const gap = Math.max(0, ...writes.slice(1).map(({ at }, index) => at - writes[index]!.at));
+  t.diagnostic(`${acknowledged} writes acknowledged, at most ${gap} ms apart, ${failed.length} failed`);
+  assert.deepEqual(lost, [], 'no acknowledged write is lost');
+  if (!mayLoseQuorum) assert.ok(gap < QUORUM_LOST_MS, `etcd accepted no write for ${gap} ms`);
+  assert.ok(acknowledged > 50, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
 }
 
 interface KeyValue {
