@@ -21,7 +21,7 @@ import {
 } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** Needs a dedicated lab because the tests take ten minutes and change a node's address. */
+/** Needs a dedicated lab because the tests change two nodes' addresses. */
 const { lab, close } = await ownLab('opmain', '10.96.0', 'main');
 after(close);
 const progress = silentProgress();
