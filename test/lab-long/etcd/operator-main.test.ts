@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MANIFESTS } from '../../../lab/cluster/node-files/paths.ts';
-import { changeAddress } from '../../../lab/faults/etcd/address-change.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
+import { changeDelays, SHORT_ROLLOUTS } from '../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import {
   etcdResource,
@@ -135,26 +135,22 @@ test('after a brief override, the operator adds the node as a learner and promot
 });
 
 test('after an address change during a rollout, certificates stay stale until a key is removed from etcd-all-certs', async () => {
-  const node = 'master-1';
+  // The rollout starts on master-0. If another node moved, it would restart a second member and lose quorum.
+  const [node, survivor] = ['master-0', 'master-1'];
   const old = lab.address(node);
   const before = await revisionOf(lab);
-  await patchSpec(lab, { forceRedeploymentReason: 'test-2' });
-  await until('a rollout', 2, async () => (await revisionOf(lab)) > before || 'not yet');
-  await changeAddress(lab, node, { progress, downMs: 5000 });
-  await until('the node has a pod for its new address, without any override', 10, async () => {
-    const { stdout } = await lab.sh(node, ['cat', MANIFEST]);
-    return stdout.includes(`"${lab.address(node)}"`) || 'not yet';
-  });
-  const stale = (await memberLines(lab, 'master-0')).find((line) => line.includes(`https://${old}:2380`));
+  await faultNamed('etcd-address-change-mid-roll-out').break(lab, node, { progress });
+  changeDelays(lab.settings, SHORT_ROLLOUTS);
+  const stale = (await memberLines(lab, survivor)).find((line) => line.includes(`https://${old}:2380`));
   assert.ok(stale, 'the stale member is not removed during a rollout');
-  await lab.etcdctl('master-0', ['member', 'remove', stale.split(',')[0] ?? '']);
+  await lab.etcdctl(survivor, ['member', 'remove', stale.split(',')[0] ?? '']);
   await until('the node is added as a learner', 5, async () => {
-    const lines = await memberLines(lab, 'master-0');
+    const lines = await memberLines(lab, survivor);
     return lines.some((line) => line.includes(`https://${lab.address(node)}:2380`)) || lines.join('\n');
   });
   await sleep(60_000);
   assert.equal((await hostnamesOfSecret(lab, `etcd-peer-${node}`))[0], old, 'certificates stay stale');
-  const lines = await memberLines(lab, 'master-0');
+  const lines = await memberLines(lab, survivor);
   assert.ok(
     lines.some((line) => line.includes(', unstarted, ')),
     'the peers reject the old certificate',
@@ -166,6 +162,6 @@ test('after an address change during a rollout, certificates stay stale until a 
     const [first = ''] = await hostnamesOfSecret(lab, `etcd-peer-${node}`);
     return first === lab.address(node) || first;
   });
-  await untilThreeVoters(lab, 'master-0', 15);
+  await untilThreeVoters(lab, survivor, 15);
   await untilSettled(lab, before + 1, 15);
 });
