@@ -13,13 +13,13 @@ import { filesOf, nodeScripts, readScript, scriptHashes } from '../activities/no
 /**
  * A run finishes or rolls back with the node scripts that were approved, so every release stays available.
  *
- *     node scripts/keep-node-scripts.ts 0.4.0   record the current scripts as a release
+ *     node scripts/keep-node-scripts.ts 0.5.0   record the current scripts as a release
  *     node scripts/keep-node-scripts.ts         after editing a script: archive its released version from Git
  */
 const scripts = dirname(archive);
 const [release, ...others] = process.argv.slice(2);
 if (others.length > 0 || !/^\w[\w.-]*$/.test(release ?? 'none'))
-  throw new Error('Name one release, such as 0.4.0.');
+  throw new Error('Name one release, such as 0.5.0.');
 if (release !== undefined) writeManifest(join(archive, `${release}.txt`));
 
 const current = currentVersions();

@@ -50,7 +50,7 @@ spec:
           args: [serve, --listen, '0.0.0.0:8443']
           ports:
             - { name: https, containerPort: 8443 }
-          image: localhost/control-plane-recovery:0.4.0
+          image: localhost/control-plane-recovery:0.5.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

@@ -66,7 +66,7 @@ spec:
           type: RuntimeDefault
       initContainers:
         - name: prepare-state
-          image: localhost/control-plane-recovery:0.4.0
+          image: localhost/control-plane-recovery:0.5.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -131,7 +131,7 @@ spec:
           args: [worker, --metrics, '0.0.0.0:9464']
           ports:
             - { name: metrics, containerPort: 9464 }
-          image: localhost/control-plane-recovery:0.4.0
+          image: localhost/control-plane-recovery:0.5.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

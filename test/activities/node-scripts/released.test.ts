@@ -14,7 +14,9 @@ import { makeUpgradedCopy } from '../support/upgraded-copy.ts';
 
 const remedy = 'run node scripts/keep-node-scripts.ts';
 
-for (const [release, count] of Object.entries({ '070bd17': 20, '9a5be0b': 20, a11d06fd: 41, '0.3.0': 55 })) {
+const scriptCounts = { '070bd17': 20, '9a5be0b': 20, a11d06fd: 41, '0.3.0': 55, '0.4.0': 82 };
+
+for (const [release, count] of Object.entries(scriptCounts)) {
   test(`the manifest of release ${release} lists all ${count} node scripts`, () => {
     assert.equal(releasedScripts(release).length, count);
   });
