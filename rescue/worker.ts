@@ -1,7 +1,8 @@
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Context } from '@temporalio/activity';
+import { Context, type Info } from '@temporalio/activity';
+import type { Activities } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
 import { nodeRunId } from '../domain/run/run.ts';
 import { guardWorkflowId } from '../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
@@ -16,7 +17,7 @@ import { createLogger } from '../worker/logger.ts';
 import type { HeldLock } from './lock.ts';
 import type { DiscoveredCluster } from './session.ts';
 import { prepareSnapshotStorage } from './snapshots.ts';
-import type { RescueState } from './state.ts';
+import type { RescueRecord, RescueState } from './state.ts';
 
 export interface WorkerRequest {
   cluster: DiscoveredCluster;
@@ -97,11 +98,23 @@ export function guardChanges({
     const { info, cancelled } = Context.current();
     // When the worker stops, it returns the attempt to Temporal.
     if (signal.aborted || isDryRun) await cancelled;
-    const { workflowId, runId } = info.workflowExecution ?? {};
-    const { approved, isRepairing } = state.record;
-    const isOwnGuard = approved.some((id) => guardWorkflowId(cluster, nodeRunId(id)) === workflowId);
-    if (!isOwnGuard && !(isRepairing && approved.at(-1) === runId))
+    if (!isApprovedRepair(state.record, info) && !isOwnGuard(state.record, info, cluster))
       throw failure('PreconditionFailed', 'this run was not approved in this rescue');
     await lock.confirm();
   };
+}
+
+function isApprovedRepair({ approved, isRepairing }: RescueRecord, { workflowExecution }: Info): boolean {
+  return isRepairing && approved.at(-1) === workflowExecution?.runId;
+}
+
+const oldMemberGuardActivities: readonly (keyof Activities)[] = ['fenceOldMember', 'admitNext'];
+
+/** Anyone can choose this workflow ID, so it permits only what OldMemberGuard does, and only while one may be open. */
+function isOwnGuard({ approved, isWatching }: RescueRecord, info: Info, cluster: string): boolean {
+  return (
+    isWatching &&
+    oldMemberGuardActivities.some((name) => name === info.activityType) &&
+    approved.some((id) => guardWorkflowId(cluster, nodeRunId(id)) === info.workflowExecution?.workflowId)
+  );
 }

@@ -7,7 +7,9 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { createClusterLock } from '../../activities/lock/cluster-lock.ts';
 import { adoptRunLock, lockForRun } from '../../activities/lock/run-lock.ts';
-import { poll } from '../../lib/wait.ts';
+import { nodeRunId } from '../../domain/run/run.ts';
+import { guardWorkflowId } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { poll, succeeds } from '../../lib/wait.ts';
 import { holdLock, type LockRequest } from '../../rescue/lock.ts';
 import { clusterFrom } from '../../rescue/session.ts';
 import { findRescue, openState } from '../../rescue/state.ts';
@@ -162,6 +164,27 @@ describe('the lock on the masters', () => {
     const guard = guardChanges({ state, lock, isDryRun: false, signal: t.signal });
     await inRun('approved').run(guard, 'prod');
     await assert.rejects(inRun('other').run(guard, 'prod'), /was not approved/);
+  });
+
+  it("permits a guard's workflow ID only to fence and add members, and only while a guard may be open", async (t) => {
+    const { state, hold } = await (await twoMasters(t)).person('ada');
+    await using lock = await hold();
+    const guard = guardChanges({ state, lock, isDryRun: false, signal: t.signal });
+    async function permitted(runId: string) {
+      const workflowExecution = { workflowId: guardWorkflowId('prod', nodeRunId(runId)), runId: 'guard' };
+      const names = [];
+      for (const activityType of ['fenceOldMember', 'admitNext', 'restartKubelet', 'runStepScript']) {
+        const logger = new DefaultLogger('ERROR');
+        const environment = new MockActivityEnvironment({ activityType, workflowExecution }, { logger });
+        if (await succeeds(environment.run(guard, 'prod'))) names.push(activityType);
+      }
+      return names;
+    }
+    await state.update({ approved: ['restore'], isWatching: true });
+    assert.deepEqual(await permitted('restore'), ['fenceOldMember', 'admitNext']);
+    assert.deepEqual(await permitted('unknown'), []);
+    await state.update({ isWatching: false });
+    assert.deepEqual(await permitted('restore'), []);
   });
 });
 
