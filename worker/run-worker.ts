@@ -6,7 +6,7 @@ import { runHistoryActivities } from '../activities/temporal/activities.ts';
 import { runbookQueue } from '../workflows/messages.ts';
 import type { WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';
-import { guardPayloads, guards } from './interceptors/guards.ts';
+import { commonGuards, guards } from './interceptors/guards.ts';
 import { limitChecks } from './interceptors/limit-checks.ts';
 import { chooseQueues, type Selection, withSharedQueues } from './task-queues.ts';
 import { ownIdentity, pollsFor, RUNBOOK_POLLS } from './temporal/pollers.ts';
@@ -45,6 +45,7 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
   const version = workerVersion(options.bundle);
   const workers = options.only === 'clusters' ? [] : [await runbookWorker(options, version, decide)];
   for (const [taskQueue, clusters] of Object.entries(queues)) {
+    const entries = clusters.flatMap((name) => options.inventory.clusters[name] ?? []);
     workers.push(
       await Worker.create({
         ...common(options, version),
@@ -53,7 +54,7 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
           ...touch,
           observeControlPlane: withRoutineChecks(options.activities.observeControlPlane),
         },
-        interceptors: { activity: [limitChecks(), ...guards(clusters)] },
+        interceptors: { activity: [limitChecks(), ...guards(entries)] },
         // More than a cluster ever uses, so the activities of unresponsive clusters cannot take all slots of a queue.
         maxConcurrentActivityTaskExecutions: 10 * clusters.length,
         activityTaskPollerBehavior: { type: 'simple-maximum', maximum: pollsFor(clusters) },
@@ -71,7 +72,7 @@ async function runbookWorker(options: WorkersOptions, version: string, decide: o
     buildId: version,
     activityTaskPollerBehavior: { type: 'simple-maximum', maximum: RUNBOOK_POLLS },
     activities: decide,
-    interceptors: { activity: [guardPayloads()] },
+    interceptors: { activity: commonGuards() },
     maxCachedWorkflows: 50,
     // By default, runs share a V8 context. If the SDK interrupts a task there (after 5 s, on a very busy machine), the
     // next run to wake up continues its unfinished work: histories then fail to replay, and a query can crash the

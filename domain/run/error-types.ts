@@ -20,6 +20,8 @@ export const activityErrorTypes = {
   /** Like `NotYetHealthy`, but the kubelet has no valid certificate of its own, so waiting would not help. */
   IdentityMissing: { retryable: false },
   NotYetHealthy: { retryable: false },
+  /** The activity was started outside a workflow, or would change a cluster that has `approvals: none`. */
+  ActivityNotAllowed: { retryable: false },
   /** Recoveries were paused before the activity started. Nothing changed, and the run waits. */
   BrakeOn: { retryable: false },
   /** A run on another Temporal server holds the lock on the masters, or has taken it over. */

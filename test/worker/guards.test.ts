@@ -5,8 +5,10 @@ import type { Client } from '@temporalio/client';
 import { ApplicationFailure, CancelledFailure, WorkflowNotFoundError } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
+import { createActivities } from '../../worker/activities.ts';
 import { guardCluster, guardPayloads, guards } from '../../worker/interceptors/guards.ts';
 import { isBlockedByPause } from '../../worker/interceptors/pause-guard.ts';
+import { isMutating } from '../support/mutating-activities.ts';
 
 const mutatingActivity = { activityType: 'restartKubelet', attempt: 1 };
 const secret = '-----BEGIN PRIVATE KEY-----\nabc\n-----END PRIVATE KEY-----';
@@ -21,7 +23,10 @@ function guarded(describePause: () => Promise<unknown>, info: object = mutatingA
   } as unknown as Client; // only the parts that the guards use
   const environment = new MockActivityEnvironment(info, {
     client,
-    interceptors: guards(['a', 'shared-with-a']),
+    interceptors: guards([
+      { name: 'a', policy: { approvals: 'open' } },
+      { name: 'only-diagnosed', policy: { approvals: 'none' } },
+    ]),
     logger,
   });
   let started = false;
@@ -77,6 +82,33 @@ describe('the guards of a queue', () => {
       return true;
     });
     assert.ok(!hasStarted());
+  });
+});
+
+describe('a cluster with `approvals: none`', () => {
+  const changes = Object.keys(createActivities({ file: '/nowhere', clusters: {} })).filter(isMutating);
+
+  it('allows only backups, and the activities that undo an earlier change by cpr', async () => {
+    const started = [];
+    for (const activityType of [...changes, 'someFutureActivity', 'observeControlPlane']) {
+      const { run, hasStarted } = guarded(notPaused, { activityType, attempt: 1 });
+      await run('only-diagnosed').catch((error: ApplicationFailure) =>
+        assert.deepEqual([error.type, error.details], ['ActivityNotAllowed', [{ unbegun: true }]]),
+      );
+      if (hasStarted()) started.push(activityType);
+    }
+    assert.deepEqual(started.toSorted(), [
+      'observeControlPlane',
+      'pruneBackups',
+      'restoreLease',
+      'resumeRemediators',
+      'takeBackup',
+    ]);
+  });
+
+  it('does not claim that nothing changed if an earlier attempt may have run', async () => {
+    const { run } = guarded(notPaused, { ...mutatingActivity, attempt: 2 });
+    await assert.rejects(run('only-diagnosed'), { details: [{ unbegun: false }] });
   });
 });
 

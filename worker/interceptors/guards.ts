@@ -2,12 +2,19 @@ import { ApplicationFailure } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { removeSecrets, withoutSecrets } from '../secrets.ts';
+import { guardApprovalMode, type GuardedCluster, requireWorkflow } from './approval-guard.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 import { guardPause } from './pause-guard.ts';
 
-/** Interceptors for the queue of these clusters. The first is outermost, so it also redacts errors thrown by the others. */
-export function guards(clusters: readonly string[]): ActivityInterceptorsFactory[] {
-  return [guardPayloads(), guardCluster(clusters), guardPause()];
+/** Interceptors for every queue. The first is outermost, so it also redacts errors thrown by the others. */
+export function commonGuards(): ActivityInterceptorsFactory[] {
+  return [guardPayloads(), requireWorkflow()];
+}
+
+/** Interceptors for the queue of these clusters. */
+export function guards(clusters: readonly GuardedCluster[]): ActivityInterceptorsFactory[] {
+  const names = clusters.map(({ name }) => name);
+  return [...commonGuards(), guardCluster(names), guardApprovalMode(clusters), guardPause()];
 }
 
 /** Redacts secrets from every activity result and error before they reach Temporal. */

@@ -119,6 +119,8 @@ function command(options: TemporalServerOptions, ports: { grpc: number; ui: numb
   const settings = [
     'frontend.enableServerVersionCheck=false',
     'system.forceSearchAttributesCacheRefreshOnRead=true',
+    // The worker refuses activities outside a workflow, so the server need not accept them.
+    'activity.enableStandalone=false',
     // Use the legacy scheduler: the new scheduler needs a table that exists only in new databases.
     'history.enableCHASMSchedulerCreation=false',
     'history.enableCHASMSchedulerRouting=false',
