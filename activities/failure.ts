@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/common';
+import { type Classification, hostKeyFailures } from '../domain/cluster/failure-reason.ts';
 import { type ActivityErrorType, activityErrorTypes } from '../domain/run/error-types.ts';
 import { redact } from './redact.ts';
 
@@ -31,4 +32,20 @@ export function messageOf(error: unknown): string {
 /** Undefined if the error is not a typed failure. */
 export function failureTypeOf(error: unknown): string | undefined {
   return error instanceof ApplicationFailure ? (error.type ?? undefined) : undefined;
+}
+
+const classifications = new WeakMap<object, Classification>();
+
+/** Attaches a reason to an error. It stays in this process, unless a reading is made from the error. */
+export function classify<E extends Error>(error: E, classification: Classification): E {
+  classifications.set(error, classification);
+  return error;
+}
+
+export function classificationOfError(error: unknown): Classification {
+  return (error instanceof Error && classifications.get(error)) || {};
+}
+
+export function isHostKeyRejected(error: unknown): boolean {
+  return hostKeyFailures.some((reason) => reason === classificationOfError(error).reason);
 }

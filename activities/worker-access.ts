@@ -7,7 +7,7 @@ import { approvedOnly, type NodeTransport } from './connections/node/transport.t
 import { internalAddress } from './connections/objects/node-address.ts';
 import type { NodeObject } from './connections/objects/objects.ts';
 import { readNode } from './connections/objects/reads.ts';
-import { failure } from './failure.ts';
+import { classificationOfError, classify, failure, isHostKeyRejected } from './failure.ts';
 
 /** Worker node addresses by name. They come from Node objects, because the inventory lists only masters. */
 export type WorkerAddresses = Record<string, { address: string }>;
@@ -73,9 +73,11 @@ export function withWorkers(
   const explainHostKeyError = (node: string) => (error: Error) => {
     const address = workers[node]?.address;
     // A rescue uses the person's own known_hosts, and has its own advice.
-    if (address === undefined || cluster.session || !/host key verification failed/i.test(error.message))
-      throw error;
-    throw failure('NodeUnreachable', unknownHostKeyMessage(node, address));
+    if (address === undefined || cluster.session || !isHostKeyRejected(error)) throw error;
+    throw classify(
+      failure('NodeUnreachable', unknownHostKeyMessage(node, address)),
+      classificationOfError(error),
+    );
   };
   return {
     ...access,

@@ -8,6 +8,7 @@ import { describeLoginFailure, type Discovery } from './discovery/discover.ts';
 import { bestCredential, inspectMachine, type Machine } from './discovery/machine.ts';
 import { reachNewMachine } from './discovery/new-machine.ts';
 import { reachNode } from './discovery/reach-node.ts';
+import { reasonOf, type Unreachable } from './discovery/unreachable.ts';
 import type { Login } from './ssh/login.ts';
 import { labelOf } from './ssh/routes.ts';
 
@@ -22,6 +23,8 @@ export interface RescueSession extends Session {
 }
 
 export type DiscoveredCluster = ClusterConnection & { session: RescueSession };
+
+type NamedNode = { name: string; address: string };
 
 /** A diagnosis should not wait again for a master that has just timed out. */
 const UNREACHABLE_MS = 5000;
@@ -69,19 +72,29 @@ function createSession(
   const machines = new Map(reached.map((machine) => [machine.name, machine]));
   const lost = new Set<string>();
   let rereadAt = performance.now() + CREDENTIAL_MS;
-  const attempts = new Map<string, { until: number; result: Promise<Machine | string> }>();
-  for (const [name, why] of unreachable)
-    attempts.set(name, { until: performance.now() + UNREACHABLE_MS, result: Promise.resolve(why) });
+  const attempts = new Map<string, { until: number; result: Promise<Machine | Unreachable> }>();
+  for (const [name, error] of unreachable)
+    attempts.set(name, { until: performance.now() + UNREACHABLE_MS, result: Promise.resolve(error) });
   const responding = () => [...machines.values()].filter(({ name }) => !lost.has(name));
 
-  /** For a worker node, or a master that returns. Nobody can be prompted during an activity. */
-  function reach(node: { name: string; address: string }): Promise<Machine | string> {
+  /** Nobody can be prompted during an activity. */
+  const connect = (node: NamedNode, needsReason = false): Promise<Machine | Unreachable> =>
+    reachNode(first, node, { signal, sudo, needsReason }).catch((error: unknown) => ({
+      why: describeLoginFailure(error),
+      reason: reasonOf(error),
+    }));
+
+  /** For a worker node, or a master that returns. */
+  async function reach(node: NamedNode, needsReason = false): Promise<Machine | Unreachable> {
+    const result = await sharedAttempt(node);
+    const isUnclear = 'reason' in result && result.reason === 'ConnectionUnclear';
+    return isUnclear && needsReason ? connect(node, true) : result;
+  }
+
+  function sharedAttempt(node: NamedNode): Promise<Machine | Unreachable> {
     const last = attempts.get(node.name);
     if (last && performance.now() < last.until) return last.result;
-    const attempt = {
-      until: Infinity,
-      result: reachNode(first, node, { signal, sudo }).catch(describeLoginFailure),
-    };
+    const attempt = { until: Infinity, result: connect(node) };
     attempts.set(node.name, attempt);
     return attempt.result.finally(() => (attempt.until = performance.now()));
   }
@@ -104,8 +117,8 @@ function createSession(
       const { sshHost } = cluster.masters[node] ?? {};
       // Until it has replaced the old master, it must not be taken for that.
       if (sshHost !== undefined) return (await reachNew(sshHost)).login.send(script, limits);
-      const machine = machines.get(node) ?? (await reach(masterOf(cluster, node)));
-      if (typeof machine === 'string') return { code: 255, stdout: '', stderr: machine };
+      const machine = machines.get(node) ?? (await reach(masterOf(cluster, node), limits.needsReason));
+      if ('reason' in machine) return { code: 255, stdout: '', stderr: machine.why, reason: machine.reason };
       machines.set(node, machine);
       const result = await machine.login.send(script, limits);
       if (result.code === 255) lost.add(node);

@@ -11,10 +11,10 @@ import {
 import { valueOf } from '../../domain/cluster/reading.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { listOf } from '../../domain/text.ts';
-import type { CommandResult } from '../../lib/command-limits.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import { lastLine, runBounded } from '../connections/bounded-command.ts';
+import { lastLine } from '../connections/bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../connections/cluster.ts';
+import { type ClassifiedResult, runSsh } from '../connections/node/run-ssh.ts';
 import { sshArguments } from '../connections/node/ssh-transport.ts';
 import { type MemberObservation, observeMember } from '../etcd/observe/observe-member.ts';
 import type { NodeAccess } from '../etcd/run-script.ts';
@@ -75,7 +75,7 @@ async function checkHostOverSsh(
   const what = { command: 'sudo -n -- /bin/bash -s' };
   const argv = [ssh, ...sshArguments(cluster, { name: node, address }, 'none', what)];
   const script = `set -- ${requiredPrograms(platformOf(cluster)).join(' ')}\n${readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8')}`;
-  const result = await runBounded(argv, script, { ...LIMITS, signal }).catch((error: unknown) => {
+  const result = await runSsh(argv, script, { ...LIMITS, signal }).catch((error: unknown) => {
     signal.throwIfAborted();
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : Promise.reject(error);
   });
@@ -95,25 +95,24 @@ async function checkHostOverSsh(
   return { hasOldJq: output.has('cpr-old') };
 }
 
-/** Matches all of stderr: ssh prints several lines, and the last is the least informative. */
-function faultOf(result: CommandResult, { name, ssh }: ClusterConnection, address: string): HostCheck {
-  const { stderr, code, cut } = result;
-  if (/IDENTIFICATION HAS CHANGED/.test(stderr))
+function faultOf(result: ClassifiedResult, { name, ssh }: ClusterConnection, address: string): HostCheck {
+  const { stderr, code, cut, reason } = result;
+  if (reason === 'HostKeyChanged')
     return {
       fault: `the host key at ${address} does not match the known host key`,
       remedy: `Before you accept the key, find out whether the machine was replaced or a different machine is responding. Then run \`cpr setup ${name}\` to compare the keys.`,
     };
-  if (/host key is known|Host key verification failed/i.test(stderr))
+  if (reason === 'HostKeyUnknown')
     return {
       fault: `the worker has no host key for this master (${address})`,
       remedy: `\`cpr setup ${name}\` collects the host keys and shows where to compare them.`,
     };
-  if (/Permission denied/.test(stderr))
+  if (reason === 'LoginDenied')
     return {
       fault: `SSH login as ${ssh.user} was denied`,
       remedy: `Add the worker's public key to the authorized keys of ${ssh.user} on every master, and check \`ssh.config\`. For another user, run \`cpr setup ${name} --user NAME\`.`,
     };
-  if (/sudo/.test(stderr) || (code !== 255 && cut === undefined))
+  if (/sudo/.test(stderr) || reason === undefined)
     return {
       fault: `${ssh.user} cannot run \`sudo -n\`: ${redact(lastLine(stderr), 200) || `exit code ${code}`}`,
       remedy: `Allow passwordless sudo in /etc/sudoers.d: \`${ssh.user} ALL=(ALL) NOPASSWD: ALL\`.`,

@@ -1,5 +1,5 @@
 import { known, type Reading, unknown, type Unknown } from '../../domain/cluster/reading.ts';
-import { failureTypeOf, messageOf } from '../failure.ts';
+import { classificationOfError, failureTypeOf, messageOf } from '../failure.ts';
 
 export function mapReading<T, U>(reading: Reading<T>, change: (value: T) => U): Reading<U> {
   return reading.known ? known(change(reading.value), reading.source) : reading;
@@ -23,5 +23,5 @@ export function parsedReading<T>(parse: () => T, source: string): Reading<T> {
 }
 
 export function unreadable(error: unknown, source: string): Unknown {
-  return unknown(messageOf(error), source, failureTypeOf(error));
+  return unknown(messageOf(error), source, failureTypeOf(error), classificationOfError(error));
 }

@@ -1,3 +1,6 @@
+import type { Classification, FailureReason } from './failure-reason.ts';
+import { classifyReleased } from './released-reasons.ts';
+
 /**
  * One fact about the cluster, or why it could not be read. There are no defaults: "no response" must never be mistaken
  * for "no members".
@@ -11,7 +14,7 @@ export interface Known<T> {
   source: string;
 }
 
-export interface Unknown {
+export interface Unknown extends Classification {
   known: false;
   /** Why it could not be read: `connection refused`, `Forbidden`, `timed out after 5 s`. */
   why: string;
@@ -27,8 +30,24 @@ export function known<T>(value: T, source: string): Known<T> {
   return { known: true, value, source };
 }
 
-export function unknown(why: string, source: string, cause?: string): Unknown {
-  return { known: false, why, source, ...(cause === undefined ? {} : { cause }) };
+export function unknown(
+  why: string,
+  source: string,
+  cause?: string,
+  classification?: Classification,
+): Unknown {
+  return { known: false, why, source, ...(cause === undefined ? {} : { cause }), ...classification };
+}
+
+export function classificationOf(reading: Unknown): Classification {
+  return reading.reason ? reading : classifyReleased(reading.why);
+}
+
+/** Whether the reading is unknown for one of these reasons. */
+export function failedWith(reading: Reading<unknown> | undefined, ...reasons: FailureReason[]): boolean {
+  if (reading?.known !== false) return false;
+  const { reason } = classificationOf(reading);
+  return reason !== undefined && reasons.includes(reason);
 }
 
 /** For objects that only other platforms have. */

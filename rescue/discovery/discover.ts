@@ -18,14 +18,15 @@ import {
   requireOriginal,
 } from './masters.ts';
 import { reachNode } from './reach-node.ts';
+import { reasonOf, type Unreachable } from './unreachable.ts';
 
 export interface Discovery extends Managed {
   /** The first master on the command line that responded. */
   first: Machine;
   reached: Machine[];
   masters: Record<string, Master>;
-  /** Why, by node name. */
-  unreachable: Map<string, string>;
+  /** By node name. */
+  unreachable: Map<string, Unreachable>;
   sudo: LoginContext['sudo'];
   /** What the person should know about this list. */
   warnings: string[];
@@ -82,7 +83,9 @@ export async function discover(
     down,
     [...failures.keys()].filter(({ address }) => !first.externalEtcd.includes(address)),
   );
-  const unreachable = new Map([...failures].map(([{ name = '' }, error]) => [name, messageOf(error)]));
+  const unreachable = new Map(
+    [...failures].map(([{ name = '' }, error]) => [name, { why: messageOf(error), reason: reasonOf(error) }]),
+  );
   return {
     first,
     reached,

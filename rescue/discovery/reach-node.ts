@@ -1,15 +1,17 @@
+import { classify } from '../../activities/failure.ts';
 import { sleep } from '../../lib/wait.ts';
 import { RescueError } from '../error.ts';
 import { logIn, type LoginContext, needsPerson } from '../ssh/login.ts';
 import { labelOf, type Route, routesToNode } from '../ssh/routes.ts';
 import { inspectMachine, type Machine, type NodeAddress, sharesAuthority } from './machine.ts';
+import { combineReasons, connectFrom, reasonOf } from './unreachable.ts';
 
 /** After this delay the next route is tried too, because a private address only times out. */
 const HEAD_START_MS = 700;
 
 /** Logs in to another node of `known`'s cluster. Private addresses and names such as master-1 are not unique. */
 export async function reachNode(known: Machine, node: NodeAddress, context: LoginContext): Promise<Machine> {
-  const { signal, terminal } = context;
+  const { signal, terminal, needsReason } = context;
   const routes = await routesToNode(known.login, node);
   let connected: Promise<unknown> | undefined;
   const attempt = async (route: Route, how: LoginContext) => {
@@ -25,7 +27,7 @@ export async function reachNode(known: Machine, node: NodeAddress, context: Logi
   };
   const found = new AbortController();
   // Without the sudo password: if this node has another, each route would add a failed try.
-  const quietly = { sudo: {}, signal: AbortSignal.any([signal, found.signal]) };
+  const quietly = { sudo: {}, needsReason, signal: AbortSignal.any([signal, found.signal]) };
   const attempts = routes.map(async (route, index) => {
     await sleep(index * HEAD_START_MS, quietly.signal);
     await connected;
@@ -39,7 +41,7 @@ export async function reachNode(known: Machine, node: NodeAddress, context: Logi
   if (!Array.isArray(result)) return result;
   const canAsk = terminal !== undefined || context.sudo.password !== undefined;
   // Another route must not become a way around a changed host key.
-  const hasChangedKey = result.some((error) => isRefusal(error) && error.message.startsWith('Host key'));
+  const hasChangedKey = result.some((error) => reasonOf(error) === 'HostKeyChanged');
   for (const route of routes.filter((_, index) => canAsk && !hasChangedKey && needsPerson(result[index]))) {
     try {
       return await attempt(route, context);
@@ -50,7 +52,12 @@ export async function reachNode(known: Machine, node: NodeAddress, context: Logi
     }
   }
   // These say more than a timeout on another route.
-  throw result.find(isRefusal) ?? result.find(needsPerson) ?? result[0]!;
+  const error = result.find(isRefusal) ?? result.find(needsPerson) ?? result[0]!;
+  const direct = result.filter((_, index) => !routes[index]?.options?.['ProxyCommand']);
+  let reason = combineReasons({ all: [error, ...result], direct });
+  if (reason === 'ConnectionUnclear' && needsReason)
+    reason = await connectFrom(known.login, node.address, signal);
+  throw classify(error, { reason });
 }
 
 function isRefusal(error: unknown): error is RescueError {

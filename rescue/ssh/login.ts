@@ -1,7 +1,9 @@
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type CommandLimits, lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
+import { lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
+import { type ClassifiedResult, runSsh, type SshLimits } from '../../activities/connections/node/run-ssh.ts';
 import { dialBySsh } from '../../activities/connections/node/ssh-dial.ts';
+import { classify } from '../../activities/failure.ts';
 import { redact } from '../../activities/redact.ts';
 import { shellCommand } from '../../domain/shell.ts';
 import type { CommandResult } from '../../lib/command-limits.ts';
@@ -15,7 +17,7 @@ export interface Login {
   /** Where sshd accepted the connection, which address translation hides from the client. */
   sshdPort: number;
   needsPassword: boolean;
-  send(script: string | Buffer, limits: CommandLimits): Promise<CommandResult>;
+  send(script: string | Buffer, limits: SshLimits): Promise<ClassifiedResult>;
   /** Connects from that machine. */
   dial(host: string, port: number): Duplex;
 }
@@ -26,6 +28,8 @@ export interface LoginContext {
   sudo: { password?: string | undefined; rejectedBy?: string[] };
   /** Absent if nobody can be asked. */
   terminal?: Terminal | undefined;
+  /** See `SshLimits`. */
+  needsReason?: boolean | undefined;
 }
 
 export interface Terminal {
@@ -63,7 +67,7 @@ export async function logIn(route: Route, context: LoginContext): Promise<Login>
     needsPassword: password !== undefined,
     // The fork server is for workers with many clusters, and is not worth starting here.
     send: (script, own) =>
-      runBounded(commandOn(route, shell), Buffer.concat([Buffer.from(preamble), Buffer.from(script)]), {
+      runOn(route, shell, Buffer.concat([Buffer.from(preamble), Buffer.from(script)]), {
         ...own,
         readOnly: false,
       }),
@@ -85,11 +89,21 @@ function commandOn(route: Route, argv: string[], overrides?: Record<string, stri
   return route.host === undefined ? argv : [...sshCommand(route, overrides), shellCommand(argv)];
 }
 
+function runOn(
+  route: Route,
+  argv: string[],
+  input: string | Buffer,
+  own: SshLimits,
+): Promise<ClassifiedResult> {
+  return (route.host === undefined ? runBounded : runSsh)(commandOn(route, argv), input, own);
+}
+
 /** Opens the shared connection. Only ssh itself asks about host keys, passphrases and login passwords. */
-async function identify(route: Route, { signal, terminal }: LoginContext): Promise<string> {
-  const result = await identifyUnattended(route, signal);
+async function identify(route: Route, context: LoginContext): Promise<string> {
+  const { signal, terminal } = context;
+  const result = await identifyUnattended(route, context);
   if (result.code === 0) return result.stdout;
-  const error = loginError(route, result);
+  const error = classify(loginError(route, result), { reason: result.reason ?? 'ConnectionFailed' });
   if (!terminal || !needsPerson(error)) throw error;
   // `no` and `accept-new` would trust an unknown key silently.
   const isStrict = (await settingsOf(route))['stricthostkeychecking']?.[0] === 'true';
@@ -108,9 +122,12 @@ async function identify(route: Route, { signal, terminal }: LoginContext): Promi
   return identify(route, { signal, sudo: {} });
 }
 
-async function identifyUnattended(route: Route, signal: AbortSignal): Promise<CommandResult> {
+async function identifyUnattended(
+  route: Route,
+  { signal, needsReason }: LoginContext,
+): Promise<ClassifiedResult> {
   const attempt = (overrides?: Record<string, string>) =>
-    runBounded(commandOn(route, IDENTIFY, overrides), '', { ...limits, signal });
+    runSsh(commandOn(route, IDENTIFY, overrides), '', { ...limits, signal, needsReason });
   const result = await attempt().catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
     throw new RescueError('RescueFailed', 'ssh is not installed.', 'Install the OpenSSH client.');
@@ -121,15 +138,15 @@ async function identifyUnattended(route: Route, signal: AbortSignal): Promise<Co
   return isHidden ? attempt({ ControlPath: 'none', ControlPersist: 'no' }) : result;
 }
 
-function loginError(route: Route, { stdout, stderr, cut }: CommandResult): RescueError {
+function loginError(route: Route, { stdout, stderr, cut, reason }: ClassifiedResult): RescueError {
   const [host, ssh] = [labelOf(route), `\`${loginCommand(route)}\``];
-  if (/IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/.test(stderr))
+  if (reason === 'HostKeyChanged')
     return new RescueError(
       'RescueRefused',
       `Host key verification failed: the key of ${host} has changed.`,
       `It may be another machine. Run ${ssh}, and compare the fingerprint with the one on the machine's console before you remove the old key with \`${/ssh-keygen -f .* -R \S+/.exec(stderr)?.[0] ?? `ssh-keygen -R ${host}`}\`.`,
     );
-  if (stderr.includes('Host key verification failed'))
+  if (reason === 'HostKeyUnknown')
     return new RescueError(
       'NotAuthenticated',
       `Host key verification failed: the key of ${host}, or of its jump host, is not known.`,
@@ -142,7 +159,7 @@ function loginError(route: Route, { stdout, stderr, cut }: CommandResult): Rescu
   const why =
     redact(cut ?? lastLine(lines.join('\n')), 300).replace(/\.$/, '') || 'the connection was closed';
   const what = `Cannot log in to ${host}: ${why}.`;
-  return /Permission denied|authentication failures/.test(stderr)
+  return reason === 'LoginDenied'
     ? new RescueError(
         'NotAuthenticated',
         what,

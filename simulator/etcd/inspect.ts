@@ -25,6 +25,7 @@ export function inspectionOf(cluster: EtcdModel, at: Date): Inspection {
       `${name} is unreachable via ssh: No route to host`,
       source,
       'NodeUnreachable',
+      { reason: 'NoResponse' },
     );
     return { name, seen: ssh ? known(nodeStateOf(cluster, name, at), source) : unreachable };
   });

@@ -6,6 +6,7 @@ import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import { listMachines } from '../objects/platform-reads.ts';
 import { readNode } from '../objects/reads.ts';
+import type { ClassifiedResult, SshLimits } from './run-ssh.ts';
 import type { NodeTransport } from './transport.ts';
 
 /** Tracks a master's candidate addresses, and where it was found after an address change. */
@@ -52,7 +53,7 @@ export function createMasterAddresses(
   };
 }
 
-type SendTo = (address: string, limits: CommandLimits) => Promise<CommandResult>;
+type SendTo = (address: string, limits: SshLimits) => Promise<ClassifiedResult>;
 
 /**
  * Tries each address in turn until the script starts on the right machine. Once started there, it is never sent again,
@@ -61,9 +62,9 @@ type SendTo = (address: string, limits: CommandLimits) => Promise<CommandResult>
  */
 export async function sendToMaster(
   addresses: MasterAddresses,
-  { node, limits }: { node: string; limits: CommandLimits },
+  { node, limits }: { node: string; limits: SshLimits },
   sendTo: SendTo,
-): Promise<CommandResult> {
+): Promise<ClassifiedResult> {
   const deadline = Date.now() + limits.timeoutMs;
   const remaining = () => ({ ...limits, timeoutMs: Math.max(deadline - Date.now(), 1) });
   const attempt = async (address: string) => {
@@ -87,16 +88,19 @@ export async function sendToMaster(
   const { end, isElsewhere } = await attempt(firstAddress);
   if (!isElsewhere) return end;
   const errors = [end.stderr.trim()];
+  let { reason } = end;
   for await (const address of addresses.others(node, firstAddress, remaining())) {
     if (Date.now() >= deadline) break;
     const other = await attempt(address);
     if (other.isThere) return other.end;
-    errors.push(`at ${address}: ${reasonOf(other.end)}`);
+    errors.push(`at ${address}: ${describeFailure(other.end)}`);
+    // The master is silent only if all of its addresses are.
+    if (reason === 'NoResponse') reason = other.end.reason ?? 'ConnectionFailed';
   }
-  return { ...end, stderr: errors.filter((error) => error !== '').join('; ') };
+  return { ...end, ...(reason && { reason }), stderr: errors.filter((error) => error !== '').join('; ') };
 }
 
-function reasonOf(end: CommandResult): string {
+function describeFailure(end: CommandResult): string {
   if (isOtherMachine(end)) return 'a different machine responded';
   return lastLine(end.stderr) || (end.cut ?? 'no response');
 }

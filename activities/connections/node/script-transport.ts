@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { platformOf } from '../../../domain/platform/index.ts';
-import type { CommandResult } from '../../../lib/command-limits.ts';
-import { failure, failureTypeOf } from '../../failure.ts';
+import { classificationOfError, classify, failure, failureTypeOf } from '../../failure.ts';
 import { codeOf, codeWithHash, scriptInput } from '../../node-scripts/scripts.ts';
 import { redact } from '../../redact.ts';
 import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterNodes, masterOf } from '../cluster.ts';
 import { type ParsedManifests, parseManifests } from './manifests.ts';
+import type { ClassifiedResult, SshLimits } from './run-ssh.ts';
 import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';
 import type { NodeScriptCall, NodeTransport } from './transport.ts';
@@ -31,8 +31,8 @@ const lastManifests = new Map<string, ParsedManifests>();
 export type SendScript = (
   to: Pick<NodeScriptCall, 'node' | 'approved'>,
   text: Buffer,
-  limits: CommandLimits,
-) => Promise<CommandResult>;
+  limits: SshLimits,
+) => Promise<ClassifiedResult>;
 
 /** Script, marker and error handling shared by all transports. `by` appears in errors: `ssh` or `a pod`. */
 export function createScriptTransport(
@@ -46,7 +46,7 @@ export function createScriptTransport(
     marker: Marker,
     arrays: ParsedManifests,
     output: Pick<CommandLimits, 'stdoutBytes' | 'take' | 'readOnly'>,
-  ): Promise<CommandResult> {
+  ): Promise<ClassifiedResult> {
     const text = scriptInput(approvedCode(call), {
       ...marker,
       platform: platformOf(cluster).name,
@@ -60,15 +60,19 @@ export function createScriptTransport(
       silentMs: START_TIMEOUT_MS,
       ...output,
       ...(call.upload && { upload: call.upload }),
+      ...(call.needsReason && { needsReason: true }),
       signal: call.signal,
     }).catch((error: Error) => {
       call.signal?.throwIfAborted();
       // With a stream or an upload, this is the caller's own error.
       if (output.take || call.upload || failureTypeOf(error) !== undefined) throw error;
-      throw failure('NodeUnreachable', `${call.node}: ${error.message}`);
+      throw classify(
+        failure('NodeUnreachable', `${call.node}: ${error.message}`),
+        classificationOfError(error),
+      );
     });
   }
-  async function withManifests<End extends CommandResult>(
+  async function withManifests<End extends ClassifiedResult>(
     { node }: NodeScriptCall,
     marker: Marker,
     sendWith: (manifests: ParsedManifests) => Promise<End>,
@@ -135,7 +139,7 @@ function approvedCode({ node, script, approved }: NodeScriptCall): string {
 }
 
 function missingResult(
-  end: CommandResult,
+  end: ClassifiedResult,
   state: 'not-begun' | 'unfinished',
   { node, step, by }: Record<'node' | 'step' | 'by', string>,
 ): Error {
@@ -145,7 +149,8 @@ function missingResult(
   const notStarted = state === 'not-begun';
   if (end.code === 255 || (end.cut !== undefined && notStarted)) {
     const what = notStarted ? `${node} is unreachable via ${by}` : `${node}: connection lost during ${step}`;
-    return failure('NodeUnreachable', `${what}: ${because}`);
+    const reason = notStarted ? (end.reason ?? 'ConnectionUnclear') : 'ConnectionFailed';
+    return classify(failure('NodeUnreachable', `${what}: ${because}`), { reason });
   }
   return failure('OutcomeUnknown', `${node}: ${step} exited without a result line: ${because}`);
 }

@@ -1,8 +1,8 @@
 import { failure } from '../../failure.ts';
-import { type CommandLimits, runBounded } from '../bounded-command.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { type ControlSockets, createControlSockets } from './control-sockets.ts';
 import { createMasterAddresses, type FindAddresses, sendToMaster } from './moved-master.ts';
+import { runSsh, type SshLimits } from './run-ssh.ts';
 import { createScriptTransport } from './script-transport.ts';
 import { dialBySsh } from './ssh-dial.ts';
 import type { NodeTransport } from './transport.ts';
@@ -37,9 +37,9 @@ export function createSshTransport(
     const argv = [ssh, ...sshArguments(cluster, { name: node, address }, controlPath, what)];
     return { argv, destination };
   };
-  const sendTo = async (node: string, address: string, text: Buffer, limits: CommandLimits) => {
+  const sendTo = async (node: string, address: string, text: Buffer, limits: SshLimits) => {
     const { argv, destination } = commandFor(node, address, { command: 'sudo -n -- /bin/bash -s' });
-    const result = await runBounded(argv, text, limits).catch((error: NodeJS.ErrnoException) => {
+    const result = await runSsh(argv, text, limits).catch((error: NodeJS.ErrnoException) => {
       throw error.code === 'ENOENT'
         ? failure('NodeUnreachable', `${node}: ssh is not installed on this host`)
         : error;

@@ -6,7 +6,7 @@ export interface NodeTransport {
   /**
    * Throws `NodeUnreachable` (no connection, or connection lost), `OutcomeUnknown` (no result, or another script holds
    * the node's lock), `NodeScriptFailed`, `PreconditionFailed` (the script refused, or this worker does not have the
-   * approved version) or `UnknownNode`.
+   * approved version) or `UnknownNode`. `classificationOfError` tells why SSH failed.
    */
   run(call: NodeScriptCall): Promise<Record<string, string>>;
   /** Like `run`, for a script that sends a file. When this returns, `body` has received every byte. */
@@ -39,6 +39,8 @@ export interface NodeScriptCall {
   upload?: () => AsyncIterable<Uint8Array>;
   /** The approved SHA-256 of each script; only a matching version is sent. Defaults to the worker's own version. */
   approved?: Readonly<Record<string, string>>;
+  /** See `SshLimits`. */
+  needsReason?: boolean;
   timeoutMs?: number;
   signal?: AbortSignal;
 }

@@ -11,7 +11,6 @@ import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.t
 import { readNode } from '../../connections/objects/reads.ts';
 import { newestStored } from '../../connections/storage/stores.ts';
 import { observeMember } from '../../etcd/observe/observe-member.ts';
-import { runScript } from '../../etcd/run-script.ts';
 import { accessOn } from '../../platform/platforms.ts';
 import { parseNodeState, peersInInventory } from './parse-inspection.ts';
 
@@ -88,8 +87,17 @@ export async function inspectMaster(
   { scope, runId, snapshot = '' }: InspectOptions,
 ): Promise<EtcdNodeState> {
   const masters = Object.keys(access.cluster.masters);
-  const args = [scope, masters.join('|'), snapshot, peersInInventory(node, access.cluster.masters)];
+  const args = [node, scope, masters.join('|'), snapshot, peersInInventory(node, access.cluster.masters)];
   const startedAt = Date.now();
-  const values = await runScript(access, node, ['survey-etcd.sh', ...args], INSPECT_TIMEOUT_MS, runId);
+  const values = await access.transport.run({
+    node,
+    script: 'survey-etcd.sh',
+    runId,
+    args,
+    // The preflight checks must know whether a master that is said to be off responds.
+    needsReason: scope !== 'member',
+    timeoutMs: INSPECT_TIMEOUT_MS,
+    signal: access.signal,
+  });
   return parseNodeState(values, masters, startedAt);
 }

@@ -5,7 +5,7 @@ import type { ReplaceChoices } from '../../../domain/run/replace-choices.ts';
 import type { Candidate, UnconfirmedKey } from '../../../domain/runbooks/master-replacement/observation.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { fetchHostKey, fingerprint, fingerprintCommand } from '../../connections/node/host-key.ts';
-import { messageOf } from '../../failure.ts';
+import { isHostKeyRejected } from '../../failure.ts';
 
 type Found = Pick<Candidate, 'name' | 'entry' | 'machine'>;
 
@@ -47,12 +47,8 @@ export async function findCandidate(
   return await at({ ...old.entry, address, hostKey: `${key.type} ${key.key}` });
 }
 
-export function isKeyRejected(error: unknown): boolean {
-  return messageOf(error).includes('Host key verification failed');
-}
-
 function unlessKeyRejected(error: unknown): undefined {
-  if (!isKeyRejected(error)) throw error;
+  if (!isHostKeyRejected(error)) throw error;
 }
 
 /** The inventory has addresses, so that a recovery does not depend on DNS. */

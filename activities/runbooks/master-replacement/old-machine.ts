@@ -12,10 +12,9 @@ import type { ClusterRegistry } from '../../cluster-registry.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { approvedOnly } from '../../connections/node/transport.ts';
 import { runScript } from '../../etcd/run-script.ts';
-import { isFailure } from '../../failure.ts';
+import { isFailure, isHostKeyRejected } from '../../failure.ts';
 import { accessTo, resultOf } from '../../new-machine/access.ts';
 import { removeMember } from '../etcd-recovery/change-member.ts';
-import { isKeyRejected } from './candidate.ts';
 
 const WATCH_MS = 30 * 60_000;
 
@@ -55,7 +54,7 @@ export function awaitOldMachine(
   const check = () =>
     runScript(own, target.node, ['probe-ports.sh'], 20_000).then(
       () => 'returned' as const,
-      (error: unknown) => (isKeyRejected(error) ? ('reassigned' as const) : ('absent' as const)),
+      (error: unknown) => (isHostKeyRejected(error) ? ('reassigned' as const) : ('absent' as const)),
     );
   return poll(check, {
     until: (state) => state !== 'absent',

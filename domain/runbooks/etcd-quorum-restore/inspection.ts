@@ -198,8 +198,6 @@ export function mayReadEmptyCluster(masters: Inspection['masters']): boolean {
   return states.length === masters.length && states.some(({ leadsEmptyCluster }) => leadsEmptyCluster);
 }
 
-export const blankMasterReason = 'it was reset or reinstalled';
-
 /**
  * A blank machine has nothing to fence, and only MasterReplacement can join it. The machine that it replaced may still
  * exist, so it counts as unreachable.
@@ -209,7 +207,9 @@ export function withoutBlankMasters(masters: Inspection['masters']): Inspection[
   return masters.map(({ name, seen }) => ({
     name,
     seen:
-      seen.known && isBlank(seen.value) ? unknown(blankMasterReason, seen.source, 'NodeUnreachable') : seen,
+      seen.known && isBlank(seen.value)
+        ? unknown('it was reset or reinstalled', seen.source, 'NodeUnreachable', { reason: 'MachineBlank' })
+        : seen,
   }));
 }
 

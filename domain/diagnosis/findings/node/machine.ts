@@ -1,5 +1,6 @@
+import { hostKeyFailures } from '../../../cluster/failure-reason.ts';
 import type { MasterObservation } from '../../../cluster/observation.ts';
-import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, failedWith, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { adviceOnLoss, isReset } from '../../configuration/machine.ts';
 import { configurationOf } from '../../configuration/units.ts';
@@ -46,7 +47,7 @@ export const machineFindings = {
     headline: 'the SSH host key of NODE has changed or is unknown',
     find: onEachMaster(({ master }, { observation }) => {
       const { name, address, kubelet } = master;
-      if (kubelet.known || !kubelet.why.includes('Host key verification failed')) return undefined;
+      if (kubelet.known || !failedWith(kubelet, ...hostKeyFailures)) return undefined;
       const next =
         severityOf(master) === 'warning'
           ? 'Then record it with `cpr setup` or, in a rescue, by connecting with `ssh`.'

@@ -1,4 +1,6 @@
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
+import { hostKeyFailures } from '../../../cluster/failure-reason.ts';
+import { failedWith } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { duration } from '../../../pages/markdown.ts';
 import type { ApprovalMode, EtcdPolicy } from '../../../run/policy/policy.ts';
@@ -6,7 +8,6 @@ import { listOf } from '../../../text.ts';
 import { restoredAt } from '../data-directories.ts';
 import { timeText } from '../facts.ts';
 import {
-  blankMasterReason,
   highestRevision,
   type Inspection,
   lastWriteIn,
@@ -78,16 +79,18 @@ function fewestVoters(inspection: Inspection): number {
   return listed.length === 0 ? 3 : Math.max(3, Math.min(inspection.masters.length, ...listed));
 }
 
-/** Evidence that etcd is running on an unreachable master, or that a machine declared off is on. */
+/** Evidence that etcd is running on an unreachable master, or that a machine declared off may be on. */
 export function signOfLife(inspection: Inspection, off: string[]): string | undefined {
   const peers = reachedIn(inspection).flatMap((master) => master.peers);
   for (const { name, seen } of inspection.masters) {
     if (seen.known) continue;
     const ports = new Set(peers.filter(({ node }) => node === name).map(({ port }) => port));
     if (ports.has('open')) return `SSH to ${name} fails, but etcd is running there and cannot be fenced`;
-    const isOn = ports.has('refused') || /Connection refused|Permission denied|Host key/.test(seen.why);
-    if (isOn && seen.why !== blankMasterReason && off.includes(name))
+    if (!off.includes(name) || failedWith(seen, 'MachineBlank')) continue;
+    if (ports.has('refused') || failedWith(seen, 'ConnectionFailed', 'LoginDenied', ...hostKeyFailures))
       return `${name} is not powered off: its address responds`;
+    if (!failedWith(seen, 'NoResponse'))
+      return `${name} may be running: SSH to it failed, but not with a connect timeout or a missing route`;
   }
   return undefined;
 }

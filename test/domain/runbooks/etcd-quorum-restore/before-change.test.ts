@@ -22,9 +22,10 @@ test('the cluster must still match the approved plan just before each change', (
 const changes: [RegExp, (seen: ReturnType<typeof inspected>) => unknown][] = [
   [/etcd is running there and cannot be fenced/, (seen) => (on(seen, 0).peers[1]!.port = 'open')],
   [/master-2 is not powered off/, (seen) => (on(seen, 0).peers[2]!.port = 'refused')],
+  [/master-1 is not powered off/, (seen) => Object.assign(seen.masters[1]!.seen, { reason: 'LoginDenied' })],
   [
-    /master-1 is not powered off/,
-    (seen) => Object.assign(seen.masters[1]!.seen, { why: 'Permission denied' }),
+    /master-1 may be running/,
+    (seen) => Object.assign(seen.masters[1]!.seen, { reason: 'ConnectionUnclear' }),
   ],
   [/the API can still read/, (seen) => (seen.apiReads = true)],
   [/cannot be asked whether it has a leader/, (seen) => (on(seen, 0).probeError = 'HTTP 403')],
