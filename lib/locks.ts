@@ -80,6 +80,8 @@ async function removeStaleLock(path: string, maxAgeMs: number): Promise<void> {
 export interface LockOptions extends TaskOptions {
   /** Describes the holder's work to a waiting process, such as "kubelet". */
   what: string;
+  /** Called instead of the progress message if another process holds the lock. */
+  onHeld?: (pid: number) => void;
 }
 
 /**
@@ -122,8 +124,10 @@ async function acquire(address: string, options: LockOptions): Promise<Release> 
     const release = await listen(address, options.what);
     if (release) return release;
     await waitForRelease(address, options.signal, (holder) => {
+      const pid = Number.parseInt(holder, 10);
       // Do not report contention within this process.
-      if (reported || holder.startsWith(`${process.pid} `)) return;
+      if (reported || pid === process.pid) return;
+      if (options.onHeld) return options.onHeld(pid);
       options.progress.say(`Process ${holder} is already doing this; waiting for it to finish.`);
     });
   }

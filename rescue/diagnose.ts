@@ -1,7 +1,8 @@
 import { observeControlPlane } from '../activities/cluster/observe-control-plane.ts';
 import { observeEtcd } from '../activities/etcd/observe/observe-etcd.ts';
+import { endedByTimeout } from '../domain/cluster/cost.ts';
 import { canAssess } from '../domain/cluster/etcd/assessment/assess.ts';
-import { type Reading, timedOut } from '../domain/cluster/reading.ts';
+import type { Reading } from '../domain/cluster/reading.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import { diagnose } from '../domain/diagnosis/diagnose.ts';
 import { hasMemberProblem, unreachableIn } from '../domain/diagnosis/findings/etcd/member-problems.ts';
@@ -35,6 +36,6 @@ export async function diagnoseCluster(
   return withoutSecrets({
     ...resultOf(observation, findings, etcd),
     ...(canAssess(etcd) && { etcd: {} }),
-    cost: { ...observation.cost, milliseconds, ...(deadline.aborted && { cutShort: timedOut }) },
+    cost: { ...observation.cost, milliseconds, ...(deadline.aborted && endedByTimeout) },
   });
 }

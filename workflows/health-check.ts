@@ -3,8 +3,9 @@ import type { RoutineCheck } from '../activities/cluster/routine-check.ts';
 import type { RecoveryHistory } from '../activities/temporal/recovery-history.ts';
 import { fieldsOf, textOf } from '../domain/approvals/input.ts';
 import { pausedBy } from '../domain/approvals/pause.ts';
-import type { Observation, ObservationCost } from '../domain/cluster/observation.ts';
-import { known, type Reading, timedOut, unknown } from '../domain/cluster/reading.ts';
+import { endedByTimeout, notInspected, type ObservationCost } from '../domain/cluster/cost.ts';
+import type { Observation } from '../domain/cluster/observation.ts';
+import { known, type Reading, unknown } from '../domain/cluster/reading.ts';
 import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
 import { resultOf } from '../domain/diagnosis/result.ts';
@@ -73,7 +74,7 @@ async function check(
       healthy: false,
       verdict: 'unhealthy',
       findings: [clusterUnreachable(cluster, observation.failed)],
-      cost: zeroCost,
+      cost: notInspected,
     };
 
   const deadlineMs = Date.parse(at) + (withinMs ?? Infinity);
@@ -89,14 +90,13 @@ async function check(
     ...sightingToStore(etcd),
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
-  if (Date.now() >= deadlineMs) result.cost = { ...result.cost, cutShort: timedOut };
+  if (Date.now() >= deadlineMs) result.cost = { ...result.cost, ...endedByTimeout };
   return Object.assign(result, await tryPropose(observations, findings, history, request));
 }
 
 function sumOf(one: ObservationCost, other: ObservationCost): ObservationCost {
-  const cutShort = one.cutShort ?? other.cutShort;
   return {
-    ...(cutShort === undefined ? {} : { cutShort }),
+    ...(one.cutShort === undefined ? other : one),
     apiCalls: one.apiCalls + other.apiCalls,
     bytes: one.bytes + other.bytes,
     milliseconds: one.milliseconds + other.milliseconds,
@@ -165,8 +165,6 @@ async function observeCluster({
     return { failed: describeFailure(error).message };
   }
 }
-
-const zeroCost: ObservationCost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
 
 function clusterUnreachable(cluster: string, why: string): Finding {
   return {

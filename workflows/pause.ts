@@ -23,7 +23,7 @@ import {
 import { renderPausePage } from '../domain/pages/pause-page.ts';
 import type { ApprovalMode } from '../domain/run/policy/policy.ts';
 import { now, renderSafely, upsertKeywords } from './engine/run.ts';
-import { type Receiver, refuse, registerMessage } from './handlers/receive-message.ts';
+import { type Receiver, refusalFailure, refuse, registerMessage } from './handlers/receive-message.ts';
 import { noVerifications } from './handlers/verify-signature.ts';
 import { clusterQueue, pauseStateQuery, pauseWorkflowId, releaseSignal, releaseUpdate } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
@@ -67,11 +67,7 @@ export async function Brake(input: PauseRequest): Promise<PauseState> {
 
 function readPause(input: unknown): PauseRequest {
   const validated = validatePause(input);
-  if ('refused' in validated)
-    throw ApplicationFailure.nonRetryable(
-      `Expected ${validated.expected}\n${validated.sentence}`,
-      validated.refused,
-    );
+  if ('refused' in validated) throw refusalFailure(validated);
   const { cluster } = validated.counts;
   const { workflowId } = workflowInfo();
   if (workflowId === pauseWorkflowId(cluster)) return validated.counts;

@@ -144,8 +144,7 @@ async function refuseKey(
   if (own?.malformed)
     return unusable(`The allowed-signers file of ${cluster} is malformed: ${own.sentence}.`);
   if (own) {
-    const isLimited = own.sentence.includes('signature namespace');
-    const advice = isLimited
+    const advice = own.isOtherNamespace
       ? ' It is read-only, or listed for another purpose: ask an approver to decide.'
       : '';
     return refused('UnknownKey', `The key ${key} is not accepted: ${own.sentence}.${advice}`);
@@ -181,14 +180,17 @@ function signatureFault(why: string, signature: string): string {
  * Extracts ssh-keygen's error about a line of the allowed-signers file, without the path: `<path>:<line>: key has
  * expired: …`. A certificate for a different name is not an error in the line.
  */
-function lineFault(stderr: string): { malformed: boolean; sentence: string } | undefined {
+function lineFault(
+  stderr: string,
+): { malformed: boolean; isOtherNamespace: boolean; sentence: string } | undefined {
   const [, line, complaint = ''] = /^\/\S+:(\d+): (.+)$/m.exec(stderr) ?? [];
   if (line === undefined || complaint.includes('not a listed principal')) return undefined;
   const malformed = /^(bad|invalid|missing|unexpected|unsupported|error|parse)/i.test(complaint);
   const older = complaint.includes('unknown key option')
     ? ' (ssh-keygen on the worker supports valid-after and valid-before only in OpenSSH 8.7 or newer)'
     : '';
-  return { malformed, sentence: `line ${line}: ${complaint.trim().slice(0, 160)}${older}` };
+  const isOtherNamespace = complaint.includes('signature namespace');
+  return { malformed, isOtherNamespace, sentence: `line ${line}: ${complaint.trim().slice(0, 160)}${older}` };
 }
 
 function revocationList(cluster: string): string {

@@ -1,5 +1,6 @@
+import { endedByTimeout } from '../../domain/cluster/cost.ts';
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
-import { type Reading, timedOut, unknown } from '../../domain/cluster/reading.ts';
+import { type Reading, unknown } from '../../domain/cluster/reading.ts';
 import { untilAborted } from '../../lib/wait.ts';
 import type { Budget } from '../connections/api/budget.ts';
 import { connectTo } from '../connections/api/cluster-api.ts';
@@ -7,7 +8,7 @@ import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { readVersion } from '../connections/objects/reads.ts';
-import { failure } from '../failure.ts';
+import { classify, failure } from '../failure.ts';
 import { readingOf, unreadable } from './readings.ts';
 
 /** Per call. A busy API server is slow. */
@@ -134,7 +135,7 @@ export function withResponseLimit(api: Kubernetes): Kubernetes {
 /** A signal that also aborts after `withinMs`, and on disposal, which ends calls that nothing waits for anymore. */
 export function createDeadline(signal: AbortSignal, withinMs?: number): { signal: AbortSignal } & Disposable {
   const controller = new AbortController();
-  const expire = () => controller.abort(new Error(timedOut));
+  const expire = () => controller.abort(classify(new Error(endedByTimeout.cutShort), { reason: 'TimedOut' }));
   const timer = withinMs === undefined ? undefined : setTimeout(expire, withinMs);
   return {
     signal: AbortSignal.any([signal, controller.signal]),

@@ -1,8 +1,9 @@
+import { endedByTimeout } from '../../domain/cluster/cost.ts';
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
-import { known, notOnPlatform, timedOut, valueOf } from '../../domain/cluster/reading.ts';
+import { known, notOnPlatform, valueOf } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { hasRestartedAgain } from '../../domain/diagnosis/programs.ts';
 import { onPlatform, platformOf } from '../../domain/platform/index.ts';
@@ -99,7 +100,7 @@ export async function observeControlPlane(
   const finish = (observation: Observation) => {
     signal.throwIfAborted();
     return deadline.signal.aborted
-      ? { ...observation, cost: { ...observation.cost, cutShort: timedOut } }
+      ? { ...observation, cost: { ...observation.cost, ...endedByTimeout } }
       : observation;
   };
   try {

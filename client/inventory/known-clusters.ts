@@ -41,7 +41,7 @@ export async function readKnownClusters(search: Search): Promise<KnownClusters |
       ...(inventory.temporal && { temporal: inventory.temporal }),
     };
   } catch (error) {
-    if (isInventoryError(error) && error.message.includes('no inventory found')) return undefined;
+    if (isInventoryError(error) && error.reason === 'NoneFound') return undefined;
     throw error;
   }
 }
@@ -51,7 +51,7 @@ export async function unlessMissing<T>(reading: Promise<T>): Promise<T | undefin
   try {
     return await reading;
   } catch (error) {
-    if (isInventoryError(error) && error.message.includes('there is no such file')) return undefined;
+    if (isInventoryError(error) && error.reason === 'FileMissing') return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { timedOut } from '../../domain/cluster/reading.ts';
+import { hasTimedOut, wasNotInspected } from '../../domain/cluster/cost.ts';
 import { isCausedBy, isFixedBy } from '../../domain/diagnosis/causes.ts';
 import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { commandOf } from '../../domain/pages/next-steps.ts';
@@ -29,9 +29,8 @@ export async function chooseRecovery(
     throw isFailure(error, 'TimedOut', 'RunFailed') ? notDiagnosed(error.message) : error;
   });
   const [first] = result.findings;
-  // Every worker version reports a failed observation this way.
-  if (first?.code === 'ApiUnreachable' && result.cost.milliseconds === 0) throw notDiagnosed(first.sentence);
-  if (result.cost.cutShort === timedOut) throw notDiagnosed('It timed out, so its result is partial.');
+  if (first?.code === 'ApiUnreachable' && wasNotInspected(result)) throw notDiagnosed(first.sentence);
+  if (hasTimedOut(result.cost)) throw notDiagnosed('It timed out, so its result is partial.');
   const { runbook } = chooseRunbook(result.findings, node) ?? {};
   return runbook?.command === 'recover' ? { runbook: runbook.name } : withoutRunbook(result, node);
 }

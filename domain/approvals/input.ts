@@ -8,7 +8,10 @@ import { excerpt, invisible } from '../text.ts';
 /** Either the accepted message, or the reason it was refused and the input that was expected. */
 export type Validation<T, Refusal extends string> =
   | { counts: T }
-  | { refused: Refusal; sentence: string; expected: string };
+  | { refused: Refusal; sentence: string; expected: string; hint?: Hint };
+
+/** What `expected` is, if it is for a person who sends messages without cpr: JSON to paste, or how to sign it. */
+export type Hint = 'payload' | 'signing';
 
 /** JSON for copying and pasting. Backticks are escaped because they would end the surrounding Markdown code. */
 export function pasteable(payload: Record<string, string>): string {

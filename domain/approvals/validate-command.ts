@@ -101,8 +101,10 @@ export function validateAbort(
     return { refused: 'NothingToAbort', sentence: 'The run has ended.', expected: 'Nothing to abort.' };
   }
   if (!isAbortable(state)) {
-    const expected = state.blocked ? resolvePayload(state.blocked) : 'The run can no longer be aborted.';
-    return { refused: 'PastPointOfNoReturn', sentence: insteadOfAbort(state), expected };
+    const refusal = { refused: 'PastPointOfNoReturn', sentence: insteadOfAbort(state) } as const;
+    return state.blocked
+      ? { ...refusal, expected: resolvePayload(state.blocked), hint: 'payload' }
+      : { ...refusal, expected: 'The run can no longer be aborted.' };
   }
   return validateCommand(fieldsOf(input), state, { kind: 'abort' }, now);
 }
@@ -147,6 +149,8 @@ function validateCommand(
     now,
   });
   if (!refusal) return { counts: { by: textOf(fields?.by), reason: textOf(fields?.reason) } };
-  const expected = subject && signed ? howToSign(subject) : payloadFor(state, intent);
-  return { refused: refusal[0], sentence: refusal[1], expected };
+  const [refused, sentence] = refusal;
+  return subject && signed
+    ? { refused, sentence, expected: howToSign(subject), hint: 'signing' }
+    : { refused, sentence, expected: payloadFor(state, intent), hint: 'payload' };
 }

@@ -22,7 +22,12 @@ export function validatePause(input: unknown): Validation<PauseRequest, PauseRef
   const cluster = textOf(fields?.cluster);
   const refusal = statementRefusal(fields, { signed: false, own: ['cluster'], ...names });
   if (refusal)
-    return { refused: refusal[0], sentence: refusal[1], expected: pausePayload(cluster || 'prod-eu-1') };
+    return {
+      refused: refusal[0],
+      sentence: refusal[1],
+      expected: pausePayload(cluster || 'prod-eu-1'),
+      hint: 'payload',
+    };
   return { counts: { ...knownFields(fields!), cluster } };
 }
 
@@ -34,7 +39,8 @@ export function validateResume(
 ): Validation<ResumeRequest, PauseRefusal> {
   const fields = fieldsOf(input);
   const refusal = releaseRefusal(fields, state, now);
-  if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: releasePayload };
+  if (refusal)
+    return { refused: refusal[0], sentence: refusal[1], expected: releasePayload, hint: 'payload' };
   return { counts: knownFields(fields!) };
 }
 

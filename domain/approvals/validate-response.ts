@@ -63,7 +63,9 @@ export function validateResponse(
   return {
     refused: refusal[0],
     sentence: refusal[1],
-    expected: request.mode === 'signed' ? howToSign(request.subject) : approvalPayload(request),
+    ...(request.mode === 'signed'
+      ? { expected: howToSign(request.subject), hint: 'signing' }
+      : { expected: approvalPayload(request), hint: 'payload' }),
   };
 }
 

@@ -10,17 +10,32 @@ export type SshFailure =
   | 'HostKeyChanged'
   | 'LoginDenied';
 
+/** The reasons that node scripts pass to `cpr::abort`. */
+export const scriptFailures = ['WrongNodeName', 'OtherPlatform', 'CommandFailed'] as const;
+type ScriptFailure = (typeof scriptFailures)[number];
+
 /**
  * Says more than an error's type, like `StatusReason` in Kubernetes. It is assigned where the failure is read, so that
  * no decision depends on the wording of a message.
  */
 export type FailureReason =
   | SshFailure
+  | ScriptFailure
   /** The master was reset or reinstalled. */
-  | 'MachineBlank';
+  | 'MachineBlank'
+  /** The API server did not authenticate cpr. A missing permission has the same error type. */
+  | 'Unauthorized'
+  /** The API server knows the kind, but has no such object. */
+  | 'ObjectNotFound'
+  /** Only other platforms have such objects. */
+  | 'NotOnPlatform'
+  /** The user's timeout ended the observation, which says nothing about the cluster. */
+  | 'TimedOut';
 
 export interface Classification {
   reason?: FailureReason;
+  /** The machine's actual name after `WrongNodeName`, and its actual platform after `OtherPlatform`. */
+  found?: string;
 }
 
 export const hostKeyFailures = ['HostKeyUnknown', 'HostKeyChanged'] as const satisfies SshFailure[];

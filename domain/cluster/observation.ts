@@ -2,6 +2,7 @@ import type { BackupStatus } from '../backups/backup.ts';
 import type { OverrideTargetName } from '../overrides/override.ts';
 import type { OverrideReading } from '../overrides/rules.ts';
 import type { WithInstallation } from '../platform/installation.ts';
+import type { ObservationCost } from './cost.ts';
 import type { MemberView } from './etcd/member.ts';
 import type { ControlPlaneFunctions, LeaderLease } from './functions.ts';
 import type { Health } from './health.ts';
@@ -98,15 +99,6 @@ export interface Permissions {
   fileRequests: boolean;
   /** `update certificatesigningrequests/approval`, and `approve` on the kubelet client certificate signer. */
   approveRequests: boolean;
-}
-
-/** The cost of the observation, and whether a limit cut it short. Counted by the connections. */
-export interface ObservationCost {
-  apiCalls: number;
-  bytes: number;
-  milliseconds: number;
-  /** The limit that stopped the observation early, leaving some readings unknown. */
-  cutShort?: string;
 }
 
 export interface ApiEndpoint {

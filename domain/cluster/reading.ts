@@ -51,10 +51,12 @@ export function failedWith(reading: Reading<unknown> | undefined, ...reasons: Fa
 }
 
 /** For objects that only other platforms have. */
-export const notOnPlatform = unknown('this platform has none', 'the inventory', 'NotAsked');
+export const notOnPlatform = unknown('this platform has none', 'the inventory', 'NotAsked', {
+  reason: 'NotOnPlatform',
+});
 
 export function isNotOnPlatform(reading: Reading<unknown>): boolean {
-  return !reading.known && reading.why === notOnPlatform.why;
+  return failedWith(reading, 'NotOnPlatform');
 }
 
 /** The value, or undefined if it is unknown. Use only where unknown may be treated as "no". */
@@ -68,28 +70,31 @@ export function existing<T>(reading: Reading<T | 'none'> | undefined): T | undef
   return value === 'none' ? undefined : value;
 }
 
-/** The API server did not authenticate cpr. A missing permission has the same `cause`, but the status 403. */
 export function isUnauthorized(
   reading: Reading<unknown> | undefined,
 ): reading is Unknown & { cause: string } {
-  return reading?.known === false && reading.why.endsWith(': 401 Unauthorized');
+  return failedWith(reading, 'Unauthorized');
 }
 
 /** A one-line fact that supports a decision. */
 export interface Evidence {
   fact: string;
   source: string;
+  /** The user's timeout ended the observation before this could be read. */
+  timedOut?: true;
 }
 
 /** A reading as one line of evidence, or why it could not be read. */
 export function factOf<T>(reading: Reading<T>, what: string, describe: (value: T) => string): Evidence {
   const text = reading.known ? describe(reading.value) : `could not be read (${reading.why})`;
-  return { fact: `${what}: ${text}`, source: reading.source };
+  return evidenceOf(reading, `${what}: ${text}`);
+}
+
+/** A fact that describes this reading, or why it is unknown. */
+export function evidenceOf(reading: Reading<unknown>, fact: string): Evidence {
+  return { fact, source: reading.source, ...(failedWith(reading, 'TimedOut') && { timedOut: true }) };
 }
 
 export function evidenceFrom(source: string, facts: readonly string[]): Evidence[] {
   return facts.map((fact) => ({ fact, source }));
 }
-
-/** Why a reading is unknown if the user's timeout ended the observation. This says nothing about the cluster. */
-export const timedOut = 'the diagnosis timed out';

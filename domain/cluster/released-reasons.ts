@@ -2,7 +2,7 @@ import type { Classification, FailureReason } from './failure-reason.ts';
 
 /**
  * Up to 0.4.0, a failure had only a message. Those messages still arrive from histories, from `cpr gather` archives,
- * and from older workers. Their wording can no longer change, so add nothing here for new code.
+ * from older workers, and from the node scripts of open runs. Their wording can no longer change, so add nothing here for new code.
  */
 const releasedMessages: [FailureReason, RegExp][] = [
   [
@@ -11,9 +11,19 @@ const releasedMessages: [FailureReason, RegExp][] = [
   ],
   ['HostKeyUnknown', /Host key verification failed/],
   ['MachineBlank', /^it was reset or reinstalled$/],
+  ['WrongNodeName', /the machine at this address (?:is named|calls itself) '([^']*)'/],
+  ['OtherPlatform', /this node runs ([\w -]+),/],
+  ['CommandFailed', /^line \d+: /],
+  ['Unauthorized', /: 401 Unauthorized$/],
+  ['ObjectNotFound', /: 404 nodes "[^"]+" not found/],
+  ['NotOnPlatform', /^this platform has none$/],
+  ['TimedOut', /the diagnosis timed out/],
 ];
 
 export function classifyReleased(message: string): Classification {
-  const [reason] = releasedMessages.find(([, pattern]) => pattern.test(message)) ?? [];
-  return reason ? { reason } : {};
+  for (const [reason, pattern] of releasedMessages) {
+    const [matched, found] = pattern.exec(message) ?? [];
+    if (matched !== undefined) return { reason, ...(found !== undefined && { found }) };
+  }
+  return {};
 }

@@ -39,17 +39,26 @@ export interface VoterCount {
   healthy: number;
 }
 
-export function describeQuorumImpact(now: VoterCount, change: 'remove' | 'removed' | 'keep'): string[] {
-  const lines = [`Now: ${describeVoterCount(now)}`];
-  if (change === 'remove') {
-    const after = { voters: now.voters - 1, healthy: now.healthy };
-    lines.push(`After removal: ${describeVoterCount(after)}`);
-    if (toleranceOf(after.voters, after.healthy) === 0)
-      lines.push('Until the new member is promoted, one more failure causes an outage.');
-  } else if (toleranceOf(now.voters, now.healthy) === 0) {
-    lines.push('Until the member recovers, one more failure causes an outage.');
-  }
-  return lines;
+export function describeQuorumImpact(now: VoterCount, change: VoterChange): string[] {
+  return [
+    `Now: ${describeVoterCount(now)}`,
+    ...(change === 'remove' ? [`After removal: ${describeVoterCount(countAfter(now, change))}`] : []),
+    ...describeOutageRisk(now, change),
+  ];
+}
+
+type VoterChange = 'remove' | 'removed' | 'keep';
+
+function countAfter({ voters, healthy }: VoterCount, change: VoterChange): VoterCount {
+  return { voters: change === 'remove' ? voters - 1 : voters, healthy };
+}
+
+/** A warning if no further failure is tolerated after the change. */
+export function describeOutageRisk(now: VoterCount, change: VoterChange): string[] {
+  const { voters, healthy } = countAfter(now, change);
+  if (toleranceOf(voters, healthy) !== 0) return [];
+  const until = change === 'remove' ? 'the new member is promoted' : 'the member recovers';
+  return [`Until ${until}, one more failure causes an outage.`];
 }
 
 function describeVoterCount({ voters, healthy }: VoterCount): string {

@@ -1,6 +1,7 @@
+import { hasTimedOut } from '../cluster/cost.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { components } from '../cluster/programs.ts';
-import { timedOut, unknown, valueOf } from '../cluster/reading.ts';
+import { unknown, valueOf } from '../cluster/reading.ts';
 import { platformOf } from '../platform/index.ts';
 import { seesEtcdMembers } from '../platform/installation.ts';
 import * as evidence from './check-evidence.ts';
@@ -198,7 +199,7 @@ function runCheck(
 
 /** A master that reboots for an update cannot be inspected, which leaves most checks unknown. */
 function isEnough(results: CheckResult[], { cost }: Observation, findings: Finding[]): boolean {
-  if (cost.cutShort === timedOut) return false;
+  if (hasTimedOut(cost)) return false;
   if (findings.some(({ code }) => code === 'MasterUpdating')) return true;
   const doubtful = results.filter(({ check, isExcused }) => check.status === 'unknown' && !isExcused);
   return doubtful.length <= results.length / 4;

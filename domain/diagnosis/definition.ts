@@ -43,6 +43,8 @@ export interface Occurrence {
   evidence: Evidence[];
   /** The failing component's own errors, most relevant first. A finding's evidence includes them. */
   errors?: Evidence[];
+  /** The program that fails, if the definition covers several. */
+  program?: Program;
   /** The setting that explains the failure. */
   misconfiguration?: Misconfiguration;
   /** For a cluster-wide outage: the masters where it failed, and how many of them must recover to end it. */

@@ -3,7 +3,7 @@ import type { EtcdObservation } from '../cluster/etcd/observation.ts';
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { leftoversOn } from '../cluster/kubelet/leftovers.ts';
 import type { Observation } from '../cluster/observation.ts';
-import { type Reading, timedOut, valueOf } from '../cluster/reading.ts';
+import { type Reading, valueOf } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
@@ -64,8 +64,8 @@ function applies(code: FindingCode, { installation }: Observation): boolean {
 }
 
 /** What the user's timeout left unread says nothing about the cluster. */
-function isDueToTimeout({ sentence, evidence }: Occurrence): boolean {
-  return [sentence, ...evidence.map(({ fact }) => fact)].some((text) => text.includes(timedOut));
+function isDueToTimeout({ evidence }: Occurrence): boolean {
+  return evidence.some(({ timedOut }) => timedOut);
 }
 
 const MAX_ERRORS = 8;

@@ -1,7 +1,7 @@
 import { classify, isReached } from '../cluster/kubelet/classification/classify.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import type { Component } from '../cluster/programs.ts';
-import { timedOut, valueOf } from '../cluster/reading.ts';
+import { failedWith, valueOf } from '../cluster/reading.ts';
 import type { ObservedMember } from './definition.ts';
 import type { Finding, FindingCode } from './finding.ts';
 import { dataFaultOf, lacksLeader } from './findings/etcd/members.ts';
@@ -66,7 +66,7 @@ const etcdFaults: FindingCode[] = ['EtcdDiskSlow', 'EtcdSplit', 'EtcdStartedEmpt
 
 function nodeState(master: MasterObservation): PartState {
   const { node, kubelet } = master;
-  if (!kubelet.known && !isReached(master) && !kubelet.why.includes(timedOut)) return 'unreachable';
+  if (!kubelet.known && !isReached(master) && !failedWith(kubelet, 'TimedOut')) return 'unreachable';
   if (!node.known) return 'unknown';
   return node.value.ready === 'True' ? 'healthy' : 'not ready';
 }

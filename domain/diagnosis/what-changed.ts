@@ -1,9 +1,12 @@
 import type { FileChange, HostChanges, MachineFacts, PackageChange } from '../cluster/changes.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
-import { components, type Program } from '../cluster/programs.ts';
+import type { Program } from '../cluster/programs.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { platformOf } from '../platform/index.ts';
 import { findings as definitions, type Finding } from './finding.ts';
+import { etcdClusterFindings } from './findings/etcd/cluster.ts';
+import { etcdMemberFindings } from './findings/etcd/member.ts';
+import { etcdSpaceFindings } from './findings/etcd/space.ts';
 import { faultsIn } from './repairs/faults.ts';
 
 export interface WhatChanged {
@@ -133,12 +136,12 @@ function programsOf(difference: Difference): Program[] {
   return /^(runtime|containerd|cri-|docker|runc|crun)/.test(difference.name) ? ['runtime'] : [];
 }
 
+const etcdFindings = { ...etcdClusterFindings, ...etcdMemberFindings, ...etcdSpaceFindings };
+
 function blames(finding: Finding, program: Program, master: MasterObservation): boolean {
-  const { code, misconfiguration, sentence } = finding;
-  if (misconfiguration) return faultsIn(finding, master).some((fault) => fault.program === program);
-  // A finding that covers several components names the one that failed.
-  const named = components.find((name) =>
-    sentence.replaceAll('-', ' ').includes(name.replace('kube-', '').replace('-', ' ')),
-  );
-  return (definitions[code]?.program ?? named) === program;
+  const { code, misconfiguration } = finding;
+  if (faultsIn(finding, master).some((fault) => fault.program === program)) return true;
+  const failing =
+    finding.program ?? definitions[code]?.program ?? (code in etcdFindings ? 'etcd' : undefined);
+  return !misconfiguration && failing === program;
 }

@@ -1,3 +1,4 @@
+import { wasNotInspected } from '../cluster/cost.ts';
 import { isCause, isCausedBy } from '../diagnosis/causes.ts';
 import type { HealthVerdict } from '../diagnosis/checks.ts';
 import { type Finding, headlineOf } from '../diagnosis/finding.ts';
@@ -115,8 +116,7 @@ export function couldSee({ missing, unreachableNodes }: CheckSummary, { code, no
 function missingIn({ findings, verdict, cost }: CheckResult): CheckSummary['missing'] {
   const has = (wanted: Finding['code']) => findings.some(({ code }) => code === wanted);
   if (has('ClusterUnreachable')) return 'cluster';
-  // A failed observation is reported as ApiUnreachable, at no cost.
-  if (has('ApiUnreachable')) return cost.milliseconds === 0 && findings.length === 1 ? 'worker' : 'api';
+  if (has('ApiUnreachable')) return wasNotInspected({ cost }) && findings.length === 1 ? 'worker' : 'api';
   return verdict === 'inconclusive' ? 'evidence' : undefined;
 }
 

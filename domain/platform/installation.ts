@@ -1,4 +1,4 @@
-import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
+import { classificationOf, type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
 import { type Detection, twoNodesWithFencing } from './detect.ts';
 import { platformOf } from './index.ts';
 import type { MissingPrograms } from './missing-programs.ts';
@@ -85,10 +85,9 @@ export function isRecognized({ node }: InspectedMaster): boolean {
 }
 
 function reportedByScripts(masters: InspectedMaster[]): Detection | undefined {
-  const evidence = masters.flatMap(({ node }) =>
-    !node.known && node.cause === 'WrongPlatform' ? { fact: node.why, source: node.source } : [],
-  );
-  const [, runs] = /this node runs ([\w -]+),/.exec(evidence[0]?.fact ?? '') ?? [];
+  const refused = masters.flatMap(({ node }) => (!node.known && node.cause === 'WrongPlatform' ? node : []));
+  const evidence = refused.map(({ why, source }) => ({ fact: why, source }));
+  const runs = refused[0] && classificationOf(refused[0]).found;
   if (runs === undefined) return undefined;
   const platformName = platformNames.find((name) => name === runs);
   return platformName ? { platformName, evidence } : { runs, evidence };

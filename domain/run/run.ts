@@ -196,6 +196,8 @@ export interface RequiredFollowUp {
   what: string;
   /** `workflow follow-up/prod-eu-1/master-1`. */
   keptBy: string;
+  /** It is another run of the same runbook, and the outcome's advice has the command for it. */
+  isNextRun?: true;
 }
 
 /** Whether an abort would be accepted now, even if it can no longer roll everything back. */

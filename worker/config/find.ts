@@ -39,6 +39,7 @@ export async function findInventoryFile(search: InventorySearch = {}): Promise<s
   if (labs[0] !== undefined) return labs[0];
   throw new InventoryError(
     `no inventory found: neither ${places.join(' nor ')} exists, and no lab is running. Create one with \`cpr setup\`, point to one with --config or CPR_CONFIG, or start a lab with \`cpr lab up\`.`,
+    'NoneFound',
   );
 }
 
@@ -64,7 +65,7 @@ function userInventory(env: NodeJS.ProcessEnv): string {
 
 async function requireFile(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
-  throw new InventoryError(`${file}: there is no such file (set by ${by})`);
+  throw new InventoryError(`${file}: there is no such file (set by ${by})`, 'FileMissing');
 }
 
 /** Lists the inventories of local labs. `lab down` removes them. */

@@ -73,7 +73,8 @@ export async function loadInventory(file: string): Promise<Inventory> {
   // A stream, because the size of a pipe or a device is not known in advance.
   const bytes = await buffer(createReadStream(path, { end: MAX_BYTES })).catch(
     (error: NodeJS.ErrnoException) => {
-      throw new InventoryError(`${file}: cannot be read: ${readFailure(error)}`);
+      const reason = error.code === 'ENOENT' ? 'FileMissing' : undefined;
+      throw new InventoryError(`${file}: cannot be read: ${readFailure(error)}`, reason);
     },
   );
   requireInventorySize(file, bytes);

@@ -118,16 +118,14 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
 /** Two servers would corrupt the database, so a second server fails immediately and reports the first one's PID. */
 function withDatabaseLock(dbFile: string, run: () => Promise<void>): Promise<void> {
   const other = new AbortController();
-  const say = (text: string) => {
-    const holder = /Process (\d+)/.exec(text)?.[1] ?? 'unknown';
+  const onHeld = (pid: number) =>
     other.abort(
       new Error(
-        `A dev server is already running with ${dbFile} (process ${holder}). Use that server, or stop it.`,
+        `A dev server is already running with ${dbFile} (process ${pid}). Use that server, or stop it.`,
       ),
     );
-  };
-  const progress: Progress = { ...silentProgress(), say };
-  return withLock(dbFile, { what: 'the dev server', progress, signal: other.signal }, run);
+  const options = { what: 'the dev server', progress: silentProgress(), signal: other.signal, onHeld };
+  return withLock(dbFile, options, run);
 }
 
 const KEPT_DAYS = 90;

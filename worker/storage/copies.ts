@@ -57,6 +57,9 @@ export async function openCopies(
 /** The copy is not what its record describes. */
 export class CopyFault extends Error {}
 
+/** The key is wrong, or the encrypted file is damaged. */
+class DecryptionFault extends CopyFault {}
+
 /**
  * Yields the files in a copy, chunk by chunk. Throws at the end unless the snapshot matches its record and its trailer,
  * so nothing may be used before then. `onProgress` may throw to stop it.
@@ -101,7 +104,7 @@ async function* decrypt(
   } catch (error) {
     if (error instanceof StorageError || error instanceof CopyFault || (error as Error).name === 'AbortError')
       throw error;
-    throw new CopyFault(`the file cannot be decrypted: ${(error as Error).message}`);
+    throw new DecryptionFault(`the file cannot be decrypted: ${(error as Error).message}`);
   }
 }
 
@@ -140,7 +143,7 @@ export async function checkCopy(
     return { opened: true, faults: [] };
   } catch (error) {
     if (!(error instanceof CopyFault)) throw error;
-    return { opened: !error.message.includes('cannot be decrypted'), faults: [error.message] };
+    return { opened: !(error instanceof DecryptionFault), faults: [error.message] };
   }
 }
 

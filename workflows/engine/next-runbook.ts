@@ -31,9 +31,7 @@ export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending>
         : ending;
     }
     const { name } = next.runbook;
-    // A runbook that repairs one master per run may have given the command for the next one.
-    if (name === runbook && ending.status === 'owed' && ending.handOver?.includes(`cpr recover ${cluster} `))
-      return { ...ending, nextRunbook: name };
+    if (name === runbook && ending.owed?.isNextRun) return { ...ending, nextRunbook: name };
     const advice = `Another fault remains: ${headlineOf(next.finding)}. "cpr recover ${cluster}" starts ${name}.`;
     return { ...advise(advice), nextRunbook: name };
   } catch (error) {

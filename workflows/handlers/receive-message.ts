@@ -47,7 +47,7 @@ type Received<Result> = { answer: Result } | Refused;
 /** Validators must be synchronous: a returned promise, and its refusal, would be ignored. */
 function check<S, A>(message: Message<S, A>, input: unknown): void {
   const validated = message.validate(input);
-  if ('refused' in validated) throw refusal(validated);
+  if ('refused' in validated) throw refusalFailure(validated);
 }
 
 /** Validates again: validators do not run on replay, and another message may have arrived in between. */
@@ -106,14 +106,14 @@ async function processSignedMessage<S, A>(
 }
 
 function orThrow<A>(received: Received<A>): A {
-  if ('refused' in received) throw refusal(received);
+  if ('refused' in received) throw refusalFailure(received);
   return received.answer;
 }
 
 /** Puts the expected input first, because the Web UI shows the message in a small box followed by a stack trace. */
-function refusal({ expected, sentence, refused }: Refused): ApplicationFailure {
-  const hint = expected.startsWith('{') ? `Expected ${expected}` : expected;
-  return ApplicationFailure.nonRetryable(`${hint}\n${sentence}`, refused);
+export function refusalFailure({ expected, sentence, refused, hint }: Refused): ApplicationFailure {
+  const firstLine = hint === 'payload' ? `Expected ${expected}` : expected;
+  return ApplicationFailure.nonRetryable(`${firstLine}\n${sentence}`, refused, { hint });
 }
 
 const maxRefusedMessages = 50;

@@ -1,4 +1,4 @@
-import type { ObservationCost } from '../../../domain/cluster/observation.ts';
+import type { ObservationCost } from '../../../domain/cluster/cost.ts';
 
 export interface BudgetLimits {
   apiCalls: number;

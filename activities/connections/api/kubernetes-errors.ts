@@ -1,22 +1,23 @@
 import { fieldsOf, jsonFields } from '../../../domain/approvals/input.ts';
-import { failure, messageOf } from '../../failure.ts';
+import { classificationOfError, classify, failure, messageOf } from '../../failure.ts';
 
 /** The object is missing or changed since it was read. Callers handle both, so neither escapes an activity. */
 export interface ApiStatusError extends Error {
   status: 404 | 409;
-  /** For 404: the response names the object, so the object is missing rather than its kind. */
-  namesObject?: boolean;
 }
 
 /** Converts an API server error response to an error. */
 export function errorFromStatus(what: string, status: number, text: string): Error {
   const { message } = fieldsIn(text);
   const description = `${what}: ${status} ${typeof message === 'string' ? message : text.slice(0, 200)}`;
-  if (status === 401 || status === 403) return failure('ApiForbidden', description);
+  if (status === 401) return classify(failure('ApiForbidden', description), { reason: 'Unauthorized' });
+  if (status === 403) return failure('ApiForbidden', description);
   if (status === 422 && isPatchConflict(text))
     return Object.assign(new Error(messageOf(description)), { status: 409 });
-  if (status === 404 || status === 409)
-    return Object.assign(new Error(messageOf(description)), { status, namesObject: namesObject(text) });
+  if (status === 404 || status === 409) {
+    const error = Object.assign(new Error(messageOf(description)), { status });
+    return status === 404 && namesObject(text) ? classify(error, { reason: 'ObjectNotFound' }) : error;
+  }
   // Overloaded, shutting down, or etcd has no leader: all are transient.
   if (status === 429 || status >= 500) return failure('ApiUnreachable', description);
   return failure('PreconditionFailed', description);
@@ -28,7 +29,7 @@ export function isNotFound(error: unknown): boolean {
 
 /** True only if the object itself is gone. An unknown kind or a proxy's error page also returns 404. */
 export function isObjectGone(error: unknown): boolean {
-  return isNotFound(error) && (error as ApiStatusError).namesObject === true;
+  return classificationOfError(error).reason === 'ObjectNotFound';
 }
 
 export function isConflict(error: unknown): boolean {

@@ -7,6 +7,7 @@ import { type ClusterConnection, masterOf } from '../cluster.ts';
 import { listMachines } from '../objects/platform-reads.ts';
 import { readNode } from '../objects/reads.ts';
 import type { ClassifiedResult, SshLimits } from './run-ssh.ts';
+import { classifyScriptError, readValues } from './script-result.ts';
 import type { NodeTransport } from './transport.ts';
 
 /** Tracks a master's candidate addresses, and where it was found after an address change. */
@@ -113,9 +114,7 @@ function hasNoResponse({ code, cut }: CommandResult): boolean {
 /** `cpr::expect_node` found a different node name and did nothing: the address now belongs to another machine. */
 function isOtherMachine({ stdout }: CommandResult): boolean {
   const [, encoded = ''] = /^@@cpr-result \S+ \S+ \S+ precondition (\S*)\r?$/m.exec(stdout) ?? [];
-  // An open run may still use the script of an earlier release, with the second wording.
-  const wrongName = /^error=the machine at this address (is named|calls itself) '/;
-  return wrongName.test(Buffer.from(encoded, 'base64').toString('utf8'));
+  return classifyScriptError(readValues(encoded) ?? {}).reason === 'WrongNodeName';
 }
 
 /** Finds other addresses for a master that does not respond at its inventory address. Throws only on abort. */

@@ -1,3 +1,7 @@
+import { type Classification, scriptFailures } from '../../../domain/cluster/failure-reason.ts';
+import { classifyReleased } from '../../../domain/cluster/released-reasons.ts';
+import { redact } from '../../redact.ts';
+
 /** The result of a node script, from the marker lines that node-scripts/lib/prelude.sh writes. */
 export type ScriptResult =
   /** The script never reached a root shell. */
@@ -42,7 +46,13 @@ export function readResult(output: string, marker: Marker): ScriptResult {
   return { state: 'ended', verdict, values };
 }
 
-function readValues(encoded: string): Record<string, string> | undefined {
+/** The reason that a script gave for its error. */
+export function classifyScriptError({ error = '', reason, found }: Record<string, string>): Classification {
+  const known = scriptFailures.find((one) => one === reason);
+  return known ? { reason: known, ...(found && { found: redact(found, 253) }) } : classifyReleased(error);
+}
+
+export function readValues(encoded: string): Record<string, string> | undefined {
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(encoded)) return undefined;
   const text = Buffer.from(encoded, 'base64').toString('utf8');
   if (text !== '' && !text.endsWith('\0')) return undefined;

@@ -7,7 +7,7 @@ import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterNodes, masterOf } from '../cluster.ts';
 import { type ParsedManifests, parseManifests } from './manifests.ts';
 import type { ClassifiedResult, SshLimits } from './run-ssh.ts';
-import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
+import { classifyScriptError, type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';
 import type { NodeScriptCall, NodeTransport } from './transport.ts';
 
@@ -167,15 +167,13 @@ const errorTypes = {
 function refusal(
   verdict: Exclude<ScriptVerdict, 'ok' | 'manifests'>,
   where: string,
-  { error = 'no reason given', unbegun }: Record<string, string>,
+  values: Record<string, string>,
 ): Error {
+  const { error = 'no reason given', unbegun } = values;
+  const classification = classifyScriptError(values);
+  const isDiskFull = classification.reason === 'CommandFailed' && error.includes('No space left on device');
   // Otherwise the cause would come last, after the shell's line number and command.
-  const cause = /^line \d+: .*No space left on device/s.test(error)
-    ? 'a disk is full (see `df -h /var/lib /etc`): '
-    : '';
-  return failure(
-    errorTypes[verdict],
-    where + cause + error,
-    unbegun === 'yes' ? { unbegun: true } : undefined,
-  );
+  const cause = isDiskFull ? 'a disk is full (see `df -h /var/lib /etc`): ' : '';
+  const details = unbegun === 'yes' ? { unbegun: true } : undefined;
+  return classify(failure(errorTypes[verdict], where + cause + error, details), classification);
 }

@@ -211,10 +211,11 @@ function parseBootstrap(values: Values): BootstrapFile {
   };
 }
 
+const CURL_CANNOT_CONNECT = '7';
+
 /** Uses OpenShift's readyz sidecar, or etcd's metrics endpoint if there is no sidecar. */
 function parseEtcd(values: Values): Health {
-  const sidecar = healthOf(values, 'etcd', () => true);
-  if (sidecar.detail !== 'connection refused') return sidecar;
+  if (probeResultOf(values, 'etcd').exit !== CURL_CANNOT_CONNECT) return healthOf(values, 'etcd', () => true);
   return healthOf(values, 'metrics', (body) => /"health"\s*:\s*"true"/.test(body));
 }
 
@@ -227,10 +228,15 @@ function unlessStalled(etcd: Health, apiServer: Health, values: Values): Health 
 }
 
 /** Parses the HTTP status, and curl's exit code if it failed: `200`, `000 exit 7`. */
-function healthOf(values: Values, name: string, isHealthy: (body: string) => boolean): Health {
-  const body = values[`health.${name}.body`] ?? '';
+function probeResultOf(values: Values, name: string): { status: string; exit: string | undefined } {
   const [, status = '', exit] =
     /^(\d{3})(?: exit (\d+))?\s*$/.exec(requireValue(values, `health.${name}.code`)) ?? [];
+  return { status, exit };
+}
+
+function healthOf(values: Values, name: string, isHealthy: (body: string) => boolean): Health {
+  const body = values[`health.${name}.body`] ?? '';
+  const { status, exit } = probeResultOf(values, name);
   if (status === '200' && exit === undefined && isHealthy(body)) return { healthy: true, detail: 'ok' };
   return {
     healthy: false,
@@ -247,7 +253,7 @@ function describeHttpError(status: string, body: string): string {
 }
 
 function describeCurlError(exit = '?'): string {
-  if (exit === '7') return 'connection refused';
+  if (exit === CURL_CANNOT_CONNECT) return 'connection refused';
   return exit === '28' ? 'no response within 3 s' : `curl: exit code ${exit}`;
 }
 

@@ -98,7 +98,10 @@ cpr::expect_node() {
     if [ "${2:-}" = or-renamed ] && node::is_renamed; then
         return 0
     fi
-    [ "$ACTUAL_NODE_NAME" = "$1" ] || cpr::refuse "the machine at this address is named '$ACTUAL_NODE_NAME', not '$1'"
+    if [ "$ACTUAL_NODE_NAME" != "$1" ]; then
+        cpr::abort precondition "the machine at this address is named '$ACTUAL_NODE_NAME', not '$1'" \
+            WrongNodeName "$ACTUAL_NODE_NAME"
+    fi
 }
 
 # Succeeds if only the hostname differs: the machine has the kubelet certificate and the etcd member of NODE, and also

@@ -47,10 +47,14 @@ cpr::finish() {
 cpr::before_failure() { :; }
 
 # Exits with an error instead of the values reported so far.
-# Arguments: failed|precondition|unknown|busy|platform MESSAGE
+# The worker only shows the message. If it must act on the error, give a reason from domain/cluster/failure-reason.ts.
+# Arguments: failed|precondition|unknown|busy|platform MESSAGE [REASON [FOUND]]
 cpr::abort() {
     cpr::before_failure
     printf 'error=%s\0' "$2$FAILURE_SUFFIX" >"$WORK_DIR/values"
+    if [ $# -gt 2 ]; then
+        printf '%s=%s\0' reason "$3" found "${4:-}" >>"$WORK_DIR/values"
+    fi
     if [ -n "$NOTHING_CHANGED" ]; then
         cpr::report unbegun yes
     fi
@@ -75,7 +79,7 @@ cpr::on_error() {
     if [ "$BASH_SUBSHELL" != 0 ]; then
         exit 1
     fi
-    cpr::abort failed "line $1: '$2' failed: $(cpr::last_error "${WORK_DIR:-}/stderr" 2>/dev/null || :)"
+    cpr::abort failed "line $1: '$2' failed: $(cpr::last_error "${WORK_DIR:-}/stderr" 2>/dev/null || :)" CommandFailed
 }
 
 # Sends an error and exits.

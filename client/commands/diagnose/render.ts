@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { timedOut } from '../../../domain/cluster/reading.ts';
+import { hasTimedOut, wasNotInspected } from '../../../domain/cluster/cost.ts';
 import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import type { Check } from '../../../domain/diagnosis/checks.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
@@ -37,7 +37,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     renderChecks(result, view),
     labeled(
       'Partial',
-      result.cost.cutShort === timedOut
+      hasTimedOut(result.cost)
         ? 'The diagnosis timed out. Run it again. If you set --timeout, increase it.'
         : '',
       view.style,
@@ -64,7 +64,7 @@ function inLocalTime(finding: Finding, { now }: View): Finding {
 function renderHeadline(result: DisplayedResult, first: Finding | undefined, style: Style) {
   const { cluster, healthy, cost, mustGather } = result;
   // No worker was available, or the cluster is not in the worker's inventory.
-  if (cost.milliseconds === 0) return style.bold(style.red(`${cluster} could not be inspected`));
+  if (wasNotInspected({ cost })) return style.bold(style.red(`${cluster} could not be inspected`));
   const name = oneLine(mustGather ? basename(cluster) : cluster);
   const summary = oneLine(first ? headlineOf(first) : stateOf(result));
   const line = `${name}: ${summary}`;

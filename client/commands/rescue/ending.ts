@@ -98,14 +98,24 @@ function renderHandOver({ context, cluster, advice, options }: Rescue, { reached
   ].join('\n');
 }
 
+/** The refusals that can mean that the list of masters is incomplete. Their advice is to correct the inventory. */
+const mayLackMaster = new Set<string | undefined>([
+  'EvidenceIncomplete',
+  'MembersNotInInventory',
+  'OtherMasterUnknown',
+  'OtherMemberUnhealthy',
+  'TopologyNotSupported',
+  'UnexpectedMemberCount',
+  'UnknownNode',
+]);
+
 function renderNextStep({ context, advice, runs, state }: Rescue, digest: string | undefined): string {
   const { command, planCommand } = advice;
   if (digest !== undefined)
     return `This plan was not executed. To approve exactly this plan:\n  ${runs.length === 1 ? planCommand : command} --digest ${digest.slice(0, SHORT_DIGEST)}`;
   if (state.record.isRepairing) return wrapKeepingCode(unfinished(advice.resumeCommand));
-  const { handOver = '', sentence = '' } = runs.at(-1)?.state.outcome ?? {};
-  const inventory = /inventory|clusters\.yaml/.test(sentence + handOver)
-    ? 'A rescue has no inventory: name every master on the command line. '
+  const inventory = mayLackMaster.has(runs.at(-1)?.state.outcome?.reason)
+    ? 'A rescue has no inventory: if it has not found a master, name all of them on the command line. '
     : '';
   return labeled('Then', `${inventory}To continue after a manual repair, run:`, styleOf(context), [
     commandAfter(runs, advice),

@@ -1,4 +1,5 @@
-import { known, timedOut } from '../../../domain/cluster/reading.ts';
+import { hasTimedOut } from '../../../domain/cluster/cost.ts';
+import { known } from '../../../domain/cluster/reading.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
@@ -110,7 +111,7 @@ export function chooseRepair(
 }
 
 function diagnosedRepair(diagnosis: HealthCheckResult, named: string | undefined): Repair | undefined {
-  if (isHealthy(diagnosis) || diagnosis.cost.cutShort === timedOut) return undefined;
+  if (isHealthy(diagnosis) || hasTimedOut(diagnosis.cost)) return undefined;
   const choice = chooseRunbook(diagnosis.findings, named);
   if (!choice) return undefined;
   const { runbook, finding, node } = choice;

@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import { wasNotInspected } from '../../../domain/cluster/cost.ts';
 import {
   type HealthCheckResult,
   type HealthyCheck,
@@ -14,7 +15,6 @@ import {
   type MissingWorkers,
 } from '../../gateway.ts';
 import { type ClusterStatus, readRun } from './cluster.ts';
-import { wasNotInspected } from './health.ts';
 
 export interface Fleet {
   clusters: ClusterStatus[];

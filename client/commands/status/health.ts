@@ -1,3 +1,4 @@
+import { wasNotInspected } from '../../../domain/cluster/cost.ts';
 import { isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { apiOutageOf, rankOfOutage } from '../../../domain/diagnosis/outage.ts';
@@ -32,11 +33,6 @@ function withFinalCheck(status: ClusterStatus): ClusterStatus {
   const final = state?.finalCheck;
   if (!final || (look && Date.parse(look.at) > Date.parse(final.at))) return status;
   return { ...status, look: final };
-}
-
-/** No worker was available, or the cluster is not in the worker's inventory. */
-export function wasNotInspected({ cost }: HealthCheckResult): boolean {
-  return cost?.milliseconds === 0;
 }
 
 function healthOf(status: ClusterStatus, now: number): Health {

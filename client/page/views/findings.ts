@@ -1,3 +1,4 @@
+import { wasNotInspected } from '../../../domain/cluster/cost.ts';
 import { isCause, isCausedBy } from '../../../domain/diagnosis/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { Change } from '../../../domain/diagnosis/what-changed.ts';
@@ -6,7 +7,7 @@ import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { describeChange, describeSources } from '../../commands/diagnose/render-changes.ts';
 import { commandFor, distinctErrors, effectsOf, primaryFault } from '../../commands/diagnose/render.ts';
-import { type StatusRow, wasNotInspected } from '../../commands/status/health.ts';
+import type { StatusRow } from '../../commands/status/health.ts';
 import { readManual, type Topic } from '../../manual.ts';
 import { plural } from '../../render/text.ts';
 import { prose } from './health.ts';

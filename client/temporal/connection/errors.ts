@@ -1,3 +1,5 @@
+import type { ApplicationFailure } from '@temporalio/common';
+import { fieldsOf } from '../../../domain/approvals/input.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { TemporalTarget } from '../../gateway.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
@@ -103,22 +105,23 @@ export function isGrpcCode(error: unknown, ...codes: number[]): boolean {
 }
 
 /** The innermost cause: Temporal wraps an activity's error in two others. */
-function innermost(error: unknown): { message: string; type?: string } {
-  const { message, type, cause } = (error ?? {}) as { message?: string; type?: string; cause?: unknown };
+function innermost(error: unknown): { message: string; type?: string; details?: unknown } {
+  const { message, type, details, cause } = (error ?? {}) as Partial<ApplicationFailure>;
   if (cause) return innermost(cause);
-  return { message: message ?? String(error), ...(type ? { type } : {}) };
+  return { message: message ?? String(error), details, ...(type ? { type } : {}) };
 }
 
 function refusedByRun(cause: unknown): CommandFailure {
-  const { message, type } = innermost(cause);
-  return failure('RefusedByRun', { ...refusalText(message), reason: type });
+  const { message, type, details } = innermost(cause);
+  const isForWebUi = Array.isArray(details) && fieldsOf(details[0])?.['hint'] !== undefined;
+  return failure('RefusedByRun', { ...refusalText(message, isForWebUi), reason: type });
 }
 
 /** A run puts a hint before its reason, for the Web UI. Hints on what to paste or how to sign do not apply to `cpr`. */
-function refusalText(message: string): { what: string; next?: string } {
+function refusalText(message: string, isForWebUi: boolean): { what: string; next?: string } {
   const [, hint, what] = /^(.*)\n([^]+)$/.exec(message) ?? [];
   if (hint === undefined || what === undefined) return { what: message };
-  return /^Expected \{|^Run "cpr .* to sign /.test(hint) ? { what } : { what, next: hint };
+  return isForWebUi ? { what } : { what, next: hint };
 }
 
 function runFailed(cause: unknown, { cluster, place, doing }: Attempt): CommandFailure {

@@ -1,5 +1,6 @@
 import type { WithInstallation } from '../../platform/installation.ts';
-import type { ApiEndpoint, ObservationCost } from '../observation.ts';
+import type { ObservationCost } from '../cost.ts';
+import type { ApiEndpoint } from '../observation.ts';
 import type { Remediator } from '../platform-view.ts';
 import type { Reading, Unknown } from '../reading.ts';
 import type { MemberView } from './member.ts';

@@ -73,6 +73,7 @@ export function outageOf(component: Controller, observation: Observation): Occur
   if (!first || (stale ?? shared) === undefined) return undefined;
   return {
     severity: 'critical',
+    program: component,
     sentence: `${shared === undefined ? `${name} has no working leader: ${stale}` : `on ${masters.length === 1 ? first.name : 'every master'}, ${name} ${shared}`}, so ${controllers[component]}`,
     evidence: [
       ...(lease?.known ? [factOf(lease, `Lease ${component}`, describeLease)] : []),

@@ -201,7 +201,7 @@ export function checkBootstrapSecret({ observation: { bootstrapSecret } }: Situa
 export function checkManifests({ target }: Pick<Situation, 'target'>): CheckResult {
   const { kubelet, name } = target;
   if (!kubelet.known) return undefined;
-  const { manifests, orphanPods, runtime, runtimeUnit = 'crio' } = kubelet.value;
+  const { runtime, runtimeUnit = 'crio' } = kubelet.value;
   if (runtime === 'unknown') {
     const fact = `the pods on ${target.name} cannot be listed without jq and crictl`;
     return preflightFailure('EvidenceIncomplete', fact, [{ fact, source: kubelet.source }]);
@@ -211,18 +211,30 @@ export function checkManifests({ target }: Pick<Situation, 'target'>): CheckResu
     const because = `the container runtime on ${name} is unresponsive, so its static pods are unknown; \`sudo systemctl restart ${runtimeUnit}\` restarts it`;
     return preflightFailure('EvidenceIncomplete', because, [{ fact, source: kubelet.source }]);
   }
-  const facts = [
-    ...orphanPods.map((pod) => `${pod.namespace}/${pod.name} is running but has no manifest`),
-    ...manifests
-      .filter(({ writtenSince }) => writtenSince)
-      .map(({ file, podName }) => `${file} was modified after the running ${podName} pod started`),
-  ];
+  const facts = changedPodsOn(target).map(({ fact }) => fact);
   if (facts.length === 0) return undefined;
   return preflightFailure(
     'ManifestChanged',
     `static pods on ${name} differ from their manifests, and a recovered kubelet would stop or replace them immediately`,
     evidenceFrom(kubelet.source, facts),
   );
+}
+
+/** The running static pods that a restarted kubelet would stop or replace. */
+export function changedPodsOn({ kubelet }: MasterObservation): { pod: string; fact: string }[] {
+  const { manifests = [], orphanPods = [] } = valueOf(kubelet) ?? {};
+  return [
+    ...orphanPods.map(({ namespace, name }) => ({
+      pod: name,
+      fact: `${namespace}/${name} is running but has no manifest`,
+    })),
+    ...manifests
+      .filter(({ writtenSince }) => writtenSince)
+      .map(({ file, podName }) => ({
+        pod: podName,
+        fact: `${file} was modified after the running ${podName} pod started`,
+      })),
+  ];
 }
 
 /** A working kubelet starts etcd. On the master that ran `kubeadm init`, that could split the cluster. */

@@ -9,7 +9,7 @@ import { causesIn } from '../../diagnosis/repairs/causes.ts';
 import { faultsIn } from '../../diagnosis/repairs/faults.ts';
 import { type ConfigurationRunbook, runbookFor } from '../../diagnosis/repairs/propose.ts';
 import { sentenceCase } from '../../text.ts';
-import { checkBackupSpace, checkManifests, checkUnlistedVoters } from '../preflight/masters.ts';
+import { changedPodsOn, checkBackupSpace, checkUnlistedVoters } from '../preflight/masters.ts';
 import { checkListedMasters, kubeletConnected, nodeReady } from './conditions.ts';
 import { type Condition, scriptStep, verifyStep } from './definition.ts';
 
@@ -106,11 +106,9 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
       advice:
         'The kubelet would apply that change at once. Undo it, or restart the kubelet yourself if it is intended.',
       check(target, observation) {
-        const failure = checkManifests({ target });
         const restarted = faultsOn(target, observation).flatMap(restartedFor);
         const kept = components.filter((name) => respondsLocally(target, name) && !restarted.includes(name));
-        const facts = failure?.reason === 'ManifestChanged' ? failure.evidence.map(({ fact }) => fact) : [];
-        return facts.find((fact) => kept.some((name) => fact.includes(name))) ?? true;
+        return changedPodsOn(target).find(({ pod }) => kept.some((name) => pod.includes(name)))?.fact ?? true;
       },
     },
   ];

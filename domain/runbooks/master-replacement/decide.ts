@@ -1,5 +1,5 @@
 import { factOf, valueOf } from '../../cluster/reading.ts';
-import { describeQuorumImpact } from '../../cluster/topology.ts';
+import { describeOutageRisk } from '../../cluster/topology.ts';
 import { onPlatform } from '../../platform/index.ts';
 import { remediatorsToPause } from '../../run/remediators/pausing.ts';
 import { pinScripts, planSteps, scriptsOf } from '../../run/step.ts';
@@ -94,9 +94,7 @@ function buildPlan(
     because: `${node} no longer runs a control plane, and ${member ? 'its etcd member is still listed' : 'has no etcd member'}.`,
     steps,
     proof: steps.filter(({ id }) => id.startsWith('verify')).map(({ proof }) => proof),
-    residualRisk: describeQuorumImpact(count, isVoter ? 'remove' : 'removed').filter((line) =>
-      line.startsWith('Until '),
-    ),
+    residualRisk: describeOutageRisk(count, isVoter ? 'remove' : 'removed'),
     pins,
   };
 }

@@ -40,7 +40,7 @@ function achieved({ cluster, target, pins: { remaining, summary } }: Replacement
   return {
     sentence,
     serving: true,
-    owed: { what: `A replacement for ${listOf(remaining)}`, keptBy: 'the health check' },
+    owed: { what: `A replacement for ${listOf(remaining)}`, keptBy: 'the health check', isNextRun: true },
     handOver: `Replace ${next} next: \`${replaceCommand(cluster, next)}\`. ${summary.afterwards}`,
   };
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { observeControlPlane } from '../../../activities/cluster/observe-control-plane.ts';
-import { known, type Reading, timedOut } from '../../../domain/cluster/reading.ts';
+import { known, type Reading } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { apiToken, fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
@@ -155,7 +155,10 @@ describe('a brief observation', () => {
     });
     const cluster = clusterWith('master-0', api.kubeconfig);
     const seen = await observeControlPlane(cluster, transport, t.signal, { briefIfWell: true, withinMs: 1 });
-    assert.equal(seen.cost.cutShort, timedOut);
+    assert.partialDeepStrictEqual(seen, {
+      cost: { timedOut: true },
+      masters: [{ kubelet: { reason: 'TimedOut' } }],
+    });
     assert.deepEqual(diagnose(seen, nothingOpen), []);
   });
 

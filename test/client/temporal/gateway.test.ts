@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { WorkflowUpdateFailedError } from '@temporalio/client';
 import { CommandFailure, failureFrom } from '../../../client/failure.ts';
 import { translate } from '../../../client/temporal/connection/errors.ts';
 import { howToSign } from '../../../domain/approvals/statement-checks.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { refusalFailure } from '../../../workflows/handlers/receive-message.ts';
 import { fakeTemporal } from '../support/fake-temporal.ts';
 import { run } from '../support/runs.ts';
 import { named } from '../support/temporal.ts';
@@ -16,9 +18,10 @@ const request: RecoveryRequest = {
 };
 const response = { gate: 'plan-1', nonce: 'n', decision: 'approve', by: 'anna', reason: 'read it' } as const;
 
-function refusalText(message: string) {
+function refusalText(refusal: Omit<Parameters<typeof refusalFailure>[0], 'refused'>) {
   const attempt = { place: { address: '', namespace: '' }, cluster: 'lab', doing: '' };
-  const { what, next } = failureFrom(translate(updateFailed(message, 'Any'), attempt)).text;
+  const error = new WorkflowUpdateFailedError('failed', refusalFailure({ refused: 'Any', ...refusal }));
+  const { what, next } = failureFrom(translate(error, attempt)).text;
   return [what, next];
 }
 
@@ -165,12 +168,15 @@ describe('the Temporal gateway', () => {
       plan: '',
       nonce: '',
     } as const;
-    assert.deepEqual(refusalText(`${howToSign(subject)}\nAlready approved.`), [
-      'Already approved.',
+    assert.deepEqual(
+      refusalText({ expected: howToSign(subject), hint: 'signing', sentence: 'Already approved.' }),
+      ['Already approved.', undefined],
+    );
+    assert.deepEqual(refusalText({ expected: '{"gate":"plan-1"}', hint: 'payload', sentence: 'Too long.' }), [
+      'Too long.',
       undefined,
     ]);
-    assert.deepEqual(refusalText('Expected {"gate":"plan-1"}\nToo long.'), ['Too long.', undefined]);
-    assert.deepEqual(refusalText('Abort it instead.\nIt has started.'), [
+    assert.deepEqual(refusalText({ expected: 'Abort it instead.', sentence: 'It has started.' }), [
       'It has started.',
       'Abort it instead.',
     ]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
-import { known, timedOut, unknown } from '../../../domain/cluster/reading.ts';
+import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { verdictOf } from '../../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
@@ -75,7 +75,7 @@ test('a check neither passes nor fails while a rollout restarts its component', 
 });
 
 function timeOut(observation: Observation): void {
-  const late = unknown(timedOut, 'ssh');
+  const late = unknown('too late', 'ssh', undefined, { reason: 'TimedOut' });
   Object.assign(masterOf(observation, 'master-2'), {
     kubelet: late,
     etcd: late,
@@ -83,7 +83,7 @@ function timeOut(observation: Observation): void {
     host: late,
     programs: late,
   });
-  observation.cost.cutShort = timedOut;
+  observation.cost.timedOut = true;
 }
 
 test('a timeout is inconclusive, and does not blame the master that had not responded yet', () => {
@@ -188,4 +188,23 @@ test('a failed connection to a custom port is attributed to the API server', () 
     ];
   });
   assert.match(findings[0]?.sentence ?? '', /port 443 \(API server\)/);
+});
+
+/** The paths of all readings in an observation. */
+function readingsIn(value: unknown, path: string[] = []): string[][] {
+  if (typeof value !== 'object' || value === null) return [];
+  if ('known' in value) return [path];
+  return Object.entries(value).flatMap(([key, child]) => readingsIn(child, [...path, key]));
+}
+
+test('no finding is about a reading that timed out, whichever it is', () => {
+  const paths = readingsIn(forDiagnosis(healthyObservation()));
+  assert.ok(paths.length > 30);
+  for (const path of paths) {
+    const { findings } = evaluate((observation) => {
+      const parent = path.slice(0, -1).reduce((value: object, key) => Reflect.get(value, key), observation);
+      Reflect.set(parent, path.at(-1)!, unknown('too late', 'ssh', undefined, { reason: 'TimedOut' }));
+    });
+    assert.doesNotMatch(JSON.stringify(findings), /too late/, path.join('.'));
+  }
 });

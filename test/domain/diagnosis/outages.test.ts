@@ -45,7 +45,7 @@ const moved: Change = (on) => {
 const newKey: Change = (on) =>
   unreachableBySsh(on.observation, on.master.name, 'Host key verification failed.');
 const renamed: Change = ({ master }) =>
-  (master.kubelet = unknown("the machine at this address is named 'a', not 'b'", '', 'PreconditionFailed'));
+  (master.kubelet = unknown('it is a', '', 'PreconditionFailed', { reason: 'WrongNodeName', found: 'a' }));
 /** Every component works, in a pod with the new name. Only the pods from before the reboot are listed. */
 const rebootedAsAnother: Change = (on) => {
   on.config.nodeName = `${on.master.name}.example.test`;

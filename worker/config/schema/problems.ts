@@ -16,6 +16,13 @@ export interface Problem {
 
 export class InventoryError extends Error {
   override name = 'InventoryError';
+  /** Set if there is no inventory: the search found none, or the file that was named does not exist. */
+  readonly reason: 'NoneFound' | 'FileMissing' | undefined;
+
+  constructor(message: string, reason?: InventoryError['reason']) {
+    super(message);
+    this.reason = reason;
+  }
 }
 
 /** A mistake that is repeated in every cluster of a fleet would otherwise scroll the first ones off the screen. */

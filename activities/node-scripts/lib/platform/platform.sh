@@ -192,6 +192,7 @@ platform::remember_pod_revisions() { "$PLATFORM::remember_pod_revisions" "$@"; }
 # Sets INSTALLED_PLATFORM, and ends the script if it is not PLATFORM.
 # Another platform keeps other files under the same names: /etc/kubernetes/kubelet.conf is a kubeconfig on only one.
 cpr::expect_platform() {
+    local problem
     if [ -e "$ROOT/etc/kubernetes/static-pod-resources/etcd-certs/configmaps/external-etcd-pod/pod.yaml" ]; then
         INSTALLED_PLATFORM='two-node OpenShift with fencing'
     elif [ -d "$ROOT/etc/kubernetes/static-pod-resources" ] || [ -d "$ROOT/etc/machine-config-daemon" ]; then
@@ -208,10 +209,11 @@ cpr::expect_platform() {
         INSTALLED_PLATFORM=MicroK8s
     fi
     case $INSTALLED_PLATFORM in
-    '' | "$PLATFORM") ;;
-    openshift | kubeadm) cpr::abort platform "this node runs $INSTALLED_PLATFORM, but the inventory says $PLATFORM" ;;
-    *) cpr::abort platform "this node runs $INSTALLED_PLATFORM, which cpr does not support" ;;
+    '' | "$PLATFORM") return 0 ;;
+    openshift | kubeadm) problem="but the inventory says $PLATFORM" ;;
+    *) problem='which cpr does not support' ;;
     esac
+    cpr::abort platform "this node runs $INSTALLED_PLATFORM, $problem" OtherPlatform "$INSTALLED_PLATFORM"
 }
 
 cpr::expect_platform

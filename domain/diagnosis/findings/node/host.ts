@@ -269,7 +269,7 @@ function reportedSkew(observation: Observation): Occurrence | undefined {
   if (drifts.length + alerts.length === 0) return undefined;
   const isNamed = ({ name, member }: MasterObservation) =>
     drifts.length === 0
-      ? alerts.some(({ fact }) => fact.endsWith(` ${name}`))
+      ? alertFacts(observation, (alert) => clockAlerts.test(alert.name) && alert.target === name).length > 0
       : drifts.some(({ error }) =>
           error.message.includes(`remote-peer-id ${valueOf(member?.self)?.memberId}`),
         );

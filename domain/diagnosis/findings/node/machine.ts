@@ -1,6 +1,12 @@
 import { hostKeyFailures } from '../../../cluster/failure-reason.ts';
 import type { MasterObservation } from '../../../cluster/observation.ts';
-import { type Evidence, evidenceFrom, failedWith, valueOf } from '../../../cluster/reading.ts';
+import {
+  classificationOf,
+  type Evidence,
+  evidenceFrom,
+  failedWith,
+  valueOf,
+} from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { adviceOnLoss, isReset } from '../../configuration/machine.ts';
 import { configurationOf } from '../../configuration/units.ts';
@@ -69,8 +75,8 @@ export const machineFindings = {
     find: onEachMaster(({ master }) => {
       const { name, address, kubelet } = master;
       if (kubelet.known) return renamed(master);
-      const [, actual] = /the machine at this address is named '([^']*)'/.exec(kubelet.why) ?? [];
-      if (actual === undefined) return undefined;
+      const { reason, found: actual } = classificationOf(kubelet);
+      if (reason !== 'WrongNodeName' || actual === undefined) return undefined;
       return {
         severity: severityOf(master),
         sentence: `the machine at ${address} is named ${actual}, not ${name}. A kubelet that starts under another name cannot use the certificate or the Node of ${name}`,

@@ -3,7 +3,7 @@ import { isMachineStale } from '../../../cluster/etcd/operator/machines.ts';
 import { parseNotReadyNodes } from '../../../cluster/kubelet/classification/from-must-gather.ts';
 import { missingMirrorPods } from '../../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
-import { existing, factOf, valueOf } from '../../../cluster/reading.ts';
+import { existing, factOf, failedWith, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { explainCutOff } from '../../configuration/endpoint.ts';
 import {
@@ -156,8 +156,8 @@ function isCutOff(observed: ObservedMaster): boolean {
   return loggedBy(master, 'kubelet', ({ message }) => isAboutConnection(message)).length > 0;
 }
 
-function isDeleted({ name, node, kubelet }: MasterObservation): boolean {
-  return kubelet.known && !node.known && node.why.includes(`404 nodes "${name}" not found`);
+function isDeleted({ node, kubelet }: MasterObservation): boolean {
+  return kubelet.known && failedWith(node, 'ObjectNotFound');
 }
 
 /** An unreadable Node must not pass as Ready. An API outage is a separate finding; a must-gather may omit Nodes. */

@@ -127,6 +127,7 @@ function failingPod(
   return {
     severity: hasOwnCrash(failed) ? 'warning' : startupSeverity(context),
     node: master.name,
+    program: component,
     headline: `${where} is ${isStarting ? 'starting' : 'failing'}`,
     sentence: `${where} ${fault}`,
     evidence: evidenceFrom(master.programs?.source ?? '', [`${where} ${fault}`]),
@@ -173,6 +174,7 @@ function loggingErrors(
   return {
     severity: logged.some(({ error }) => errorClassOf(error) === 'storage') ? 'critical' : 'warning',
     ...(nodes.length === 1 && { node: nodes[0]! }),
+    program,
     headline: `${programNames[program]} keeps logging errors`,
     sentence: `${programNames[program]} on ${listOf(nodes)} is running, but keeps logging errors that stop it from doing its job`,
     evidence: errors.slice(1),

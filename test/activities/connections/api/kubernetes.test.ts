@@ -6,7 +6,7 @@ import { connectKubernetes, type Kubernetes } from '../../../../activities/conne
 import { listClientCsrs } from '../../../../activities/connections/objects/reads.ts';
 import { isFailure } from '../../../../activities/failure.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
-import { fails } from '../../support/failures.ts';
+import { classifiedAs, fails } from '../../support/failures.ts';
 import { apiToken, fakeApi, type FakeApi, type FakeResponse, refused } from '../../support/fakes/api.ts';
 
 async function connect(t: TestContext, { kubeconfig }: FakeApi, timeoutMs = 2000): Promise<Kubernetes> {
@@ -67,6 +67,19 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     const api = await connect(t, fake);
     await assert.rejects(api.get('/x'), isNotFound);
     await assert.rejects(api.put('/x', {}), isConflict);
+  });
+
+  it('gives a reason for a rejected credential and for a missing object, whatever the message', async (t) => {
+    const missing = { kind: 'Status', reason: 'NotFound', message: 'gone', details: { name: 'x' } };
+    for (const [answer, expected] of [
+      [refused(401, 'token expired'), { reason: 'Unauthorized' }],
+      [refused(403, 'forbidden'), {}],
+      [{ status: 404, body: missing }, { reason: 'ObjectNotFound' }],
+      [{ status: 404, body: { ...missing, details: {} } }, {}],
+    ] as const) {
+      const api = await connect(t, await fakeApi(t, () => answer));
+      await assert.rejects(api.get('/api/v1/nodes/x'), classifiedAs(expected));
+    }
   });
 
   it('retries a read once after a dropped connection, but never a write', async (t) => {

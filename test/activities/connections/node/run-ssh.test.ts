@@ -113,20 +113,20 @@ it('a master is not silent if another of its addresses responds', async () => {
   });
 });
 
-describe('the real ssh shows that an address responds if its server', { concurrency: true }, () => {
-  async function reasonAt(t: TestContext, accept: (socket: Socket) => void) {
-    const server = createServer((socket) => {
-      socket.on('error', () => {});
-      t.after(() => socket.destroy());
-      accept(socket);
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    t.after(() => void server.close());
-    const options = sshOptions({ Port: String((server.address() as AddressInfo).port), ConnectTimeout: '1' });
-    const argv = ['ssh', '-F', '/dev/null', ...options, '--', '127.0.0.1', 'id'];
-    return (await runSsh(argv, '', { timeoutMs: 60_000, stdoutBytes: 1000, needsReason: true })).reason;
-  }
+async function reasonAt(t: TestContext, accept: (socket: Socket) => void) {
+  const server = createServer((socket) => {
+    socket.on('error', () => {});
+    t.after(() => socket.destroy());
+    accept(socket);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void server.close());
+  const options = sshOptions({ Port: String((server.address() as AddressInfo).port), ConnectTimeout: '1' });
+  const argv = ['ssh', '-F', '/dev/null', ...options, '--', '127.0.0.1', 'id'];
+  return (await runSsh(argv, '', { timeoutMs: 60_000, stdoutBytes: 1000, needsReason: true })).reason;
+}
 
+describe('the real ssh shows that an address responds if its server', { concurrency: true }, () => {
   const servers: Record<string, (socket: Socket) => void> = {
     hangs: () => {},
     'closes the connection': (socket) => socket.resume().end(),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { failure } from '../../../../client/failure.ts';
 import type { Gateway } from '../../../../client/gateway.ts';
-import { known, timedOut } from '../../../../domain/cluster/reading.ts';
+import { known } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import type { Finding, FindingCode } from '../../../../domain/diagnosis/finding.ts';
 import type { RunbookName } from '../../../../domain/run/plan.ts';
@@ -106,7 +106,7 @@ describe('cpr recover starts', () => {
       async () => ({ ...healthCheck([unreachable]), cost: { apiCalls: 0, bytes: 0, milliseconds: 0 } }),
       async () => ({
         ...healthCheck([]),
-        cost: { apiCalls: 3, bytes: 9, milliseconds: 9, cutShort: timedOut },
+        cost: { apiCalls: 3, bytes: 9, milliseconds: 9, timedOut: true as const },
       }),
     ];
     for (const failing of failures) {
