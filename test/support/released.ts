@@ -4,7 +4,7 @@ import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import { mustRun, run } from '../../lib/process.ts';
 
 /** The commits that the upgrade tests start from, oldest first, by the name of their node scripts and histories. */
-const commits = { a11d06fd: 'a11d06fd', '0.3.0': '73ac30e7' };
+const commits = { a11d06fd: 'a11d06fd', '0.3.0': '73ac30e7', '0.4.0': 'ee89aab7' };
 
 type Release = keyof typeof commits;
 export const releases = Object.keys(commits) as Release[];
@@ -42,13 +42,4 @@ export function releasedHashes(release: string): Record<string, string> {
 }
 
 /** The workflow types that no release has yet. */
-export const unreleasedTypes = new Set([
-  'AddressChange',
-  'ConfigurationRepair',
-  'ConfigurationRollback',
-  'ControlPlaneRebuild',
-  'default',
-  'ListRunbooks',
-  'MasterReplacement',
-  'ReplacedMasterGuard',
-]);
+export const unreleasedTypes = new Set<string>();

@@ -11,14 +11,14 @@ import { PLAIN_VALUES } from '../../../scripts/chart/plain-manifests.ts';
 import { buildWorkerImage } from '../../../scripts/image/build.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
 import type { KubeletAuthRecovery } from '../../../workflows/runbooks/kubelet-auth-recovery.ts';
-import { lastRelease, noRelease, releasedFile } from '../../support/released.ts';
+import { noRelease, releasedFile } from '../../support/released.ts';
 import { untilState } from '../../temporal/support/recoveries.ts';
 import { type OwnLab, ownLab } from '../support/own-lab.ts';
 import { importImage } from '../support/worker-pod.ts';
 import { admitWorkloads, type Namespace, NODE, onNode } from './support/namespace.ts';
 import { PRACTICE, prepareSite } from './support/site.ts';
 
-const withoutRelease = await noRelease(lastRelease);
+const withoutRelease = await noRelease('0.3.0');
 
 describe('On a kubeadm cluster, in a restricted namespace', { skip: withoutHelm }, () => {
   let own: OwnLab;
@@ -141,7 +141,7 @@ describe('On a kubeadm cluster, in a restricted namespace', { skip: withoutHelm 
       const name = `cpr-${component}` as const;
       await namespace.create('Secret', name, { stringData: { ...site.secrets[name], ...profile } });
       const current = await readFile(join(CHART, `../worker/${component}.yaml`), 'utf8');
-      const released = await releasedFile(lastRelease, `deploy/worker/${component}.yaml`);
+      const released = await releasedFile('0.3.0', `deploy/worker/${component}.yaml`);
       // The lab has only the current image.
       await namespace.apply(released.replace(/image: .*/, String(/image: .*/.exec(current))));
       await namespace.apply(current);

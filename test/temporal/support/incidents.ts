@@ -19,6 +19,7 @@ import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../s
 import { afterLongShutdown } from '../../support/certificates.ts';
 import { afterOutage } from '../../support/etcd/quorum.ts';
 import { clusterWithWorkers } from '../../support/kubelet/stalls.ts';
+import { recordHistory } from './record-history.ts';
 
 export interface Incident {
   cluster: (name: string) => TestCluster;
@@ -68,8 +69,11 @@ export const incidents: Record<string, Record<string, Incident>> = {
     'another address': {
       cluster: withFault('master-reinstalled'),
       request: { node: 'master-1', replace: { with: '10.78.0.24' } },
-      afterwards: ({ name }, { pins }, client) =>
-        client.workflow.getHandle(`replaced/${name}/${pins.runId}`).result(),
+      async afterwards({ name }, { pins }, client) {
+        const guard = client.workflow.getHandle(`replaced/${name}/${pins.runId}`);
+        await guard.result();
+        await recordHistory(guard, 'replaced-master-guard');
+      },
     },
     'dead OpenShift master': { cluster: withFault('node-off'), request: { node: 'master-1', replace: {} } },
     'failed join': { cluster: withFault('master-reinstalled'), abortAt: 'joinMaster' },

@@ -81,7 +81,7 @@ const retryingInterceptor: WorkflowClientInterceptor = {
 let installed = false;
 
 /** The SDK would otherwise log every failure that the tests cause on purpose. */
-function installQuietRuntime(): void {
+export function installQuietRuntime(): void {
   if (installed) return;
   installed = true;
   const filter = { core: 'ERROR', other: 'ERROR' } as const;

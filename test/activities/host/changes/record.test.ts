@@ -4,6 +4,7 @@ import { uptime } from 'node:os';
 import { describe, it, type TestContext } from 'node:test';
 import { withOtherMaster } from '../../../../activities/host/changes/other-master.ts';
 import { known, valueOf } from '../../../../domain/cluster/reading.ts';
+import { storingReleases, unpackStored } from '../../../support/stored.ts';
 import {
   apiManifest,
   kubeletConfig,
@@ -219,3 +220,22 @@ describe('the last known good configuration', { concurrency: 2 }, () => {
     assert.deepEqual([config?.diff, config?.baseline?.node], [['-maxPods: 110', '+maxPods: 5'], 'master-1']);
   });
 });
+
+// A copy counts only if it has the owner that was recorded.
+const unlessRoot = process.getuid?.() !== 0 && 'Only root can unpack a configuration record.';
+
+for (const release of storingReleases)
+  it(
+    `the record that release ${release} wrote is the baseline of a diagnosis`,
+    { skip: unlessRoot },
+    async (t) => {
+      const node = await recordedMaster(t);
+      await unpackStored(release, 'master', node.root);
+      const { record, files } = await node.diagnose();
+      assert.partialDeepStrictEqual(record, { state: 'present' });
+      const { baseline, diff } = files.find(({ path }) => path === `/${kubeletConfig}`)!;
+      assert.equal(baseline?.origin, 'record');
+      assert.match(node.read(baseline.copy!), /kind: KubeletConfiguration/);
+      assert.ok(diff?.includes('+maxPods: 110'));
+    },
+  );

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { resourcesName, sha256, snapshotName } from '../../../support/backups/backups.ts';
+import { decryptBackupFile, readBackup } from '../../../../worker/storage/copies.ts';
+import { identitiesIn } from '../../../../worker/storage/identities.ts';
+import { sha256 } from '../../../support/backups/backups.ts';
 import { cpr } from '../../support/console.ts';
 
-/** Each release stored one synthetic backup here, with its own code. The files never change. */
+/** Each release stored one backup here, with its own code: of a lab that no longer exists or, for 0.3.0, a synthetic one. The files never change. */
 const backups = join(import.meta.dirname, '../../../backups');
 
 for (const release of readdirSync(backups)) {
@@ -33,10 +35,25 @@ for (const release of readdirSync(backups)) {
     it('unpacks to its snapshot and the files of the control plane', async (t) => {
       const parent = mkdtempSync(join(tmpdir(), 'cpr-released-backup-'));
       t.after(() => rmSync(parent, { recursive: true }));
-      const read = (name: string) => readFileSync(join(parent, 'backup', name));
+      const read = (pattern: string) => readFileSync(globSync(join(parent, 'backup', pattern))[0]!);
       await snapshots(`decrypt lab ${identity} --unpack ${join(parent, 'backup')}`);
-      assert.equal(sha256(read(snapshotName)), record.sha256);
-      assert.match(gunzipSync(read(resourcesName)).toString(), /manifests\/etcd\.yaml.*kind: Pod/s);
+      assert.equal(sha256(read('snapshot_*.db')), record.sha256);
+      assert.match(
+        gunzipSync(read('static_kuberesources_*.tar.gz')).toString(),
+        /manifests\/etcd\.yaml.*kind: Pod/s,
+      );
+    });
+
+    if (release === '0.3.0') return;
+
+    it('has what a rebuild needs', async () => {
+      const [file = ''] = globSync(join(directory, '*.age'));
+      const identities = identitiesIn(readFileSync(join(directory, 'identity.txt')), 'identity.txt');
+      const { contents } = await readBackup(
+        basename(file),
+        decryptBackupFile(file, identities, () => {}),
+      );
+      assert.partialDeepStrictEqual(contents, { node: record.node, members: [{ name: record.node }] });
     });
   });
 }

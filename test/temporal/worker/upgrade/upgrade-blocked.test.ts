@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runbooks } from '../../../../domain/runbooks/index.ts';
 import { simulate, type Simulator } from '../../../simulator/simulator.ts';
-import { checkOutRelease, noRelease, releases, unreleasedTypes } from '../../../support/released.ts';
+import {
+  checkOutRelease,
+  lastRelease,
+  noRelease,
+  releases,
+  unreleasedTypes,
+} from '../../../support/released.ts';
 import { resolveStep, sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';
 import { incidents } from '../../support/incidents.ts';
 import {
@@ -34,10 +40,22 @@ const onKubeadm = [
   ['ControlPlaneCertificates', 'before expiry', 'restartControlPlane', 'retry'],
   ['EtcdRecovery', 'corrupt data on kubeadm', 'addMember', 'retry'],
 ] as const;
+const onBrokenMachines = [
+  ['ConfigurationRepair', 'swap', 'verifyRepair', 'retry'],
+  ['ConfigurationRollback', 'edited file', 'verifyRepair', 'abort'],
+  ['AddressChange', 'one of three', 'verifyRepair', 'retry'],
+  ['MasterReplacement', 'failed join', 'joinMaster', 'abort'],
+  ['ControlPlaneRebuild', 'total loss', 'renewRestoredCertificates', 'retry'],
+] as const;
+const casesOf = {
+  a11d06fd: onOpenShift,
+  '0.3.0': [...onOpenShift, ...onKubeadm],
+  '0.4.0': [...onOpenShift, ...onKubeadm, ...onBrokenMachines],
+};
 
 for (const released of releases)
   describe(`A run that was blocked on release ${released}`, { skip: await noRelease(released) }, () => {
-    const cases = released === 'a11d06fd' ? onOpenShift : [...onOpenShift, ...onKubeadm];
+    const cases = casesOf[released];
     const names = cases.flatMap((_, index) => [`released-${index}`, `upgraded-${index}`]);
     let temporal: TestTemporal;
     let directory: string;
@@ -107,6 +125,6 @@ for (const released of releases)
   });
 
 it('every released runbook is tested', () => {
-  const covered = new Set([...onOpenShift, ...onKubeadm].map(([runbook]) => runbook));
+  const covered = new Set(casesOf[lastRelease].map(([runbook]) => runbook));
   assert.deepEqual(covered, new Set(runbooks.map(({ name }) => name)).difference(unreleasedTypes));
 });
