@@ -3,38 +3,36 @@ import { describe, it, type TestContext } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { openRescueLab } from './support/rescue-lab.ts';
 
-// master-0 is cut off from the other two, which have quorum. Only SSH can show that they are still on.
+// The other two masters have quorum, but neither master-0 nor the API endpoint reaches them. Only SSH can show that they are still on.
 const { lab, sh, host, admin } = await openRescueLab('kubeadm', { masters: 3, worker: true });
 const others = ['master-1', 'master-2'];
-const ada = await admin();
-ada.trustHostKeys(lab.workers);
-for (const node of others) await sh(node, `iptables -I INPUT -s ${lab.address('master-0')} -j DROP`);
-
 const jumpHost = host('worker-0');
-await ada.sh(
-  `printf 'Host * !${lab.address('worker-0')}\\nProxyCommand ssh -W %%h:%%p ${jumpHost}\\n' >proxy`,
-);
 const routes = { directly: '', 'through a jump host': `-J ${jumpHost}` };
 
-/** Each changes the SSH port of a master, and has the command that undoes it. */
-const withRule = (action: string) =>
-  ['-I', '-D'].map(
-    (verb) => `iptables ${verb} INPUT -p tcp --dport 22 ! -s ${lab.address('master-0')} -j ${action}`,
-  );
-const silent = withRule('DROP');
+/** A fault is a command, and the command that undoes it. */
+const withRule = (rule: string) => ['-I', '-D'].map((verb) => `iptables ${verb} INPUT ${rule}`);
+const partition = [
+  withRule(`-s ${lab.address('master-0')} -j DROP`),
+  withRule('! -i lo -p tcp --dport 6443 -j DROP'),
+];
+const sshFromOutside = `-p tcp --dport 22 ! -s ${lab.address('master-0')}`;
+const silent = withRule(`${sshFromOutside} -j DROP`);
 const responding = {
-  'refuses connections': withRule('REJECT --reject-with tcp-reset'),
+  'refuses connections': withRule(`${sshFromOutside} -j REJECT --reject-with tcp-reset`),
   hangs: ['STOP', 'CONT'].map((signal) => `systemctl kill --kill-whom=main --signal=${signal} ssh`),
 };
 
 async function dryRun(t: TestContext, flags: string, faults: string[][]) {
-  for (const [index, node] of others.entries()) {
-    const [apply = '', undo = ''] = faults[index]!;
-    await sh(node, apply);
-    t.after(() => sh(node, undo));
-  }
+  for (const [index, node] of others.entries())
+    for (const [apply = '', undo = ''] of [...partition, faults[index]!]) {
+      await sh(node, apply);
+      t.after(() => sh(node, undo));
+    }
+  const ada = await admin();
+  ada.trustHostKeys(lab.workers);
+  await ada.sh(`printf 'ProxyCommand ssh -F none -W %%h:%%p ${jumpHost}\\n' >proxy`);
   const { code, stdout, text } = await ada.sh(
-    `cpr rescue ${host()} ${flags} --runbook EtcdQuorumRestore --off ${others.join()} --confirmation-wait 5s --dry-run -o json`,
+    `cpr rescue ${host()} ${flags} --runbook EtcdQuorumRestore --off ${others.join()} --confirmation-wait 10s --dry-run -o json`,
   );
   assert.ok(stdout, text);
   const { runs, digest } = JSON.parse(stdout);
