@@ -4,7 +4,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { sshArguments } from '../../activities/connections/node/ssh-transport.ts';
-import { failure } from '../../activities/failure.ts';
+import { classify, failure } from '../../activities/failure.ts';
 import { withNode } from '../../activities/worker-access.ts';
 import { fails } from './support/failures.ts';
 import { fakeApi } from './support/fakes/api.ts';
@@ -36,7 +36,7 @@ async function runOnNode(
   t: Parameters<typeof fakeApi>[0],
   name: string,
   object: object | undefined,
-  { change = {}, error }: { change?: Partial<ClusterConnection>; error?: string } = {},
+  { change = {}, error }: { change?: Partial<ClusterConnection>; error?: Error } = {},
 ) {
   const api = await fakeApi(t, () =>
     object
@@ -52,7 +52,7 @@ async function runOnNode(
         const { address } = of.masters[call.node]!;
         const ssh = sshArguments(of, { name: call.node, address }, 'socket', { command: 'true' });
         ran.push({ masters: of.masters, node: call.node, approved: call.approved, ssh });
-        return error === undefined ? Promise.resolve({}) : Promise.reject(failure('NodeUnreachable', error));
+        return error === undefined ? Promise.resolve({}) : Promise.reject(error);
       }),
   };
   const scripts = { 'observe-kubelet.sh': 'a'.repeat(64) };
@@ -107,7 +107,9 @@ describe('withNode', () => {
   });
 
   it('reports an unknown host key as unreachable, and explains how to add the key', async (t) => {
-    const error = 'worker-1 is unreachable via ssh: exit code 255: Host key verification failed.';
+    const error = classify(failure('NodeUnreachable', 'worker-1 is unreachable'), {
+      reason: 'HostKeyUnknown',
+    });
     const expected = fails(
       'NodeUnreachable',
       /`ssh-keyscan -t ed25519 10\.0\.0\.31`, compare it .* add it to known_hosts/,
