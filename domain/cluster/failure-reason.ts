@@ -1,6 +1,6 @@
 /** Why SSH did not start a command. */
 export type SshFailure =
-  /** The connection attempt timed out, or there is no route. No other reason is possible for a machine that is off. */
+  /** The connection attempt timed out, or there is no route. Only this is evidence that a machine is off. */
   | 'NoResponse'
   /** The address responded, and the connection was then refused, closed or lost. */
   | 'ConnectionFailed'

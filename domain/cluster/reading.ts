@@ -87,11 +87,11 @@ export interface Evidence {
 /** A reading as one line of evidence, or why it could not be read. */
 export function factOf<T>(reading: Reading<T>, what: string, describe: (value: T) => string): Evidence {
   const text = reading.known ? describe(reading.value) : `could not be read (${reading.why})`;
-  return evidenceOf(reading, `${what}: ${text}`);
+  return evidenceAbout(reading, `${what}: ${text}`);
 }
 
 /** A fact that describes this reading, or why it is unknown. */
-export function evidenceOf(reading: Reading<unknown>, fact: string): Evidence {
+export function evidenceAbout(reading: Reading<unknown>, fact: string): Evidence {
   return { fact, source: reading.source, ...(failedWith(reading, 'TimedOut') && { timedOut: true }) };
 }
 

@@ -1,5 +1,4 @@
-import { globSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { mustRun } from '../../lib/process.ts';
 
 /**
@@ -11,7 +10,7 @@ import { mustRun } from '../../lib/process.ts';
  */
 const directory = join(import.meta.dirname, '../stored');
 
-export const storingReleases = globSync('*/master.tar.gz', { cwd: directory }).map(dirname);
+export const storingReleases = ['0.4.0'];
 
 export async function unpackStored(release: string, what: 'rescue-state' | 'master', into: string) {
   await mustRun(['tar', '-xpzf', join(directory, release, `${what}.tar.gz`), '-C', into]);

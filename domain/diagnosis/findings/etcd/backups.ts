@@ -1,5 +1,5 @@
 import type { BackupStatus } from '../../../backups/backup.ts';
-import { evidenceOf, valueOf } from '../../../cluster/reading.ts';
+import { evidenceAbout, valueOf } from '../../../cluster/reading.ts';
 import { formatDuration } from '../../../text.ts';
 import { type FindingDefinition, isWithinMinutes } from '../../definition.ts';
 import { apiOutages, nodeFaults } from '../../possible-causes.ts';
@@ -40,7 +40,7 @@ export const backupFindings = {
           severity: 'warning',
           headline: 'the etcd backups cannot be listed',
           sentence: `the etcd backups cannot be listed: ${latest.why}`,
-          evidence: [evidenceOf(latest, latest.why)],
+          evidence: [evidenceAbout(latest, latest.why)],
           fix: `Run \`cpr doctor ${cluster}\` to check the storage.`,
         };
       const { newest } = latest.value;
