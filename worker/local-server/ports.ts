@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { succeeds } from '../../lib/wait.ts';
 
 /** The only listen address, because a dev server has no authorization. */
@@ -32,8 +32,19 @@ export async function choosePorts({ grpc, ui }: RequestedPorts = {}): Promise<
 export async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(Array.from({ length: count }, () => listen(0)));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  if (process.platform === 'linux') await Promise.all(servers.map(reserve));
   await Promise.all(servers.map(close));
   return ports;
+}
+
+/**
+ * Leaves a connection to the port in TIME_WAIT. For a minute, Linux then gives the port only to a process that asks for
+ * it by number. Otherwise a Temporal server may choose its own frontend port for an internal service as well, and crash
+ * just after it has become ready. macOS assigns ports in sequence.
+ */
+async function reserve(server: Server): Promise<void> {
+  server.once('connection', (socket) => socket.end().resume());
+  await once(connect((server.address() as AddressInfo).port, loopback).resume(), 'close');
 }
 
 export function isFree(port: number): Promise<boolean> {
