@@ -3,6 +3,7 @@ import { Connection } from '@temporalio/client';
 import type { Activities } from '../../activities/contract.ts';
 import { cacheDirectory } from '../../lib/files.ts';
 import { withLock } from '../../lib/locks.ts';
+import { withoutProxyOnLoopback } from '../../lib/loopback.ts';
 import { during, type Progress, silentProgress } from '../../lib/progress.ts';
 import { untilAborted } from '../../lib/wait.ts';
 import type { Inventory } from '../config/inventory.ts';
@@ -132,7 +133,7 @@ const KEPT_DAYS = 90;
 
 /** By default a dev server deletes closed runs after a day, including their reports and which plans were rejected. */
 async function keepClosedRuns(address: string): Promise<void> {
-  const connection = await Connection.connect({ address });
+  const connection = await Connection.connect({ address, channelArgs: withoutProxyOnLoopback(address) });
   try {
     const seconds = KEPT_DAYS * 86_400;
     await connection.workflowService.updateNamespace({

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Connection } from '@temporalio/client';
+import { withoutProxyOnLoopback } from '../../lib/loopback.ts';
 import { retry } from '../../lib/wait.ts';
 import { registerSearchAttributes } from '../temporal/check-namespace.ts';
 
@@ -37,7 +38,11 @@ async function listening(address: string): Promise<void> {
 }
 
 async function serving(address: string): Promise<void> {
-  const connection = await Connection.connect({ address, connectTimeout: '2s' });
+  const connection = await Connection.connect({
+    address,
+    connectTimeout: '2s',
+    channelArgs: withoutProxyOnLoopback(address),
+  });
   try {
     await connection.workflowService.describeNamespace({ namespace: 'default' });
     await registerSearchAttributes(connection, 'default');

@@ -1,4 +1,5 @@
 import { Client, Connection } from '@temporalio/client';
+import { withoutProxyOnLoopback } from '../../../lib/loopback.ts';
 import type { Site } from '../../../worker/config/site.ts';
 import {
   profileName,
@@ -51,6 +52,7 @@ export async function connect(options: ConnectOptions): Promise<Session> {
   const connection = await Connection.connect({
     ...connectionOptions,
     address,
+    channelArgs: withoutProxyOnLoopback(address),
     connectTimeout: CONNECT_TIMEOUT_MS,
     // Disable SDK retries: they hide an outage for 20 s, and a retry on a closed connection exits the process before
     // cleanup. `follow` has its own retries.

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -31,6 +33,19 @@ describe('The dev server and its worker', () => {
     await assert.rejects(start(), refused);
     assert.equal(await dev.stop(), 0);
     assert.deepEqual(serverPidsMatching(dbFile), []);
+  });
+
+  it('do not send their loopback connections through a proxy', async () => {
+    let requests = 0;
+    await using proxy = createServer((socket) => {
+      requests++;
+      socket.destroy();
+    }).listen(0, '127.0.0.1');
+    await once(proxy, 'listening');
+    const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const env = { https_proxy: url, http_proxy: url, no_proxy: 'localhost' };
+    const dev = await spawnWorker({ entry, args: [dbFile], env });
+    assert.deepEqual([await dev.stop(), requests], [0, 0]);
   });
 
   it('can be distinguished from another server at the same address, and keep reports for months', async () => {
