@@ -43,6 +43,8 @@ export interface Lab {
   kubernetesVersion: string;
   /** Installed with `cpr lab up --customized`. */
   customized: boolean;
+  /** Runs CoreDNS and kube-proxy. */
+  addons: boolean;
   apiUrl: string;
   /** As a member of system:masters. */
   api: Api;
@@ -174,6 +176,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     etcdOperator,
     kubernetesVersion: foundations.kubernetesVersion,
     customized,
+    addons: foundations.corednsVersion !== undefined,
     apiUrl: apiUrl(settings, endpoint),
     api: openApi(settings, pki.read(SERVER_CA), pairOf(pki, 'admin'), { endpoint }),
     pki,

@@ -9,7 +9,8 @@ export interface LabSettings {
   dir: string;
   /** Prefix of its cgroups and network namespaces. */
   prefix: string;
-  bridge: string;
+  /** The host's interface in the lab's network. */
+  hostInterface: string;
   /** First three octets of its /24: the host is .1, and `KNOWN_NODES` start at .11. */
   subnet: string;
   /** Policy routing table, and the preference of its rule, that keep the lab's packets inside the lab. */
@@ -41,7 +42,7 @@ export function labSettings(env: NodeJS.ProcessEnv = process.env): LabSettings {
     name,
     dir: join(cacheDirectory(env), 'lab', name),
     prefix: `cpr-${name}`,
-    bridge: `cpr-${name}0`,
+    hostInterface: `cpr-${name}0`,
     subnet: checkedSubnet(env['CPR_LAB_SUBNET'] || DEFAULT_SUBNET),
     routingTable: FIRST_TABLE + hashOf(name, 1000),
     domain: 'lab.test',

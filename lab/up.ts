@@ -85,7 +85,14 @@ export async function labUp(options: UpOptions): Promise<Lab> {
       const what = 'partially started lab removed';
       await during(progress, what, () => clean(settings));
     }
-    const foundations = await ensureFoundations({ progress, signal, chooseSource, platform, kubernetes });
+    const foundations = await ensureFoundations({
+      progress,
+      signal,
+      chooseSource,
+      platform,
+      kubernetes,
+      addons: options.addons,
+    });
     const state: LabState = {
       phase: 'starting',
       startedAt: new Date().toISOString(),
@@ -116,6 +123,7 @@ function requireSameLab(running: Lab, wanted: UpOptions): void {
   requireUnchanged('--masters', String(running.masters.length), wanted.masters?.toString());
   requireUnchanged('Kubernetes', minorOf(running.kubernetesVersion), wanted.kubernetes);
   requireUnchanged('--customized', String(running.customized), wanted.customized?.toString());
+  requireUnchanged('--addons', String(running.addons), wanted.addons?.toString());
   requireUnchanged('the etcd operator', running.etcdOperator, wanted.etcdOperator);
   if (running.customized && wanted.worker) throw new Error('A customized lab cannot have a worker node.');
 }

@@ -34,27 +34,37 @@ export interface LabVariant {
   kubernetes?: KubernetesMinor | undefined;
   /** A single master that departs from kubeadm's defaults. */
   customized?: boolean | undefined;
+  /** Also installs kubeadm's add-ons, CoreDNS and kube-proxy. */
+  addons?: boolean | undefined;
   /** Adds a worker node, including to a running lab. */
   worker?: boolean | undefined;
 }
 
 /** Why no such lab exists, and the command for the closest one. Undefined if it exists. */
 export function whyUnsupported(variant: LabVariant): { what: string; next: string } | undefined {
-  const { platform, masters, kubernetes = DEFAULT_KUBERNETES, customized, worker } = variant;
+  const { platform, masters, kubernetes = DEFAULT_KUBERNETES, customized, addons, worker } = variant;
   const isDefaultVersion = kubernetes === DEFAULT_KUBERNETES;
   if (customized && ((masters ?? 1) > 1 || worker || !isDefaultVersion))
     return refusal(
       '--customized',
       `installs Kubernetes ${DEFAULT_KUBERNETES} on one master, without a worker node.`,
     );
-  if (platform === 'kubeadm') return undefined;
+  if (addons && !isDefaultVersion) return refusal('--addons', `requires Kubernetes ${DEFAULT_KUBERNETES}.`);
+  return platform === 'kubeadm' ? undefined : whyOnlyKubeadm(variant);
+}
+
+function whyOnlyKubeadm(variant: LabVariant): { what: string; next: string } | undefined {
+  const { masters, kubernetes = DEFAULT_KUBERNETES, customized, addons } = variant;
   if (customized) return refusal('--customized', 'requires --platform kubeadm.');
+  if (addons) return refusal('--addons', 'requires --platform kubeadm.');
   if (masters && masters !== 3)
     return refusal(
       `--masters ${masters}`,
       'requires --platform kubeadm: the OpenShift-like labs have three masters.',
     );
-  return isDefaultVersion ? undefined : refusal(`--kubernetes ${kubernetes}`, 'requires --platform kubeadm.');
+  return kubernetes === DEFAULT_KUBERNETES
+    ? undefined
+    : refusal(`--kubernetes ${kubernetes}`, 'requires --platform kubeadm.');
 }
 
 function refusal(option: string, reason: string): { what: string; next: string } {

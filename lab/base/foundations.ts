@@ -1,6 +1,7 @@
 import { ensureBuilt } from '../../lib/install/go.ts';
 import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform } from '../../lib/lab-variants.ts';
 import type { TaskOptions } from '../../lib/progress.ts';
+import { ensureAddons } from '../binaries/addons.ts';
 import { crictlBuild, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
 import {
   type ChooseSource,
@@ -9,7 +10,7 @@ import {
   type Kubernetes,
   sourceOfKubernetes,
 } from '../binaries/kubernetes.ts';
-import { ensureCommands, LAB_COMMANDS } from '../host/requirements.ts';
+import { ensureCommands, LAB_COMMANDS, thisMachine, unsupportedHostReason } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
 import { RELEASES } from '../kubeadm/releases.ts';
 import { ensureImages, type Images } from './images.ts';
@@ -28,6 +29,8 @@ export interface Foundations extends Images {
   binDir: string;
   /** As in the images' tags and `kubectl version`: "v1.34.4". */
   kubernetesVersion: string;
+  /** Present if the images include CoreDNS and kube-proxy. */
+  corednsVersion?: string;
 }
 
 export interface FoundationOptions extends TaskOptions {
@@ -36,6 +39,7 @@ export interface FoundationOptions extends TaskOptions {
   /** `main` and `kubeadm` run the etcd of their Kubernetes version; the others run Debian's etcd 3.5. */
   platform?: Platform | undefined;
   kubernetes?: KubernetesMinor | undefined;
+  addons?: boolean | undefined;
 }
 
 interface Tools {
@@ -48,6 +52,9 @@ interface Tools {
 export async function ensureFoundations(options: FoundationOptions): Promise<Foundations> {
   const { progress, platform, chooseSource = (preferred) => preferred ?? 'build' } = options;
   await ensureCommands(LAB_COMMANDS, progress, options.signal);
+  // Some of the checks need those commands.
+  const unsupported = unsupportedHostReason(thisMachine());
+  if (unsupported) throw new Error(unsupported);
   const minor = options.kubernetes ?? DEFAULT_KUBERNETES;
   const source = minor === DEFAULT_KUBERNETES ? await sourceOfKubernetes(chooseSource, options) : undefined;
   let tools: Promise<Tools> | undefined;
@@ -69,8 +76,15 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
   ]);
   const parts = { debian, binDir: kubernetes.dir, ...toolDirs, ...options };
   const baseRoot = await ensureBase(parts);
-  const images = await ensureImages({ ...parts, kubernetesVersion: kubernetes.version });
-  return { baseRoot, binDir: kubernetes.dir, kubernetesVersion: kubernetes.version, ...images };
+  const addons = options.addons ? await ensureAddons(options) : undefined;
+  const images = await ensureImages({ ...parts, addons, kubernetesVersion: kubernetes.version });
+  return {
+    baseRoot,
+    binDir: kubernetes.dir,
+    kubernetesVersion: kubernetes.version,
+    ...images,
+    ...(addons && { corednsVersion: addons.corednsVersion }),
+  };
 }
 
 async function ensureTools(

@@ -5,6 +5,7 @@ import { buildOnce, keyOf } from '../../lib/install/cache.ts';
 import type { Platform } from '../../lib/lab-variants.ts';
 import { mustRun } from '../../lib/process.ts';
 import { during, type TaskOptions } from '../../lib/progress.ts';
+import type { Addons } from '../binaries/addons.ts';
 import { releaseOf } from '../kubeadm/releases.ts';
 import { packImage } from './oci.ts';
 import { PAUSE_IMAGE } from './recipe.ts';
@@ -39,6 +40,7 @@ interface ImagesOptions extends TaskOptions {
   etcdDir: string | undefined;
   kubernetesVersion: string;
   platform?: Platform | undefined;
+  addons?: Addons | undefined;
 }
 
 /** Increment when the image layout changes. The cache key already covers the binaries. */
@@ -52,11 +54,12 @@ const ETCD = { etcd: 'server', etcdctl: 'etcdctl', etcdutl: 'etcdutl' };
 /** Packs the image archives from local binaries, because the lab has no registry. */
 export async function ensureImages(options: ImagesOptions): Promise<Images> {
   const { debian, binDir, toolsDir, etcdDir = '', kubernetesVersion, progress, signal } = options;
+  const addonDirs = options.addons ? [options.addons.corednsDir, options.addons.kubeProxyDir] : [];
   const isKubeadm = options.platform === 'kubeadm';
   const target = join(
     cacheDirectory(),
     'images',
-    `${kubernetesVersion}-${isKubeadm ? 'kubeadm-' : ''}${keyOf(LAYOUT, ...[debian, binDir, toolsDir, etcdDir].map((dir) => basename(dir)))}`,
+    `${kubernetesVersion}-${isKubeadm ? 'kubeadm-' : ''}${keyOf(LAYOUT, ...[debian, binDir, toolsDir, etcdDir, ...addonDirs].map((dir) => basename(dir)))}`,
   );
   const what = "the lab's container images";
   await buildOnce(
@@ -101,7 +104,7 @@ async function pack(dir: string, options: ImagesOptions): Promise<void> {
     fill: (root) => cp(join(options.toolsDir, 'pause'), join(root, 'pause')),
     entrypoint: '/pause',
   };
-  for (const { name, file, fill, entrypoint } of [pause, ...layout(options, etcd)]) {
+  for (const { name, file, fill, entrypoint } of [pause, ...layout(options, etcd), ...addonImages(options)]) {
     await mkdir(rootfs, { recursive: true });
     await fill(rootfs);
     const start = entrypoint ? { entrypoint: [entrypoint] } : { cmd: ['/bin/sh'] };
@@ -133,12 +136,12 @@ function openShiftImages(
 ): Image[] {
   const hyperkube = async (rootfs: string) => {
     await addBusybox(debian, rootfs, signal);
-    await addLibc(debian, rootfs, signal);
+    await addLibraries(debian, rootfs, signal);
     for (const name of CONTROL_PLANE) await cp(join(binDir, name), join(rootfs, 'usr/bin', name));
   };
   const etcdWithShell = async (rootfs: string) => {
     await addBusybox(debian, rootfs, signal);
-    await addLibc(debian, rootfs, signal);
+    await addLibraries(debian, rootfs, signal);
     await cp(etcd.bin, join(rootfs, 'usr/bin'), { recursive: true });
     await cp(join(toolsDir, 'etcd-readyz'), join(rootfs, 'usr/bin/etcd-readyz'));
   };
@@ -155,7 +158,7 @@ function kubeadmImages({ debian, binDir, kubernetesVersion, signal }: ImagesOpti
     file: name,
     entrypoint: `/usr/local/bin/${name}`,
     fill: async (rootfs: string) => {
-      await addLibc(debian, rootfs, signal);
+      await addLibraries(debian, rootfs, signal);
       await cp(join(binDir, name), join(rootfs, 'usr/local/bin', name));
     },
   }));
@@ -165,10 +168,36 @@ function kubeadmImages({ debian, binDir, kubernetesVersion, signal }: ImagesOpti
     // The official 3.5 images have a shell without utilities, and no etcdutl.
     await rm(join(rootfs, 'usr/local/bin/etcdutl'));
     await cp(join(debian, 'usr/bin/dash'), join(rootfs, 'bin/sh'));
-    await addLibc(debian, rootfs, signal);
+    await addLibraries(debian, rootfs, signal);
   };
   const name = `${REGISTRY}/etcd:${etcd.version}-0`;
   return [...components, { name, file: 'etcd', entrypoint: '/usr/local/bin/etcd', fill }];
+}
+
+function addonImages({ addons, debian, kubernetesVersion, signal }: ImagesOptions): Image[] {
+  if (!addons) return [];
+  const kubeProxy = async (rootfs: string) => {
+    await cp(join(addons.kubeProxyDir, 'kube-proxy'), join(rootfs, 'usr/local/bin/kube-proxy'));
+    // kube-proxy runs iptables, which loads its extensions from this directory.
+    const extensions = '/usr/lib/x86_64-linux-gnu/xtables';
+    await cp(join(debian, extensions), join(rootfs, extensions), { recursive: true, verbatimSymlinks: true });
+    await cp(join(debian, 'usr/sbin/xtables-nft-multi'), join(rootfs, 'usr/sbin/iptables'));
+    for (const name of ['iptables-save', 'iptables-restore'])
+      await symlink('iptables', join(rootfs, 'usr/sbin', name));
+    await addLibraries(debian, rootfs, signal, [
+      '/usr/sbin/xtables-nft-multi',
+      `${extensions}/libxt_statistic.so`,
+    ]);
+  };
+  return [
+    { name: `${REGISTRY}/kube-proxy:${kubernetesVersion}`, file: 'kube-proxy', fill: kubeProxy },
+    {
+      name: `${REGISTRY}/coredns:${addons.corednsVersion}`,
+      file: 'coredns',
+      entrypoint: '/coredns',
+      fill: (rootfs) => cp(join(addons.corednsDir, 'coredns'), join(rootfs, 'coredns')),
+    },
+  ];
 }
 
 /** Adds a shell and common commands for pod scripts and debugging. */
@@ -184,10 +213,15 @@ async function addBusybox(debian: string, rootfs: string, signal?: AbortSignal):
   await writeFile(join(rootfs, 'etc/group'), 'root:x:0:\n');
 }
 
-/** Debian's etcd needs libc, and conda-forge's Kubernetes needs its loader. */
-async function addLibc(debian: string, rootfs: string, signal?: AbortSignal): Promise<void> {
-  const { stdout } = await mustRun(['chroot', debian, 'ldd', '/usr/bin/etcd'], { signal });
-  for (const file of stdout.match(/\/\S+/g) ?? []) {
+/** By default libc: Debian's etcd needs it, and conda-forge's Kubernetes needs its loader. */
+async function addLibraries(
+  debian: string,
+  rootfs: string,
+  signal: AbortSignal | undefined,
+  programs = ['/usr/bin/etcd'],
+): Promise<void> {
+  const { stdout } = await mustRun(['chroot', debian, 'ldd', ...programs], { signal });
+  for (const file of stdout.match(/(?<=[ \t])\/\S+/g) ?? []) {
     await mkdir(dirname(join(rootfs, file)), { recursive: true });
     await cp(join(debian, file), join(rootfs, file), { dereference: true });
   }

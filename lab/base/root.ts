@@ -36,7 +36,7 @@ export async function ensureBase(
   const kubeadm = options.platform === 'kubeadm' ? ['kubeadm'] : [];
   // Upstream's packages install into /usr/bin.
   const bin = options.platform === 'kubeadm' ? 'usr/bin' : 'usr/local/bin';
-  const key = keyOf(debian, basename(binDir), basename(crictlDir), ...kubeadm);
+  const key = keyOf(basename(debian), basename(binDir), basename(crictlDir), ...kubeadm);
   const target = join(cacheDirectory(), 'base', `${recipe.SUITE}-${key}`);
   const commands = [
     ...['kubelet', 'kubectl', ...kubeadm].map((name) => join(binDir, name)),

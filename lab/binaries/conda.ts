@@ -54,6 +54,15 @@ export async function ensureOldestKubernetes(options: TaskOptions): Promise<{ di
   return { dir, version };
 }
 
+/** conda-forge is the lab's only source of kube-proxy. */
+export async function ensureKubeProxy(options: TaskOptions): Promise<string> {
+  const dir = join(cacheDirectory(), 'bin', `kube-proxy-${CONDA_KUBERNETES}-${KUBERNETES.build}`);
+  if (!canUseConda() && !(await exists(dir)))
+    throw new Error('kube-proxy comes from conda-forge, for x86-64 only. Put micromamba on the PATH, or omit --addons.');
+  const packages = { 'kubernetes-node': KUBERNETES.packages['kubernetes-node']! };
+  return ensureCondaBuild('kube-proxy', { ...KUBERNETES, packages, commands: ['kube-proxy'] }, dir, options);
+}
+
 export function ensureCondaBuild(what: string, wanted: CondaBuild, directory: string, { progress, signal }: TaskOptions): Promise<string> {
   const build = (out: string) =>
     during(progress, `Installing ${what} from conda-forge`, () => installFromConda(wanted, out, { signal }), { usually: '20 s' });

@@ -12,7 +12,7 @@ import { inNode } from '../node/node.ts';
 import { sshConfigPath } from '../node/ssh.ts';
 import { addressOf, apiIntName, inventoryPath, type LabSettings, LOGIN_USER } from '../settings.ts';
 import { mintToken } from './api/client.ts';
-import { missingMirrorPods, notReady, unreachableKubelets } from './api/health.ts';
+import { mirrorPods, missingMirrorPods, notReady, unreachableKubelets } from './api/health.ts';
 import { approvePending } from './api/signing-requests.ts';
 import { clusterObjects } from './initial-objects.ts';
 import { hostKubeconfig } from './node-files/kubeconfig.ts';
@@ -42,7 +42,8 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
   await repeat('namespaces, roles and the bootstrap account', () => makeObjects(lab, signal));
   await wait('three nodes Ready', () => approving(lab, () => notReady(lab.api, lab.masters)), '15 s');
   await repeat('role labels set, etcd bootstrap disabled', () => finishBootstrap(lab));
-  await wait('twelve mirror pods Ready', () => approving(lab, () => missingMirrorPods(lab.api, 12)), '10 s');
+  const mirrorPodsReady = restartingLateKubelets(lab, () => missingMirrorPods(lab.api, 3 * PODS_PER_MASTER));
+  await wait('twelve mirror pods Ready', () => approving(lab, mirrorPodsReady), '10 s');
   await wait(
     'kubelet serving certificates approved',
     () => approving(lab, () => unreachableKubelets(lab)),
@@ -99,6 +100,28 @@ async function finishBootstrap(lab: Lab): Promise<void> {
     await lab.api.send('PATCH', `/api/v1/nodes/${node}`, { metadata: { labels: roles } });
     await lab.sh(node, ['rm', '-f', ETCD_BOOTSTRAP_MARK]);
   }
+}
+
+const PODS_PER_MASTER = 4;
+/** After this many probes, which take five seconds, a kubelet has normally created its mirror pods. */
+const PATIENT_PROBES = 10;
+
+/**
+ * A kubelet closes its connections when it gets its certificate. If it was creating a mirror pod, it tries again only
+ * after a minute or more. A new kubelet does so at once.
+ */
+function restartingLateKubelets(lab: Lab, probe: () => Promise<true | string>): () => Promise<true | string> {
+  let probes = 0;
+  return async () => {
+    if (++probes === PATIENT_PROBES) {
+      const pods = await mirrorPods(lab.api);
+      const late = lab.masters.filter(
+        (master) => pods.filter(({ node }) => node === master).length < PODS_PER_MASTER,
+      );
+      for (const node of late) await lab.sh(node, ['systemctl', 'restart', '--no-block', 'kubelet']);
+    }
+    return probe();
+  };
 }
 
 /** Masters may bootstrap only during installation. */

@@ -2,6 +2,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { mustRun, run } from '../../lib/process.ts';
 import { during, type Progress } from '../../lib/progress.ts';
+import { kernelProblem } from './kernel.ts';
 import { aptProxies } from './proxies.ts';
 
 /** The host properties that the checks use. Tests pass a fake. */
@@ -10,6 +11,8 @@ export interface Machine {
   /** User ID, or -1 if the platform has none. */
   uid: number;
   has(command: string): boolean;
+  /** Needs root, and takes about 50 ms. */
+  kernelProblem(): string | undefined;
 }
 
 export interface HostCommand {
@@ -24,6 +27,7 @@ export const LAB_COMMANDS: readonly HostCommand[] = [
   { command: 'ip', package: 'iproute2', why: "for the nodes' network" },
   { command: 'unshare', package: 'util-linux', why: "for the nodes' namespaces" },
   { command: 'nsenter', package: 'util-linux', why: "for the nodes' namespaces" },
+  { command: 'sysctl', package: 'procps', why: "for the nodes' network settings" },
   { command: 'setpriv', package: 'util-linux', why: 'to stop the child processes of a killed command' },
   { command: 'mount', package: 'mount', why: "for the nodes' file systems" },
   { command: 'ssh', package: 'openssh-client', why: 'to reach the nodes' },
@@ -32,18 +36,34 @@ export const LAB_COMMANDS: readonly HostCommand[] = [
   { command: 'tar', package: 'tar', why: 'for container images' },
 ];
 
-/** Explains why this machine cannot run the lab and how to fix it. Undefined if it can. */
+/** Why this machine cannot run the lab, and how to fix it. Undefined if it can. */
+export function hostProblem(machine: Machine): { what: string; next: string } | undefined {
+  if (machine.platform !== 'linux')
+    return {
+      what: `The lab requires Linux, but this is ${machine.platform}.`,
+      next: 'Use a Linux machine or virtual machine.',
+    };
+  if (!machine.has('apt-get'))
+    return {
+      what: 'The lab requires Debian or Ubuntu, for apt-get.',
+      next: 'Use a Debian or Ubuntu machine or virtual machine.',
+    };
+  if (machine.uid !== 0)
+    return {
+      what: 'The lab requires root, for namespaces and mounts.',
+      next: 'Run the same command as root (sudo -EH env "PATH=$PATH" …).',
+    };
+  const problem = machine.kernelProblem();
+  if (problem === undefined) return undefined;
+  return {
+    what: `The lab cannot run here, because ${problem}.`,
+    next: "Use a machine or virtual machine with its distribution's own kernel, outside any container.",
+  };
+}
+
 export function unsupportedHostReason(machine: Machine): string | undefined {
-  if (machine.platform !== 'linux') {
-    return `The lab requires Linux, because its nodes are Linux namespaces; this machine runs ${machine.platform}. Use a Linux machine or virtual machine.`;
-  }
-  if (!machine.has('apt-get')) {
-    return 'The lab requires Debian or Ubuntu, because it builds the nodes with apt-get, which was not found. Use a Debian or Ubuntu machine or virtual machine.';
-  }
-  if (machine.uid !== 0) {
-    return 'The lab requires root to create namespaces, mounts and network devices. Run the same command as root (sudo -EH env "PATH=$PATH" …).';
-  }
-  return undefined;
+  const problem = hostProblem(machine);
+  return problem && `${problem.what} ${problem.next}`;
 }
 
 /** The Debian package of each missing command, and why it is needed. */
@@ -97,7 +117,7 @@ async function installPackages(
 }
 
 export function thisMachine(): Machine {
-  return { platform: process.platform, uid: process.getuid?.() ?? -1, has: (command) => isOnPath(command) };
+  return { platform: process.platform, uid: process.getuid?.() ?? -1, has: isOnPath, kernelProblem };
 }
 
 /** Also searches the sbin directories, which are often not on PATH but are available to root's processes. */

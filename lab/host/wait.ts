@@ -8,6 +8,13 @@ export interface WaitOptions {
   signal?: AbortSignal | undefined;
 }
 
+/** Multiplies one of the lab's time limits by `CPR_LAB_TIMEOUT_FACTOR`, which a slow or emulated machine sets. */
+export function scaled(ms: number, env: NodeJS.ProcessEnv = process.env): number {
+  const text = env['CPR_LAB_TIMEOUT_FACTOR'] || '1';
+  if (Number(text) >= 1 && Number(text) <= 100) return ms * Number(text);
+  throw new Error(`CPR_LAB_TIMEOUT_FACTOR: expected a number from 1 to 100, got ${text}.`);
+}
+
 /**
  * Waits until `probe` returns `true`. Any other result describes what is missing and is included in the timeout error.
  * A probe that throws is retried, because a starting control plane returns errors.
@@ -26,11 +33,13 @@ export async function waitUntil(
   };
   const last = await poll(check, {
     until: (result) => result === true,
-    timeoutMs: withinMs,
-    everyMs,
+    timeoutMs: scaled(withinMs),
+    // On a slow machine, frequent probes would take the processor from what they wait for.
+    everyMs: scaled(everyMs),
     signal,
   });
-  if (last !== true) throw new Error(`${what}: timed out after ${withinMs / 1000} s; last seen: ${last}`);
+  if (last !== true)
+    throw new Error(`${what}: timed out after ${scaled(withinMs) / 1000} s; last seen: ${last}`);
 }
 
 /** Runs `waitUntil` as a progress step. */

@@ -3,6 +3,8 @@ import { stringify } from 'yaml';
 import { REGISTRY } from '../base/images.ts';
 import { labKubeletSettings } from '../cluster/node-files/kubelet.ts';
 import { AUDIT_DIR, AUDIT_LOG } from '../cluster/node-files/paths.ts';
+import { kernelConfigFile } from '../host/kernel.ts';
+import { scaled } from '../host/wait.ts';
 import { addressOf, apiIntName, endpointNode, INFRA, type LabSettings } from '../settings.ts';
 import { CUSTOM_CONFIG } from './files.ts';
 import { AUDIT_POLICY, INIT_NODE, type Installation, layoutOf } from './paths.ts';
@@ -16,7 +18,20 @@ export interface ClusterInput extends Variant {
   settings: LabSettings;
   masters: readonly string[];
   etcdVersion: string;
+  /** With this, kubeadm installs CoreDNS and kube-proxy. */
+  corednsVersion?: string;
 }
+
+const WITHOUT_ADDONS = { dns: { disabled: true }, proxy: { disabled: true } };
+
+const KUBE_PROXY = {
+  apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
+  kind: 'KubeProxyConfiguration',
+  // The size of the connection table belongs to the host.
+  conntrack: { maxPerCore: 0 },
+  // There are no routes between the pod networks of the nodes.
+  iptables: { masqueradeAll: true },
+};
 
 /** The file for `kubeadm init --config`. `certificateKey` encrypts the CAs that the other masters download. */
 export function initConfig(cluster: ClusterInput, cgroupDriver: string, certificateKey: string): string {
@@ -27,17 +42,18 @@ export function initConfig(cluster: ClusterInput, cgroupDriver: string, certific
       kind: 'InitConfiguration',
       nodeRegistration: nodeRegistration(cluster),
       certificateKey,
-      // The lab has no images for these add-ons.
-      skipPhases: ['addon/coredns', 'addon/kube-proxy'],
+      ...timeouts(cluster),
+      ...(!cluster.corednsVersion && { skipPhases: ['addon/coredns', 'addon/kube-proxy'] }),
       ...(cluster.customized && CUSTOM_CONFIG.init),
     },
     clusterConfiguration(cluster),
     { ...kubelet, ...labKubeletSettings(cgroupDriver) },
+    ...(cluster.corednsVersion ? [KUBE_PROXY] : []),
   );
 }
 
 function clusterConfiguration(cluster: ClusterInput): object {
-  const { settings, masters, etcdVersion, customized } = cluster;
+  const { settings, masters, etcdVersion, customized, corednsVersion } = cluster;
   const args = {
     'audit-policy-file': AUDIT_POLICY,
     'audit-log-path': AUDIT_LOG,
@@ -49,7 +65,7 @@ function clusterConfiguration(cluster: ClusterInput): object {
     ...(endpointNode(masters, customized) === INFRA && {
       controlPlaneEndpoint: `${addressOf(settings, INFRA)}:6443`,
     }),
-    ...(hasV1beta4(cluster) && { dns: { disabled: true }, proxy: { disabled: true } }),
+    ...(hasV1beta4(cluster) && (corednsVersion ? { dns: { imageTag: corednsVersion } } : WITHOUT_ADDONS)),
     etcd: { local: { imageTag: `${etcdVersion}-0`, dataDir: layoutOf(cluster).etcdData } },
     apiServer: {
       certSANs: [apiIntName(settings)],
@@ -87,6 +103,7 @@ export function joinConfig(variant: Variant, { apiUrl, ca, token, certificateKey
     discovery: { bootstrapToken: { apiServerEndpoint: new URL(apiUrl).host, token, caCertHashes } },
     ...(certificateKey && { controlPlane: { certificateKey } }),
     nodeRegistration: nodeRegistration(variant),
+    ...timeouts(variant),
   });
 }
 
@@ -112,11 +129,21 @@ function nodeRegistration(variant: Variant): object {
   return {
     criSocket: 'unix:///run/containerd/containerd.sock',
     imagePullPolicy: 'Never',
-    ignorePreflightErrors: releaseOf(variant).ignorePreflightErrors,
-    ...(variant.customized && {
-      name: INIT_NODE,
-      ignorePreflightErrors: CUSTOM_CONFIG.ignorePreflightErrors,
-    }),
+    ignorePreflightErrors: [
+      ...(releaseOf(variant).ignorePreflightErrors ?? []),
+      ...(kernelConfigFile() === undefined ? ['SystemVerification'] : []),
+      ...(variant.customized ? CUSTOM_CONFIG.ignorePreflightErrors : []),
+    ],
+    ...(variant.customized && { name: INIT_NODE }),
+  };
+}
+
+/** kubeadm's defaults, raised for a slow machine. The first also sets how long a static pod may take to start. */
+function timeouts(variant: Variant): object {
+  if (scaled(1) === 1 || !hasV1beta4(variant)) return {};
+  const [short, long] = [`${Math.ceil(scaled(60))}s`, `${Math.ceil(scaled(240))}s`];
+  return {
+    timeouts: { controlPlaneComponentHealthCheck: long, kubeletHealthCheck: long, kubernetesAPICall: short },
   };
 }
 

@@ -88,7 +88,7 @@ function ownFiles(node: string): NodeFile[] {
 
 function kubeletFiles(node: string, images: readonly string[]): NodeFile[] {
   return [
-    ...runtimeFiles(node, images),
+    ...runtimeFiles(node, [...images, 'kube-proxy', 'coredns']),
     { path: `${WANTS}/lab-images.service`, link: '../lab-images.service' },
     { path: `${UNITS}/kubelet.service`, content: KUBELET_UNIT },
     { path: `${UNITS}/kubelet.service.d/10-kubeadm.conf`, content: KUBEADM_DROP_IN },

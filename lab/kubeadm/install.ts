@@ -33,6 +33,7 @@ export async function installWithKubeadm(
   await copyCredentials(settings, layoutOf(state).pki);
   const lab = labOf(settings, state);
   writeAdminKubeconfig(lab);
+  if (lab.addons) await stopForwardingNames(lab);
   const wait = (text: string, probe: () => Promise<true | string>, usually: string) =>
     showWaiting(progress, text, probe, { withinMs: LONG_MS, signal, usually });
   const joins = masters.slice(1).map((master, index) => async (either: AbortSignal) => {
@@ -49,7 +50,23 @@ export async function installWithKubeadm(
   const pods = masters.length * PODS_PER_MASTER + (lab.customized ? 1 : 0);
   await wait('mirror pods Ready', () => missingMirrorPods(lab.api, pods), '10 s');
   await wait('kubelets reachable', () => unreachableKubelets(lab), '1 s');
+  if (lab.addons) await wait('CoreDNS and kube-proxy Ready', () => addonsReady(lab), '20 s');
   return lab;
+}
+
+/** The nodes have no name server, and CoreDNS would exit for lack of one. */
+async function stopForwardingNames(lab: Lab): Promise<void> {
+  const path = '/api/v1/namespaces/kube-system/configmaps/coredns';
+  const { data } = await lab.api.get<{ data: { Corefile: string } }>(path);
+  await lab.api.send('PATCH', path, { data: { Corefile: data.Corefile.replace(/ *forward [^}]*\}\n/, '') } });
+  await lab.kubectl(['delete', 'pods', '-n', 'kube-system', '-l', 'k8s-app=kube-dns', '--wait=false']);
+}
+
+/** CoreDNS is Ready only once it has reached the API through the `kubernetes` Service, and so through kube-proxy. */
+export async function addonsReady(lab: Lab): Promise<true> {
+  for (const name of ['daemonset/kube-proxy', 'deployment/coredns'])
+    await lab.kubectl(['rollout', 'status', '-n', 'kube-system', name, '--timeout=5s']);
+  return true;
 }
 
 async function hasVoters(lab: Lab, count: number): Promise<true | string> {

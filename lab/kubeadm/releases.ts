@@ -16,6 +16,8 @@ export const RELEASES: Record<KubernetesMinor, KubeadmRelease> = {
     etcd: '3.5',
     pauseTag: '3.9',
     etcdJoinPhase: ['control-plane-join', 'etcd'],
+    // Loading br_netfilter would change the host's own bridges.
+    ignorePreflightErrors: ['FileContent--proc-sys-net-bridge-bridge-nf-call-iptables'],
   },
   '1.34': { configApi: 'v1beta4', etcd: '3.6', pauseTag: '3.10.1', etcdJoinPhase: ['etcd-join'] },
   '1.37': {

@@ -1,4 +1,5 @@
 import type { RunOptions } from '../../lib/process.ts';
+import { scaled } from '../host/wait.ts';
 import { inNode } from '../node/node.ts';
 import type { LabSettings } from '../settings.ts';
 
@@ -21,7 +22,7 @@ export async function kubeadm(
   const { code, stdout, stderr } = await inNode(settings, node, [...command, ...args], {
     ...options,
     input: config ?? '',
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs: scaled(TIMEOUT_MS),
   });
   if (code === 0) return stdout;
   const lastLines = (stderr.trim() || stdout.trim()).split('\n').slice(-8).join('\n');

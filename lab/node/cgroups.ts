@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { sleep } from '../../lib/wait.ts';
 
@@ -42,18 +51,46 @@ export function cgroupDriver(list: readonly Hierarchy[]): 'cgroupfs' | 'systemd'
   return list.some(({ version }) => version === 'v1') ? 'cgroupfs' : 'systemd';
 }
 
-/** Creates `<mount>/<lab>/<node>` in every hierarchy. */
-export function makeCgroups(list: readonly Hierarchy[], lab: string, node: string): void {
+/** Creates `<mount>/<path>` in every hierarchy. Only the last group of the path can take processes. */
+export function makeCgroups(list: readonly Hierarchy[], ...path: readonly string[]): void {
   for (const { version, mountPoint, options } of list) {
-    const parent = join(mountPoint, lab);
-    mkdirSync(parent, { recursive: true });
-    if (version === 'v2') {
-      delegateControllers(mountPoint);
-      delegateControllers(parent);
-    } else if (options.split(',').includes('cpuset')) {
-      inheritCpuset(mountPoint, parent);
+    let parent = mountPoint;
+    for (const name of path) {
+      const group = join(parent, name);
+      if (version === 'v2') delegateControllers(parent);
+      mkdirSync(group, { recursive: true });
+      if (options.split(',').includes('cpuset')) inheritCpuset(parent, group);
+      parent = group;
     }
-    mkdirSync(join(parent, node), { recursive: true });
+  }
+}
+
+/** The kubelet does not start without these. */
+const REQUIRED_CONTROLLERS = ['cpu', 'cpuset', 'memory', 'pids'];
+
+/** What keeps the lab from giving its nodes working cgroups, if anything. */
+export function cgroupProblem(list: readonly Hierarchy[]): string | undefined {
+  const v1 = list.filter(({ version }) => version === 'v1');
+  const root = list[0]?.mountPoint;
+  if (root === undefined) return 'no cgroup file system is mounted below /sys/fs/cgroup';
+  const available =
+    v1.length > 0 ? v1.flatMap(({ options }) => options.split(',')) : words(join(root, 'cgroup.controllers'));
+  const missing = REQUIRED_CONTROLLERS.filter((controller) => !available.includes(controller));
+  if (missing.length > 0) return `these cgroup controllers are not available: ${missing.join(', ')}`;
+  if (!isWritable(root)) return `${root} is read-only`;
+  // The real root of a v2 hierarchy has no cgroup.type, and is the only group that may have processes and children.
+  const isContainerRoot = v1.length === 0 && existsSync(join(root, 'cgroup.type'));
+  if (isContainerRoot && words(join(root, 'cgroup.procs')).length > 0)
+    return `${root} is the cgroup of a container, and its processes keep it from passing controllers on`;
+  return undefined;
+}
+
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
   }
 }
 
@@ -69,9 +106,9 @@ function delegateControllers(directory: string): void {
 }
 
 /** v1: an empty cpuset accepts no process. */
-function inheritCpuset(mountPoint: string, directory: string): void {
+function inheritCpuset(parent: string, directory: string): void {
   for (const file of ['cpuset.cpus', 'cpuset.mems']) {
-    writeFileSync(join(directory, file), readFileSync(join(mountPoint, file)));
+    writeFileSync(join(directory, file), readFileSync(join(parent, file)));
   }
   writeFileSync(join(directory, 'cgroup.clone_children'), '1');
 }

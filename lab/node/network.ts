@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mustRun, run } from '../../lib/process.ts';
 import { addressOf, type LabSettings } from '../settings.ts';
@@ -14,38 +13,56 @@ const NODE_SYSCTLS = [
   'net.ipv4.conf.default.send_redirects=0',
   'net.ipv4.ping_group_range=0 2147483647',
   'net.ipv6.conf.all.disable_ipv6=1',
+  // A new namespace inherits the host's value, which systemd and ufw change.
+  'net.ipv4.conf.all.rp_filter=0',
+  'net.ipv4.conf.default.rp_filter=0',
 ];
 
-/** Creates the lab's bridge. Lab traffic cannot leave it, even if the host forwards packets, as with Docker. */
+/** The namespace of the lab's bridge, and the bridge's name in it. */
+const SWITCH = 'switch';
+
+/**
+ * Creates the lab's bridge in a namespace of its own, and connects the host to it. In the host's namespace, the
+ * forwarding rules of Docker or ufw would drop the packets between nodes. Lab traffic cannot leave through the host.
+ */
 export async function networkUp(settings: LabSettings): Promise<void> {
-  const { bridge, subnet, routingTable } = settings;
+  const { hostInterface, subnet, routingTable } = settings;
   await requireFreeSubnet(settings);
   const table = String(routingTable);
-  await ip('link', 'add', bridge, 'type', 'bridge', 'forward_delay', '0');
-  await ip('addr', 'add', `${subnet}.1/24`, 'dev', bridge);
-  await ip('link', 'set', bridge, 'up');
-  await ip('rule', 'add', 'pref', table, 'iif', bridge, 'lookup', table);
-  await ip('route', 'replace', `${subnet}.0/24`, 'dev', bridge, 'table', table);
+  const namespace = namespaceOf(settings, SWITCH);
+  await ip('netns', 'add', namespace);
+  await ip('-n', namespace, 'link', 'add', 'name', SWITCH, 'up', 'type', 'bridge', 'forward_delay', '0');
+  await plugIn(settings, 'host', [hostInterface]);
+  await ip('addr', 'add', `${subnet}.1/24`, 'dev', hostInterface);
+  await ip('link', 'set', hostInterface, 'up');
+  await ip('rule', 'add', 'pref', table, 'iif', hostInterface, 'lookup', table);
+  await ip('route', 'replace', `${subnet}.0/24`, 'dev', hostInterface, 'table', table);
   await ip('route', 'replace', 'unreachable', 'default', 'table', table);
 }
 
+/** Creates a veth pair with one end as `port` of the bridge. `end` has the name and the namespace of the other. */
+async function plugIn(settings: LabSettings, port: string, end: readonly string[]): Promise<void> {
+  const namespace = namespaceOf(settings, SWITCH);
+  await ip('link', 'add', 'name', ...end, 'type', 'veth', 'peer', 'name', port, 'netns', namespace);
+  await ip('-n', namespace, 'link', 'set', 'dev', port, 'master', SWITCH, 'up');
+}
+
 /** Reverts `networkUp`, even if it did not complete. */
-export async function networkDown({ bridge, routingTable }: LabSettings): Promise<void> {
-  const table = String(routingTable);
+export async function networkDown(settings: LabSettings): Promise<void> {
+  const table = String(settings.routingTable);
   await run(['ip', 'rule', 'del', 'pref', table]);
   await run(['ip', 'route', 'flush', 'table', table]);
-  await run(['ip', 'link', 'del', bridge]);
+  await run(['ip', 'link', 'del', settings.hostInterface]);
+  if (isConnected(settings, SWITCH)) await run(['ip', 'netns', 'del', namespaceOf(settings, SWITCH)]);
 }
 
 /** Creates a node's network namespace, veth pair and address. The namespace is named so that it survives reboots. */
 export async function connectNode(settings: LabSettings, node: string): Promise<void> {
   const namespace = namespaceOf(settings, node);
-  const veth = hostVethOf(settings, node);
   await ip('netns', 'add', namespace);
-  await ip('link', 'add', veth, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', namespace);
-  await ip('link', 'set', veth, 'master', settings.bridge, 'up');
+  await plugIn(settings, node, ['eth0', 'netns', namespace]);
   await ip('-n', namespace, 'link', 'set', 'lo', 'up');
-  await mustRun(['ip', 'netns', 'exec', namespace, 'sysctl', '-qw', ...NODE_SYSCTLS]);
+  await mustRun(['ip', 'netns', 'exec', namespace, 'sysctl', '-qwe', ...NODE_SYSCTLS]);
   await ip('-n', namespace, 'link', 'set', 'eth0', 'up');
   await address(settings, node, addressOf(settings, node));
 }
@@ -64,15 +81,15 @@ async function address(settings: LabSettings, node: string, to: string): Promise
   await ip('-n', namespace, 'route', 'replace', 'default', 'via', `${settings.subnet}.1`);
 }
 
-/** Sets the host side of the node's link up or down. The node sees no change to its interface. */
+/** Sets the node's port on the bridge up or down. The node sees no change to its interface. */
 export async function setLinkState(settings: LabSettings, node: string, state: 'up' | 'down'): Promise<void> {
-  await ip('link', 'set', hostVethOf(settings, node), state);
+  await ip('-n', namespaceOf(settings, SWITCH), 'link', 'set', 'dev', node, state);
 }
 
 export async function disconnectNode(settings: LabSettings, node: string): Promise<void> {
   const namespace = namespaceOf(settings, node);
   if (isConnected(settings, node)) await run(['ip', 'netns', 'del', namespace]);
-  await run(['ip', 'link', 'del', hostVethOf(settings, node)]);
+  await run(['ip', '-n', namespaceOf(settings, SWITCH), 'link', 'del', 'dev', node]);
 }
 
 export function isConnected(settings: LabSettings, node: string): boolean {
@@ -83,16 +100,11 @@ export function namespaceOf({ prefix }: LabSettings, node: string): string {
   return `${prefix}-${node}`;
 }
 
-/** The host end of a node's veth pair. Interface names are limited to 15 characters. */
-function hostVethOf({ prefix }: LabSettings, node: string): string {
-  return `lv${createHash('sha256').update(`${prefix}-${node}`).digest('hex').slice(0, 8)}`;
-}
-
-async function requireFreeSubnet({ subnet, bridge }: LabSettings): Promise<void> {
+async function requireFreeSubnet({ subnet, hostInterface }: LabSettings): Promise<void> {
   const { stdout } = await mustRun(['ip', '-o', '-4', 'addr', 'show']);
   const taken = stdout
     .split('\n')
-    .find((line) => line.includes(` ${subnet}.`) && !line.includes(` ${bridge} `));
+    .find((line) => line.includes(` ${subnet}.`) && !line.includes(` ${hostInterface} `));
   if (!taken) return;
   throw new Error(
     `This machine already uses ${subnet}.0/24, on ${taken.split(/\s+/)[1]}. ` +

@@ -20,6 +20,11 @@ mount -t proc proc "$R/proc" -o nosuid,nodev,noexec
 # A separate boot ID: journalctl -b and the kubelet use it to detect node reboots.
 cat /proc/sys/kernel/random/uuid > "$N/boot_id"
 mount --bind "$N/boot_id" "$R/proc/sys/kernel/random/boot_id"
+# The host's swap is not the node's: "swapoff -a" on a node must not find it.
+if [ -e "$R/proc/swaps" ]; then
+    head -n 1 /proc/swaps > "$N/swaps"
+    mount --bind "$N/swaps" "$R/proc/swaps"
+fi
 # /proc/sys is shared with the host, except for net.*. Private copies absorb the values that systemd and the kubelet
 # set (overcommit, panic, ...), so that the host is unaffected.
 rm -rf "$N/sysctl"; mkdir "$N/sysctl"

@@ -5,6 +5,8 @@ import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { mustRun, run, type RunOptions, type RunResult } from '../../lib/process.ts';
 import { poll } from '../../lib/wait.ts';
+import { kernelConfigFile } from '../host/kernel.ts';
+import { scaled } from '../host/wait.ts';
 import { ETCD_TOOLS, type LabSettings, nodeDir } from '../settings.ts';
 import { cgroupDriver, hierarchies, kill, killCgroups, makeCgroups, removeCgroups } from './cgroups.ts';
 import { type NodeFile, writeTree } from './files.ts';
@@ -50,8 +52,15 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
     { path: 'etc/hostname', content: `${node}\n` },
     { path: 'etc/machine-id', content: `${randomBytes(16).toString('hex')}\n` },
     { path: 'etc/containerd/config.toml', content: containerdConfig(parts) },
+    ...kernelConfig(),
     ...files,
   ]);
+}
+
+/** kubeadm's preflight reads the kernel's configuration. The kernels of Debian and Ubuntu have it only in /boot. */
+function kernelConfig(): NodeFile[] {
+  const file = kernelConfigFile();
+  return file?.startsWith('/boot/') ? [{ path: file.slice(1), content: readFileSync(file) }] : [];
 }
 
 /** Without this, the node's /var/lib is on the host's disk. */
@@ -74,7 +83,7 @@ function containerdConfig({ baseRoot, pauseImage }: NodeParts): string {
 /** Boots a node and returns immediately. Use `waitForSsh` to wait for it. */
 export async function startNode(settings: LabSettings, node: string): Promise<void> {
   if (supervisorPid(settings, node) !== undefined) return;
-  makeCgroups(hierarchies(), settings.prefix, node);
+  makeCgroups(hierarchies(), settings.prefix, node, 'supervisor');
   if (!isConnected(settings, node)) await connectNode(settings, node);
   const console = openSync(join(nodeDir(settings, node), 'console.log'), 'a');
   // The node must outlive the command that starts it.
@@ -89,7 +98,7 @@ export async function startNode(settings: LabSettings, node: string): Promise<vo
 export async function cutPower(settings: LabSettings, node: string): Promise<void> {
   const init = initPid(settings, node);
   if (init !== undefined) process.kill(init, 'SIGKILL');
-  if (await waitForExit(settings, node, 10_000)) return;
+  if (await waitForExit(settings, node, scaled(10_000))) return;
   throw new Error(`${node} did not stop; its processes are in the cgroup ${settings.prefix}/${node}.`);
 }
 

@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { mustRun, run, type RunOptions, type RunResult } from '../../lib/process.ts';
 import { poll } from '../../lib/wait.ts';
+import { scaled } from '../host/wait.ts';
 import { addressOf, KNOWN_NODES, type LabSettings, LOGIN_USER, nodeDir } from '../settings.ts';
 import { currentAddress } from './address.ts';
 import type { NodeFile } from './files.ts';
@@ -62,14 +63,14 @@ export async function waitForSsh(settings: LabSettings, node: string, signal?: A
   const connect = () => ssh(settings, node, ['true'], { signal });
   const last = await poll(connect, {
     until: ({ code }) => code === 0,
-    timeoutMs: 60_000,
-    everyMs: 200,
+    timeoutMs: scaled(60_000),
+    everyMs: scaled(200),
     signal,
   });
   if (last.code === 0) return;
   const log = join(nodeDir(settings, node), 'console.log');
   throw new Error(
-    `${node} is unreachable over SSH after 60 s (${last.stderr.trim()}); see its console log: ${log}`,
+    `${node} is unreachable over SSH after ${scaled(60)} s (${last.stderr.trim()}); see its console log: ${log}`,
   );
 }
 
@@ -99,7 +100,7 @@ function clientConfig(settings: LabSettings, dir: string): string {
     'GlobalKnownHostsFile /dev/null',
     'StrictHostKeyChecking yes',
     'BatchMode yes',
-    'ConnectTimeout 3',
+    `ConnectTimeout ${Math.ceil(scaled(3))}`,
     'LogLevel ERROR',
   ];
   return `${hosts.join('')}Host *\n${common.map((line) => `  ${line}\n`).join('')}`;

@@ -5,6 +5,7 @@ import { skippedOn } from '../../scripts/test/checks.ts';
 const machine = (uid: number, ...commands: string[]) => ({
   platform: 'linux' as const,
   uid,
+  kernelProblem: () => undefined,
   has: (command: string) => commands.includes(command),
 });
 

@@ -78,6 +78,7 @@ const declareUp: Declare = (lab) => {
         'etcd operator to run for the platform; use none to let a real operator take over',
       ).choices(ETCD_OPERATORS),
     )
+    .option('--addons', 'Also install CoreDNS and kube-proxy; requires --platform kubeadm')
     .option('--worker', 'Add a worker node, even if the lab is already running')
     .addOption(downloadOption())
     .addOption(buildOption())
@@ -113,6 +114,7 @@ interface UpCommandOptions extends SourceOptions {
   masters?: string;
   kubernetes?: KubernetesMinor;
   customized?: boolean;
+  addons?: boolean;
   operator?: EtcdOperator;
   worker?: boolean;
 }
@@ -138,12 +140,20 @@ const declareSsh: Declare = (lab) => {
     });
 };
 
-function variantOf({ platform, masters, kubernetes, customized, worker }: UpCommandOptions): LabVariant {
+function variantOf({
+  platform,
+  masters,
+  kubernetes,
+  customized,
+  addons,
+  worker,
+}: UpCommandOptions): LabVariant {
   return {
     platform,
     masters: MASTER_COUNTS.find((count) => String(count) === masters),
     kubernetes,
     customized,
+    addons,
     worker,
   };
 }

@@ -80,7 +80,7 @@ WantedBy=multi-user.target
 
 /**
  * Imports the images once, before the kubelet first starts. Each image is also tagged with its digest, because pods
- * refer to it by digest and there is no registry to resolve it.
+ * refer to it by digest and there is no registry to resolve it. Only some labs have the images of the add-ons.
  */
 export function imagesUnit(images: readonly string[]): string {
   return `[Unit]
@@ -93,6 +93,7 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStart=/bin/bash -ec 'for i in ${images.join(' ')}; do \\
   [ -e /var/lib/containerd/.imported-$i ] && continue; \\
+  [ -e /opt/lab/images/$i.tar ] || continue; \\
   ctr -n k8s.io image import --local --discard-unpacked-layers /opt/lab/images/$i.tar; \\
   ctr -n k8s.io image tag --force $(cat /opt/lab/images/$i.names); \\
   touch /var/lib/containerd/.imported-$i; done'

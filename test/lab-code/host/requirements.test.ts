@@ -7,7 +7,7 @@ import {
   unsupportedHostReason,
 } from '../../../lab/host/requirements.ts';
 
-const supported: Machine = { platform: 'linux', uid: 0, has: () => true };
+const supported: Machine = { platform: 'linux', uid: 0, has: () => true, kernelProblem: () => undefined };
 
 describe("the lab's host requirements", () => {
   it('are met on Linux as root with every command installed', () => {
@@ -18,7 +18,7 @@ describe("the lab's host requirements", () => {
   it('include Linux', () => {
     assert.match(
       unsupportedHostReason({ ...supported, platform: 'darwin' }) ?? '',
-      /requires Linux.*runs darwin\. Use a Linux machine/,
+      /requires Linux.*is darwin\. Use a Linux machine/,
     );
   });
 
@@ -34,6 +34,11 @@ describe("the lab's host requirements", () => {
       unsupportedHostReason({ ...supported, uid: 1000 }) ?? '',
       /requires root.*Run the same command as root/,
     );
+  });
+
+  it('include the features of the kernel', () => {
+    const limited = { ...supported, kernelProblem: () => 'overlayfs cannot be mounted' };
+    assert.match(unsupportedHostReason(limited) ?? '', /because overlayfs cannot be mounted\. Use a machine/);
   });
 
   it('list a missing package once, even if it provides several commands', () => {

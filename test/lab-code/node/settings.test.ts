@@ -11,7 +11,7 @@ test('the infra node follows the masters in the subnet', () => {
 test('a second lab shares no name, directory or routing table with the first', () => {
   const first = labSettings({});
   const second = labSettings({ CPR_LAB_NAME: 'other' });
-  for (const key of ['dir', 'prefix', 'bridge', 'routingTable'] as const) {
+  for (const key of ['dir', 'prefix', 'hostInterface', 'routingTable'] as const) {
     assert.notEqual(first[key], second[key], key);
   }
 });

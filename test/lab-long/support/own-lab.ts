@@ -15,7 +15,7 @@ export async function ownLab(
   name: string,
   subnet: string,
   platform: Platform,
-  options: Pick<UpOptions, 'worker' | 'delays' | 'masters' | 'kubernetes' | 'customized'> = {},
+  options: Pick<UpOptions, 'worker' | 'delays' | 'masters' | 'kubernetes' | 'customized' | 'addons'> = {},
 ): Promise<OwnLab> {
   process.env['CPR_LAB_NAME'] ??= name;
   process.env['CPR_LAB_SUBNET'] ??= subnet;
