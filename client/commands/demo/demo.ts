@@ -8,7 +8,7 @@ export const declareDemo: Declare = (parent) => {
     .command('demo')
     .summary('Run a demo recovery on this machine')
     .description(
-      'Run a complete recovery on this machine (Debian or Ubuntu, as root).\n\nThe demo starts a Temporal server and a real three-master control plane, then breaks the kubelet on master-1. cpr diagnoses the fault, asks you to approve the plan, recovers the kubelet and prints the report. The demo then shuts everything down.\n\nWith --platform kubeadm, it installs a single-node cluster with kubeadm, lets its certificates expire, and renews them.\n\nWith --fault, it shows another fault and its runbook. `cpr practice faults` lists them.',
+      'Run a complete recovery on this machine. The real control plane needs Debian or Ubuntu, and root. Elsewhere, the demo says so and uses a simulated one.\n\nThe demo starts a Temporal server and a real three-master control plane, then breaks the kubelet on master-1. cpr diagnoses the fault, asks you to approve the plan, recovers the kubelet and prints the report. The demo then shuts everything down.\n\nWith --platform kubeadm, it installs a single-node cluster with kubeadm, lets its certificates expire, and renews them.\n\nWith --fault, it shows another fault and its runbook. `cpr practice faults` lists them.',
     )
     .option('--simulated', 'Use a simulated control plane (macOS or Linux, no root, about a minute)')
     .option('--fault <name>', 'Fault to inject and repair (default: kubelet-anonymous)')

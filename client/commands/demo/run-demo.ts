@@ -12,6 +12,7 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway, RunRef } from '../../gateway.ts';
+import { wrap } from '../../render/text.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
 import { outcomeExitCode } from '../../runs/run-outcome.ts';
 import { runPage } from '../../runs/run-view.ts';
@@ -42,11 +43,13 @@ const evidence: Partial<Record<PracticeFaultName, (node: string) => string>> = {
 export async function demo(context: Context, options: DemoOptions): Promise<ExitCode> {
   const { io } = context;
   const { signal } = io;
-  const withEnvironment = options.simulated ? withSimulatedEnvironment : withLabEnvironment;
-  if (!options.simulated) await requireLabSupport('DemoFailed');
-  const scenario = await chooseScenario(options);
-  const texts = textsOf(scenario);
   const narrator = createNarrator(context);
+  const whyNoLab = options.simulated ? undefined : await findWhyNoLab(options);
+  const simulated = options.simulated || whyNoLab !== undefined;
+  const withEnvironment = simulated ? withSimulatedEnvironment : withLabEnvironment;
+  const scenario = await chooseScenario({ ...options, simulated });
+  const texts = textsOf(scenario);
+  if (whyNoLab) narrator.show(wrap(`${whyNoLab} This demo is simulated.`));
   narrator.show(`${texts.title}\n`);
   for (const sentence of texts.introduction) narrator.say(sentence);
   const progress = progressOf(context);
@@ -80,6 +83,13 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
       cause: error,
     });
   }
+}
+
+async function findWhyNoLab({ platform }: DemoOptions): Promise<string | undefined> {
+  // The simulation does not install anything with kubeadm.
+  if (platform) await requireLabSupport('DemoFailed');
+  const { hostProblem, thisMachine } = await loadLab();
+  return hostProblem(thisMachine())?.what;
 }
 
 /** The running demo and its own Temporal connection. */
