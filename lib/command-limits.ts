@@ -11,8 +11,8 @@ export interface CommandResult {
 
 export interface Limits {
   timeoutMs?: number | undefined;
-  /** Timeout for the first output. If absent, there is no separate limit. */
-  silentMs?: number;
+  /** With this, `timeoutMs` starts again whenever the command prints, until it has run this long. */
+  maxMs?: number | undefined;
   stdoutBytes?: number;
   /** Only this many characters at the end of stderr are kept. */
   stderrLength?: number;
@@ -32,8 +32,10 @@ export function watchLimits(limits: Limits, stop: (cut?: string) => void): Limit
   const { stdoutBytes = Infinity, stderrLength = Infinity, signal } = limits;
   const stopAfter = (ms: number | undefined, why: string) =>
     ms === undefined ? undefined : setTimeout(stop, ms, `${why} ${ms / 1000} s`);
-  const timer = stopAfter(limits.timeoutMs, 'timed out after');
-  const firstOutputTimer = stopAfter(limits.silentMs, 'no output within');
+  const timer = stopAfter(limits.maxMs ?? limits.timeoutMs, 'timed out after');
+  const awaitProgress = () =>
+    limits.maxMs === undefined ? undefined : stopAfter(limits.timeoutMs, 'no progress for');
+  let silence = awaitProgress();
   const onAbort = () => stop();
   signal?.addEventListener('abort', onAbort, { once: true });
   const decoder = new StringDecoder();
@@ -41,7 +43,8 @@ export function watchLimits(limits: Limits, stop: (cut?: string) => void): Limit
   let bytes = 0;
   return {
     admit(chunk) {
-      clearTimeout(firstOutputTimer);
+      clearTimeout(silence);
+      silence = awaitProgress();
       bytes += chunk.length;
       if (bytes > stdoutBytes) stop(`more than ${stdoutBytes} bytes of output`);
       return bytes <= stdoutBytes;
@@ -52,7 +55,7 @@ export function watchLimits(limits: Limits, stop: (cut?: string) => void): Limit
     stderr: () => stderr,
     [Symbol.dispose]() {
       clearTimeout(timer);
-      clearTimeout(firstOutputTimer);
+      clearTimeout(silence);
       signal?.removeEventListener('abort', onAbort);
     },
   };

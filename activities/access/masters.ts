@@ -28,7 +28,7 @@ export interface AccessCheckOptions {
   ssh?: string;
 }
 
-const LIMITS = { timeoutMs: 15_000, silentMs: 10_000, stdoutBytes: 64 * 1024 };
+const LIMITS = { timeoutMs: 15_000, stdoutBytes: 64 * 1024 };
 
 /** Reports the first problem that prevents node scripts from running on a master. */
 export async function checkMaster(

@@ -1,12 +1,10 @@
 import type { CommandResult } from '../../lib/command-limits.ts';
 import { runInForkServer } from '../../lib/fork-server/client.ts';
 import { type ProcessOptions, runProcess } from '../../lib/process.ts';
+import { raised } from '../../lib/time-limits.ts';
 
 /** An activity must always limit the duration and the output of a command. */
-export interface CommandLimits extends Pick<
-  ProcessOptions,
-  'silentMs' | 'take' | 'upload' | 'signal' | 'env'
-> {
+export interface CommandLimits extends Pick<ProcessOptions, 'maxMs' | 'take' | 'upload' | 'signal' | 'env'> {
   timeoutMs: number;
   stdoutBytes: number;
   /** The command changes nothing and streams nothing, so it can be started in a cheaper way. */
@@ -26,7 +24,8 @@ export function runBounded(
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();
   const run = limits.readOnly ? runInForkServer : runProcess;
-  return run(argv, { ...limits, input, stderrLength: STDERR_LENGTH });
+  const times = { timeoutMs: raised(limits.timeoutMs), maxMs: limits.maxMs && raised(limits.maxMs) };
+  return run(argv, { ...limits, ...times, input, stderrLength: STDERR_LENGTH });
 }
 
 export function lastLine(text: string): string {

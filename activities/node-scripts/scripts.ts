@@ -100,6 +100,8 @@ export interface ScriptCall {
   input: string;
   /** Shell arrays to define, by name. */
   arrays?: Record<string, string[]>;
+  /** Multiplies the time limits of the script's commands. Default: 1. */
+  timeoutFactor?: number;
   /** More data follows the script on its standard input. The script reads it from descriptor 7. */
   hasUpload?: boolean;
 }
@@ -110,7 +112,7 @@ const encoded = new Map<string, Buffer>();
 
 /** The paths of a script's files, in order: each library once, after those that it uses, and then the script. */
 export function filesOf(name: NodeScriptName): string[] {
-  return [...new Set(['prelude.sh', 'platform.sh', name].flatMap(withLibraries))];
+  return [...new Set(['prelude.sh', 'time-limits.sh', 'platform.sh', name].flatMap(withLibraries))];
 }
 
 function withLibraries(name: string): string[] {
@@ -154,6 +156,7 @@ export function scriptInput(code: string, call: ScriptCall): Buffer {
     CPR_NONCE: call.nonce,
     CPR_PLATFORM: call.platform,
     CPR_INPUT: input,
+    CPR_TIMEOUT_FACTOR: String(call.timeoutFactor ?? 1),
   };
   const head = [
     '{',

@@ -32,7 +32,10 @@ export async function runInForkServer(
   const send = (request: ForkRequest) => child.connected && child.send(request);
   const stop = () => send({ id });
   // This timer also keeps the process alive until the reply.
-  const timer = setTimeout(() => discard({ child, waiting }), options.timeoutMs + GRACE_MS);
+  const timer = setTimeout(
+    () => discard({ child, waiting }),
+    (options.maxMs ?? options.timeoutMs) + GRACE_MS,
+  );
   waiting.set(id, resolve);
   signal?.addEventListener('abort', stop);
   send({ id, argv, options: { ...options, env: { ...process.env, ...options.env } } });

@@ -5,7 +5,7 @@ import { type ProcessOptions, runProcess } from '../process.ts';
 
 export type ForkOptions = Pick<
   ProcessOptions,
-  'input' | 'env' | 'timeoutMs' | 'silentMs' | 'stdoutBytes' | 'stderrLength'
+  'input' | 'env' | 'timeoutMs' | 'maxMs' | 'stdoutBytes' | 'stderrLength'
 >;
 
 /** Without `argv`, stops that command. */

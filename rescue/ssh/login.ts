@@ -8,6 +8,7 @@ import { redact } from '../../activities/redact.ts';
 import { shellCommand } from '../../domain/shell.ts';
 import type { CommandResult } from '../../lib/command-limits.ts';
 import { runProcess } from '../../lib/process.ts';
+import { watchForSlowness } from '../../lib/time-limits.ts';
 import { RescueError } from '../error.ts';
 import { forwardCommand, labelOf, loginCommand, type Route, settingsOf, sshCommand } from './routes.ts';
 
@@ -39,7 +40,7 @@ export interface Terminal {
   askSecret(question: string): Promise<string | undefined>;
 }
 
-const limits = { timeoutMs: 20_000, stdoutBytes: 1_000_000 };
+const limits = { timeoutMs: 60_000, stdoutBytes: 1_000_000 };
 const IDENTIFY = ['/bin/sh', '-c', 'echo "cpr-login $(id -u) $SSH_CONNECTION"'];
 const SUDO_WITH_PASSWORD = ['sudo', '-k', '-S', '-p', '', '--'];
 /** If sudo does not read the password after all, the shell must not run it as a command. */
@@ -126,6 +127,7 @@ async function identifyUnattended(
   route: Route,
   { signal, needsReason }: LoginContext,
 ): Promise<ClassifiedResult> {
+  using _ = watchForSlowness(labelOf(route));
   const attempt = (overrides?: Record<string, string>) =>
     runSsh(commandOn(route, IDENTIFY, overrides), '', { ...limits, signal, needsReason });
   const result = await attempt().catch((error: NodeJS.ErrnoException) => {
@@ -135,7 +137,7 @@ async function identifyUnattended(
   // For a shared connection, ssh discards the errors of the user's jump host.
   const isHidden =
     /closed by UNKNOWN|_exchange_identification/.test(result.stderr) && !route.options?.['ProxyCommand'];
-  return isHidden ? attempt({ ControlPath: 'none', ControlPersist: 'no' }) : result;
+  return isHidden ? await attempt({ ControlPath: 'none', ControlPersist: 'no' }) : result;
 }
 
 function loginError(route: Route, { stdout, stderr, cut, reason }: ClassifiedResult): RescueError {
@@ -159,6 +161,7 @@ function loginError(route: Route, { stdout, stderr, cut, reason }: ClassifiedRes
   const why =
     redact(cut ?? lastLine(lines.join('\n')), 300).replace(/\.$/, '') || 'the connection was closed';
   const what = `Cannot log in to ${host}: ${why}.`;
+  const mayBeSlow = cut !== undefined || /banner exchange|not responding/.test(stderr);
   return reason === 'LoginDenied'
     ? new RescueError(
         'NotAuthenticated',
@@ -168,7 +171,7 @@ function loginError(route: Route, { stdout, stderr, cut, reason }: ClassifiedRes
     : new RescueError(
         'RescueFailed',
         what,
-        `Check with ${ssh}. If the machine is down, name another master.`,
+        `Check with ${ssh}. If the machine is down, name another master.${mayBeSlow ? ' If it is overloaded, add `--timeout 15m`.' : ''}`,
       );
 }
 

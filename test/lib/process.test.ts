@@ -13,7 +13,7 @@ test('returns the exit code, stdout and the end of stderr', async () => {
 // A surviving child would keep stdout open, so these would not return.
 for (const [limits, script, cut] of [
   [{ timeoutMs: 50 }, 'sleep 600 & wait', 'timed out after 0.05 s'],
-  [{ silentMs: 50 }, 'sleep 600 & wait', 'no output within 0.05 s'],
+  [{ timeoutMs: 50, maxMs: 600_000 }, 'sleep 600 & wait', 'no progress for 0.05 s'],
   [{ stdoutBytes: 10 }, 'yes & wait', 'more than 10 bytes of output'],
 ] as const) {
   test(`kills the process group: ${cut}`, async () => {

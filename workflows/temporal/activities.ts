@@ -31,7 +31,7 @@ const heartbeatTimeout = '5s';
  * the run must report that instead of showing "observing" indefinitely.
  */
 const observeOptions: ActivityOptions = {
-  startToCloseTimeout: '60s',
+  startToCloseTimeout: '10m',
   scheduleToCloseTimeout: '10m',
   heartbeatTimeout,
   cancellationType: ActivityCancellationType.TRY_CANCEL,
@@ -41,10 +41,10 @@ const observeOptions: ActivityOptions = {
 /**
  * An activity of a step that keeps failing blocks after about two minutes and waits for a decision. A worker outage uses no
  * attempts, so the run continues when the worker returns, unless 30 minutes have passed and the last observation is too
- * old. The longest node script times out after 75 s.
+ * old. Every command and API call has a limit of its own, so the limit of an attempt leaves room for a slow master.
  */
 export const stepRetryPolicy: ActivityOptions = {
-  startToCloseTimeout: '90s',
+  startToCloseTimeout: '15m',
   scheduleToCloseTimeout: '30m',
   heartbeatTimeout,
   retry: { initialInterval: '1s', maximumInterval: '10s', maximumAttempts: 10, nonRetryableErrorTypes },

@@ -1,4 +1,5 @@
 import type { ObservationCost } from '../../../domain/cluster/cost.ts';
+import { raised } from '../../../lib/time-limits.ts';
 
 export interface BudgetLimits {
   apiCalls: number;
@@ -36,7 +37,7 @@ export function createBudget(limits: BudgetLimits = { apiCalls: Infinity, bytes:
   return {
     spendCall() {
       if (apiCalls >= allowed.apiCalls) stop(`${allowed.apiCalls} API calls`);
-      const { milliseconds = Infinity } = allowed;
+      const milliseconds = raised(allowed.milliseconds ?? Infinity);
       if (performance.now() - since > milliseconds) stop(`${milliseconds / 1000} s`);
       apiCalls += 1;
     },

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { raised } from '../../../lib/time-limits.ts';
 import { redact } from '../../redact.ts';
 import { lastLine, runBounded } from '../bounded-command.ts';
 
@@ -67,7 +68,7 @@ export async function fetchHostKey(
     CheckHostIP: 'no',
     PreferredAuthentications: 'none',
     ControlPath: 'none',
-    ConnectTimeout: String(CONNECT_TIMEOUT_S),
+    ConnectTimeout: String(raised(CONNECT_TIMEOUT_S)),
     LogLevel: 'ERROR',
     // A host has several keys, and only keys of the same type can be compared.
     ...(types.length > 0 && { HostKeyAlgorithms: types.map(signaturesOf).join(',') }),

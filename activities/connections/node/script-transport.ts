@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { platformOf } from '../../../domain/platform/index.ts';
+import { raised, watchForSlowness } from '../../../lib/time-limits.ts';
 import { classificationOfError, classify, failure, failureTypeOf } from '../../failure.ts';
 import { codeOf, codeWithHash, scriptInput } from '../../node-scripts/scripts.ts';
 import { redact } from '../../redact.ts';
@@ -13,12 +14,18 @@ import type { NodeScriptCall, NodeTransport } from './transport.ts';
 
 /** The run ID names a directory that root writes to. */
 const runIdPattern = /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/;
-/** Time until the script's first line of output. Covers connection, host key check, login and sudo. */
-const START_TIMEOUT_MS = 10_000;
 const SCRIPT_TIMEOUT_MS = 60_000;
+/** A script that keeps making progress may take this many times its timeout. */
+const MAX_EXTENSION = 4;
 const MAX_OUTPUT_BYTES = 8 * 1024 * 1024;
 /** Every health check runs these on every master. */
 const healthCheckScripts = new Set<NodeScriptCall['script']>(['observe-kubelet.sh', 'observe-host.sh']);
+/** These take about a second, whatever is wrong with the cluster. */
+const quickScripts = new Set<NodeScriptCall['script']>([
+  'discover-master.sh',
+  'lock-master.sh',
+  'observe-host.sh',
+]);
 /** Once to fetch the manifests, once more if they change while the script waits for the lock, and once to run. */
 const MAX_SENDS = 3;
 /** By machine. Only saves a round trip: scripts check each file's hash. */
@@ -53,11 +60,13 @@ export function createScriptTransport(
       args: call.args ?? [],
       input: call.input ?? '',
       arrays,
+      timeoutFactor: raised(1),
       hasUpload: call.upload !== undefined,
     });
+    const { timeoutMs = SCRIPT_TIMEOUT_MS } = call;
     return sendScript(call, text, {
-      timeoutMs: call.timeoutMs ?? SCRIPT_TIMEOUT_MS,
-      silentMs: START_TIMEOUT_MS,
+      timeoutMs,
+      maxMs: timeoutMs * MAX_EXTENSION,
       ...output,
       ...(call.upload && { upload: call.upload }),
       ...(call.needsReason && { needsReason: true }),
@@ -94,6 +103,7 @@ export function createScriptTransport(
   return {
     async run(call) {
       const marker = markerFor(cluster, call);
+      using _ = quickScripts.has(call.script) ? watchForSlowness(call.node) : undefined;
       const output = { stdoutBytes: MAX_OUTPUT_BYTES, readOnly: healthCheckScripts.has(call.script) };
       const { values } = await withManifests(call, marker, (manifests) =>
         send(call, marker, manifests, output),

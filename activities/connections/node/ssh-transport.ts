@@ -1,3 +1,4 @@
+import { raised } from '../../../lib/time-limits.ts';
 import { failure } from '../../failure.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { type ControlSockets, createControlSockets } from './control-sockets.ts';
@@ -109,10 +110,10 @@ export function sshOptions(overrides: Record<string, string>): string[] {
   const options = {
     BatchMode: 'yes',
     StrictHostKeyChecking: 'yes',
-    ConnectTimeout: String(CONNECT_TIMEOUT_S),
+    ConnectTimeout: String(raised(CONNECT_TIMEOUT_S)),
     // A node that dies during a connection is detected after about six seconds.
     ServerAliveInterval: '2',
-    ServerAliveCountMax: '3',
+    ServerAliveCountMax: String(raised(3)),
     // A rollout can leave minutes between two scripts of one run.
     ControlPersist: '300',
     ForwardAgent: 'no',

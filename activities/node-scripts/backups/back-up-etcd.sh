@@ -91,14 +91,14 @@ else
 fi
 if [ -z "$UNTESTED_REASON" ]; then
     report_progress 'testing the restore'
-    began=$(date +%s%3N)
+    began=$(clock::milliseconds)
     if restore_test::read_live_hash "$witness"; then
         etcd::lower_priority
         restore_test::run "$snapshot"
         renice -n 0 -p $$ >/dev/null 2>&1 || :
         cpr::report hash "$LIVE_HASH"
         cpr::report compared "$LIVE_MEMBER_URL"
-        cpr::report testMs "$(($(date +%s%3N) - began))"
+        cpr::report testMs "$(($(clock::milliseconds) - began))"
     else
         UNTESTED_REASON="the live cluster returned no hash for revision $SNAPSHOT_REVISION: $(cpr::last_error "$WORK_DIR/live-error")"
     fi

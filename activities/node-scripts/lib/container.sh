@@ -11,6 +11,8 @@ container::crictl() {
     timeout "$(($1 + 2))" crictl --timeout "$1s" "${@:2}" || code=$?
     if [ "$code" = 124 ]; then
         echo "crictl $2: deadline exceeded after $1 s" >&2
+    else
+        cpr::show_progress
     fi
     return "$code"
 }

@@ -6,6 +6,8 @@ declare NODE
 declare ACTUAL_NODE_NAME
 # The kubelet's flags, by name.
 declare -A KUBELET_FLAGS=()
+# The socket of the kubelet's container runtime, as the kubelet has it. Empty if unknown.
+RUNTIME_ENDPOINT=''
 # The systemd properties of kubelet.service, as NAME=VALUE lines.
 declare KUBELET_PROPERTIES
 
@@ -34,7 +36,7 @@ node::parse_kubelet_flags() {
     done
 }
 
-# Sets ACTUAL_NODE_NAME, KUBELET_FLAGS and KUBELET_PROPERTIES.
+# Sets ACTUAL_NODE_NAME, KUBELET_FLAGS, KUBELET_PROPERTIES and RUNTIME_ENDPOINT.
 node::read_kubelet_settings() {
     local line word words file pid=0
     ACTUAL_NODE_NAME=''
@@ -86,6 +88,7 @@ node::read_kubelet_settings() {
         read -r ACTUAL_NODE_NAME <"$ROOT/proc/sys/kernel/hostname"
     fi
     ACTUAL_NODE_NAME=${ACTUAL_NODE_NAME,,}
+    node::_read_runtime_endpoint
 }
 
 # Refuses unless this machine is the named node. Sets the variables above.
@@ -115,9 +118,8 @@ node::is_renamed() {
     [[ $subject == *"CN=system:node:$NODE,O=system:nodes" ]]
 }
 
-# The kubelet's endpoint decides, because Docker installs containerd too. Call after cpr::expect_node.
-# Prints the systemd unit of the container runtime; fails if it is unknown.
-node::runtime_unit() {
+# Sets RUNTIME_ENDPOINT, and makes crictl use it. Docker installs containerd too, which crictl would try first.
+node::_read_runtime_endpoint() {
     local endpoint=${KUBELET_FLAGS["container-runtime-endpoint"]:-} file line
     local setting='^[[:space:]"]*containerRuntimeEndpoint"?:(.*)'
     for file in /var/lib/kubelet/instance-config.yaml "${KUBELET_FLAGS[config]:-/var/lib/kubelet/config.yaml}"; do
@@ -130,7 +132,17 @@ node::runtime_unit() {
             fi
         done <"$ROOT$file"
     done
-    case $endpoint in
+    RUNTIME_ENDPOINT=$endpoint
+    # A wrong endpoint may be the fault, and must not hide the containers.
+    if [ -S "$ROOT${endpoint#unix://}" ]; then
+        export CONTAINER_RUNTIME_ENDPOINT=unix://${endpoint#unix://}
+        export IMAGE_SERVICE_ENDPOINT=${KUBELET_FLAGS["image-service-endpoint"]:-$CONTAINER_RUNTIME_ENDPOINT}
+    fi
+}
+
+# Prints the systemd unit of the container runtime; fails if it is unknown. Call after cpr::expect_node.
+node::runtime_unit() {
+    case $RUNTIME_ENDPOINT in
     */crio.sock) echo crio ;;
     */containerd.sock) echo containerd ;;
     */cri-dockerd.sock) echo cri-docker ;;

@@ -2,8 +2,8 @@
 # running it, so a connection that drops midway runs nothing.
 #
 # Set beforehand: CPR_RUN, CPR_STEP and CPR_NONCE (for the marker lines), CPR_PLATFORM (from the inventory), CPR_INPUT
-# (a base64 secret; never exported, so child processes do not inherit it), CPR_MANIFEST_* (see manifests.sh) and the
-# arguments. CPR_ROOT and CPR_BIN are for tests; sudo strips both.
+# (a base64 secret; never exported, so child processes do not inherit it), CPR_MANIFEST_* (see manifests.sh),
+# CPR_TIMEOUT_FACTOR and the arguments. CPR_ROOT and CPR_BIN are for tests; sudo strips both.
 set -eEu -o pipefail
 umask 077
 export LC_ALL=C TZ=UTC PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin"
@@ -26,11 +26,22 @@ NOTHING_CHANGED=''
 # Text before the message of cpr::fail, and text after any error message.
 FAILURE_PREFIX=''
 FAILURE_SUFFIX=''
+# When the script last showed progress, in seconds since its start.
+PROGRESS_AT=0
+
+# Tells the worker that the script has moved on, so that it keeps waiting for a slow master.
+cpr::show_progress() {
+    if [ $((SECONDS - PROGRESS_AT)) -ge 2 ]; then
+        PROGRESS_AT=$SECONDS
+        echo '@@cpr-alive' 2>/dev/null >&3 || :
+    fi
+}
 
 # Adds a value to the result.
 # Results are collected as NUL-terminated key=value pairs (a value cannot contain NUL) and sent as one base64 word.
 # Arguments: KEY VALUE
 cpr::report() {
+    cpr::show_progress
     printf '%s=%s\0' "$1" "$2" >>"${RESULTS_FILE:-$WORK_DIR/values}"
 }
 
@@ -192,6 +203,19 @@ cpr::last_error() {
             sub(/^time="[^"]*" level=[a-z]* msg=/, "", line)
             print (length(line) > 300 ? substr(line, 1, 80) " ... " substr(line, length(line) - 214) : line)
         }' "${1:-$WORK_DIR/stderr}"
+}
+
+# Prints the time in milliseconds since 1970. The `date` of uutils has no working %3N, but bash 4 has no EPOCHREALTIME.
+clock::milliseconds() {
+    local now=${EPOCHREALTIME:-$(date +%s.%6N)}
+    echo "$((${now/./} / 1000))"
+}
+
+# Prints the time in ISO 8601, with milliseconds.
+clock::iso() {
+    local now
+    now=$(clock::milliseconds)
+    printf '%(%FT%T)T.%sZ\n' "${now%???}" "${now: -3}"
 }
 
 # Prints the free space.

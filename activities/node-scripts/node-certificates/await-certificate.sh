@@ -18,7 +18,7 @@ client) CERT_FILE=$KUBELET_CERT ;;
 serving) CERT_FILE=$KUBELET_PKI/kubelet-server-current.pem ;;
 *) cpr::fail "'$KIND' is not a valid certificate kind" ;;
 esac
-cpr::report nodeTime "$(date -u +%FT%T.%3NZ)"
+cpr::report nodeTime "$(clock::iso)"
 
 # Prints the certificate's serial number, or `none`.
 # Arguments: FILE

@@ -96,7 +96,7 @@ if [ "$MODE" = member ]; then
 fi
 
 cpr::report nodeName "$NODE"
-cpr::report nodeTime "$(date -u +%FT%T.%3NZ)"
+cpr::report nodeTime "$(clock::iso)"
 
 # Prints the free space.
 # Uses the nearest existing parent if the directory does not exist yet.

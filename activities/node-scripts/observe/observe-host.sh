@@ -74,7 +74,7 @@ report_file_systems() {
             fi
         fi
         number=$((number + 1))
-    done < <(exec timeout 3 stat -fc '%i %S %b %a %c %d %n' -- "${directories[@]}")
+    done < <(exec timeout $((3 * TIMEOUT_FACTOR)) stat -fc '%i %S %b %a %c %d %n' -- "${directories[@]}")
     if [ "$number" != ${#directories[@]} ] || [ -n "$LAYOUT_ERROR" ]; then
         cpr::report unmeasuredDisk yes
     fi

@@ -25,7 +25,7 @@ export const declareDiagnose: Declare = (parent) => {
     .addOption(
       durationOption(
         '--timeout <duration>',
-        'Show a partial result after this time',
+        'Show a partial result after this time. Over SSH, a longer time also raises the limits for slow masters',
         `${DIAGNOSIS_MINUTES}m`,
       ),
     );

@@ -8,6 +8,7 @@ import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { adviceFor } from '../rescue/advice.ts';
 import { findMasters, showMasters } from '../rescue/connect.ts';
+import { allowForSlowMasters } from '../rescue/slow-masters.ts';
 
 /** The read-only part of `cpr rescue`. It takes no lock and stores nothing. */
 export async function diagnoseOverSsh(
@@ -15,6 +16,7 @@ export async function diagnoseOverSsh(
   url: string,
   options: SshFlags & { timeout: number },
 ): Promise<HealthCheckResult> {
+  using _ = allowForSlowMasters(context, options.timeout);
   // Loading the rules takes as long as the login.
   const [discovery, { diagnoseCluster }, { renderHealth }] = await Promise.all([
     findMasters(context, [url], options),

@@ -1,6 +1,7 @@
 import { shellCommand } from '../../../domain/shell.ts';
 import { flagsOf } from '../../../rescue/ssh/routes.ts';
 import type { RescueOptions } from './options.ts';
+import { DEFAULT_TIMEOUT_MS } from './slow-masters.ts';
 
 /** Runbooks and findings suggest the commands of a cluster that is set up. These are their equivalents. */
 export interface Advice {
@@ -16,10 +17,12 @@ export interface Advice {
 }
 
 export function adviceFor(cluster: string, hosts: string[], options: RescueOptions): Advice {
-  const { local, confirmationWait } = options;
+  const { local, confirmationWait, timeout = DEFAULT_TIMEOUT_MS } = options;
   const wait = confirmationWait === undefined ? [] : ['--confirmation-wait', `${confirmationWait / 1000}s`];
   const words = ['cpr', 'rescue', ...(local ? ['--local'] : []), ...hosts, ...flagsOf(options), ...wait];
   if (options.breakGlass) words.push('--break-glass');
+  const raisedTimeout = timeout > DEFAULT_TIMEOUT_MS ? ['--timeout', `${Math.ceil(timeout / 60_000)}m`] : [];
+  words.push(...raisedTimeout);
   const command = shellCommand(words);
   const planCommand = shellCommand([...words, ...planFlags(options), ...backupFlags(options)]);
   const resumeCommand = shellCommand([...words, ...backupFlags(options)]);
@@ -30,7 +33,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
     diagnose:
       url === undefined || another || local
         ? dryRun
-        : shellCommand(['cpr', 'diagnose', url, ...flagsOf(options)]),
+        : shellCommand(['cpr', 'diagnose', url, ...flagsOf(options), ...raisedTimeout]),
     status: dryRun,
     resolve: `${resumeCommand} --resolve`,
     abort: `${resumeCommand} --resolve abort`,

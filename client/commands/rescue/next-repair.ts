@@ -4,11 +4,12 @@ import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { formatDuration } from '../../../domain/text.ts';
+import { raised } from '../../../lib/time-limits.ts';
 import { poll } from '../../../lib/wait.ts';
 import { diagnoseCluster } from '../../../rescue/diagnose.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { exitCodes } from '../../exit-codes.ts';
-import { DIAGNOSIS_MINUTES, relatedRunbook } from '../../runs/choose-recovery.ts';
+import { relatedRunbook } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { showProgress } from '../../terminal/show-progress.ts';
 import { exitCodeOf } from '../diagnose/diagnose.ts';
@@ -17,6 +18,7 @@ import { replacementOf } from '../recover/replace-options.ts';
 import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
 import { rebuildRunbook } from './options.ts';
 import { type Rescue, show } from './rescue-context.ts';
+import { DEFAULT_TIMEOUT_MS } from './slow-masters.ts';
 
 export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'replace' | 'breakGlass'> {
   runbook: string;
@@ -38,15 +40,16 @@ export async function findNextRepair(
   if (cluster.session.backup) return rescue.runs.length === 0 ? { runbook: rebuildRunbook } : undefined;
   // This rescue holds the lock, so no other run is making changes.
   const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
+  const [timeoutMs, settleMs] = [rescue.options.timeout ?? DEFAULT_TIMEOUT_MS, raised(SETTLE_MS)];
   const diagnosis = await showProgress(context, `Inspecting ${cluster.name}`, (report) =>
-    poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs: DIAGNOSIS_MINUTES * 60_000 }), {
+    poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs }), {
       until: (result) => !(mayBeSettling || mayBeRestarting(result)) || isFinal(rescue, result),
       onWait: ({ findings: [first] }) =>
         report(
-          `Waiting up to ${formatDuration(SETTLE_MS)} for a change: ${first ? headlineOf(first) : 'incomplete checks'}`,
+          `Waiting up to ${formatDuration(settleMs)} for a change: ${first ? headlineOf(first) : 'incomplete checks'}`,
         ),
       everyMs: 5000,
-      timeoutMs: SETTLE_MS,
+      timeoutMs: settleMs,
       signal,
     }),
   );

@@ -12,6 +12,7 @@ export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions,
   /** Not a flag: the value of `from`, once the rebuild is complete. */
   rebuiltFrom?: string;
   local?: boolean;
+  prepare?: boolean;
   name?: string;
   dryRun?: boolean;
   digest?: string;
@@ -19,6 +20,7 @@ export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions,
   takeOver?: boolean;
   saveKubeconfig?: string;
   confirmationWait?: number;
+  timeout?: number;
   runbook?: string;
   node?: string;
   breakGlass?: boolean;

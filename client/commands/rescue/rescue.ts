@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { type Declare, durationOption } from '../../declare-command.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { addReplaceOptions } from '../recover/replace-options.ts';
 import { addRestoreOptions } from '../recover/restore-options.ts';
 import { addRebuildOptions, addSshOptions, type RescueOptions, resolutions } from './options.ts';
@@ -29,6 +30,7 @@ export const declareRescue: Declare = (parent) => {
     )
     .option('--take-over', 'Take over the stale lock of another recovery')
     .option('--save-kubeconfig <file>', 'Only save an admin kubeconfig from the masters')
+    .option('--prepare', 'Only download the Temporal server that a repair needs, for later use offline')
     .option('--name <cluster>', 'Name for the cluster (default: from its kubeconfig)')
     .option('--runbook <name>', 'Runbook for the first repair (default: based on the diagnosis)')
     .option('--node <name>', 'Node for the first repair (default: the affected node)')
@@ -42,6 +44,13 @@ export const declareRescue: Declare = (parent) => {
         'How long an etcd fault must last before a plan is made (default: 2m to 10m)',
         undefined,
         '10s',
+      ),
+    )
+    .addOption(
+      durationOption(
+        '--timeout <duration>',
+        'Time limit of a diagnosis. For slow masters, raise it: the other limits grow with it',
+        `${DIAGNOSIS_MINUTES}m`,
       ),
     );
   addRebuildOptions(addRestoreOptions(addReplaceOptions(addSshOptions(command))))
@@ -57,10 +66,12 @@ export const declareRescue: Declare = (parent) => {
         'cpr rescue new-host --from s3://backups/etcd --backup-key prod.age-key',
         'Rebuild the control plane after losing every master',
       ],
+      ['cpr rescue --prepare', 'Before an outage, download what a repair needs'],
       ['cpr rescue master-0 --dry-run', 'In a script, show the plan first'],
       ['cpr rescue master-0 --digest 3f9a0b12c4d5', 'Then approve exactly that plan'],
     )
     .handle(async (context, hosts: string[], options: RescueOptions) => {
+      if (options.prepare) return (await import('./prepare.ts')).prepareRescue(context, hosts);
       const { runRescue } = await import('./run-rescue.ts');
       return runRescue(context, hosts, options);
     });

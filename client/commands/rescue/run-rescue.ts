@@ -20,6 +20,7 @@ import { endRescue, rescueFailure } from './ending.ts';
 import { findNextRepair } from './next-repair.ts';
 import type { RescueOptions } from './options.ts';
 import type { Rescue } from './rescue-context.ts';
+import { allowForSlowMasters } from './slow-masters.ts';
 import { validateOptions, validateRebuildResume, validateResume } from './validate.ts';
 
 interface Invocation extends Pick<Rescue, 'context' | 'options' | 'runs'> {
@@ -29,6 +30,7 @@ interface Invocation extends Pick<Rescue, 'context' | 'options' | 'runs'> {
 
 export async function runRescue(outer: Context, hosts: string[], options: RescueOptions): Promise<ExitCode> {
   validateOptions(hosts, options);
+  using _ = allowForSlowMasters(outer, options.timeout);
   const stop = new AbortController();
   const context = {
     ...outer,

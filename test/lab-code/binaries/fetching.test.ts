@@ -32,7 +32,7 @@ describe('a failed tool download', () => {
     const messages: string[] = [];
     const progress = { ...silentProgress(), say: (text: string) => void messages.push(text) };
     const env = { XDG_CACHE_HOME: file };
-    await assert.rejects(resolveTemporalBinary({ progress, build, env, atTerminal: true }), unwritable);
+    await assert.rejects(resolveTemporalBinary({ progress, build, env }), unwritable);
     assert.deepEqual(messages, []);
     process.env['XDG_CACHE_HOME'] = file;
     await assert.rejects(fetchGo(), unwritable);

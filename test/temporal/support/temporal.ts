@@ -10,6 +10,7 @@ import {
 } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
 import { withResend } from '../../../client/temporal/runs/messaging.ts';
+import { withoutProxyOnLoopback } from '../../../lib/loopback.ts';
 import { terminalProgress } from '../../../lib/progress.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';
 import { startTemporalServer, type TemporalServer } from '../../../worker/local-server/server.ts';
@@ -30,7 +31,7 @@ export interface TestTemporal {
 /** Takes half a second. Not durable, because test runs need not survive a power failure. */
 export async function startTestTemporal(settings: readonly string[] = []): Promise<TestTemporal> {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-temporal-'));
-  const binary = await resolveTemporalBinary({ progress: terminalProgress() });
+  const binary = await resolveTemporalBinary({ progress: terminalProgress(), registriesOnly: true });
   const options = { binary, dbFile: join(directory, 'runs.db'), durable: false, settings };
   let server = await startTemporalServer(options);
   const { address, uiUrl } = server;
@@ -42,7 +43,11 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
     // A long poll can outlive its test, and the SDK throws outside any promise if it retries on a closed connection.
     retryableDecider: (attempt, status) => !isClosed && retries.retryableDecider(attempt, status),
   });
-  const connection = await Connection.connect({ address, interceptors: [retryWhileOpen] });
+  const connection = await Connection.connect({
+    address,
+    channelArgs: withoutProxyOnLoopback(address),
+    interceptors: [retryWhileOpen],
+  });
   // Only once the server is running: the SDK runtime keeps the process alive, so a failed start would hang.
   installQuietRuntime();
   const nativeConnection = await NativeConnection.connect({ address });

@@ -36,7 +36,7 @@ describe('resolving the temporal command', () => {
     return resolveTemporalBinary({
       progress,
       build: () => Promise.resolve('built'),
-      atTerminal: false,
+      registriesOnly: true,
       env: { XDG_CACHE_HOME: directory, ...env },
     });
   }

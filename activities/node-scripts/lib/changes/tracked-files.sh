@@ -79,7 +79,7 @@ tracked::add_configuration() {
 # Arguments: PROGRAM UNIT
 tracked::add_unit() {
     local properties name value words
-    properties=$(exec timeout 3 systemctl show "$2" -p MainPID,ExecStart,FragmentPath,DropInPaths,EnvironmentFiles) ||
+    properties=$(exec timeout $((3 * TIMEOUT_FACTOR)) systemctl show "$2" -p MainPID,ExecStart,FragmentPath,DropInPaths,EnvironmentFiles) ||
         TRACKING_ERROR='systemd does not respond'
     UNIT_BINARIES[$1]=${2/cri-docker/cri-dockerd}
     while IFS='=' read -r name value; do
@@ -181,14 +181,15 @@ tracked::measure() {
     set -- "${@/#/$ROOT}"
     while read -r sum path; do
         sums[$path]=$sum
-    done < <(exec timeout 3 find -L "$@" -maxdepth 0 -type f -size -513k -exec sha256sum {} + 2>/dev/null)
+    done < <(exec timeout $((3 * TIMEOUT_FACTOR)) find -L "$@" -maxdepth 0 -type f -size -513k -exec sha256sum {} + 2>/dev/null)
     while read -r time access path; do
         sum=${sums[$path]:-}
         path=${path#"$ROOT"}
         if [ -n "$sum" ]; then
             FILE_STATES[$path]=$sum-$access
         fi
-        if [ "${time/./}" -gt "${FILE_TIMES[$path]:-0}" ]; then
+        # Some versions of uutils print whole seconds, which cannot show whether a file is older than a process.
+        if [[ $time =~ \.[0-9]{6}$ && ${time/./} -gt ${FILE_TIMES[$path]:-0} ]]; then
             FILE_TIMES[$path]=${time/./}
         fi
     done < <(
@@ -201,7 +202,7 @@ tracked::measure() {
 # Arguments: PROGRAM COMMAND...
 tracked::print_version() {
     local text
-    if text=$(exec timeout 3 "${@:2}" 2>/dev/null); then
+    if text=$(exec timeout $((3 * TIMEOUT_FACTOR)) "${@:2}" 2>/dev/null); then
         echo "version $1 ${text%%$'\n'*}"
     fi
 }
