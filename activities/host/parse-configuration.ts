@@ -134,7 +134,7 @@ function parseContainerd(settings: string | undefined): HostConfiguration['runti
   const drivers = new Set(
     [...settings.matchAll(/SystemdCgroup *= *(true|false)/g)].map(([, value]) => value),
   );
-  // An imported file or a second runtime may set another driver.
+  // An imported file may set another driver.
   const isCertain = drivers.size === 1 || (drivers.size === 0 && !/imports *= *\[\s*["']/.test(settings));
   return {
     configFile: '/etc/containerd/config.toml',

@@ -1,6 +1,6 @@
 # configure-containerd.sh NODE run|rollback FILE SHA256 systemd|cgroupfs|unchanged: enables the CRI plugin, and sets
-# runc's cgroup driver. containerd itself checks the new file before it is installed.
-# uses: file-changes restart
+# the default runtime's cgroup driver. containerd itself checks the new file before it is installed.
+# uses: file-changes restart containerd
 
 changes::begin "$1" "$2" configure-containerd
 FILE=$ROOT$3
@@ -22,9 +22,12 @@ enable_cri() {
 # Sets SystemdCgroup in the edited file, and adds its table if necessary.
 # Arguments: true|false
 set_driver() {
-    local plugin=io.containerd.grpc.v1.cri table='^\s*\[.*\.runtimes\.runc'
-    if grep -qE '^\s*SystemdCgroup' "$EDITED"; then
-        sed -Ei "s/^(\s*SystemdCgroup\s*=\s*)\w+/\1$1/" "$EDITED"
+    local plugin=io.containerd.grpc.v1.cri runtime table options
+    runtime=$(containerd::default_runtime "$EDITED")
+    table=$(containerd::runtime_table "$EDITED")
+    options="/$table\.options\]/"
+    if containerd::print_settings "$EDITED" | grep SystemdCgroup >/dev/null; then
+        sed -Ei "$options,/^\s*\[/ s/^(\s*SystemdCgroup\s*=\s*)\w+/\1$1/" "$EDITED"
         return 0
     fi
     if ! grep -qE '^\s*version\s*=' "$EDITED"; then
@@ -33,12 +36,13 @@ set_driver() {
         plugin=io.containerd.cri.v1.runtime
     fi
     if ! grep -qE "$table\]" "$EDITED"; then
-        printf '\n[plugins."%s".containerd.runtimes.runc]\n  runtime_type = "io.containerd.runc.v2"\n' "$plugin" >>"$EDITED"
+        printf '\n[plugins."%s".containerd.runtimes.%s]\n  runtime_type = "io.containerd.runc.v2"\n' \
+            "$plugin" "$runtime" >>"$EDITED"
     fi
     if ! grep -qE "$table\.options\]" "$EDITED"; then
-        printf '[plugins."%s".containerd.runtimes.runc.options]\n' "$plugin" >>"$EDITED"
+        printf '[plugins."%s".containerd.runtimes.%s.options]\n' "$plugin" "$runtime" >>"$EDITED"
     fi
-    sed -Ei "/$table\.options\]/a\  SystemdCgroup = $1" "$EDITED"
+    sed -Ei "${options}a\  SystemdCgroup = $1" "$EDITED"
 }
 
 restart::require_safe_etcd

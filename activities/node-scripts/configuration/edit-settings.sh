@@ -1,9 +1,12 @@
-# edit-settings.sh NODE run|rollback EDIT SUBJECT PROGRAMS (FILE SHA256)...: makes one kind of edit in these files, and
-# restarts the programs, which are separated by spaces. Prepares every file before it replaces the first.
+# edit-settings.sh NODE run|rollback EDIT SUBJECTS PROGRAMS (FILE SHA256)...: makes one kind of edit in these files, and
+# restarts the programs, which are separated by spaces. Prepares every file before it replaces the first. The subjects
+# are separated by commas. One that is written FILE=SUBJECT applies only to that file.
 # uses: file-changes restart api-server
 
 EDIT=$3
-SUBJECT=$4
+IFS=, read -ra SUBJECTS <<<"$4"
+# The subject and the file of the current edit.
+declare SUBJECT EDITED_PATH
 read -ra PROGRAMS <<<"$5"
 FILES=("${@:6}")
 changes::begin "$1" "$2" "$EDIT"
@@ -21,19 +24,19 @@ remove_flag() {
     [[ $SUBJECT =~ ^--[a-z0-9-]+$ ]] || cpr::refuse "$SUBJECT is not a flag"
     sed -E -e '/^[[:blank:]]*[#;]/b' -e :again -e "s/$start$SUBJECT$value$end/\\1\\4/" -e 't again' "$1" >"$2"
     if grep -qE -- "^[^#;]*${SUBJECT}[[:blank:]]+[\"']$word" "$1" || grep -qE -- "^[^#;]*$SUBJECT([^a-z0-9-]|\$)" "$2"; then
-        cpr::refuse "$SUBJECT is quoted or escaped in ${1#"$ROOT"}: remove it manually"
+        cpr::refuse "$SUBJECT is quoted or escaped in $EDITED_PATH: remove it manually"
     fi
 }
 
-# Removes the comma-separated feature gates in SUBJECT from a flag's list or a YAML map. Either may be left empty.
+# Removes the feature gate SUBJECT from a flag's list or a YAML map. Either may be left empty.
 # Arguments: FILE OUTPUT
 remove_gates() {
-    local gates="\\b(${SUBJECT//,/|})\\b"
-    [[ $SUBJECT =~ ^[A-Za-z0-9,]+$ ]] || cpr::refuse "$SUBJECT is not a list of feature gates"
+    local gates="\\b$SUBJECT\\b"
+    [[ $SUBJECT =~ ^[A-Za-z0-9]+$ ]] || cpr::refuse "$SUBJECT is not a feature gate"
     sed -E -e '/^\s*#/b' -e "/^\\s+$gates: *\\w+\\s*(#.*)?\$/d" \
         -e "/--feature-gates=/ { s/,$gates=\\w+//g; s/$gates=\\w+,?//g }" "$1" >"$2"
     if grep -qE "^[^#]*$gates\"?[=:]" "$2"; then
-        cpr::refuse "${1#"$ROOT"} sets $SUBJECT in a notation that cpr does not edit: remove it manually"
+        cpr::refuse "$EDITED_PATH sets $SUBJECT in a notation that cpr does not edit: remove it manually"
     fi
 }
 
@@ -64,7 +67,7 @@ mount_file() {
         !/^ *(#|$)/ { list = ($0 ~ /^ *(volumes|volumeMounts): *$/) ? $1 : "" }
         { print }
         END { exit !(images == 1 && added["volumes:"] == 1 && added["volumeMounts:"] == 1) }' "$1" >"$2" ||
-        cpr::refuse "${1#"$ROOT"} has a layout that cpr does not edit: add the volume manually"
+        cpr::refuse "$EDITED_PATH has a layout that cpr does not edit: add the volume manually"
 }
 
 # Appends a hosts entry, once the local API server has proved that the name is its own. SUBJECT is NAME:PORT:ADDRESS.
@@ -81,23 +84,36 @@ add_host() {
     awk -v entry="$address $name" '1; END { print entry }' "$1" >"$2"
 }
 
+# Writes the file with all of its edits.
+# Arguments: PATH OUTPUT
+edit_file() {
+    local item
+    EDITED_PATH=$1
+    cp "$ROOT$1" "$2"
+    for item in "${SUBJECTS[@]}"; do
+        [[ $item != /*=* || $item == "$1="* ]] || continue
+        SUBJECT=${item#"$1="}
+        case $EDIT in
+        remove-flag) remove_flag "$2" "$2.next" ;;
+        remove-gates) remove_gates "$2" "$2.next" ;;
+        use-node-resolver) use_node_resolver "$2" "$2.next" ;;
+        mount-file) mount_file "$2" "$2.next" ;;
+        add-host) add_host "$2" "$2.next" ;;
+        *) cpr::refuse "unknown edit $EDIT" ;;
+        esac
+        mv "$2.next" "$2"
+    done
+}
+
 restart::require_safe_etcd
 for ((i = 0; i < ${#FILES[@]}; i += 2)); do
-    file=$ROOT${FILES[i]}
-    changes::check "$file" "${FILES[i + 1]}"
-    case $EDIT in
-    remove-flag) remove_flag "$file" "$WORK_DIR/$i" ;;
-    remove-gates) remove_gates "$file" "$WORK_DIR/$i" ;;
-    use-node-resolver) use_node_resolver "$file" "$WORK_DIR/$i" ;;
-    mount-file) mount_file "$file" "$WORK_DIR/$i" ;;
-    add-host) add_host "$file" "$WORK_DIR/$i" ;;
-    *) cpr::refuse "unknown edit $EDIT" ;;
-    esac
+    changes::check "$ROOT${FILES[i]}" "${FILES[i + 1]}"
+    edit_file "${FILES[i]}" "$WORK_DIR/$i"
 done
 for ((i = 0; i < ${#FILES[@]}; i += 2)); do
     cmp -s "$ROOT${FILES[i]}" "$WORK_DIR/$i" || changes::replace "$ROOT${FILES[i]}" "${FILES[i + 1]}" "$WORK_DIR/$i"
 done
 edited=$(changes::list)
-[ -n "$edited" ] || cpr::refuse "none of the planned files sets $SUBJECT: find and correct it manually"
+[ -n "$edited" ] || cpr::refuse "none of the planned files sets $4: find and correct it manually"
 changes::once restart restart::programs "${PROGRAMS[@]}"
 changes::finish "edited ${edited//$'\n'/, }, and restarted ${5// /, }"

@@ -2,8 +2,8 @@ import type { Misconfiguration, ProgramFault } from '../../cluster/configuration
 import { controlPlanePorts } from '../../cluster/host.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { didYouMean } from '../../did-you-mean.ts';
 import { configurationOf, namesFlag } from '../configuration/units.ts';
+import { removalOf } from './removed-flags.ts';
 
 const alwaysCorrected: Misconfiguration['kind'][] = [
   'unit-stopped',
@@ -14,30 +14,6 @@ const alwaysCorrected: Misconfiguration['kind'][] = [
   'cgroup-driver-mismatch',
   'gate-unknown',
   'unit-gate-unknown',
-];
-
-/** Without one of these, the kubelet could start with another identity, other data or weaker security. */
-const essentialFlags = [
-  'address',
-  'anonymous-auth',
-  'authentication-token-webhook',
-  'authorization-mode',
-  'bootstrap-kubeconfig',
-  'cert-dir',
-  'cgroup-driver',
-  'client-ca-file',
-  'cloud-provider',
-  'config',
-  'config-dir',
-  'container-runtime-endpoint',
-  'hostname-override',
-  'kubeconfig',
-  'node-ip',
-  'pod-manifest-path',
-  'read-only-port',
-  'root-dir',
-  'tls-cert-file',
-  'tls-private-key-file',
 ];
 
 /** A log needs a writable directory. What a new key encrypts or signs would be unusable after a rollback. */
@@ -73,5 +49,5 @@ function isApiPort(port: number, { host }: MasterObservation): boolean {
 /** A flag with a wrong value or a misspelled name must be corrected, not removed. */
 function isObsolete(flag: string, { host }: MasterObservation): boolean {
   const [, unknown = ''] = /unknown flag: (\S+)/.exec(valueOf(host)?.units.kubelet.error ?? '') ?? [];
-  return namesFlag(unknown, flag) && !essentialFlags.some((name) => didYouMean(flag.slice(2), [name]));
+  return namesFlag(unknown, flag) && removalOf(flag) !== undefined;
 }

@@ -41,9 +41,18 @@ export function describeProblem(faultsOn: FaultsOn, nodes: string[], observation
 }
 
 /** After a change of the node's name or cgroup driver, the kubelet replaces every pod. */
-export function restartedFor({ program, misconfiguration }: ProgramFault): Program[] {
+function repairedFor({ program, misconfiguration }: ProgramFault): Program[] {
   const replacesPods = ['cgroup-driver-mismatch', 'node-name-changed'].includes(misconfiguration?.kind ?? '');
   return replacesPods ? [program, ...components] : [program];
+}
+
+export function restartedFor(fault: ProgramFault): Program[] {
+  return withDependents(repairedFor(fault));
+}
+
+/** `restart::programs` in the node scripts stops the API server together with etcd. */
+export function withDependents(programs: Program[]): Program[] {
+  return [...new Set([...programs, ...(programs.includes('etcd') ? (['kube-apiserver'] as const) : [])])];
 }
 
 function othersServe(master: MasterObservation, { masters }: Observation): true | string {
@@ -106,8 +115,8 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
       advice:
         'The kubelet would apply that change at once. Undo it, or restart the kubelet yourself if it is intended.',
       check(target, observation) {
-        const restarted = faultsOn(target, observation).flatMap(restartedFor);
-        const kept = components.filter((name) => respondsLocally(target, name) && !restarted.includes(name));
+        const repaired = faultsOn(target, observation).flatMap(repairedFor);
+        const kept = components.filter((name) => respondsLocally(target, name) && !repaired.includes(name));
         return changedPodsOn(target).find(({ pod }) => kept.some((name) => pod.includes(name)))?.fact ?? true;
       },
     },

@@ -23,6 +23,8 @@ const etcdPod = (...flags: string[]) =>
     },
   });
 
+const table = (name: string) => `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}]\n`;
+
 function nodeWith(t: TestContext, content: string) {
   const node = fakeNode(t, 'master-1', { platformName: 'kubeadm' });
   node.write(file, content);
@@ -167,6 +169,46 @@ describe('correcting a setting', { concurrency: 4 }, () => {
     assert.equal(
       node.read(file),
       '# disabled_plugins = ["cri"]\ndisabled_plugins = [\n\n"zfs", ]\nx = "cri"\n',
+    );
+  });
+
+  it("sets the cgroup driver of the default runtime, and no other's", async (t) => {
+    const runtime = (name: string, driver: string) =>
+      table(name) + table(`${name}.options`) + (driver && `  SystemdCgroup = ${driver}\n`);
+    for (const [head, own, other, before] of [
+      ['', 'runc', 'kata', ''],
+      ['', 'runc', 'runc-old', 'false'],
+      ['default_runtime_name = "crun"\n', 'crun', 'runc', 'false'],
+    ] as const) {
+      const text = (driver: string) =>
+        `version = 2\n${head}${runtime(other, 'false')}${runtime(own, driver)}${runtime('last', 'false')}`;
+      const { node, run } = nodeWith(t, text(before));
+      await run('configure-containerd.sh', 'run', file, sha(text(before)), 'systemd');
+      assert.equal(node.read(file), text('true'));
+    }
+  });
+
+  it('gives each manifest its own volumes', async (t) => {
+    const pod =
+      'spec:\n  containers:\n  - image: a\n    volumeMounts:\n    - name: m\n  volumes:\n  - name: m\n';
+    const { node, run } = nodeWith(t, pod);
+    node.write('/etc/second', pod);
+    for (const path of ['/a', '/b', '/c']) node.write(path, '');
+    const mounts = `${file}=/a,/etc/second=/b,${file}=/c`;
+    await run(
+      'edit-settings.sh',
+      'run',
+      'mount-file',
+      mounts,
+      'kubelet',
+      file,
+      sha(pod),
+      '/etc/second',
+      sha(pod),
+    );
+    assert.deepEqual(
+      [file, '/etc/second'].map((path) => node.read(path).match(/(?<=mountPath: ).*/g)),
+      [['/c', '/a'], ['/b']],
     );
   });
 

@@ -111,7 +111,7 @@ describe('ConfigurationRepair', () => {
   it('also enables a unit that another correction starts', () => {
     const { plan } = planned(
       repair,
-      all(rejects('--gone'), (on) => (on.config.kubelet.unitFile = 'disabled')),
+      all(rejects('--network-plugin'), (on) => (on.config.kubelet.unitFile = 'disabled')),
     );
     assert.deepEqual(plan.pins.actions['start-units-master-0']!.args, ['kubelet', 'enable']);
   });
@@ -130,9 +130,36 @@ describe('ConfigurationRepair', () => {
       assert.equal(chosen(rejects(`--${flag}`)), repair.name, flag);
   });
 
-  it('keeps a misspelled essential flag, and a flag with a wrong value', () => {
-    assert.equal(chosen(rejects('--hostname-overide')), undefined);
+  it('keeps a misspelled flag, and a flag with a wrong value', () => {
+    for (const flag of ['hostname-overide', 'tls-min-verison', 'tls-cipher-suite', 'rotate-certificate'])
+      assert.equal(chosen(rejects(`--${flag}`)), undefined, flag);
     assert.equal(chosen(rejects('--max-pods', 'invalid argument "x" for "--max-pods" flag')), undefined);
+  });
+
+  it('removes every flag that this kubelet has dropped, although it names only the first', () => {
+    const upgraded = all(rejects('--network-plugin'), changed(), (on) => {
+      on.host.changes!.current = { versions: { kubelet: 'v1.34.3' } };
+      for (const flag of ['--container-runtime', '--pod-infra-container-image', '--node-ip'])
+        on.config.kubelet.flags!.push({ flag, file: flags });
+    });
+    const { args } = planned(repair, upgraded).plan.pins.actions['remove-flag-master-0']!;
+    assert.equal(args![1], '--network-plugin,--container-runtime');
+  });
+
+  it('adds every missing volume', () => {
+    const programs = ['kube-controller-manager', 'kube-scheduler'] as const;
+    const { plan } = planned(repair, (on) => {
+      for (const program of programs) {
+        const { path, settings } = on.manifest(program);
+        settings!.paths = [{ ...on.manifest(api).settings!.paths[0]!, path: `/etc/${program}.yaml` }];
+        on.config.files = { ...on.config.files, [path]: 'hash' };
+        on.exit(program, `open /etc/${program}.yaml: no such file or directory`);
+      }
+    });
+    assert.deepEqual(plan.pins.actions['mount-file-master-0']!.args!.slice(1, 3), [
+      programs.map((name) => `/etc/kubernetes/manifests/${name}.yaml=/etc/${name}.yaml`).join(),
+      programs.join(' '),
+    ]);
   });
 
   it('mounts no key that would encrypt or sign data, and no log', () => {
@@ -174,7 +201,7 @@ describe('ConfigurationRepair', () => {
   ];
   for (const [pattern, change] of refusals)
     it(`refuses with ${pattern}`, () =>
-      assert.match(decide(repair, [all(rejects('--gone'), change)]).because, pattern));
+      assert.match(decide(repair, [all(rejects('--network-plugin'), change)]).because, pattern));
 
   it('refuses access through pods', () =>
     assert.match(decide(repair, [disabled], { ...defaultPolicy, usesPods: true }).because, /through pods/));
@@ -197,6 +224,15 @@ describe('ConfigurationRollback', () => {
     }
   });
 
+  it('says that the API server restarts with etcd', () => {
+    const file = { path: '/etc/kubernetes/manifests/etcd.yaml', readBy: ['etcd' as const] };
+    const { plan } = planned(
+      rollback,
+      all((on) => on.exit('etcd', 'flag provided but not defined: -x'), changed(file)),
+    );
+    assert.match(JSON.stringify(plan), /Restarts the kubelet, etcd,? and the API server/);
+  });
+
   it('needs a new approval after another edit, but not as time passes', () => {
     assert.notEqual(digest({}), digest({ sha256: 'other' }));
     assert.equal(digest({}), digest({ at: '2026-01-01T00:00:00Z' }));
@@ -208,9 +244,12 @@ describe('ConfigurationRollback', () => {
       readBy: ['kubelet'],
       role: 'configuration',
     });
-    assert.equal(chosen(rejects('--gone'), unrelated), repair.name);
+    assert.equal(chosen(rejects('--network-plugin'), unrelated), repair.name);
     assert.equal(chosen(swap, unrelated), repair.name);
-    assert.equal(chosen(rejects('--gone'), changed({ path: flags, readBy: ['kubelet'] })), rollback.name);
+    assert.equal(
+      chosen(rejects('--network-plugin'), changed({ path: flags, readBy: ['kubelet'] })),
+      rollback.name,
+    );
   });
 
   it('is not offered for an edit that no program fails with, or from a copy that is not known to be good', () => {
@@ -247,7 +286,7 @@ describe('ConfigurationRollback', () => {
 });
 
 describe('the verification of a repair', () => {
-  const action = planned(repair, rejects('--gone')).plan.pins.actions['control-plane-master-0']!;
+  const action = planned(repair, rejects('--network-plugin')).plan.pins.actions['control-plane-master-0']!;
   const check = (...masters: Break[]) =>
     checkRepair(
       { cluster: 'c', runbook: repair.name, action, soakMs: 0 },
@@ -258,7 +297,7 @@ describe('the verification of a repair', () => {
     assert.deepEqual([check(healthy).missing, check(healthy).remainingFault], [[], undefined]));
 
   it('fails while the program does, with the same error or an unknown one', () => {
-    assert.match(check(rejects('--gone')).missing.join(), /unknown flag/);
+    assert.match(check(rejects('--network-plugin')).missing.join(), /unknown flag/);
     assert.match(check((on) => on.fail('kubelet', 'something else')).missing.join(), /something else/);
   });
 

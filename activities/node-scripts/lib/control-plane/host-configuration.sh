@@ -1,6 +1,6 @@
 # For observe-host.sh: the settings that can explain why a program does not start. Unit files and the runtime's
 # configuration may contain passwords, so only flag names and selected settings are reported.
-# uses: host-logs
+# uses: host-logs containerd
 
 # The files that a repair may change.
 CONFIGURATION_FILES=()
@@ -44,10 +44,8 @@ configuration::report() {
     configuration::report_command swaps cat "$ROOT/proc/swaps"
     configuration::report_command runtimeUnit systemctl show "$1" -p LoadState,UnitFileState
     configuration::report_kubelet
-    if [ "$1" = containerd ]; then
-        configuration::report_command containerd awk '{ sub(/#.*/, "") }
-            $1 ~ /^(disabled_plugins|imports)/, /]/
-            $1 ~ /^SystemdCgroup/' "$ROOT/etc/containerd/config.toml"
+    if [ "$1" = containerd ] && containerd::print_settings "$ROOT/etc/containerd/config.toml" >"$WORK_DIR/output"; then
+        cpr::report_file config.containerd "$WORK_DIR/output"
     fi
     configuration::report_manifests
     configuration::report_hashes "${CONFIGURATION_FILES[@]}" "$MANIFEST_DIR"/*
@@ -66,7 +64,7 @@ configuration::report_hashes() {
             hashes+="missing  $file"$'\n'
         fi
     done
-    hashes+=$(exec timeout 2 sha256sum -- "${files[@]}") || :
+    hashes+=$(exec timeout $((2 * TIMEOUT_FACTOR)) sha256sum -- "${files[@]}") || :
     cpr::report config.hashes "${hashes//"  $ROOT"/  }"
 }
 

@@ -66,9 +66,9 @@ export const addHost: Correction = {
   script: 'edit-settings.sh',
   undo: 'restore the files, and restart the programs',
   plan(master, observation) {
-    const [found] = ofKind(master, observation, 'endpoint-unresolved');
-    if (!found) return undefined;
-    const { name, port } = found;
+    const found = ofKind(master, observation, 'endpoint-unresolved');
+    if (found.length === 0) return undefined;
+    const names = [...new Set(found.map(({ name }) => name))];
     const { manifests, files: hashes = {} } = configurationOf(master)!;
     const [address = '127.0.0.1'] = manifests.flatMap(({ settings }) => settings?.bindAddresses ?? []);
     const files = [
@@ -77,11 +77,12 @@ export const addHost: Correction = {
     ];
     // A container gets its copy of /etc/hosts when it starts.
     const programs = 'kubelet kube-controller-manager kube-scheduler';
+    const entries = [...new Set(found.map(({ name, port }) => `${name}:${port}:${address}`))];
     return {
-      action: `map ${name} to ${address} in ${listOf(files)}`,
+      action: `map ${listOf(names)} to ${address} in ${listOf(files)}`,
       impact:
         'Restarts the kubelet, the controller manager and the scheduler. The entry overrides DNS, on this master only: remove it before you add another master.',
-      ...edit(master, ['add-host', `${name}:${port}:${address}`, programs], files, `with ${address} ${name}`),
+      ...edit(master, ['add-host', entries.join(), programs], files, `with ${address} ${names.join(' ')}`),
     };
   },
 };

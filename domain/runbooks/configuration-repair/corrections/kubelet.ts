@@ -1,5 +1,5 @@
-import { configurationOf } from '../../../diagnosis/configuration/units.ts';
 import { kubeadmFlagsFile } from '../../../diagnosis/repairs/corrections.ts';
+import { removedFlagsOn } from '../../../diagnosis/repairs/removed-flags.ts';
 import { listOf } from '../../../text.ts';
 import { type Correction, edit, ofKind, startsPods, withHash } from './correction.ts';
 
@@ -29,12 +29,14 @@ export const removeFlag: Correction = {
   plan(master, observation) {
     const [found] = ofKind(master, observation, 'unit-flag-rejected');
     if (!found) return undefined;
-    const settings = configurationOf(master)!.kubelet.flags!.filter(({ flag }) => flag === found.flag);
+    // The kubelet names only the first flag that it does not know.
+    const settings = removedFlagsOn(master, found.flag);
+    const flags = [...new Set(settings.map(({ flag }) => flag))];
     const files = [...new Set(settings.map(({ file }) => file))];
     return {
-      action: `remove ${found.flag} from ${listOf(files)}`,
+      action: `remove ${listOf(flags)} from ${listOf(files)}`,
       impact: `The flag's setting no longer applies. ${startsPods}`,
-      ...edit(master, ['remove-flag', found.flag, 'kubelet'], files, `without ${found.flag}`),
+      ...edit(master, ['remove-flag', flags.join(), 'kubelet'], files, `without ${listOf(flags)}`),
     };
   },
 };

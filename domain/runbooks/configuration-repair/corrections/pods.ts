@@ -1,5 +1,6 @@
 import { configurationOf } from '../../../diagnosis/configuration/units.ts';
 import { programNames } from '../../../diagnosis/programs.ts';
+import { withDependents } from '../../../run/scripted/configuration.ts';
 import { listOf } from '../../../text.ts';
 import { type Correction, edit, ofKind, withHash } from './correction.ts';
 
@@ -24,7 +25,7 @@ export const removeGates: Correction = {
     const gates = [...new Set(found.map(({ gate }) => gate))];
     return {
       action: `remove ${listOf(gates)} from the feature gates in ${listOf(files)}`,
-      impact: `Restarts ${listOf(programs.map((program) => programNames[program]))}. Remove the gate from kubeadm's ConfigMaps too, or the next upgrade sets it again.`,
+      impact: `Restarts ${listOf(withDependents(programs).map((program) => programNames[program]))}. Remove the gate from kubeadm's ConfigMaps too, or the next upgrade sets it again.`,
       ...edit(master, ['remove-gates', gates.join(), programs.join(' ')], files, `without ${listOf(gates)}`),
     };
   },
@@ -36,13 +37,22 @@ export const mountFile: Correction = {
   script: 'edit-settings.sh',
   undo: 'restore the manifest, and restart the pod',
   plan(master, observation) {
-    const [found] = ofKind(master, observation, 'path-not-mounted');
-    if (!found) return undefined;
-    const { flag, path, file, component } = found;
+    const found = ofKind(master, observation, 'path-not-mounted');
+    if (found.length === 0) return undefined;
+    const distinct = (part: 'flag' | 'path' | 'file') => [...new Set(found.map((one) => one[part]))];
+    const mounts = [...new Set(found.map(({ file, path }) => `${file}=${path}`))];
+    const programs = [...new Set(found.map(({ component }) => component))];
+    const restarted = withDependents(programs).map((program) => programNames[program]);
+    const flags = distinct('flag');
     return {
-      action: `mount ${path} read-only in ${file}`,
-      impact: `Restarts the kubelet and ${programNames[component]}, and ${flag} takes effect. Add the volume to extraVolumes in kubeadm's ConfigMap too, or the next upgrade removes it.`,
-      ...edit(master, ['mount-file', path, component], [file], `with a volume for ${path}`),
+      action: listOf([...new Set(found.map(({ path, file }) => `mount ${path} read-only in ${file}`))]),
+      impact: `Restarts ${listOf(['the kubelet', ...restarted])}, and ${listOf(flags)} ${flags.length === 1 ? 'takes' : 'take'} effect. Add the volume to extraVolumes in kubeadm's ConfigMap too, or the next upgrade removes it.`,
+      ...edit(
+        master,
+        ['mount-file', mounts.join(), programs.join(' ')],
+        distinct('file'),
+        `with a volume for ${listOf(distinct('path'))}`,
+      ),
     };
   },
 };
