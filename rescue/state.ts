@@ -73,15 +73,17 @@ function unusable(error: unknown): never {
   );
 }
 
+/** Leaves out damaged records, and passes their errors to `onDamaged`. */
 export async function listRescues(
   env: NodeJS.ProcessEnv,
+  onDamaged?: (directory: string, error: Error) => void,
 ): Promise<{ directory: string; record: RescueRecord }[]> {
   const parent = rescueDirectory(env);
   const entries = await readdir(parent, { withFileTypes: true }).catch(undefinedIfMissing).catch(unusable);
   const rescues = [];
   for (const entry of entries?.filter((one) => one.isDirectory()) ?? []) {
     const directory = join(parent, entry.name);
-    const record = await readRecord(directory);
+    const record = await readRecord(directory).catch((error: Error) => onDamaged?.(directory, error));
     if (record) rescues.push({ directory, record });
   }
   return rescues;
@@ -94,22 +96,30 @@ function belongsTo(record: RescueRecord, machine: Machine): boolean {
 }
 
 /** Any of its masters finds a cluster's state. */
-export async function findRescue(env: NodeJS.ProcessEnv, machines: Machine[]) {
-  return (await listRescues(env)).find(({ record }) =>
+export async function findRescue(
+  env: NodeJS.ProcessEnv,
+  machines: Machine[],
+  onDamaged?: Parameters<typeof listRescues>[1],
+) {
+  return (await listRescues(env, onDamaged)).find(({ record }) =>
     machines.some((machine) => belongsTo(record, machine)),
   );
 }
 
 export async function openState(
   env: NodeJS.ProcessEnv,
-  { reached }: Discovery,
+  { reached, warnings }: Discovery,
   name: string,
 ): Promise<RescueState> {
   const machines = reached.map(({ id }) => id).toSorted();
   const authorities = [...new Set(reached.flatMap((machine) => machine.authorities))].toSorted();
   const suffix = hash('sha256', [...machines, ...authorities].join()).slice(0, 8);
-  const directory =
-    (await findRescue(env, reached))?.directory ?? join(rescueDirectory(env), `${name}-${suffix}`);
+  // If a skipped record belongs to this cluster after all, the lock on the masters shows its unfinished repair.
+  const found = await findRescue(env, reached, (damaged, error) => {
+    if (damaged.endsWith(`-${suffix}`)) throw error;
+    warnings.push(`${messageOf(error)} It seems to belong to another cluster, and is ignored.`);
+  });
+  const directory = found?.directory ?? join(rescueDirectory(env), `${name}-${suffix}`);
   await makeDirectory(directory).catch(unusable);
   const lock = await openLocked(join(directory, 'lock'), AbortSignal.timeout(200)).catch((error: Error) => {
     if (error.name !== 'AbortError') unusable(error);

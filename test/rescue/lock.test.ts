@@ -189,7 +189,7 @@ describe('the lock on the masters', () => {
 });
 
 describe("a rescue's state", () => {
-  it('is used by one command at a time, never for a clone, and never replaced if damaged', async (t) => {
+  it('is used by one command at a time, never for a clone, and if damaged stops only its own cluster', async (t) => {
     const network = fakeNetwork(t);
     const original = network.master(0, { members: membersOf(0) });
     const discovery = await network.discover(0);
@@ -200,6 +200,10 @@ describe("a rescue's state", () => {
     network.master(0, { members: membersOf(0) });
     assert.equal(await findRescue(network.env, (await network.discover(0)).reached), undefined);
     writeFileSync(join(state.directory, 'rescue.json'), '{');
-    await assert.rejects(findRescue(network.env, discovery.reached), /damaged/);
+    await assert.rejects(openState(network.env, discovery, 'renamed'), /damaged/);
+
+    const another = await network.discover(0);
+    using _ = await openState(network.env, another, 'staging');
+    assert.match(another.warnings.join(), /prod-\w+\/rescue\.json is unreadable.* another cluster/);
   });
 });
