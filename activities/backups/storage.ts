@@ -7,7 +7,7 @@ import {
   defaultBackupPolicy,
   type LatestBackups,
 } from '../../domain/backups/backup.ts';
-import { isTested } from '../../domain/backups/record.ts';
+import { type BackupDetails, isTested } from '../../domain/backups/record.ts';
 import { readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
@@ -91,12 +91,18 @@ async function latestIn(store: ObjectStore, cluster: string, expectsTest: boolea
       continue;
     }
     const { time, backup } = copy.record;
-    if (!latest.newest && backup?.test.result === 'untested') latest.untestedBecause = backup.test.reason;
-    latest.newest ??= time;
+    if (!latest.newest) Object.assign(latest, { newest: time }, backup && shortcomingsOf(backup));
     if (isTested(copy.record)) return { ...latest, tested: time };
     if (!expectsTest) break;
   }
   return latest;
+}
+
+function shortcomingsOf({ test, rebuild }: BackupDetails): LatestBackups {
+  return {
+    ...(test.result === 'untested' && { untestedBecause: test.reason }),
+    ...(rebuild?.result === 'impossible' && { noRebuildBecause: rebuild.reason }),
+  };
 }
 
 /** What went wrong in the last backup that was not skipped. */

@@ -1,7 +1,12 @@
 import { hash, X509Certificate } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import type { StoredBackup } from '../../domain/backups/backup.ts';
-import { type BackupDetails, type RestoreTest, testTurnedOff } from '../../domain/backups/record.ts';
+import {
+  type BackupDetails,
+  type RebuildCheck,
+  type RestoreTest,
+  testTurnedOff,
+} from '../../domain/backups/record.ts';
 import { type BackupSource, type Candidate, chooseSources } from '../../domain/backups/source.ts';
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import { platformOf } from '../../domain/platform/index.ts';
@@ -19,6 +24,7 @@ import { failure } from '../failure.ts';
 import { reportProgress } from '../heartbeat.ts';
 import { accessOn } from '../platform/platforms.ts';
 import { redact } from '../redact.ts';
+import { whyNoRebuild } from '../runbooks/control-plane-rebuild/backup.ts';
 
 /** Enough for 8 GB on a slow disk and a slow link. A stalled connection times out much earlier. */
 const SCRIPT_MS = 3 * 3600_000;
@@ -67,10 +73,14 @@ export async function takeBackup(
     extraRecipients: backups?.extraRecipients ?? [],
   } as const;
   const record = await storeCopy(store, { ...key, onReadBack }, async (write) => {
-    const { values, ...snapshot } = await receive(access, source, runId, write);
+    const { values, files, ...snapshot } = await receive(access, source, runId, write);
     total = snapshot.bytes;
     const revision = count(requireValue(values, 'revision'), 'revision');
-    return { ...snapshot, node: source.node, revision, backup: detailsOf(access, source, values, versions) };
+    const backup = {
+      ...detailsOf(access, source, values, versions),
+      rebuild: await rebuildOf(access, files),
+    };
+    return { ...snapshot, node: source.node, revision, backup };
   });
   return { path: store.pathOf(nameOf(record)), record };
 }
@@ -81,8 +91,9 @@ async function receive(
   { node, clusterId, memberId, status, witness }: BackupSource,
   runId: string,
   write: Parameters<CopyContent>[0],
-): Promise<{ values: Values; sha256: string; bytes: number }> {
-  const reader = createSnapshotReader('backup');
+): Promise<{ values: Values; files: Buffer; sha256: string; bytes: number }> {
+  const files: Uint8Array[] = [];
+  const reader = createSnapshotReader('backup', ({ isSnapshot, bytes }) => isSnapshot || files.push(bytes));
   const tested = activityInfo().attempt === 1 ? 'test-or-fail' : 'test';
   const mode = cluster.backups?.restoreTest === false ? 'untested' : tested;
   let received = 0;
@@ -107,7 +118,15 @@ async function receive(
   const { trailerMatches, ...snapshot } = await reader.finish();
   if (!trailerMatches)
     throw failure('SnapshotNotVerified', `the integrity trailer of the snapshot from ${node} does not match`);
-  return { values, ...snapshot };
+  return { values, files: Buffer.concat(files), ...snapshot };
+}
+
+async function rebuildOf({ cluster }: ClusterAccess, files: Buffer): Promise<RebuildCheck> {
+  const reason =
+    platformOf(cluster).name === 'kubeadm'
+      ? await whyNoRebuild(files)
+      : 'it is not a backup of a kubeadm cluster';
+  return reason === undefined ? { result: 'possible' } : { result: 'impossible', reason };
 }
 
 type Versions = Omit<BackupDetails['versions'], 'etcd'>;

@@ -49,7 +49,7 @@ export async function inspectNewMachine(
     timeoutMs: INSPECT_MS,
     signal,
   });
-  return parseNewMachine(values, ports, Date.now());
+  return parseNewMachine(values, ports, version, Date.now());
 }
 
 export async function probePorts(
@@ -91,12 +91,13 @@ function preflightConfiguration(settings: MasterSettings): string {
   return documents.map((document) => JSON.stringify(document)).join('\n---\n');
 }
 
-function parseNewMachine(values: Values, ports: string[], nowMs: number): NewMachine {
+function parseNewMachine(values: Values, ports: string[], version: string, nowMs: number): NewMachine {
   const get = (key: string) => redact(requireValue(values, key), 300);
   const list = (key: string) => linesOf(requireValue(values, key)).map((line) => redact(line, 400));
   const { runtimeError, runtime = '', systemdCgroup = '', preflight = '' } = values;
-  // Later runtimes tell the kubelet which driver to use.
-  const hasFixedDriver = /containerd\s+RuntimeVersion:\s+v?1\./.test(runtime) && systemdCgroup !== '';
+  // The kubelet asks the runtime for its driver from Kubernetes 1.31, and containerd answers from version 2.
+  const isAsked = minorOf(version) >= 31 && !/containerd\s+RuntimeVersion:\s+v?1\./.test(runtime);
+  const hasFixedDriver = !isAsked && systemdCgroup !== '';
   return {
     id: hash(requireValue(values, 'id'), 'id'),
     hostname: get('hostname'),
@@ -110,6 +111,7 @@ function parseNewMachine(values: Values, ports: string[], nowMs: number): NewMac
       : { missingImages: [], runtimeError: get('runtimeError') }),
     versions: { kubeadm: get('kubeadm'), kubelet: get('kubelet').replace('Kubernetes ', '') },
     ...(hasFixedDriver && { cgroupDriver: systemdCgroup === 'true' ? 'systemd' : 'cgroupfs' }),
+    ...(values['cgroups'] === 'tmpfs' && { hasCgroupV1: true }),
     hasSwap: get('swap') !== '',
     freeBytes: count(get('free'), 'free'),
     clockAheadMs: count(get('now'), 'now') * 1000 - nowMs,

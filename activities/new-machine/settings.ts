@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
-import type { MasterSettings } from '../../domain/cluster/new-machine.ts';
+import { isSecondAddress, type MasterSettings, minorOf } from '../../domain/cluster/new-machine.ts';
 import { type Component, components } from '../../domain/cluster/programs.ts';
 import { messageOf } from '../failure.ts';
 import { parseStaticPod, type StaticPod } from '../platform/static-pod.ts';
@@ -14,6 +14,7 @@ export const KUBELET_FLAGS = '/var/lib/kubelet/kubeadm-flags.env';
 
 const kubeletSchema = z.object({
   cgroupDriver: z.string().default('cgroupfs'),
+  failCgroupV1: z.boolean().optional(),
   failSwapOn: z.boolean().default(true),
   resolvConf: z.string().optional(),
   containerRuntimeEndpoint: z.string().optional(),
@@ -61,7 +62,7 @@ export function readSettings(files: Files, endpoint: string, copied: string[]): 
   if (!/^[f0]/i.test(etcd.flags.get('force-new-cluster') ?? 'false'))
     throw new Error("etcd's manifest has --force-new-cluster");
   const data = flagOf(etcd, 'data-dir');
-  const { resolvConf, ...kubelet } = kubeletSettings(files);
+  const { resolvConf, ...kubelet } = kubeletSettings(files, { version, address });
   const generated = /^\/etc\/kubernetes\/(scheduler|controller-manager)\.conf$/;
   return {
     version,
@@ -115,11 +116,16 @@ export function authoritiesOf(files: Files, { directories }: Pick<MasterSettings
     .join('\n');
 }
 
-function kubeletSettings(files: Files) {
+function kubeletSettings(files: Files, { version, address }: Pick<MasterSettings, 'version' | 'address'>) {
   const flags = kubeletFlagsIn(files);
   const config = parseYamlFile(files, '/var/lib/kubelet/config.yaml', kubeletSchema);
   const runtimeEndpoint = flags.get('container-runtime-endpoint') ?? config.containerRuntimeEndpoint;
+  const failFlag = flags.get('fail-cgroupv1');
+  const failsOnV1 = failFlag ? failFlag === 'true' : (config.failCgroupV1 ?? minorOf(version) >= 35);
+  const isDualStack = (flags.get('node-ip') ?? '').split(',').some((one) => isSecondAddress(one, address));
   return {
+    ...(failsOnV1 && { needsCgroupV2: true as const }),
+    ...(isDualStack && { needsSecondAddress: true as const }),
     cgroupDriver: flags.get('cgroup-driver') ?? config.cgroupDriver,
     allowsSwap: flags.get('fail-swap-on') === 'false' || !config.failSwapOn,
     resolvConf: config.resolvConf,

@@ -38,6 +38,8 @@ export interface LatestBackups {
   tested?: string;
   /** Why the newest backup is untested. */
   untestedBecause?: string;
+  /** Why no control plane can be rebuilt from the newest backup. */
+  noRebuildBecause?: string;
   /** Present if the last backup that was stored is missing, damaged or unreadable. */
   unusable?: { run: string; reason: string };
 }

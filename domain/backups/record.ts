@@ -39,7 +39,12 @@ export interface BackupDetails {
   /** The API server's keys for encryption at rest, as `provider:name`. */
   encryptionKeys: string[];
   test: RestoreTest;
+  /** Absent in the backups of 0.4.0 and earlier. */
+  rebuild?: RebuildCheck;
 }
+
+/** Whether ControlPlaneRebuild accepts the backup's files. A restore on the existing masters does not need them. */
+export type RebuildCheck = { result: 'possible' } | { result: 'impossible'; reason: string };
 
 /** A backup that fails the test is not stored. `comparedWith`: the master whose live member had the same hash. */
 export type RestoreTest =

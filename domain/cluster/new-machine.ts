@@ -1,4 +1,5 @@
 import type { RunParameters } from '../run/plan.ts';
+import { isV6 } from './etcd/addresses.ts';
 import type { MasterEntry } from './master-entry.ts';
 
 /** How a kubeadm master is configured, according to its files or to a backup of them. */
@@ -14,6 +15,10 @@ export interface MasterSettings {
   endpoint: string;
   cgroupDriver: string;
   allowsSwap: boolean;
+  /** The kubelet does not start on cgroup v1. */
+  needsCgroupV2?: true;
+  /** The kubelet's `--node-ip` also has an address of the other IP family. */
+  needsSecondAddress?: true;
   runtimeEndpoint?: string;
   /** What the static pods and the kubelet need beyond the copied files. */
   requiredPaths: string[];
@@ -49,6 +54,7 @@ export interface NewMachine {
   runtimeError?: string;
   /** Absent if the kubelet asks the runtime for it, or if the runtime does not report it. */
   cgroupDriver?: string;
+  hasCgroupV1?: true;
   hasSwap: boolean;
   freeBytes: number;
   /** Compared with the worker's clock. */
@@ -66,6 +72,8 @@ export interface PlannedMachine {
   id: string;
   /** For the API server and etcd. */
   address: string;
+  /** The kubelet's address of the other IP family, in a dual-stack cluster. */
+  secondAddress?: string;
   /** How cpr reaches it. */
   entry: MasterEntry;
   directories: MasterSettings['directories'];
@@ -78,6 +86,33 @@ export interface MachineParameters extends RunParameters {
 /** The arguments that follow the node's name in every script that uses `blank-machine.sh`. */
 export function machineArguments({ id, directories }: Pick<PlannedMachine, 'id' | 'directories'>): string[] {
   return [id, directories.data, directories.wal, directories.certificates];
+}
+
+/** The machine's addresses of the IP family that the control plane does not use. */
+export function secondAddresses({ addresses }: NewMachine, settings: MasterSettings): string[] {
+  return addresses.filter((one) => isV6(one) !== isV6(settings.address));
+}
+
+/** For a `PlannedMachine`, after the preflight has found exactly one. */
+export function withSecondAddress(machine: NewMachine, settings: MasterSettings): { secondAddress?: string } {
+  const [secondAddress] = secondAddresses(machine, settings);
+  return settings.needsSecondAddress && secondAddress ? { secondAddress } : {};
+}
+
+/** Whether an item of `--node-ip` is a specific address, of another family than `address`. */
+export function isSecondAddress(nodeIp: string, address: string): boolean {
+  return !['', '::', '0.0.0.0'].includes(nodeIp) && isV6(nodeIp) !== isV6(address);
+}
+
+/** Another master's `--node-ip`, with this machine's address of each family. */
+export function nodeIpFor(
+  old: string,
+  { address, secondAddress = address }: Pick<PlannedMachine, 'address' | 'secondAddress'>,
+): string {
+  return old
+    .split(',')
+    .map((one) => (isSecondAddress(one, address) ? secondAddress : address))
+    .join();
 }
 
 export function hostAndPort(host: string, port: number): string {

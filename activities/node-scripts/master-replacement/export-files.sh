@@ -14,7 +14,7 @@ list_mounts() {
         for path in "${POD_MOUNTS[@]}"; do
             case $path/ in
             "${ETCD_DATA_DIR#"$ROOT"}"/ | "${ETCD_WAL_DIR#"$ROOT"}"/ | /var/log/* | /run/* | /var/run/*) ;;
-            /etc/ssl/certs/ | /etc/pki/ | /etc/pki/ca-trust/ | /etc/pki/tls/certs/ | */ca-certificates/) ;;
+            /etc/ssl/certs/ | /etc/pki/ | /etc/pki/ca-trust/* | /etc/pki/tls/ | /etc/pki/tls/certs/ | */ca-certificates/) ;;
             /etc/localtime/ | /etc/hosts/ | /etc/resolv.conf/ | /usr/share/zoneinfo/* | */kubelet-plugins/*) ;;
             *) echo "$ROOT$path" ;;
             esac

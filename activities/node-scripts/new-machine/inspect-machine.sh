@@ -32,6 +32,15 @@ check_image() {
     fi
 }
 
+# Prints the image of the pod sandboxes, if the runtime is containerd. Version 2 has it only in its configuration.
+print_pause_image() {
+    if jq -er '.config.sandboxImage // empty' "$WORK_DIR/runtime"; then
+        return 0
+    elif jq -e .config.containerd "$WORK_DIR/runtime" >/dev/null; then
+        containerd config dump | sed -En "s/^\s*sandbox = [\"'](.+)[\"']\$/\1/p" || :
+    fi
+}
+
 # Prints the free bytes for a directory that may not exist yet.
 # Arguments: DIRECTORY
 free_bytes() {
@@ -46,7 +55,8 @@ node::read_kubelet_settings
 state=$(blank::list_state)
 missing=$(list_missing_programs)
 version=$(platform::installer_version || :)
-cpr::report id "$(machine::id)"
+machine::read_id
+cpr::report id "$MACHINE_ID"
 cpr::report hostname "$ACTUAL_NODE_NAME"
 cpr::report addresses "$(machine::addresses)"
 cpr::report source "$(ip -o route get "$2" | sed -n 's/.* src \([^ ]*\).*/\1/p' || :)"
@@ -54,6 +64,7 @@ cpr::report state "$state"
 cpr::report missingPrograms "$missing"
 cpr::report kubeadm "$version"
 cpr::report kubelet "$(kubelet --version || :)"
+cpr::report cgroups "$(stat -fc %T "$ROOT/sys/fs/cgroup" || :)"
 cpr::report swap "$(tail -n +2 "$ROOT/proc/swaps" || :)"
 cpr::report free "$(free_bytes "$ETCD_DATA_DIR")"
 cpr::report missingPaths "$(for path in "${paths[@]}"; do [ -e "$ROOT${path:-/}" ] || echo "$path"; done)"
@@ -63,7 +74,7 @@ if container::crictl 8 info >"$WORK_DIR/runtime"; then
     # Only these values, because the configuration may have registry passwords.
     cpr::report systemdCgroup "$(jq '.config.containerd | values | .runtimes[.defaultRuntimeName]
         | .options.SystemdCgroup // false' "$WORK_DIR/runtime" || :)"
-    mapfile -t -O ${#images[@]} images < <(jq -r '.config.sandboxImage // empty' "$WORK_DIR/runtime" || :)
+    mapfile -t -O ${#images[@]} images < <(print_pause_image)
     pulls=no
     if [[ -z $state$missing && $version == "$1"* ]]; then
         pulls=yes

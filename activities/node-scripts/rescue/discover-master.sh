@@ -12,7 +12,8 @@ elif [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$BOOTSTRAP_KUBECONFIG" ]; then
 fi
 cpr::report addresses "$(machine::addresses || :)"
 cpr::report apiPort "${LOCAL_API_URL##*:}"
-cpr::report machine "$(machine::id)"
+machine::read_id
+cpr::report machine "$MACHINE_ID"
 
 cpr::report admin "$(cat "$ROOT$1" || :)"
 # Without the kubelet's credential.

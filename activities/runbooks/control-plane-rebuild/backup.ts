@@ -4,9 +4,10 @@ import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { hostOf } from '../../../domain/cluster/etcd/addresses.ts';
 import { signerOf } from '../../../domain/cluster/kubeadm-certificates.ts';
-import { hostAndPort } from '../../../domain/cluster/new-machine.ts';
+import { hostAndPort, isSecondAddress } from '../../../domain/cluster/new-machine.ts';
 import type { BackupContents } from '../../../domain/runbooks/control-plane-rebuild/observation.ts';
 import type { RebuildParameters } from '../../../domain/runbooks/control-plane-rebuild/parameters.ts';
+import { messageOf } from '../../../domain/text.ts';
 import type { FileChunk } from '../../connections/storage/snapshot-reader.ts';
 import { type Files, textOf, unpackFiles } from '../../new-machine/archive.ts';
 import {
@@ -16,6 +17,7 @@ import {
   podIn,
   readSettings,
 } from '../../new-machine/settings.ts';
+import { redact } from '../../redact.ts';
 
 /** A backup that was decrypted and verified in memory. */
 export interface OpenBackup {
@@ -42,6 +44,21 @@ export async function readBackup(
 ): Promise<Omit<OpenBackup, 'decrypt'>> {
   const { archive, ...read } = await readChunks(chunks);
   if (archive.length === 0) throw new Error("it is only a snapshot, without the control plane's files");
+  const { files, ...master } = await readMaster(archive);
+  return { files, contents: { name, ...read, filesSha256: hash('sha256', archive), ...master } };
+}
+
+/** Why ControlPlaneRebuild would reject a backup with this archive of the control plane's files, if it would. */
+export async function whyNoRebuild(archive: Buffer): Promise<string | undefined> {
+  try {
+    const [external] = (await readMaster(archive)).externalCas;
+    return external && `the key of ${external} is not in the backup`;
+  } catch (error) {
+    return redact(messageOf(error), 300);
+  }
+}
+
+async function readMaster(archive: Buffer) {
   const files = await unpackFiles(gunzipSync(archive, { maxOutputLength: MAX_FILES_BYTES }));
   if (!files.has(manifestPath('kube-apiserver'))) throw new Error('it is not a backup of a kubeadm cluster');
   if (!files.has(manifestPath('etcd'))) throw new Error('its etcd did not run as a static pod');
@@ -52,11 +69,7 @@ export async function readBackup(
   ]);
   const node = podIn(files, 'etcd').flags.get('name') ?? '';
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(node)) throw new Error('its etcd member is not named after a node');
-  const certificates = readCertificates(files, settings.directories.certificates);
-  return {
-    files,
-    contents: { name, ...read, filesSha256: hash('sha256', archive), node, settings, ...certificates },
-  };
+  return { files, node, settings, ...readCertificates(files, settings.directories.certificates) };
 }
 
 async function readChunks(chunks: AsyncIterable<FileChunk>) {
@@ -100,10 +113,10 @@ function readCertificates(files: Files, directory: string): Pick<BackupContents,
   };
 }
 
-/** The backup's files, for the only member under the machine's node name. `change-address.sh` changes the address. */
+/** The backup's files, for the only member under the machine's node name. `change-address.sh` changes the main address. */
 export function filesForMachine(
   files: Files,
-  { machine: { name }, hostname }: Pick<RebuildParameters, 'machine' | 'hostname'>,
+  { machine: { name, address, secondAddress }, hostname }: Pick<RebuildParameters, 'machine' | 'hostname'>,
 ): Files {
   const edited = new Map(files);
   const edit = (path: string, change: (text: string) => string) =>
@@ -120,6 +133,11 @@ export function filesForMachine(
   edit(KUBELET_FLAGS, (text) =>
     text
       .replaceAll(/--(hostname-override|provider-id)=[^\s"]* ?/g, '')
+      .replace(/(?<=--node-ip=)[^\s"]+/, (ips) =>
+        ips.replaceAll(/[^,]+/g, (ip) =>
+          secondAddress && isSecondAddress(ip, address) ? secondAddress : ip,
+        ),
+      )
       .replace(/^KUBELET_KUBEADM_ARGS="/m, `$&${override}`),
   );
   return edited;

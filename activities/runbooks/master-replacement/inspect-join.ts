@@ -37,7 +37,8 @@ export async function inspectJoin(
       inspectNewMachine(accessTo(registry, access, old.name, entry), old.name, settings, probe),
     );
     if (!('machine' in found)) return found;
-    const ports = [settings.ports.client, settings.ports.peer, KUBELET_PORT].map((port) =>
+    // The new API server adds itself to the `kubernetes` Service, and then gets a share of all connections from pods.
+    const ports = [settings.ports.api, settings.ports.client, settings.ports.peer, KUBELET_PORT].map((port) =>
       hostAndPort(found.machine.sourceAddress, port),
     );
     const [inbound, namesake] = await Promise.all([

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { EtcdMember } from '../../../domain/cluster/etcd/member.ts';
-import type { MasterSettings } from '../../../domain/cluster/new-machine.ts';
+import { type MasterSettings, nodeIpFor } from '../../../domain/cluster/new-machine.ts';
 import { type Component, components } from '../../../domain/cluster/programs.ts';
 import type { JoinParameters } from '../../../domain/runbooks/master-replacement/parameters.ts';
 import { type Files, textOf } from '../../new-machine/archive.ts';
@@ -115,7 +115,8 @@ function joinConfiguration(input: JoinInput): object {
   const flags = [...kubeletFlagsIn(files)]
     .filter(([name]) => !ownKubeletFlags.has(name))
     .map(
-      ([name, value]) => [name, name === 'node-ip' ? machine.address : withNewAddress(value, input)] as const,
+      ([name, value]) =>
+        [name, name === 'node-ip' ? nodeIpFor(value, machine) : withNewAddress(value, input)] as const,
     );
   return {
     apiVersion,

@@ -57,7 +57,7 @@ export function describeCopy({ revision, time, node }: CopyRecord, now: number):
 
 export function renderBackup(result: BackupResult & { status: 'stored' }, { style }: View): string {
   const { path, record, deleted, notDeleted } = result;
-  const { test } = record.backup!;
+  const { test, rebuild } = record.backup!;
   const title = `${record.cluster}: backup ${record.run} is stored`;
   return joinNonEmpty([
     `${test.result === 'passed' ? style.green(`${title} and tested`) : style.yellow(`${title}, but untested`)}\n`,
@@ -69,6 +69,13 @@ export function renderBackup(result: BackupResult & { status: 'stored' }, { styl
         : `Skipped: ${withPeriod(test.reason)}`,
       style,
     ),
+    rebuild?.result === 'impossible'
+      ? labeled(
+          'Warning',
+          `If every master is lost, cpr cannot rebuild the control plane from this backup: ${withPeriod(rebuild.reason)}`,
+          style,
+        )
+      : labeled('Rebuild', rebuild ? 'The backup has the files to rebuild the control plane.' : '', style),
     labeled('Retention', deleted > 0 ? `${plural(deleted, 'older backup')} deleted.` : '', style),
     labeled(
       'Retention',

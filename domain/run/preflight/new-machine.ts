@@ -1,7 +1,8 @@
 import { spaceForCopy } from '../../backups/source.ts';
-import { type MasterSettings, minorOf, type NewMachine } from '../../cluster/new-machine.ts';
+import { isV6 } from '../../cluster/etcd/addresses.ts';
+import { type MasterSettings, minorOf, type NewMachine, secondAddresses } from '../../cluster/new-machine.ts';
 import { evidenceFrom } from '../../cluster/reading.ts';
-import { formatDuration, sizeOf } from '../../text.ts';
+import { formatDuration, listOf, sizeOf } from '../../text.ts';
 import { type PreflightFailure, preflightFailure, type Refusal } from '../refusals.ts';
 
 export const newMachineRefusals = {
@@ -68,15 +69,11 @@ export function withFacts(sentence: string, facts: string[]): string {
 }
 
 function problemsOf(machine: NewMachine, settings: MasterSettings, databaseBytes: number): string[] {
-  const { runtimeError, cgroupDriver = settings.cgroupDriver, freeBytes, clockAheadMs } = machine;
+  const { runtimeError, freeBytes, clockAheadMs } = machine;
   const needed = 2 * spaceForCopy(databaseBytes);
   return [
     runtimeError !== undefined && `the container runtime does not respond: ${runtimeError}`,
-    cgroupDriver !== settings.cgroupDriver &&
-      `the cluster's kubelets use the ${settings.cgroupDriver} cgroup driver: set SystemdCgroup = ${settings.cgroupDriver === 'systemd'} in /etc/containerd/config.toml, and restart containerd`,
-    machine.hasSwap &&
-      !settings.allowsSwap &&
-      'swap is on: run `sudo swapoff -a`, and remove it from /etc/fstab',
+    ...kubeletProblemsOf(machine, settings),
     freeBytes < needed &&
       `${settings.directories.data} has ${sizeOf(freeBytes)} free, and needs ${sizeOf(needed)}`,
     Math.abs(clockAheadMs) > MAX_SKEW_MS && `its clock is off by ${formatDuration(Math.abs(clockAheadMs))}`,
@@ -87,6 +84,25 @@ function problemsOf(machine: NewMachine, settings: MasterSettings, databaseBytes
       .filter(({ check }) => !isIgnored(check))
       .map(({ check, message }) => `kubeadm's check ${check} fails: ${message}`),
   ].filter((problem) => problem !== false);
+}
+
+/** What would keep a kubelet with the cluster's configuration from working on the machine. */
+function kubeletProblemsOf(machine: NewMachine, settings: MasterSettings): (string | false)[] {
+  const { cgroupDriver = settings.cgroupDriver } = machine;
+  const second = secondAddresses(machine, settings);
+  return [
+    cgroupDriver !== settings.cgroupDriver &&
+      `the cluster's kubelets use the ${settings.cgroupDriver} cgroup driver: set SystemdCgroup = ${settings.cgroupDriver === 'systemd'} in /etc/containerd/config.toml, and restart containerd`,
+    machine.hasCgroupV1 === true &&
+      settings.needsCgroupV2 === true &&
+      "it uses cgroup v1, on which the cluster's kubelets do not start: boot it with systemd.unified_cgroup_hierarchy=1",
+    settings.needsSecondAddress === true &&
+      second.length !== 1 &&
+      `the cluster is dual-stack, so it needs exactly one IPv${isV6(settings.address) ? 4 : 6} address, but has ${listOf(second) || 'none'}`,
+    machine.hasSwap &&
+      !settings.allowsSwap &&
+      'swap is on: run `sudo swapoff -a`, and remove it from /etc/fstab',
+  ];
 }
 
 /** cpr's own check of the directories accepts `lost+found`. */

@@ -10,7 +10,11 @@ import {
   podIn,
   readSettings,
 } from '../../../activities/new-machine/settings.ts';
-import { filesForMachine, readBackup } from '../../../activities/runbooks/control-plane-rebuild/backup.ts';
+import {
+  filesForMachine,
+  readBackup,
+  whyNoRebuild,
+} from '../../../activities/runbooks/control-plane-rebuild/backup.ts';
 import { joinFiles } from '../../../activities/runbooks/master-replacement/join-files.ts';
 import { resourcesName, snapshotName, tarOf } from '../../support/backups/backups.ts';
 import { certificate } from '../support/certificates.ts';
@@ -75,9 +79,9 @@ const machine = {
   directories: settingsOf(masterFiles()).directories,
 };
 
-function joinWith(files: Files) {
+function joinWith(files: Files, secondAddress?: string) {
   const pins = {
-    machine,
+    machine: { ...machine, ...(secondAddress && { secondAddress }) },
     peerUrl: 'https://10.78.0.24:2380',
     ignoredChecks: [],
     source: { shared: [], sha256: '', isTainted: false },
@@ -180,4 +184,47 @@ test('other backups, and paths outside the root, are rejected', async () => {
   await assert.rejects(backupOf(files), /did not run as a static pod/);
   await assert.rejects(backupOf(new Map()), /not a backup of a kubeadm cluster/);
   await assert.rejects(unpackFiles(await tarOf({ 'etc/../../x': Buffer.alloc(1) })), /unexpected entry/);
+});
+
+test('a dual-stack kubelet gets an address of each family', () => {
+  const files = masterFiles(undefined, {
+    [KUBELET_FLAGS]: 'KUBELET_KUBEADM_ARGS="--node-ip=fd00::13,10.78.0.13"',
+  });
+  assert.deepEqual(
+    [settingsOf(files).needsSecondAddress, settingsOf(masterFiles()).needsSecondAddress],
+    [true, undefined],
+  );
+  const [joined] = joinWith(files, 'fd00::24')['join.json'].nodeRegistration.kubeletExtraArgs;
+  assert.equal(joined.value, 'fd00::24,10.78.0.24');
+  const rebuilt = filesForMachine(files, {
+    machine: { ...machine, secondAddress: 'fd00::24' },
+    hostname: machine.name,
+  });
+  assert.match(textOf(rebuilt, KUBELET_FLAGS), /--node-ip=fd00::24,10\.78\.0\.13"/);
+});
+
+const needs = (version: string, config = '{}') =>
+  settingsOf(masterFiles(version, { '/var/lib/kubelet/config.yaml': config })).needsCgroupV2;
+
+test('a kubelet needs cgroup v2 from 1.35, unless the cluster says otherwise', () => {
+  assert.deepEqual(
+    [
+      needs('v1.34.3'),
+      needs('v1.35.0'),
+      needs('v1.35.0', 'failCgroupV1: false'),
+      needs('v1.34.3', 'failCgroupV1: true'),
+    ],
+    [undefined, true, undefined, true],
+  );
+});
+
+const check = async (files: Files) => whyNoRebuild(gzipSync(await packFiles(files)));
+
+test('a new backup is checked for what a rebuild needs', async () => {
+  const keys = { '/etc/kubernetes/ssl/etcd/ca.key': 'key', '/etc/kubernetes/ssl/front-proxy-ca.key': 'key' };
+  const files = masterFiles(undefined, keys);
+  assert.equal(await check(files), undefined);
+  assert.equal(await check(masterFiles()), 'the key of etcd-ca is not in the backup');
+  files.delete('/var/lib/kubelet/config.yaml');
+  assert.equal(await check(files), '/var/lib/kubelet/config.yaml is missing');
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { BackupStatus, LatestBackups } from '../../../domain/backups/backup.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import type { OnPlatform } from '../../../domain/platform/platform.ts';
 import { healthyObservation, observedAt, secondsAfter } from '../../support/observations.ts';
 
 const hoursAgo = (hours: number) => secondsAfter(observedAt, -hours * 3600);
@@ -54,4 +55,14 @@ test('an unusable backup and a failed deletion are reported, although a recent b
   ]);
   const notDeleted = { message: 'access denied', workflowId: 'backup/lab/on-demand' };
   assert.deepEqual(codesFor(testedAt(1), { everyMs, notDeleted }), ['BackupRetentionFailed']);
+});
+
+test('a kubeadm backup from which nothing can be rebuilt is a warning', () => {
+  const latest = known({ ...testedAt(1), noRebuildBecause: 'the key of ca is not in the backup' }, 'storage');
+  const observation = { ...healthyObservation(), backups: { restoreTest: true, latest } };
+  const severityOn = (on: OnPlatform) =>
+    diagnose({ ...observation, ...on }, known({ runs: [], leaseWatched: false }, 'Temporal')).find(
+      ({ code }) => code === 'BackupInsufficientForRebuild',
+    )?.severity;
+  assert.deepEqual([severityOn({ platformName: 'kubeadm' }), severityOn({})], ['warning', undefined]);
 });

@@ -83,3 +83,20 @@ test('the machine takes the place of the master whose name or address it has', (
   assert.equal(nodeNameFor(backup, 'spare', ['10.78.0.12']), 'master-1');
   assert.equal(nodeNameFor(backup, 'spare', ['10.1.0.5']), 'master-0');
 });
+
+test('refuses a machine on whose cgroups the kubelet would not start', () => {
+  const { settings } = observe().backup!;
+  assert.equal(decide({ hasCgroupV1: true }).reason, undefined);
+  assert.equal(
+    decide({ hasCgroupV1: true }, { settings: { ...settings, needsCgroupV2: true } }).reason,
+    'MachineNotPrepared',
+  );
+});
+
+test('a dual-stack cluster needs exactly one address of the other family', () => {
+  const backup = { settings: { ...observe().backup!.settings, needsSecondAddress: true as const } };
+  const withAddresses = (...more: string[]) => decide({ addresses: ['10.78.0.12', ...more] }, backup);
+  assert.equal(withAddresses('fd00::12').pins?.machine.secondAddress, 'fd00::12');
+  for (const more of [[], ['fd00::12', 'fd00::99']])
+    assert.equal(withAddresses(...more).reason, 'MachineNotPrepared');
+});

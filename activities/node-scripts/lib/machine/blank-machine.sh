@@ -23,7 +23,8 @@ blank::set_layout() {
 # Arguments: MACHINE
 blank::begin() {
     blank::set_layout "$@"
-    [ "$(machine::id)" = "$2" ] || cpr::refuse 'the machine at this address is not the one in the plan'
+    machine::read_id
+    [ "$MACHINE_ID" = "$2" ] || cpr::refuse 'the machine at this address is not the one in the plan'
     cpr::lock
     mkdir -p "$RUN_DIR"
 }

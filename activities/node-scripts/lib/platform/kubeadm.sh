@@ -469,8 +469,9 @@ kubeadm::_list_resources() {
     if etcd_unit::is_used; then
         etcd_unit::list_files
     fi
+    # Kubespray's kubelet reads another file, but a rebuilt master runs kubeadm's unit.
     ls -d "$ROOT"/etc/kubernetes/* "$ROOT${KUBELET_FLAGS[config]:-/var/lib/kubelet/config.yaml}" \
-        "$ROOT"/var/lib/kubelet/{kubeadm-flags.env,instance-config.yaml} 2>/dev/null || :
+        "$ROOT"/var/lib/kubelet/{config.yaml,kubeadm-flags.env,instance-config.yaml} 2>/dev/null || :
 }
 
 # In sorted input, drops the paths that an earlier directory contains. kubeadm's upgrades keep copies of etcd in tmp.

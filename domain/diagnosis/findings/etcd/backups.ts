@@ -1,5 +1,6 @@
 import type { BackupStatus } from '../../../backups/backup.ts';
 import { evidenceAbout, valueOf } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
 import { formatDuration } from '../../../text.ts';
 import { type FindingDefinition, isWithinMinutes } from '../../definition.ts';
 import { apiOutages, nodeFaults } from '../../possible-causes.ts';
@@ -67,6 +68,22 @@ export const backupFindings = {
         sentence: `the restore test of the latest etcd backup was skipped, and ${last}: ${untestedBecause}`,
         evidence: [{ fact: untestedBecause, source: backups.latest.source }],
         fix: 'Give a master what the test lacks, or set `backups.restoreTest: false` in the inventory.',
+      };
+    },
+  },
+
+  BackupInsufficientForRebuild: {
+    headline: 'the control plane cannot be rebuilt from the latest backup',
+    find: ({ observation }) => {
+      const { backups, installation, cluster } = observation;
+      const { noRebuildBecause } = valueOf(backups?.latest) ?? {};
+      if (!backups || !noRebuildBecause || platformOf(observation).name !== 'kubeadm') return undefined;
+      return {
+        // No backup of such a cluster would be sufficient, so a warning could never be cleared.
+        severity: installation?.externalEtcd || installation?.systemdEtcd ? 'info' : 'warning',
+        sentence: `if every master is lost, cpr cannot rebuild the control plane from the latest backup: ${noRebuildBecause}`,
+        evidence: [{ fact: noRebuildBecause, source: backups.latest.source }],
+        fix: `Correct that on the masters, then run \`cpr snapshots create ${cluster}\`. Otherwise, prepare a manual rebuild.`,
       };
     },
   },

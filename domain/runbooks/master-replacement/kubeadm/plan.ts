@@ -1,5 +1,5 @@
 import { hostsOf, includesHost } from '../../../cluster/etcd/addresses.ts';
-import { hostAndPort } from '../../../cluster/new-machine.ts';
+import { hostAndPort, withSecondAddress } from '../../../cluster/new-machine.ts';
 import { evidenceFrom, type Unknown } from '../../../cluster/reading.ts';
 import { checkNewMachine, preflightWarnings, withFacts } from '../../../run/preflight/new-machine.ts';
 import { replaceCommand } from '../../../run/replace-choices.ts';
@@ -35,7 +35,14 @@ export function planJoin(
   const pins = {
     ...common,
     executor,
-    machine: { name, id: machine.id, address, entry, directories: settings.directories },
+    machine: {
+      name,
+      id: machine.id,
+      address,
+      ...withSecondAddress(machine, settings),
+      entry,
+      directories: settings.directories,
+    },
     source: { shared, sha256, isTainted },
     peerUrl: `https://${hostAndPort(address, settings.ports.peer)}`,
     ignoredChecks: [...new Set(machine.preflight.map(({ check }) => check))],
