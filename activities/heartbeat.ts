@@ -4,6 +4,8 @@ import type { WaitText } from '../domain/run/postconditions/postcondition.ts';
 import { redact } from './redact.ts';
 
 const HEARTBEAT_EVERY_MS = 1000;
+/** Temporal Cloud bills every heartbeat, so a wait that may last for weeks has a long timeout, and beats this seldom. */
+const SLOW_HEARTBEAT_MS = 60_000;
 
 /** Heartbeat details. They appear in `cpr status` and the Web UI's Pending Activities, but not in the history. */
 const details = new AsyncLocalStorage<{ waitingFor?: string[] }>();
@@ -22,7 +24,8 @@ export function reportProgress(conditions: string[]): void {
 }
 
 /**
- * Runs `work` with a heartbeat every second, so that a killed worker is detected within the five-second timeout.
+ * Runs `work` with a heartbeat every second, so that a killed worker is detected within the five-second timeout. With a
+ * timeout of minutes, it beats once a minute.
  *
  * `work` receives a signal that aborts on cancellation. Any error after that is replaced by Temporal's
  * CancelledFailure: the server would reject an AbortError as an unrequested cancellation, and the attempt would hang
@@ -33,7 +36,9 @@ export async function heartbeating<T>(work: (signal: AbortSignal) => Promise<T>)
   // A second heartbeat would erase the details of the first.
   if (details.getStore()) return await work(context.cancellationSignal);
   const current: { waitingFor?: string[] } = {};
-  const timer = setInterval(() => context.heartbeat(current.waitingFor && current), HEARTBEAT_EVERY_MS);
+  const isSlow = (context.info.heartbeatTimeoutMs ?? 0) > 2 * SLOW_HEARTBEAT_MS;
+  const beat = () => context.heartbeat(current.waitingFor && current);
+  const timer = setInterval(beat, isSlow ? SLOW_HEARTBEAT_MS : HEARTBEAT_EVERY_MS);
   context.heartbeat();
   try {
     return await details.run(current, work, context.cancellationSignal);

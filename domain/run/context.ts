@@ -41,12 +41,16 @@ export interface StepTimeouts {
   note?: string;
   startToCloseTimeout?: `${number}m`;
   scheduleToCloseTimeout?: `${number}m` | `${number}h`;
+  heartbeatTimeout?: `${number}m`;
   retry?: {
     initialInterval?: `${number}s`;
     maximumInterval?: `${number}${'s' | 'm'}`;
     maximumAttempts: number;
   };
 }
+
+/** For a wait that has already lasted an hour. A killed worker is then noticed after minutes instead of seconds. */
+export const seldomHeartbeats: StepTimeouts = { heartbeatTimeout: '3m' };
 
 /** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */
 export function upTo(minutes: number): StepTimeouts {

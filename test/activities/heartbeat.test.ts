@@ -20,6 +20,20 @@ describe('heartbeating', () => {
     assert.ok(beats >= 1);
   });
 
+  it('beats once a minute if the timeout allows that', async (t) => {
+    t.mock.timers.enable({ apis: ['setInterval'] });
+    for (const [heartbeatTimeoutMs, expected] of [
+      [5000, 121],
+      [180_000, 3],
+    ] as const) {
+      const env = new MockActivityEnvironment({ heartbeatTimeoutMs });
+      let beats = 0;
+      env.on('heartbeat', () => (beats += 1));
+      await env.run(() => heartbeating(async () => t.mock.timers.tick(120_000)));
+      assert.equal(beats, expected);
+    }
+  });
+
   it('turns an AbortError after cancellation into CancelledFailure', async () => {
     const env = quiet();
     const running = env.run(() => heartbeating((signal) => sleep(60_000, signal)));

@@ -1,4 +1,6 @@
+import { ActivityFailure } from '@temporalio/common';
 import { type ActivityOptions, ApplicationFailure } from '@temporalio/workflow';
+import { seldomHeartbeats, type StepTimeouts, upTo } from '../../domain/run/context.ts';
 import { planOf } from '../../domain/run/plan.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { isSameReplacement } from '../../domain/runbooks/master-replacement/decide.ts';
@@ -30,6 +32,8 @@ export function MasterReplacement(input: RecoveryInput): Promise<RecoveryResult>
         recheck: () => recheck(run, plan),
         startGuard: () => startGuard(plan),
         abortable: <T>(wait: () => Promise<T>) => abortable(run, wait),
+        waitForPerson: <T>(wait: (timeouts: StepTimeouts) => Promise<T>) =>
+          abortable(run, () => openEnded(wait)),
         bringRevision: (found: NewNodeInput) => bringRevision(run, found, label.summary ?? ''),
         verifyQuorumGuardRestored: () => verifyQuorumGuardRestored(plan.cluster, label),
       });
@@ -94,6 +98,17 @@ async function abortable<T>(run: Run, wait: () => Promise<T>): Promise<T> {
   const result = await unlessAborted(run, wait);
   if (!result) throw postpone('stopped while waiting');
   return result.value;
+}
+
+/** Each activity heartbeats, so neither the wait nor a worker's restart adds to the history. */
+async function openEnded<T>(wait: (timeouts: StepTimeouts) => Promise<T>): Promise<T> {
+  const retry = { maximumInterval: '15s', maximumAttempts: Infinity } as const;
+  try {
+    return await wait({ startToCloseTimeout: '60m', scheduleToCloseTimeout: '60m', retry });
+  } catch (error) {
+    if (!(error instanceof ActivityFailure && error.retryState === 'TIMEOUT')) throw error;
+    return await wait({ ...upTo(365 * 24 * 60), ...seldomHeartbeats, retry });
+  }
 }
 
 function bringRevision(run: Run, input: NewNodeInput, line: string) {

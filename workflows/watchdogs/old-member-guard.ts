@@ -21,6 +21,7 @@ import { listOf } from '../../domain/text.ts';
 import { type GuardState, guardStateQuery } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { badRequest, describeFailure } from '../temporal/failures.ts';
+import { watchOptions } from './watch-options.ts';
 
 /**
  * Fences and readmits masters that were unreachable, or whose kubelet had no certificate, during a quorum restore. Runs
@@ -66,7 +67,7 @@ function forget(watch: GuardState, node: unknown): void {
 async function fenceReturnedMasters(approved: QuorumActivityInput, watch: GuardState): Promise<void> {
   const { change } = clusterActivities(approved.cluster);
   const waiting = change.awaitOldMembers.executeWithOptions(
-    { ...labelled(`Wait for ${listOf(watch.silent)}`), ...upTo(35) },
+    watchOptions(`Wait for ${listOf(watch.silent)}`),
     [{ ...approved, nodes: watch.silent, forMs: watch.fenced.length > 0 ? 0 : 30 * 60_000 }],
   );
   const { back = [], over } = (await Promise.race([waiting, condition(() => isOver(watch))])) ?? {};

@@ -7,6 +7,7 @@ import { upTo } from '../../domain/run/context.ts';
 import { guardDays } from '../../domain/runbooks/master-replacement/parameters.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { badRequest, describeFailure } from '../temporal/failures.ts';
+import { watchOptions } from './watch-options.ts';
 
 /**
  * Disables the control plane of a replaced master that returns. Two of them, or one that has lost its data, would form
@@ -34,10 +35,7 @@ export async function ReplacedMasterGuard(input: ReplacementInput & { untilMs?: 
 async function watch(input: ReplacementInput): Promise<string | undefined> {
   const { change } = clusterActivities(input.cluster);
   const { address } = input.pins.old.entry;
-  const state = await change.awaitOldMachine.executeWithOptions(
-    { ...labelled(`Watch ${address}`), ...upTo(35) },
-    [input],
-  );
+  const state = await change.awaitOldMachine.executeWithOptions(watchOptions(`Watch ${address}`), [input]);
   if (state === 'absent') return undefined;
   if (state === 'reassigned') return `Another machine now has the address ${address}.`;
   return (

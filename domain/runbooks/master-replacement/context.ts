@@ -3,6 +3,7 @@ import type { verifyPlatform } from '../../../activities/platform/verify-platfor
 import type { EtcdActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
 import type { ReplacementActivities } from '../../../activities/runbooks/master-replacement/activities.ts';
 import type { ActivityResult } from '../../run/activities.ts';
+import type { StepTimeouts } from '../../run/context.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import type { Step } from '../../run/step.ts';
@@ -28,6 +29,8 @@ export interface ReplacementContext<
   memory: SnapshotContext['memory'] & { node?: NamedNode; recorded?: string };
   /** For read-only waits, which an abort ends immediately. */
   abortable<T>(wait: () => Promise<T>): Promise<T>;
+  /** Like `abortable`, for an activity that may wait for days. It must use the given timeouts. */
+  waitForPerson<T>(wait: (timeouts: StepTimeouts) => Promise<T>): Promise<T>;
   /** Makes the etcd operator create a revision, disabling its quorum guard only until then. */
   bringRevision(input: NewNodeInput): Promise<ActivityResult>;
   verifyQuorumGuardRestored(): Promise<ActivityResult>;

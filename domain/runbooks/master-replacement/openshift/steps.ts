@@ -18,11 +18,6 @@ const inputOf = ({ plan: { cluster, pins } }: Context) => ({ cluster, pins });
 /** The step that finds the Node cannot be skipped. */
 const withNode = (context: Context): NewNodeInput => ({ ...inputOf(context), node: context.memory.node! });
 
-/** One activity that heartbeats, so neither the wait nor a worker's restart adds to the history. */
-const openEnded: StepTimeouts = {
-  ...upTo(365 * 24 * 60),
-  retry: { maximumInterval: '15s', maximumAttempts: Infinity },
-};
 /** As in EtcdRecovery: one rollout before the promotion, and two after it. */
 const settleMinutes = 60;
 /** The person may have replaced a machine that did not work. */
@@ -65,7 +60,9 @@ const awaitDeletion: ProvisionStep = {
     proof: 'the old Node and its Machine are gone',
   }),
   async run(context) {
-    await context.abortable(() => context.activities.awaitOldNodeGone(inputOf(context), openEnded));
+    await context.waitForPerson((timeouts) =>
+      context.activities.awaitOldNodeGone(inputOf(context), timeouts),
+    );
     return { changed: false, sentence: `The old Node ${context.plan.target} is gone` };
   },
 };
@@ -96,7 +93,9 @@ const awaitNode: ProvisionStep = {
     proof: 'there is exactly one new master Node, and it is Ready',
   }),
   async run(context) {
-    const node = await context.abortable(() => context.activities.awaitNewNode(inputOf(context), openEnded));
+    const node = await context.waitForPerson((timeouts) =>
+      context.activities.awaitNewNode(inputOf(context), timeouts),
+    );
     context.memory.node = node;
     return { changed: false, sentence: `The new master is ${node.name} at ${node.internalIps.join(', ')}` };
   },
