@@ -1,4 +1,5 @@
 import type { Platform } from '../../platform/platform.ts';
+import { shellWord } from '../../shell.ts';
 import { sizeOf } from '../../text.ts';
 import type { RetainedEtcdData } from '../observation.ts';
 
@@ -16,7 +17,7 @@ export function describeRetainedData(
 ): string {
   const run = runId === undefined ? '' : `, from run ${runId}`;
   const what = `${path}: ${empty ? 'a quarantine without data' : kindDescriptions[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
-  if (!manifestOut) return `${what}; when no longer needed: sudo rm -rf -- ${path}`;
+  if (!manifestOut) return `${what}; when no longer needed: sudo rm -rf -- ${shellWord(path)}`;
   return `${what}; contains the etcd manifest: ${advice.onQuarantinedManifest}`;
 }
 

@@ -35,7 +35,7 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     problem: 'has no manifest',
     detail: `${file} is missing or defines another pod`,
     fix: 'Find the manifest or a backup of it, and put it back.',
-    commands: [`sudo find /etc /root /home /tmp -name '${file.split('/').at(-1)}*'`],
+    commands: [`sudo find /etc /root /home /tmp -name ${shellWord(`${file.split('/').at(-1)}*`)}`],
   }),
   'settings-rejected': ({ file }) => ({
     problem: 'rejects its settings',

@@ -26,7 +26,9 @@ function forSlack(message: Message): object {
     blocks: [
       plainText(sentence),
       ...(details.length > 0 ? [plainText(details.join('\n'))] : []),
-      ...(rest.length > 0 ? [{ type: 'section', text: { type: 'mrkdwn', text: rest.join('\n') } }] : []),
+      ...(rest.length > 0
+        ? [{ type: 'section', text: { type: 'mrkdwn', text: rest.join('\n'), verbatim: true } }]
+        : []),
     ],
   };
 }

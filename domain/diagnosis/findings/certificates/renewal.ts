@@ -9,6 +9,7 @@ import {
 } from '../../../cluster/kubeadm-certificates.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, valueOf } from '../../../cluster/reading.ts';
+import { shellWord } from '../../../shell.ts';
 import { formatDuration, listOf } from '../../../text.ts';
 import { isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
@@ -43,7 +44,7 @@ export const controlPlaneCertificateFindings = {
         evidence: all.slice(0, 20).map((one) => ({ fact: `${one.name} ${one.text}`, source: one.source })),
         ...(node === undefined
           ? { commands: ['oc get csr', 'oc get clusteroperators kube-apiserver'] }
-          : { commands: [`sudo openssl x509 -noout -dates -in ${name}`], commandsOn: node }),
+          : { commands: [`sudo openssl x509 -noout -dates -in ${shellWord(name)}`], commandsOn: node }),
       };
     },
   },

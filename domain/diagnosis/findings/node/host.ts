@@ -2,6 +2,7 @@ import { errorClassOf } from '../../../cluster/error-classes.ts';
 import type { FileSystem, HostState, HostUnit } from '../../../cluster/host.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
+import { shellWord } from '../../../shell.ts';
 import { formatDuration, listOf, sizeOf } from '../../../text.ts';
 import { explainRuntimeState } from '../../configuration/runtime-state.ts';
 import {
@@ -54,7 +55,7 @@ export const hostFindings = {
         sentence: `on ${master.name}, ${listOf(paths)} ${paths.length === 1 ? 'is' : 'are'} read-only`,
         evidence: evidenceFrom(master.host?.source ?? '', [`not writable by root: ${paths.join(', ')}`]),
         errors: loggedRecently(master, /read-only file system|operation not permitted/),
-        commands: [`findmnt -T ${paths[0]}`, 'sudo dmesg | tail'],
+        commands: [`findmnt -T ${shellWord(paths[0]!)}`, 'sudo dmesg | tail'],
       };
     }),
   },
@@ -203,12 +204,13 @@ function shortageOn(fileSystem: FileSystem, master: MasterObservation): Occurren
   if (!shortage) return undefined;
   const { isFull, free, option } = shortage;
   const { paths, largest } = fileSystem;
+  const path = shellWord(paths[0]!);
   return {
     severity: isFull ? 'critical' : 'warning',
     sentence: `the file system of ${paths[0]} on ${master.name} has ${free} free${largest === undefined ? '' : `. Largest: ${largest}`}`,
     evidence: evidenceFrom(master.host?.source ?? '', [`${paths.join(', ')}: ${free} free`]),
     errors: loggedRecently(master, /no space left on device/),
-    commands: [`df ${option} ${paths[0]}`, `sudo du -ax ${option} ${paths[0]} | sort -h | tail`],
+    commands: [`df ${option} ${path}`, `sudo du -ax ${option} ${path} | sort -h | tail`],
   };
 }
 

@@ -8,6 +8,7 @@ import {
   valueOf,
 } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { shellWord } from '../../../shell.ts';
 import { adviceOnLoss, isReset } from '../../configuration/machine.ts';
 import { configurationOf } from '../../configuration/units.ts';
 import { type FindingDefinition, type Occurrence, onEachMaster } from '../../definition.ts';
@@ -106,7 +107,7 @@ function renamed(master: MasterObservation): Occurrence | undefined {
 }
 
 function restoreHostname(name: string): string[] {
-  return [`sudo hostnamectl set-hostname ${name}`, 'sudo systemctl restart kubelet'];
+  return [`sudo hostnamectl set-hostname ${shellWord(name)}`, 'sudo systemctl restart kubelet'];
 }
 
 function severityOf({ node }: MasterObservation): Occurrence['severity'] {
