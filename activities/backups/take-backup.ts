@@ -122,10 +122,8 @@ async function receive(
 }
 
 async function rebuildOf({ cluster }: ClusterAccess, files: Buffer): Promise<RebuildCheck> {
-  const reason =
-    platformOf(cluster).name === 'kubeadm'
-      ? await whyNoRebuild(files)
-      : 'it is not a backup of a kubeadm cluster';
+  const { canBeRebuilt, title } = platformOf(cluster);
+  const reason = canBeRebuilt ? await whyNoRebuild(files) : `that is not supported on ${title}`;
   return reason === undefined ? { result: 'possible' } : { result: 'impossible', reason };
 }
 

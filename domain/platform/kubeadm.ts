@@ -10,6 +10,7 @@ export const kubeadm: Platform = {
   describeRelease: (release) => `${release} (kubeadm)`,
   testedKubernetes: { oldest: 29, newest: 37 },
   extraChecks: [],
+  canBeRebuilt: true,
   layout: {
     etcdNamespace: 'kube-system',
     etcdSelector: 'component=etcd,tier=control-plane',

@@ -8,6 +8,7 @@ export const openshift: Platform = {
   cli: 'oc',
   describeRelease: (release) => release,
   extraChecks: ['operators'],
+  canBeRebuilt: false,
   layout: {
     etcdNamespace,
     etcdSelector: 'app=etcd',

@@ -17,6 +17,8 @@ export interface Platform {
   testedKubernetes?: { oldest: number; newest: number };
   /** Checks of a diagnosis for components that not every platform has. */
   extraChecks: readonly 'operators'[];
+  /** ControlPlaneRebuild can make a new control plane from a backup alone. */
+  canBeRebuilt: boolean;
   layout: Layout;
   members: MemberLifecycle;
   credentials: Credentials;

@@ -77,7 +77,7 @@ export const backupFindings = {
     find: ({ observation }) => {
       const { backups, installation, cluster } = observation;
       const { noRebuildBecause } = valueOf(backups?.latest) ?? {};
-      if (!backups || !noRebuildBecause || platformOf(observation).name !== 'kubeadm') return undefined;
+      if (!backups || !noRebuildBecause || !platformOf(observation).canBeRebuilt) return undefined;
       return {
         // No backup of such a cluster would be sufficient, so a warning could never be cleared.
         severity: installation?.externalEtcd || installation?.systemdEtcd ? 'info' : 'warning',
