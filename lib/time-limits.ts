@@ -1,9 +1,9 @@
-/** What `--timeout` sets for the whole process, because a command works on one cluster. A worker uses the defaults. */
+/** What `--timeout` and a slow master set for the whole process, because a command works on one cluster. A worker uses the defaults. */
 interface TimeLimits {
-  /** Multiplies the limits of connections, API calls, node scripts and the commands in those scripts. An integer. */
+  /** Multiplies the limits of connections, node scripts and the commands in those scripts. An integer. */
   factor: number;
   /** Called if a master has not answered in the usual time, and cpr keeps waiting. */
-  onSlow?: (node: string) => void;
+  onSlow?: (node: string, factor: number) => void;
 }
 
 let current: TimeLimits = { factor: 1 };
@@ -15,9 +15,27 @@ export function useTimeLimits(limits: TimeLimits): Disposable {
   return { [Symbol.dispose]: () => void (current = before) };
 }
 
-/** A time limit, in any unit, after `--timeout`. */
+/** A time limit, in any unit, for the masters of this command. */
 export function raised(limit: number): number {
   return limit * current.factor;
+}
+
+/** Grows more slowly, because an API server that has lost etcd lets every call on every route reach its limit. */
+export function raisedForApi(limit: number): number {
+  return limit * Math.ceil(Math.sqrt(current.factor));
+}
+
+/** Ten programs start within this time on a machine for which the default limits are right. */
+const USUAL_STARTS_MS = 50;
+/** A smaller slowdown is within the margin of the defaults. */
+const ADAPTED_FACTORS = { min: 4, max: 10 };
+
+/** Raises the limits for a master that took this long to start ten programs, so that slow does not look like hung. */
+export function adaptToSpeed(node: string, startsMs: number): void {
+  const factor = Math.min(Math.floor(startsMs / USUAL_STARTS_MS), ADAPTED_FACTORS.max);
+  if (!current.onSlow || !(factor >= ADAPTED_FACTORS.min)) return;
+  current.factor = Math.max(current.factor, factor);
+  current.onSlow(node, current.factor);
 }
 
 /** Longer than it takes to find that a master is down. */
@@ -25,5 +43,5 @@ const SLOW_MS = 15_000;
 
 /** Reports the master as slow unless the result is disposed of in time. */
 export function watchForSlowness(node: string): Disposable {
-  return setTimeout(() => current.onSlow?.(node), SLOW_MS).unref();
+  return setTimeout(() => current.onSlow?.(node, current.factor), SLOW_MS).unref();
 }

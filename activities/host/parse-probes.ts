@@ -1,5 +1,6 @@
 import type { Health } from '../../domain/cluster/health.ts';
 import type { AdmissionProbe, Connection, HostState } from '../../domain/cluster/host.ts';
+import { raised } from '../../lib/time-limits.ts';
 import { fieldsIn } from '../connections/api/kubernetes-errors.ts';
 import { numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import { redact, verbatim } from '../redact.ts';
@@ -50,7 +51,7 @@ function healthOf({ status, exit, body }: ProbeResponse): Health {
   if (exit === curlExit.refused) return { healthy: false, detail: 'connection refused' };
   return {
     healthy: false,
-    detail: exit === curlExit.timedOut ? 'no response within 3 s' : `curl: exit code ${exit}`,
+    detail: exit === curlExit.timedOut ? `no response within ${raised(3)} s` : `curl: exit code ${exit}`,
   };
 }
 
@@ -72,7 +73,7 @@ function admissionOf(namespace: string, { status, exit, body }: ProbeResponse): 
   const message = redact(typeof written === 'string' ? written : '', 600);
   if (status === 201) return { namespace, outcome: 'admitted', message };
   if (exit === curlExit.timedOut)
-    return { namespace, outcome: 'timed out', message: 'no response within 3 s' };
+    return { namespace, outcome: 'timed out', message: `no response within ${raised(3)} s` };
   if (message.includes('failed calling webhook')) return { namespace, outcome: 'failed', message };
   // 401, 429 and 5xx come from other stages of the request, as does a denial by the authorizer.
   const isDenied =

@@ -21,6 +21,9 @@ const optional = new Set([
 /** Commands that run another command, and how many operands come before it. */
 const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 
+/** `time-limits.sh` defines functions with the names of these programs, and still runs the programs. */
+const shadowed = new Set(['curl', 'timeout']);
+
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
 export function requiredPrograms({ name }: Platform): string[] {
   const unused = platformNames.filter((other) => other !== name).map((other) => `lib/platform/${other}.sh`);
@@ -32,7 +35,7 @@ export function requiredPrograms({ name }: Platform): string[] {
 /** The external commands that a script made of these files calls by name. */
 export function programsIn(...files: string[]): string[] {
   const names = files.map(namesIn);
-  const functions = new Set(names.flatMap(({ defined }) => defined));
+  const functions = new Set(names.flatMap(({ defined }) => defined)).difference(shadowed);
   return [...new Set(names.flatMap(({ called }) => called))].filter(
     (name) => /^[\w-]+$/.test(name) && !builtins.has(name) && !optional.has(name) && !functions.has(name),
   );

@@ -10,6 +10,7 @@ import { jsonFields } from '../../domain/approvals/input.ts';
 import { isHostName } from '../../domain/cluster/master-entry.ts';
 import { supportedPlatforms } from '../../domain/platform/installation.ts';
 import { type PlatformName, platformNames } from '../../domain/platform/platform.ts';
+import { adaptToSpeed } from '../../lib/time-limits.ts';
 import { RescueError } from '../error.ts';
 import type { Login } from '../ssh/login.ts';
 import { labelOf } from '../ssh/routes.ts';
@@ -66,6 +67,7 @@ export async function inspectMachine(
       const args = [adminKubeconfigOn(cluster)];
       const values = await run({ node, script: 'discover-master.sh', runId: 'discovery', args, signal });
       const machine = { login, platformName, ...parseMachine(values) };
+      adaptToSpeed(node, Number(values['startsMs']));
       if (machine.role !== 'none') return machine;
       blank ??= machine;
     } catch (error) {

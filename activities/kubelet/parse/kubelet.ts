@@ -10,6 +10,7 @@ import type {
   Snapshot,
 } from '../../../domain/cluster/observation.ts';
 import type { NodeInstallation } from '../../../domain/platform/installation.ts';
+import { raised } from '../../../lib/time-limits.ts';
 import { readCertificate } from '../../cluster/parse/certificates.ts';
 import {
   count,
@@ -254,7 +255,7 @@ function describeHttpError(status: string, body: string): string {
 
 function describeCurlError(exit = '?'): string {
   if (exit === CURL_CANNOT_CONNECT) return 'connection refused';
-  return exit === '28' ? 'no response within 3 s' : `curl: exit code ${exit}`;
+  return exit === '28' ? `no response within ${raised(3)} s` : `curl: exit code ${exit}`;
 }
 
 function shownLines(text: string): string[] {

@@ -18,7 +18,7 @@ probe=$(jq -n --arg name "$name" '{metadata: {name: $name, ownerReferences:
     [{apiVersion: "v1", kind: "ConfigMap", name: "cpr-probe-owner", uid: "00000000-0000-4000-8000-000000000000"}]}}')
 status=$(request_status $maps -H 'Content-Type: application/json' -d "$probe")
 [ "$status" = 201 ] || cpr::abort unknown "the local API server did not create the test ConfigMap: HTTP $status"
-deadline=$((SECONDS + 15))
+deadline=$((SECONDS + 15 * TIMEOUT_FACTOR))
 while [ "$SECONDS" -lt "$deadline" ]; do
     if [ "$(request_status "$maps/$name")" = 404 ]; then
         cpr::report collected yes

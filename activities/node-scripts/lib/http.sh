@@ -34,7 +34,7 @@ cpr::report_output() {
 # curl reads its configuration from a file in /run, so secrets never appear in arguments.
 # Arguments: NAME URL [CURL_CONFIG_LINE...]
 http::queue() {
-    printf -v "HTTP_REQUESTS[$1]" '%s\n' silent globoff 'noproxy = "*"' 'max-time = 3' "url = \"$2\"" \
+    printf -v "HTTP_REQUESTS[$1]" '%s\n' silent globoff 'noproxy = "*"' "max-time = $((3 * TIMEOUT_FACTOR))" "url = \"$2\"" \
         "output = \"$WORK_DIR/$1\"" "write-out = \"$1 %{http_code} %{exitcode}\\n\"" "${@:3}"
 }
 

@@ -8,6 +8,8 @@ declare ACTUAL_NODE_NAME
 declare -A KUBELET_FLAGS=()
 # The socket of the kubelet's container runtime, as the kubelet has it. Empty if unknown.
 RUNTIME_ENDPOINT=''
+# Exported for crictl.
+declare CONTAINER_RUNTIME_ENDPOINT IMAGE_SERVICE_ENDPOINT
 # The systemd properties of kubelet.service, as NAME=VALUE lines.
 declare KUBELET_PROPERTIES
 
@@ -142,6 +144,7 @@ node::_read_runtime_endpoint() {
 
 # Prints the systemd unit of the container runtime; fails if it is unknown. Call after cpr::expect_node.
 node::runtime_unit() {
+    node::_read_runtime_endpoint
     case $RUNTIME_ENDPOINT in
     */crio.sock) echo crio ;;
     */containerd.sock) echo containerd ;;

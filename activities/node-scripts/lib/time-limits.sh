@@ -1,5 +1,5 @@
-# Raises the time limits of a script's commands on a slow master. Without `--timeout`, it defines only the factor.
-# `exec timeout` does not call a function, so those callers multiply the limit themselves.
+# Raises the time limits of a script's commands on a slow master. With a factor of 1, it changes no command.
+# `exec timeout` and curl's configuration files bypass these functions, so they multiply their limits themselves.
 
 TIMEOUT_FACTOR=${CPR_TIMEOUT_FACTOR:-1}
 

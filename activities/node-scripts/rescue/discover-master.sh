@@ -2,6 +2,13 @@
 # Read-only, and works without jq and crictl. The result has a credential, so no activity may return it.
 # uses: etcd-files etcd-quorum machine-identity
 
+# How long ten programs take to start shows whether the machine is overloaded.
+began=$(clock::milliseconds)
+for _ in {1..10}; do
+    /bin/true
+done
+cpr::report startsMs "$(($(clock::milliseconds) - began))"
+
 node::read_kubelet_settings
 cpr::report name "$ACTUAL_NODE_NAME"
 cpr::report subject "$(platform::print_kubelet_certificate | openssl x509 -noout -subject || :)"

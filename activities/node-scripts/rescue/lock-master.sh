@@ -18,7 +18,7 @@ if [ "$KIND" = worker ]; then
 fi
 # Not cpr::lock, which a step may hold for minutes.
 exec 8>"$LOCK_FILE.flock"
-flock -w 5 8 || cpr::abort busy 'the cluster lock is being changed'
+flock -w $((5 * TIMEOUT_FACTOR)) 8 || cpr::abort busy 'the cluster lock is being changed'
 # The uptime is not affected by a clock that is being corrected.
 IFS=. read -r now _ </proc/uptime
 

@@ -8,7 +8,7 @@ import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { adviceFor } from '../rescue/advice.ts';
 import { findMasters, showMasters } from '../rescue/connect.ts';
-import { allowForSlowMasters } from '../rescue/slow-masters.ts';
+import { allowForSlowMasters, diagnosisLimit } from '../rescue/slow-masters.ts';
 
 /** The read-only part of `cpr rescue`. It takes no lock and stores nothing. */
 export async function diagnoseOverSsh(
@@ -27,7 +27,7 @@ export async function diagnoseOverSsh(
   showMasters(context, cluster.name, discovery);
   const open = unknown('Temporal is not used', 'cpr diagnose', 'NotAsked');
   const result = await showWaiting(context, `Inspecting ${cluster.name}`, () =>
-    diagnoseCluster(cluster, { open, signal: context.io.signal, timeoutMs: options.timeout }),
+    diagnoseCluster(cluster, { open, signal: context.io.signal, timeoutMs: diagnosisLimit(options.timeout) }),
   );
   const { inText, inData } = adviceFor(cluster.name, [url.replace(/^ssh:\/\/([^:/]+)$/, '$1')], options);
   await printResult(context, {

@@ -18,7 +18,7 @@ import { replacementOf } from '../recover/replace-options.ts';
 import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
 import { rebuildRunbook } from './options.ts';
 import { type Rescue, show } from './rescue-context.ts';
-import { DEFAULT_TIMEOUT_MS } from './slow-masters.ts';
+import { diagnosisLimit } from './slow-masters.ts';
 
 export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'replace' | 'breakGlass'> {
   runbook: string;
@@ -40,7 +40,7 @@ export async function findNextRepair(
   if (cluster.session.backup) return rescue.runs.length === 0 ? { runbook: rebuildRunbook } : undefined;
   // This rescue holds the lock, so no other run is making changes.
   const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
-  const [timeoutMs, settleMs] = [rescue.options.timeout ?? DEFAULT_TIMEOUT_MS, raised(SETTLE_MS)];
+  const [timeoutMs, settleMs] = [diagnosisLimit(rescue.options.timeout), raised(SETTLE_MS)];
   const diagnosis = await showProgress(context, `Inspecting ${cluster.name}`, (report) =>
     poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs }), {
       until: (result) => !(mayBeSettling || mayBeRestarting(result)) || isFinal(rescue, result),

@@ -1,5 +1,5 @@
 import { liveLine } from '../../../lib/live-line.ts';
-import { useTimeLimits } from '../../../lib/time-limits.ts';
+import { raised, useTimeLimits } from '../../../lib/time-limits.ts';
 import type { Context } from '../../context.ts';
 import { wrap } from '../../render/text.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
@@ -7,18 +7,26 @@ import { isText } from '../../terminal/output.ts';
 
 export const DEFAULT_TIMEOUT_MS = DIAGNOSIS_MINUTES * 60_000;
 
+/** The time limit of a diagnosis. The default grows for a slow master, but a time that the user gave does not. */
+export function diagnosisLimit(timeoutMs = DEFAULT_TIMEOUT_MS): number {
+  return timeoutMs === DEFAULT_TIMEOUT_MS ? raised(timeoutMs) : timeoutMs;
+}
+
 /** Raises every time limit in the proportion in which `--timeout` raises that of a diagnosis, and names slow masters. */
 export function allowForSlowMasters(context: Context, timeoutMs = DEFAULT_TIMEOUT_MS): Disposable {
   const named = new Set<string>();
-  const factor = Math.max(1, Math.ceil(timeoutMs / DEFAULT_TIMEOUT_MS));
-  const next = factor > 1 ? '' : ` If it times out, add --timeout ${5 * DIAGNOSIS_MINUTES}m.`;
   return useTimeLimits({
-    factor,
-    onSlow(node) {
+    factor: Math.max(1, Math.ceil(timeoutMs / DEFAULT_TIMEOUT_MS)),
+    onSlow(node, factor) {
       if (named.has(node) || !isText(context)) return;
       named.add(node);
+      const waiting =
+        factor > 1 ? `Waiting up to ${factor} times as long as usual` : 'Waiting while it makes progress';
+      const minutes = Math.max(5, 2 * factor) * DIAGNOSIS_MINUTES;
       // Above the line that shows the elapsed time.
-      liveLine(context.io, true).printAbove(wrap(`${node} is slow. Waiting while it makes progress.${next}`));
+      liveLine(context.io, true).printAbove(
+        wrap(`${node} is slow. ${waiting}. To wait longer, use --timeout ${minutes}m.`),
+      );
     },
   });
 }

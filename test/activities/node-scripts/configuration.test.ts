@@ -25,6 +25,9 @@ const etcdPod = (...flags: string[]) =>
 
 const table = (name: string) => `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}]\n`;
 
+const runtime = (name: string, driver: string) =>
+  table(name) + table(`${name}.options`) + (driver && `  SystemdCgroup = ${driver}\n`);
+
 function nodeWith(t: TestContext, content: string) {
   const node = fakeNode(t, 'master-1', { platformName: 'kubeadm' });
   node.write(file, content);
@@ -173,8 +176,6 @@ describe('correcting a setting', { concurrency: 4 }, () => {
   });
 
   it("sets the cgroup driver of the default runtime, and no other's", async (t) => {
-    const runtime = (name: string, driver: string) =>
-      table(name) + table(`${name}.options`) + (driver && `  SystemdCgroup = ${driver}\n`);
     for (const [head, own, other, before] of [
       ['', 'runc', 'kata', ''],
       ['', 'runc', 'runc-old', 'false'],

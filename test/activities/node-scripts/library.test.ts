@@ -47,7 +47,8 @@ test('programs are found in pipelines, substitutions and behind wrappers, but no
 
 test('the required programs include those for a restore, but no etcd tools or undefined functions', () => {
   const programs = requiredPrograms(platformOf({}));
-  for (const name of ['basenc', 'crictl', 'setpriv', 'ss', 'tac']) assert.ok(programs.includes(name), name);
+  for (const name of ['basenc', 'crictl', 'curl', 'setpriv', 'ss', 'tac', 'timeout'])
+    assert.ok(programs.includes(name), name);
   assert.deepEqual(
     programs.filter((name) => /^etcd|_/.test(name)),
     [],

@@ -76,7 +76,8 @@ test('libraries have upper-case globals, and functions with a namespace and one 
     libraries.flatMap((file) => [...scopes.get(file)![0]!.assigned]).filter((name) => !isUpperCase(name)),
   );
   const names = libraries.flatMap(functionsIn).map(({ name }) => name);
-  assertNone(names.filter((name) => !name.includes('::')));
+  // time-limits.sh wraps these two programs.
+  assertNone(names.filter((name) => !name.includes('::') && !['timeout', 'curl'].includes(name)));
   assertNone(names.filter((name, index) => names.indexOf(name) !== index && name !== 'cpr::before_failure'));
 });
 

@@ -10,7 +10,7 @@ export function inContainer(id: string, seconds: number, command: string): strin
   return [
     'bash',
     '-euc',
-    `CPR_NONCE=1\n${library}\ncontainer::exec "$@"`,
+    `CPR_NONCE=1\ncpr::show_progress() { :; }\n${library}\ncontainer::exec "$@"`,
     'bash',
     id,
     String(seconds),

@@ -16,7 +16,7 @@ before(async () => {
 });
 after(() => rm(home, { recursive: true, force: true }));
 
-it('cpr demo --simulated recovers a control plane with only Node and the temporal command, and leaves only its report and log', async () => {
+it('without root, cpr demo recovers a simulated control plane with only Node and the temporal command, and leaves only its report and log', async () => {
   const env = {
     HOME: home,
     PATH: '/usr/bin:/bin',
@@ -25,9 +25,12 @@ it('cpr demo --simulated recovers a control plane with only Node and the tempora
     TEMPORAL_ADDRESS: '127.0.0.1:1',
     CPR_CONFIG: '/nonexistent/clusters.yaml',
   };
-  const args = [cpr, 'demo', '--simulated', '--yes', '-o', 'json'];
+  // In a user namespace, root becomes nobody but can still read the checkout.
+  const asUser = process.getuid?.() === 0 ? ['unshare', '--user'] : [];
+  const [command, ...args] = [...asUser, process.execPath, cpr, 'demo', '--yes', '-o', 'json'];
   // Rejects on a nonzero exit code.
-  const { stdout } = await promisify(execFile)(process.execPath, args, { env, cwd: home, timeout: 180_000 });
+  const { stdout, stderr } = await promisify(execFile)(command, args, { env, cwd: home, timeout: 180_000 });
+  assert.match(stderr, /^The lab requires .* This demo is simulated\.$/m);
   const { outcome, report } = JSON.parse(stdout) as { outcome: { status: string }; report: string };
   assert.equal(outcome.status, 'healed');
   assert.match(await readFile(report, 'utf8'), /^# .*simulated-prod/);

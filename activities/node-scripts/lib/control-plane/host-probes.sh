@@ -31,13 +31,13 @@ probes::run_all() {
     if [ -e "$ETCD_KEY" ] && ! etcd_unit::is_used; then
         CURL_AS_ETCD=("cacert = \"$ETCD_CA\"" "cert = \"$ETCD_CERT\"" "key = \"$ETCD_KEY\"")
         # Not linearizable, so that a member without quorum also names its peers.
-        http::queue members "$ETCD_GATEWAY/v3/cluster/member/list" "${CURL_AS_ETCD[@]}" 'data = "{}"' 'max-time = 2'
+        http::queue members "$ETCD_GATEWAY/v3/cluster/member/list" "${CURL_AS_ETCD[@]}" 'data = "{}"' "max-time = $((2 * TIMEOUT_FACTOR))"
         first+=(members)
     fi
     # Any other certificate in this file could be cluster-admin.
     if [ -e "$KUBELET_CERT" ] && kubelet_api::is_valid_node_certificate "$KUBELET_CERT" 2>/dev/null; then
         CURL_AS_KUBELET=(insecure "cert = \"$KUBELET_CERT\"" "key = \"$KUBELET_CERT\"")
-        http::queue node "$LOCAL_API_URL/api/v1/nodes/$NODE?resourceVersion=0" "${CURL_AS_KUBELET[@]}" 'max-time = 2'
+        http::queue node "$LOCAL_API_URL/api/v1/nodes/$NODE?resourceVersion=0" "${CURL_AS_KUBELET[@]}" "max-time = $((2 * TIMEOUT_FACTOR))"
         first+=(node)
     fi
     http::queue readyz "$LOCAL_API_URL/readyz" insecure
@@ -150,7 +150,7 @@ probes::queue_peers() {
             fi
             # etcd's peer port offers HTTP/2, but does not serve it.
             http::queue "peer${#PROBED_PEERS[@]}" "https://$host:$port/version" "${credential[@]}" http1.1 \
-                'max-time = 1.5'
+                "max-time = $TIMEOUT_FACTOR.5"
             SECOND_BATCH+=("peer${#PROBED_PEERS[@]}")
             PROBED_PEERS+=("$name $port")
         done

@@ -63,7 +63,7 @@ credentials::test_with_curl() {
     fi
     kubeconfig::print_ca >"$WORK_DIR/asked-ca"
     [ -s "$WORK_DIR/asked-ca" ] || return 1
-    printf '%s\n' silent 'max-time = 4' "url = \"${CONTEXT[FIELD_SERVER]%/}$ACCESS_REVIEW_PATH\"" \
+    printf '%s\n' silent "max-time = $((4 * TIMEOUT_FACTOR))" "url = \"${CONTEXT[FIELD_SERVER]%/}$ACCESS_REVIEW_PATH\"" \
         "cacert = \"$WORK_DIR/asked-ca\"" \
         "header = \"Authorization: Bearer ${CONTEXT[FIELD_TOKEN]}\"" 'header = "Content-Type: application/json"' \
         "data = \"${ACCESS_REVIEW//\"/\\\"}\"" \

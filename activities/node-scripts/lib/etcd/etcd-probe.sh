@@ -20,7 +20,7 @@ member::queue_queries() {
     for query in "${MEMBER_QUERIES[@]}"; do
         body=${MEMBER_REQUESTS[$query]#* }
         http::queue "$query" "$ETCD_GATEWAY/v3/${MEMBER_REQUESTS[$query]%% *}" "data = \"${body//\"/\\\"}\"" \
-            "max-time = $1" "cacert = \"$ETCD_CA\"" "cert = \"$ETCD_CERT\"" "key = \"$ETCD_KEY\""
+            "max-time = $(($1 * TIMEOUT_FACTOR))" "cacert = \"$ETCD_CA\"" "cert = \"$ETCD_CERT\"" "key = \"$ETCD_KEY\""
     done
 }
 

@@ -82,7 +82,7 @@ kubelet::queue_request() {
     if [ "$CA_HASH" = missing ]; then
         return 0
     fi
-    http::queue "$1" "${CONTEXT[FIELD_SERVER]%/}$2" "cacert = \"$CA_FILE\"" "${credential[@]}" 'max-time = 4' \
+    http::queue "$1" "${CONTEXT[FIELD_SERVER]%/}$2" "cacert = \"$CA_FILE\"" "${credential[@]}" "max-time = $((4 * TIMEOUT_FACTOR))" \
         'header = "Content-Type: application/json"' "data = \"${3//\"/\\\"}\""
     REQUEST_BATCH+=("$1")
 }
