@@ -7,6 +7,7 @@ import type { Foundations } from './base/foundations.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
 import { type ClusterPki, openPki, pairOf, SERVER_CA } from './cluster/certificates/cluster-pki.ts';
 import { hostKubeconfig } from './cluster/node-files/kubeconfig.ts';
+import { scaled } from './host/wait.ts';
 import { etcdCredentialOf } from './kubeadm/paths.ts';
 import { currentAddress } from './node/address.ts';
 import { isConnected } from './node/network.ts';
@@ -208,7 +209,7 @@ async function kubectl(
     join(binDir, 'kubectl'),
     '--kubeconfig',
     adminKubeconfig(settings),
-    '--request-timeout=20s',
+    `--request-timeout=${scaled(20)}s`,
   ];
   return outputOf(await run([...command, ...args], options), `kubectl ${args.join(' ')}`);
 }
@@ -224,7 +225,13 @@ async function etcdctl(
   // etcdctl rejects an endpoint that is set both as a flag and as a variable.
   const named = args.some((arg) => arg.startsWith('--endpoints'));
   const endpoints = named ? [] : ['--endpoints=https://localhost:2379'];
-  const argv = ['etcdctl', '--dial-timeout=2s', '--command-timeout=10s', ...endpoints, ...args];
+  const argv = [
+    'etcdctl',
+    `--dial-timeout=${scaled(2)}s`,
+    `--command-timeout=${scaled(10)}s`,
+    ...endpoints,
+    ...args,
+  ];
   return outputOf(await sh(node, argv, { ...options, env }), `etcdctl ${args.join(' ')} on ${node}`);
 }
 

@@ -139,7 +139,8 @@ export async function makeIdentity(lab: Lab, signal?: AbortSignal): Promise<void
   const platformName = lab.platform === 'kubeadm' ? 'kubeadm' : 'openshift';
   const manifests = [...readManifests(names, { pods: false, platformName }).values()].flat();
   writeFileSync(roles, manifests.map((manifest) => stringify(manifest)).join('---\n'));
-  await lab.kubectl(['apply', '-f', roles], { signal });
+  // Validation downloads the API's schema, which takes minutes under emulation.
+  await lab.kubectl(['apply', '--validate=false', '-f', roles], { signal });
   const token = await mintToken(api, CPR_NAMESPACE, CPR_ACCOUNT);
   const kubeconfig = hostKubeconfig(lab, CPR_ACCOUNT, { token });
   writeFileSync(join(settings.dir, 'cpr.kubeconfig'), kubeconfig, { mode: 0o600 });

@@ -4,11 +4,11 @@ import { REGISTRY } from '../base/images.ts';
 import { labKubeletSettings } from '../cluster/node-files/kubelet.ts';
 import { AUDIT_DIR, AUDIT_LOG } from '../cluster/node-files/paths.ts';
 import { kernelConfigFile } from '../host/kernel.ts';
-import { scaled } from '../host/wait.ts';
 import { addressOf, apiIntName, endpointNode, INFRA, type LabSettings } from '../settings.ts';
 import { CUSTOM_CONFIG } from './files.ts';
 import { AUDIT_POLICY, INIT_NODE, type Installation, layoutOf } from './paths.ts';
 import { releaseOf } from './releases.ts';
+import { slowMachineConfig } from './slow-machine.ts';
 
 interface Variant extends Installation {
   kubernetesVersion: string;
@@ -42,7 +42,7 @@ export function initConfig(cluster: ClusterInput, cgroupDriver: string, certific
       kind: 'InitConfiguration',
       nodeRegistration: nodeRegistration(cluster),
       certificateKey,
-      ...timeouts(cluster),
+      ...slowMachineConfig(hasV1beta4(cluster)),
       ...(!cluster.corednsVersion && { skipPhases: ['addon/coredns', 'addon/kube-proxy'] }),
       ...(cluster.customized && CUSTOM_CONFIG.init),
     },
@@ -103,7 +103,7 @@ export function joinConfig(variant: Variant, { apiUrl, ca, token, certificateKey
     discovery: { bootstrapToken: { apiServerEndpoint: new URL(apiUrl).host, token, caCertHashes } },
     ...(certificateKey && { controlPlane: { certificateKey } }),
     nodeRegistration: nodeRegistration(variant),
-    ...timeouts(variant),
+    ...slowMachineConfig(hasV1beta4(variant)),
   });
 }
 
@@ -135,15 +135,6 @@ function nodeRegistration(variant: Variant): object {
       ...(variant.customized ? CUSTOM_CONFIG.ignorePreflightErrors : []),
     ],
     ...(variant.customized && { name: INIT_NODE }),
-  };
-}
-
-/** kubeadm's defaults, raised for a slow machine. The first also sets how long a static pod may take to start. */
-function timeouts(variant: Variant): object {
-  if (scaled(1) === 1 || !hasV1beta4(variant)) return {};
-  const [short, long] = [`${Math.ceil(scaled(60))}s`, `${Math.ceil(scaled(240))}s`];
-  return {
-    timeouts: { controlPlaneComponentHealthCheck: long, kubeletHealthCheck: long, kubernetesAPICall: short },
   };
 }
 

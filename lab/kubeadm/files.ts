@@ -7,7 +7,8 @@ import { commonFiles, hosts, runtimeFiles, WANTS } from '../cluster/node-files/n
 import { MANIFESTS } from '../cluster/node-files/paths.ts';
 import type { NodeFile } from '../node/files.ts';
 import { INFRA, type LabSettings, MASTERS, WORKER } from '../settings.ts';
-import { ADMIN_CONF, AUDIT_POLICY, CUSTOM_LAYOUT, INIT_NODE } from './paths.ts';
+import { ADMIN_CONF, AUDIT_POLICY, CUSTOM_LAYOUT, INIT_NODE, PATCHES } from './paths.ts';
+import { slowMachineFiles } from './slow-machine.ts';
 
 const UNITS = 'usr/lib/systemd/system';
 
@@ -38,7 +39,6 @@ ExecStart=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELE
 `;
 
 const API_PORT = 8443;
-const PATCHES = '/etc/kubernetes/patches';
 const ENCRYPTION_CONFIG = `${CUSTOM_LAYOUT.pki}/encryption.yaml`;
 /** The directory in the node's /var/lib that stands in for etcd's own disk. */
 export const ETCD_DISK = 'lab-disk';
@@ -88,6 +88,7 @@ function ownFiles(node: string): NodeFile[] {
 
 function kubeletFiles(node: string, images: readonly string[]): NodeFile[] {
   return [
+    ...slowMachineFiles(),
     ...runtimeFiles(node, [...images, 'kube-proxy', 'coredns']),
     { path: `${WANTS}/lab-images.service`, link: '../lab-images.service' },
     { path: `${UNITS}/kubelet.service`, content: KUBELET_UNIT },

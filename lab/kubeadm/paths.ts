@@ -15,6 +15,7 @@ export const KUBELET_CONF = `${KUBERNETES}/kubelet.conf`;
 /** Exists only while a node joins. */
 export const BOOTSTRAP_KUBELET_CONF = `${KUBERNETES}/bootstrap-kubelet.conf`;
 export const ETCD_MANIFEST = `${MANIFESTS}/etcd.yaml`;
+export const PATCHES = '/etc/kubernetes/patches';
 export const AUDIT_POLICY = `${KUBERNETES}/audit-policy.yaml`;
 
 interface Layout {

@@ -1,5 +1,6 @@
 import { type Agent, request } from 'node:https';
 import { retry } from '../../../lib/wait.ts';
+import { scaled } from '../../host/wait.ts';
 import { addressOf, apiIntName, INFRA, type LabSettings } from '../../settings.ts';
 import type { Metadata } from './objects.ts';
 
@@ -37,7 +38,7 @@ export function openApi(
     servername: apiIntName(settings),
     ca,
     agent,
-    timeout: 10_000,
+    timeout: scaled(10_000),
     ...('token' in credential ? {} : credential),
   };
   const authorization = 'token' in credential ? { authorization: `Bearer ${credential.token}` } : {};
@@ -56,7 +57,9 @@ export function openApi(
           else reject(new ApiError(status, `${method} ${path}: ${status} ${responseMessage(text)}`));
         });
       });
-      out.on('timeout', () => out.destroy(new Error(`${method} ${path}: no response within 10 s`)));
+      out.on('timeout', () =>
+        out.destroy(new Error(`${method} ${path}: no response within ${scaled(10)} s`)),
+      );
       out.on('error', reject);
       out.end(body === undefined ? undefined : JSON.stringify(body));
     });
