@@ -20,6 +20,13 @@ jobs:
       cache: lab
       timeout-minutes: 360
 
+  vm:
+    uses: ./.github/workflows/test.yaml
+    with:
+      arguments: vm
+      cache: vm
+      timeout-minutes: 180
+
   cluster:
     uses: ./.github/workflows/test.yaml
     with:

@@ -80,6 +80,17 @@ export const onLab: Runner = async (suites, context) => {
   });
 };
 
+/** Fails where it cannot run, because it runs only when it is named. */
+export const inVirtualMachine: Runner = async (suites, context) => {
+  const reason = unsupportedHostReason(thisMachine());
+  if (reason) throw new Error(`The virtual machine is built like the lab's nodes. ${reason}`);
+  if (process.arch !== 'x64') throw new Error('The virtual machine requires an x86-64 host.');
+  return nodeTest(
+    { files: filesOf(suites), flags: [], timeoutMinutes: 60, env: await temporal(context) },
+    context,
+  );
+};
+
 export const onProductionTemporal: Runner = async (suites, context) => {
   if (process.platform !== 'linux')
     return { ...emptyResult(), skipped: ['all of test/cluster. It requires Linux.'] };
@@ -105,7 +116,7 @@ export const onProductionTemporal: Runner = async (suites, context) => {
 /** Finds, downloads or builds the Temporal server before the tests, so that its progress is visible. */
 async function temporal({ progress, signal }: TierContext): Promise<NodeJS.ProcessEnv> {
   return {
-    TEMPORAL_CLI_PATH: await resolveTemporalBinary({ progress, signal }),
+    TEMPORAL_CLI_PATH: await resolveTemporalBinary({ progress, signal, registriesOnly: true }),
     // These tests start hundreds of processes, which would each strip the same types.
     NODE_COMPILE_CACHE: join(cacheDirectory(), 'compiled-tests'),
   };

@@ -2,6 +2,7 @@ import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
 import {
   inIsolation,
   inParallel,
+  inVirtualMachine,
   onLab,
   onProductionTemporal,
   onTemporal,
@@ -149,6 +150,13 @@ export const TIERS: readonly Tier[] = [
     onRequest: true,
     suites: [suite('lab-long/**/*')],
     run: onLab,
+  },
+  {
+    name: 'vm',
+    description: "the lab and two recoveries on Debian's kernel, with cgroup v2",
+    onRequest: true,
+    suites: [suite('vm/*')],
+    run: inVirtualMachine,
   },
   {
     name: 'cluster',

@@ -46,8 +46,9 @@ test('GitHub runs the tiers of .ci/run for each change, and all shards of the ot
   const onChange = jobs.map(({ tiers }) => tiers).join(' ');
   assert.partialDeepStrictEqual(namedIn(onChange), inCi);
 
-  const { lab, cluster } = parse(read('.github/workflows/nightly.yaml')).jobs;
-  assert.deepEqual(namedIn(`${onChange} ${lab.with.arguments} ${cluster.with.arguments}`), names);
+  const { lab, vm, cluster } = parse(read('.github/workflows/nightly.yaml')).jobs;
+  const nightly = [lab, vm, cluster].map((job) => job.with.arguments).join(' ');
+  assert.deepEqual(namedIn(`${onChange} ${nightly}`), names);
   const length = Number(lab.with.arguments.split('/').at(-1));
   assert.deepEqual(
     lab.strategy.matrix.shard,
