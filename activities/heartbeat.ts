@@ -4,7 +4,7 @@ import type { WaitText } from '../domain/run/postconditions/postcondition.ts';
 import { redact } from './redact.ts';
 
 const HEARTBEAT_EVERY_MS = 1000;
-/** Temporal Cloud bills every heartbeat, so a wait that may last for weeks has a long timeout, and beats this seldom. */
+/** Temporal Cloud bills every heartbeat, so a wait that may last for weeks has a long timeout and this interval. */
 const SLOW_HEARTBEAT_MS = 60_000;
 
 /** Heartbeat details. They appear in `cpr status` and the Web UI's Pending Activities, but not in the history. */

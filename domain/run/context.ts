@@ -50,7 +50,7 @@ export interface StepTimeouts {
 }
 
 /** For a wait that has already lasted an hour. A killed worker is then noticed after minutes instead of seconds. */
-export const seldomHeartbeats: StepTimeouts = { heartbeatTimeout: '3m' };
+export const slowHeartbeats: StepTimeouts = { heartbeatTimeout: '3m' };
 
 /** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */
 export function upTo(minutes: number): StepTimeouts {

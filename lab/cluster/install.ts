@@ -12,7 +12,13 @@ import { inNode } from '../node/node.ts';
 import { sshConfigPath } from '../node/ssh.ts';
 import { addressOf, apiIntName, inventoryPath, type LabSettings, LOGIN_USER } from '../settings.ts';
 import { mintToken } from './api/client.ts';
-import { mirrorPods, missingMirrorPods, notReady, unreachableKubelets } from './api/health.ts';
+import {
+  mirrorPods,
+  missingMirrorPods,
+  notReady,
+  PODS_PER_MASTER,
+  unreachableKubelets,
+} from './api/health.ts';
 import { approvePending } from './api/signing-requests.ts';
 import { clusterObjects } from './initial-objects.ts';
 import { hostKubeconfig } from './node-files/kubeconfig.ts';
@@ -102,7 +108,6 @@ async function finishBootstrap(lab: Lab): Promise<void> {
   }
 }
 
-const PODS_PER_MASTER = 4;
 /** After this many probes, which take five seconds, a kubelet has normally created its mirror pods. */
 const PATIENT_PROBES = 10;
 

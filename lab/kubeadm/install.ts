@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { during, type TaskOptions } from '../../lib/progress.ts';
-import { missingMirrorPods, notReady, unreachableKubelets } from '../cluster/api/health.ts';
+import { missingMirrorPods, notReady, PODS_PER_MASTER, unreachableKubelets } from '../cluster/api/health.ts';
 import { SERVER_CA, storePki } from '../cluster/certificates/cluster-pki.ts';
 import { imagesImported, makeIdentity } from '../cluster/install.ts';
 import { credentialIn } from '../cluster/node-files/kubeconfig.ts';
@@ -14,7 +14,6 @@ import { initConfig, joinConfig } from './config.ts';
 import { INIT_NODE, layoutOf, SUPER_ADMIN_CONF } from './paths.ts';
 import { kubeadm } from './run.ts';
 
-const PODS_PER_MASTER = 4;
 const LONG_MS = 5 * 60_000;
 
 /** Installs a cluster on booted nodes with `kubeadm init` and `kubeadm join`. */

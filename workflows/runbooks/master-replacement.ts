@@ -1,6 +1,6 @@
 import { ActivityFailure } from '@temporalio/common';
 import { type ActivityOptions, ApplicationFailure } from '@temporalio/workflow';
-import { seldomHeartbeats, type StepTimeouts, upTo } from '../../domain/run/context.ts';
+import { slowHeartbeats, type StepTimeouts, upTo } from '../../domain/run/context.ts';
 import { planOf } from '../../domain/run/plan.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { isSameReplacement } from '../../domain/runbooks/master-replacement/decide.ts';
@@ -107,7 +107,7 @@ async function openEnded<T>(wait: (timeouts: StepTimeouts) => Promise<T>): Promi
     return await wait({ startToCloseTimeout: '60m', scheduleToCloseTimeout: '60m', retry });
   } catch (error) {
     if (!(error instanceof ActivityFailure && error.retryState === 'TIMEOUT')) throw error;
-    return await wait({ ...upTo(365 * 24 * 60), ...seldomHeartbeats, retry });
+    return await wait({ ...upTo(365 * 24 * 60), ...slowHeartbeats, retry });
   }
 }
 

@@ -1,5 +1,5 @@
 import { type ActivityOptions, workflowInfo } from '@temporalio/workflow';
-import { seldomHeartbeats, upTo } from '../../domain/run/context.ts';
+import { slowHeartbeats, upTo } from '../../domain/run/context.ts';
 import { labelled } from '../temporal/activities.ts';
 
 const HOUR_MS = 3_600_000;
@@ -8,5 +8,5 @@ const HOUR_MS = 3_600_000;
 export function watchOptions(summary: string): ActivityOptions {
   const { runStartTime, continuedFromExecutionRunId } = workflowInfo();
   const isOld = continuedFromExecutionRunId !== undefined || Date.now() - runStartTime.getTime() > HOUR_MS;
-  return { ...labelled(summary), ...upTo(35), ...(isOld && seldomHeartbeats) };
+  return { ...labelled(summary), ...upTo(35), ...(isOld && slowHeartbeats) };
 }

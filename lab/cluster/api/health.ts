@@ -5,6 +5,9 @@ import { isReady, type NodeObject, type PodObject } from './objects.ts';
 /** Annotation of a mirror pod with the hash of its manifest. */
 export const MIRROR = 'kubernetes.io/config.mirror';
 
+/** etcd, the API server, the controller manager and the scheduler. */
+export const PODS_PER_MASTER = 4;
+
 /** A mirror pod as reported by the API. */
 export interface MirrorPod {
   name: string;

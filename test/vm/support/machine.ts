@@ -118,7 +118,7 @@ function qemuFlags(system: string, directory: string, port: number): string[] {
     ['-smp', '2', '-m', '6144', '-nodefaults', '-display', 'none', '-no-reboot'],
     ['-serial', `file:${join(directory, 'console.log')}`],
     ['-kernel', join(system, 'vmlinuz'), '-initrd', join(system, 'initrd.img')],
-    // With random addresses, the emulator translates every program anew, and a process takes three times as long to start.
+    // With random addresses, the emulator translates a program at every start, which then takes three times as long.
     ['-append', 'root=/dev/vda rw console=ttyS0 quiet mitigations=off norandmaps'],
     drive(join(system, 'root.img'), ',snapshot=on'),
     drive(join(directory, 'data.img')),
