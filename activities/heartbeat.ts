@@ -15,6 +15,11 @@ export function reportWaiting(conditions: WaitText[]): void {
   reportProgress(conditions);
 }
 
+/** How long this attempt of the current activity may take. */
+export function attemptLimitMs(): number {
+  return (details.getStore() && Context.current().info.startToCloseTimeoutMs) || Infinity;
+}
+
 /** Publishes what an activity is doing, if it is not a step of a recovery. */
 export function reportProgress(conditions: string[]): void {
   const current = details.getStore();

@@ -1,6 +1,7 @@
 import type { VerificationResult, WaitText } from '../domain/run/postconditions/postcondition.ts';
+import { raised, raisedGently } from '../lib/time-limits.ts';
 import { poll } from '../lib/wait.ts';
-import { reportWaiting } from './heartbeat.ts';
+import { attemptLimitMs, reportWaiting } from './heartbeat.ts';
 
 export interface SoakTimes {
   soakMs: number;
@@ -14,6 +15,16 @@ interface WaitOptions<Result = never> extends SoakTimes {
   goal: WaitText;
   pollMs: number;
   signal: AbortSignal;
+}
+
+/** The checks themselves are a large part of a slow master's load. */
+const SLOW_POLL_MS = 15_000;
+/** The time that an attempt keeps for its last check. */
+const LAST_CHECK_MS = 120_000;
+
+/** How long a wait lasts. A slow master gets longer, as far as the activity's own limit allows. */
+export function waitLimit(timeoutMs: number): number {
+  return Math.max(timeoutMs, Math.min(raisedGently(timeoutMs), attemptLimitMs() - LAST_CHECK_MS));
 }
 
 /** Polls until all conditions have held for `soakMs`. After `timeoutMs`, throws `timeoutError` with the unmet ones. */
@@ -33,9 +44,12 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
       return isStable;
     },
     onWait: (unmet) => reportWaiting(progressOf(unmet, goal, soakMs)),
-    timeoutMs,
-    everyMs: () =>
-      delayBeforeCheck({ pollMs, soakMs }, Date.now() - began, stableSince && Date.now() - stableSince),
+    timeoutMs: waitLimit(timeoutMs),
+    everyMs() {
+      const stableMs = stableSince && Date.now() - stableSince;
+      const delayMs = delayBeforeCheck({ pollMs, soakMs }, Date.now() - began, stableMs);
+      return Math.max(delayMs, Math.min(raised(delayMs), SLOW_POLL_MS));
+    },
     signal,
   });
   if (!isStable) throw timeoutError(describeUnmet(result, soakMs), result);

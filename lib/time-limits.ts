@@ -20,8 +20,8 @@ export function raised(limit: number): number {
   return limit * current.factor;
 }
 
-/** Grows more slowly, because an API server that has lost etcd lets every call on every route reach its limit. */
-export function raisedForApi(limit: number): number {
+/** Grows more slowly. For long waits, and for API calls, which all reach their limit if the server has lost etcd. */
+export function raisedGently(limit: number): number {
   return limit * Math.ceil(Math.sqrt(current.factor));
 }
 

@@ -1,7 +1,7 @@
 import { endedByTimeout } from '../../domain/cluster/cost.ts';
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
-import { raisedForApi } from '../../lib/time-limits.ts';
+import { raisedGently } from '../../lib/time-limits.ts';
 import { untilAborted } from '../../lib/wait.ts';
 import type { Budget } from '../connections/api/budget.ts';
 import { connectTo } from '../connections/api/cluster-api.ts';
@@ -117,7 +117,7 @@ const RESPONSE_LIMIT_MS = { first: 4000, later: 500 };
 export function withResponseLimit(api: Kubernetes): Kubernetes {
   let limitMs = RESPONSE_LIMIT_MS.first;
   async function limited<T>(what: string, call: Promise<T>): Promise<T> {
-    const waitMs = raisedForApi(limitMs);
+    const waitMs = raisedGently(limitMs);
     const response = await untilAborted(
       call.then((value) => ({ value })),
       AbortSignal.timeout(waitMs),

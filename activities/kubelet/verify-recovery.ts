@@ -19,7 +19,7 @@ import type { NodeTransport } from '../connections/node/transport.ts';
 import { listMirrorPods } from '../connections/objects/reads.ts';
 import { watchForEtcdFault } from '../etcd/hidden-fault.ts';
 import { failure, messageOf } from '../failure.ts';
-import { waitUntilStable } from '../wait-until-stable.ts';
+import { waitLimit, waitUntilStable } from '../wait-until-stable.ts';
 import { observeNode } from './observe-kubelet.ts';
 
 export interface VerifyInput extends Omit<RunRef, 'scripts'>, PriorFaults {
@@ -126,7 +126,7 @@ export function waitUntilVerified(
   const timeoutError = (missing: string, { kubelet }: CheckResult) =>
     failure(
       kubelet && lacksIdentity?.(kubelet) ? 'IdentityMissing' : 'NotYetHealthy',
-      `${node} failed verification after ${timing.timeoutMs / 1000} s: ${missing}`,
+      `${node} failed verification after ${waitLimit(timing.timeoutMs) / 1000} s: ${missing}`,
     );
   return withApi(access, (api) =>
     waitUntilStable(() => checkOnce(api), timeoutError, {

@@ -3,7 +3,7 @@ import { verifyPlatformOperators } from '../../domain/run/postconditions/platfor
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
-import { waitUntilStable } from '../wait-until-stable.ts';
+import { waitLimit, waitUntilStable } from '../wait-until-stable.ts';
 
 /** Operators take minutes to settle; polling more often would only add load. */
 const POLL_MS = 5000;
@@ -15,7 +15,7 @@ export async function verifyPlatform(
 ): Promise<{ proofs: string[] }> {
   const checkOnce = async () =>
     verifyPlatformOperators(await observeControlPlane(cluster, transport, signal), node, unwellBefore);
-  const after = `after ${input.timeoutMs / 60_000} minutes`;
+  const after = `after ${waitLimit(input.timeoutMs) / 60_000} minutes`;
   const timeoutError = (missing: string) =>
     failure('NotYetHealthy', `the operators have not settled for ${node} ${after}: ${missing}`);
   const { proofs } = await waitUntilStable(checkOnce, timeoutError, {

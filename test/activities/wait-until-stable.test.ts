@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { delayBeforeCheck, progressOf } from '../../activities/wait-until-stable.ts';
+import { delayBeforeCheck, progressOf, waitLimit } from '../../activities/wait-until-stable.ts';
 import { unknown } from '../../domain/cluster/reading.ts';
 import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';
 import { evaluateConditions, nodeReady } from '../../domain/run/scripted/conditions.ts';
@@ -12,6 +12,7 @@ import {
 import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { verifyFinalized } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { verifyKubeletServing } from '../../domain/runbooks/kubelet-restart/postconditions.ts';
+import { useTimeLimits } from '../../lib/time-limits.ts';
 import { planFor } from '../support/etcd/decisions.ts';
 import { dataCorrupt } from '../support/etcd/faults.ts';
 import { knownValue } from '../support/etcd/observations.ts';
@@ -22,6 +23,12 @@ const timing = { pollMs: 3000, soakMs: 60_000 };
 it('a wait checks often at first, and then backs off to its interval', () => {
   const delays = [0, 4000, 600_000].map((waitedMs) => delayBeforeCheck(timing, waitedMs, undefined));
   assert.deepEqual(delays, [250, 1000, 3000]);
+});
+
+it('a wait for a slow master lasts longer', () => {
+  assert.equal(waitLimit(300_000), 300_000);
+  using _ = useTimeLimits({ factor: 15 });
+  assert.equal(waitLimit(300_000), 1_200_000);
 });
 
 it('the last check of a soak is at its end', () => {

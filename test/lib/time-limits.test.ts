@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { adaptToSpeed, raised, raisedForApi, useTimeLimits } from '../../lib/time-limits.ts';
+import { adaptToSpeed, raised, raisedGently, useTimeLimits } from '../../lib/time-limits.ts';
 
 test('a slow master raises the limits of a command, and never lowers them', () => {
   const told: [string, number][] = [];
@@ -8,7 +8,7 @@ test('a slow master raises the limits of a command, and never lowers them', () =
   for (const [node, ms] of Object.entries({ fast: 20, unknown: NaN, busy: 200, slow: 400, crawling: 9000 }))
     adaptToSpeed(node, ms);
   assert.deepEqual(Object.fromEntries(told), { busy: 5, slow: 8, crawling: 10 });
-  assert.deepEqual([raised(3), raisedForApi(3)], [30, 12]);
+  assert.deepEqual([raised(3), raisedGently(3)], [30, 12]);
 });
 
 test("one slow master does not change the limits of a worker's other clusters", () => {

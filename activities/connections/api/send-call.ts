@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { raisedForApi } from '../../../lib/time-limits.ts';
+import { raisedGently } from '../../../lib/time-limits.ts';
 import type { Budget } from './budget.ts';
 import { isConnectionReset } from './kubernetes-errors.ts';
 
@@ -55,7 +55,7 @@ export async function sendCall(
   { budget, signal, timeoutMs }: CallLimits,
 ): Promise<ApiResponse> {
   budget.spendCall();
-  const waitMs = raisedForApi(call.fromKubelet ? Math.min(timeoutMs, KUBELET_MS) : timeoutMs);
+  const waitMs = raisedGently(call.fromKubelet ? Math.min(timeoutMs, KUBELET_MS) : timeoutMs);
   const deadline = AbortSignal.timeout(waitMs);
   const either = signal ? AbortSignal.any([signal, deadline]) : deadline;
   try {
@@ -93,7 +93,7 @@ function send(
         reject(error instanceof Error ? error : new Error(String(error)));
       });
     });
-    if (connectMs !== undefined) limitConnecting(call, raisedForApi(connectMs));
+    if (connectMs !== undefined) limitConnecting(call, raisedGently(connectMs));
     call.on('error', reject);
     call.end(payload);
   });

@@ -21,7 +21,7 @@ require_ok() {
 
 # Waits for the API server, which has only just been started.
 await_api() {
-    local tries status=000 deadline=$((SECONDS + 180))
+    local tries status=000 deadline=$((SECONDS + 180 * TIMEOUT_FACTOR))
     admin_api::connect
     for ((tries = 0; tries < 360 && SECONDS < deadline; tries++)); do
         status=$(call /readyz -m 5)

@@ -10,7 +10,7 @@ ORIGINAL=$STEP_DIR/peer-urls
 
 # Waits for the member list, because a single master's etcd has only just been started.
 await_member() {
-    local tries deadline=$((SECONDS + 120))
+    local tries deadline=$((SECONDS + 120 * TIMEOUT_FACTOR))
     for ((tries = 0; tries < 240 && SECONDS < deadline; tries++)); do
         if moved_member::find "$ETCD_HOST"; then
             return 0

@@ -11,7 +11,7 @@ cpr::lock
 [ -e "$RUN_DIR/installed" ] || cpr::refuse 'this run has not renewed the certificates on this node'
 etcd::refuse_empty_start
 pki::find_certificates
-DEADLINE=$((SECONDS + 20))
+DEADLINE=$((SECONDS + 20 * TIMEOUT_FACTOR))
 STOPPED=()
 
 # Reports the result and exits. The argument is empty when the restart is complete.

@@ -34,7 +34,7 @@ change_membership() {
 }
 
 CHANGED=no
-deadline=$((SECONDS + 20))
+deadline=$((SECONDS + 20 * TIMEOUT_FACTOR))
 : >"$WORK_DIR/reply"
 read_member
 while [ "$SECONDS" -lt "$deadline" ]; do

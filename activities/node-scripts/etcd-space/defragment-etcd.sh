@@ -63,7 +63,7 @@ if [ $code != 0 ]; then
     fail_if_restarted
 fi
 # A client timeout does not stop the defragmentation. The metrics show when it has finished.
-deadline=$((SECONDS + 300))
+deadline=$((SECONDS + 300 * TIMEOUT_FACTOR))
 space::measure
 while [ "$DEFRAG_RUNNING" != 0 ]; do
     [ "$SECONDS" -lt "$deadline" ] || cpr::abort unknown 'the local member is still being defragmented'

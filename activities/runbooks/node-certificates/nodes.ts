@@ -19,7 +19,7 @@ import type { NodeObject } from '../../connections/objects/objects.ts';
 import { listFullNodes, listNodeLeases, listNodes } from '../../connections/objects/reads.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { verbatim } from '../../redact.ts';
-import { type SoakTimes, waitUntilStable } from '../../wait-until-stable.ts';
+import { type SoakTimes, waitLimit, waitUntilStable } from '../../wait-until-stable.ts';
 import { withWorkers, workerAddress, type WorkerAddresses } from '../../worker-access.ts';
 import { kubeletCsrs } from './csrs.ts';
 import { apiNow, queryKubelet, retryWithBackoff } from './query-node.ts';
@@ -147,7 +147,10 @@ export async function proveNodesServe(
       return { missing };
     };
     const timeoutError = (missing: string) =>
-      failure('NotYetHealthy', `the nodes failed verification after ${timeoutMs / 1000} s: ${missing}`);
+      failure(
+        'NotYetHealthy',
+        `the nodes failed verification after ${waitLimit(timeoutMs) / 1000} s: ${missing}`,
+      );
     await waitUntilStable(checkOnce, timeoutError, {
       soakMs,
       timeoutMs,

@@ -127,7 +127,7 @@ etcd::remove_pod() {
 # NAME omits `etcd-`. CHECKS is how often the pod must be absent, half a second apart.
 # Arguments: NAME [CHECKS]
 etcd::stop_pod() {
-    local pods pod quiet=0 deadline=$((SECONDS + 150))
+    local pods pod quiet=0 deadline=$((SECONDS + 150 * TIMEOUT_FACTOR))
     while [ "$SECONDS" -lt "$deadline" ]; do
         if pods=$(container::list 8 pods \
             '.[] | select(.metadata.namespace == $namespace and .metadata.name == $pod) | .id' \
