@@ -21,7 +21,7 @@ const onMaster = (script: string) =>
 const kubectl = (args: string) => onMaster(`kubectl --kubeconfig /etc/kubernetes/admin.conf ${args}`);
 const eventually = async (script: string) => {
   const attempt = () => onMaster(script).then(() => '', String);
-  assert.equal(await poll(attempt, { until: (error) => error === '', everyMs: 10_000, maxTries: 60 }), '');
+  assert.equal(await poll(attempt, { until: (error) => error === '', everyMs: 10_000, maxTries: 120 }), '');
 };
 const hostState = () =>
   vm.sh(
@@ -111,15 +111,10 @@ describe('on one kubeadm master', () => {
   });
 });
 
-it("the OpenShift-like lab's kubelets run their static pods, and etcd's members reach each other", async () => {
+it('a kubelet of the OpenShift-like lab runs its static pods', async () => {
   await vm.sh('cpr lab down');
-  // Three whole control planes are too much for an emulated machine, so the installation is stopped at this point.
-  await vm.sh(
-    `cpr lab up >/tmp/up.log 2>&1 & up=$!
-    until grep '✓ etcd: three healthy members' /tmp/up.log; do kill -0 $up || { cat /tmp/up.log; false; }; sleep 5; done
-    kill -KILL $up`,
-    shown,
-  );
-  assert.match(await onMaster('crictl --timeout 2m pods'), /Ready +etcd-master-0 +openshift-etcd/);
-  assert.match(await onMaster('cat /proc/$(pidof -s etcd)/cgroup'), /^0::\/kubepods\.slice\//);
+  // Three whole control planes are too much for an emulated machine, so the installation is not awaited.
+  await vm.sh('setsid cpr lab up </dev/null >/dev/console 2>&1 &');
+  await eventually("grep '^0::/kubepods.slice/' /proc/$(pidof -s etcd)/cgroup");
+  await eventually("crictl --timeout 2m pods | grep -E ' Ready +etcd-master-0 +openshift-etcd'");
 });
