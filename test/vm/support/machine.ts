@@ -21,6 +21,12 @@ const COMMANDS = [
 /** Emulation is ten to twenty times slower than KVM. */
 export const isEmulated = !existsSync('/dev/kvm');
 
+/**
+ * Go programs wake up thousands of times a second, and an emulator is slowest at switching between them. Without this,
+ * the control plane can saturate the machine and never recover. Every process in the lab inherits the setting.
+ */
+const COALESCE_TIMERS = 'echo 20000000 >/proc/$$/timerslack_ns';
+
 export type Machine = ReturnType<typeof machineIn>;
 
 /** Boots Debian with the built package and the lab's cache. It has no network but one forwarded loopback port. */
@@ -60,7 +66,8 @@ export async function startMachine(progress: Progress): Promise<Machine & AsyncD
 function machineIn(directory: string) {
   const sshConfig = join(directory, 'ssh/config');
   const variables = `PATH=${DATA}/package/bin:$PATH XDG_CACHE_HOME=${DATA}/cache CPR_LAB_TIMEOUT_FACTOR=${isEmulated ? 10 : 1}`;
-  const argv = (script: string) => ['ssh', '-F', sshConfig, 'vm', `set -e; export ${variables}; ${script}`];
+  const start = `set -e; export ${variables}${isEmulated ? `; ${COALESCE_TIMERS}` : ''}`;
+  const argv = (script: string) => ['ssh', '-F', sshConfig, 'vm', `${start}; ${script}`];
   return {
     directory,
     /** Has the host `vm`. */
