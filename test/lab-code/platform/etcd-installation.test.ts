@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { makeSigner } from '../../../lab/cluster/certificates/issue.ts';
 import { etcdInstallation } from '../../../lab/platform/objects/etcd-installation.ts';
@@ -12,8 +13,9 @@ test('a signer is annotated with its validity, so that the operator does not rep
   const { labels, annotations } = secret.metadata as unknown as Record<string, Record<string, string>>;
   assert.equal(labels?.['auth.openshift.io/managed-certificate-type'], 'signer');
   assert.equal(annotations?.['auth.openshift.io/certificate-issuer'], 'etcd-signer');
-  const years = ['before', 'after'].map((end) =>
-    new Date(annotations?.[`auth.openshift.io/certificate-not-${end}`] ?? '').getFullYear(),
+  const validity = ['before', 'after'].map(
+    (end) => new Date(annotations?.[`auth.openshift.io/certificate-not-${end}`] ?? ''),
   );
-  assert.equal((years[1] ?? 0) - (years[0] ?? 0), 10);
+  const { validFromDate, validToDate } = new X509Certificate(signer.cert);
+  assert.deepEqual(validity, [validFromDate, validToDate]);
 });
