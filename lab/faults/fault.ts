@@ -28,4 +28,6 @@ export type FaultTexts = Pick<Fault, 'name' | 'sentence' | 'symptom'>;
 export interface FaultOptions extends TaskOptions {
   /** Also wait until the Node is no longer Ready, which takes about 45 s. */
   untilNodeNotReady?: boolean;
+  /** Chooses the mistake of `random-edit`. */
+  seed?: number | undefined;
 }

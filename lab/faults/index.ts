@@ -13,6 +13,7 @@ import { etcdAllCorrupt, etcdQuorumLost, powerCutOneDisk, powerCutTwoDisks } fro
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
 import { kubeadmFaults, kubeadmQuorumFaults } from './kubeadm/index.ts';
+import { randomEdit } from './kubeadm/random-edit.ts';
 import { apiConnectionFrozen, apiUnreachableFaults } from './kubelet/api-unreachable.ts';
 import {
   bootstrapAbsent,
@@ -102,6 +103,11 @@ export function faultsOf(lab?: LabShape): readonly Fault[] {
   const kubeadm = [...kubeadmFaults, ...(lab?.masters.length === 1 ? [] : kubeadmQuorumFaults)];
   if (lab) return lab.platform === 'kubeadm' ? kubeadm : faults;
   return [...faults, ...kubeadm.filter(({ name }) => !faults.some((fault) => fault.name === name))];
+}
+
+/** The faults of this lab that always have the same symptom. */
+export function predictableFaultsOf(lab: LabShape): readonly Fault[] {
+  return faultsOf(lab).filter((fault) => fault !== randomEdit);
 }
 
 /** Why a known fault cannot be injected into this node of this lab, or undefined if it can. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { faultsOf, whyNotApplicable } from '../../lab/faults/index.ts';
+import { predictableFaultsOf, whyNotApplicable } from '../../lab/faults/index.ts';
 import { MASTERS } from '../../lab/settings.ts';
 import type { Write } from '../lab/support/writer.ts';
 import { containsAny } from './invariants/leftovers.ts';
@@ -19,7 +19,7 @@ test('a seed always gives the same schedule', () => {
 });
 
 test('the schedules cover every fault and disruption, and any 24 in a row every lab', () => {
-  const catalog = faultsOf({ platform: 'kubeadm', masters: MASTERS });
+  const catalog = predictableFaultsOf({ platform: 'kubeadm', masters: MASTERS });
   assert.ok(catalog.every((fault) => layerOf(fault) >= 0));
   assert.equal(
     new Set(schedules.flatMap(({ faults }) => faults.map(({ name }) => name))).size,

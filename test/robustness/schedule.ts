@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { faultsOf } from '../../lab/faults/index.ts';
+import { predictableFaultsOf } from '../../lab/faults/index.ts';
 import { MASTERS } from '../../lab/settings.ts';
 import { KUBERNETES_MINORS, type KubernetesMinor } from '../../lib/lab-variants.ts';
 
@@ -86,7 +86,7 @@ export function scheduleOf(seed: number): Schedule {
   const masters = block % 2 === 0 ? 3 : 1;
   const nodes = MASTERS.slice(0, masters);
   const drawFault = () => {
-    const { name, onlyOn } = pick(faultsOf({ platform: 'kubeadm', masters: nodes }));
+    const { name, onlyOn } = pick(predictableFaultsOf({ platform: 'kubeadm', masters: nodes }));
     return { name, node: onlyOn ?? pick(nodes) };
   };
   const length = pick([1, 2, 2]);

@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from 'commander';
 import type { Fault } from '../../../lab/faults/index.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import type { CprCommand, Declare } from '../../declare-command.ts';
@@ -22,18 +23,23 @@ export const declareBreak: Declare = (lab) => {
     .summary('Inject a fault into a node')
     .description('Inject a fault into a node and wait until its symptom appears.');
   addTarget(command, 'Node to break')
+    .option('--seed <number>', 'Chooses the mistake of random-edit (default: 0)', parseSeed)
     .examples(
       ['cpr lab break kubelet-anonymous master-1', 'Break the kubelet credentials on master-1'],
       ['cpr diagnose lab', 'Then diagnose the fault'],
+      ['cpr lab break random-edit --seed 7', 'Make a mistake in a file of a kubeadm master'],
     )
-    .handle(async (context, name: string, given: string | undefined, options: { node?: string }) => {
-      const { fault, lab: running, node } = await requireTarget(name, given, options.node);
-      await asLabFailure(context.io, () => fault.break(running, node, { progress: progressOf(context) }));
-      await printResult(context, {
-        data: { fault: name, node, symptom: fault.symptom },
-        text: () => `${fault.onAllMasters ? 'The control plane' : node} is broken: ${fault.symptom}`,
-      });
-    });
+    .handle(
+      async (context, name: string, given: string | undefined, options: { node?: string; seed?: number }) => {
+        const { fault, lab: running, node } = await requireTarget(name, given, options.node);
+        const faultOptions = { progress: progressOf(context), seed: options.seed };
+        await asLabFailure(context.io, () => fault.break(running, node, faultOptions));
+        await printResult(context, {
+          data: { fault: name, node, symptom: fault.symptom },
+          text: () => `${fault.onAllMasters ? 'The control plane' : node} is broken: ${fault.symptom}`,
+        });
+      },
+    );
 };
 
 export const declareHeal: Declare = (lab) => {
@@ -71,6 +77,11 @@ export const declareFaults: Declare = (lab) => {
       await printResult(context, { data: { faults: data }, text });
     });
 };
+
+function parseSeed(value: string): number {
+  if (/^\d{1,15}$/.test(value)) return Number(value);
+  throw new InvalidArgumentError('Expected a whole number.');
+}
 
 function addTarget(command: CprCommand, node: string): CprCommand {
   return command

@@ -14,6 +14,7 @@ import {
 } from './certificates.ts';
 import { endBackOff, untilAllHealthy } from './control-plane.ts';
 import { etcdSplit } from './etcd.ts';
+import { randomEdit } from './random-edit.ts';
 import { powerCutStaleDatabase } from './stale-database.ts';
 
 /** With kubeadm, an API server uses only its own member, and a master's kubelet only its own API server. */
@@ -37,6 +38,7 @@ export const kubeadmFaults: readonly Fault[] = [
   sshClosed,
   nodeOff,
   nodeFrozen,
+  randomEdit,
 ];
 
 /** The faults of a kubeadm lab that need a second and third member. */

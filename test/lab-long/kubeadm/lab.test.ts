@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { faultsOf } from '../../../lab/faults/index.ts';
+import { predictableFaultsOf } from '../../../lab/faults/index.ts';
 import { etcdContainer, parseMembers } from '../../../lab/faults/shared/etcd-members.ts';
 import { openLab } from '../../../lab/lab.ts';
 import { MASTERS } from '../../../lab/settings.ts';
@@ -32,7 +32,7 @@ for (const masters of ([1, 3] as const).filter((count) => !running || running.ma
     });
 
     // Each fault waits for its symptom, and throws if it does not appear.
-    for (const fault of faultsOf({ platform: 'kubeadm', masters: MASTERS.slice(0, masters) })) {
+    for (const fault of predictableFaultsOf({ platform: 'kubeadm', masters: MASTERS.slice(0, masters) })) {
       it(`shows and reverts ${fault.name}`, async () => {
         const { lab } = own;
         const node = fault.onlyOn ?? lab.masters[1] ?? 'master-0';
