@@ -14,6 +14,7 @@ import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
+import { compareMasters } from '../host/reference/compare-masters.ts';
 import { readPlatform, readUnreached } from '../platform/observe-platform.ts';
 import { accessOn } from '../platform/platforms.ts';
 import { readDetection, readInstallation } from '../platform/read-installation.ts';
@@ -66,6 +67,8 @@ export interface ObserveOptions {
   withHosts?: boolean;
   /** Also run the functional checks, as a diagnosis does. */
   withFunctions?: boolean;
+  /** Also compare a failing master with its references, as a diagnosis does. */
+  withDifferences?: boolean;
   /** Update the last known good configuration, if the inventory enables it. Only for scheduled health checks. */
   mayRecord?: true;
   /** Anything that is not read by then is unknown. */
@@ -79,7 +82,8 @@ export async function observeControlPlane(
   signal: AbortSignal,
   options: ObserveOptions = {},
 ): Promise<Observation> {
-  const { briefIfWell, withHosts, withFunctions, mayRecord, withinMs } = withDefaults(options);
+  const { briefIfWell, withHosts, withFunctions, withDifferences, mayRecord, withinMs } =
+    withDefaults(options);
   const at = new Date().toISOString();
   const budget = createBudget(briefIfWell ? limits.brief : limits.whole);
   using deadline = createDeadline(signal, withinMs);
@@ -111,14 +115,21 @@ export async function observeControlPlane(
       if (brief.cost.cutShort !== undefined) session = newSession();
       budget.allow(limits.whole);
     }
-    return finish(await observe({ ...context, api: session }));
+    const whole = await observe({ ...context, api: session });
+    return finish(withDifferences ? await compareMasters(whole, transport, deadline.signal) : whole);
   } finally {
     api?.close();
   }
 }
 
 function withDefaults({ briefIfWell = false, ...options }: ObserveOptions) {
-  return { briefIfWell, withHosts: briefIfWell, withFunctions: briefIfWell, ...options };
+  return {
+    briefIfWell,
+    withHosts: briefIfWell,
+    withFunctions: briefIfWell,
+    withDifferences: briefIfWell,
+    ...options,
+  };
 }
 
 async function observe(context: ObservationContext): Promise<Observation> {

@@ -8,6 +8,7 @@ import { parseChanges } from './changes/parse-changes.ts';
 import type { NodeFile } from './changes/report.ts';
 import { parseCertificateFiles } from './parse-certificate-files.ts';
 import { parseConfiguration } from './parse-configuration.ts';
+import { parseBlockedPorts } from './parse-firewall.ts';
 import { parseProbes } from './parse-probes.ts';
 import { parseHostUnit, parsePrograms } from './parse-programs.ts';
 import { parsePublicKeys } from './parse-public-keys.ts';
@@ -45,7 +46,6 @@ export async function observeHost(
 function parseHost(values: Values, call: { sentMs: number; receivedMs: number }): HostState {
   const endedMs = epochMs(values, 'endedAt');
   const runtime = redact(requireValue(values, 'runtimeName'), 40);
-  const ports = parsePorts(values['ports']);
   const configuration = parseConfiguration(values);
   const serviceAccountKeys = parsePublicKeys(values['serviceAccountKeys'] ?? '');
   return {
@@ -59,16 +59,24 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
       runtime: parseHostUnit(values, 'runtime', runtime, endedMs),
       ...(values['etcdUnit'] !== undefined && { etcd: parseHostUnit(values, 'etcdUnit', 'etcd', endedMs) }),
     },
-    ports,
-    listening: Object.keys(ports)
-      .map(Number)
-      .filter((port) => values['listening']?.includes(`:${port} `)),
+    ...parseAccess(values),
     ...parseProbes(values),
     ...(values['peerUrls'] && { peerUrls: redact(values['peerUrls']).split(',') }),
     ...(configuration && { configuration }),
     ...(serviceAccountKeys && { serviceAccountKeys }),
     ...(values['recordError'] && { recordError: redact(values['recordError']) }),
     certificates: parseCertificateFiles(values['certificates'] ?? ''),
+  };
+}
+
+function parseAccess(values: Values): Pick<HostState, 'ports' | 'listening' | 'blockedPorts'> {
+  const ports = parsePorts(values['ports']);
+  const numbers = Object.keys(ports).map(Number);
+  const blockedPorts = parseBlockedPorts(values['firewall'] ?? '', numbers);
+  return {
+    ports,
+    listening: numbers.filter((port) => values['listening']?.includes(`:${port} `)),
+    ...(blockedPorts.length > 0 && { blockedPorts }),
   };
 }
 
@@ -95,7 +103,7 @@ function parseFileSystems(values: Values): FileSystem[] {
     const [id = '', ...fields] = line.split(' ');
     const [totalBytes = 0, freeBytes = 0, totalInodes = 0, freeInodes = 0] = fields.map(Number);
     const path = redact(fields.slice(4).join(' '), 100);
-    const sizes = { totalBytes, freeBytes, totalInodes, freeInodes, ...parseLargest(values, key) };
+    const sizes = { totalBytes, freeBytes, totalInodes, freeInodes, ...parseContents(values, key) };
     // Some file systems have no ID.
     const identity = `${id} ${totalBytes}`;
     const fileSystem = byId.get(identity) ?? { paths: [], readOnly: [], ...sizes };
@@ -106,14 +114,25 @@ function parseFileSystems(values: Values): FileSystem[] {
   return [...byId.values()];
 }
 
-function parseLargest(values: Values, key: string): Pick<FileSystem, 'largest'> {
-  const describe = (name: string, format: (amount: number) => string) =>
-    linesOf(values[`${key}.${name}`] ?? '').map((line) => {
-      const [, amount = '0', path = ''] = /^(\d+) (.*)/.exec(line) ?? [];
-      return `${redact(path, 120)} (${format(Number(amount))})`;
-    });
-  const found = [...describe('largest', sizeOf), ...describe('fullest', (count) => `${count} files`)];
-  return found.length === 0 ? {} : { largest: found.join(', ') };
+function parseContents(values: Values, key: string): Pick<FileSystem, 'largest' | 'removable'> {
+  const fieldsOf = (name: string, pattern: RegExp) =>
+    linesOf(values[`${key}.${name}`] ?? '').flatMap((line) =>
+      [pattern.exec(line)?.slice(1)].filter((one) => one !== undefined),
+    );
+  const largest = [
+    ...fieldsOf('files', /^(\d+) (\d+) (.*)/).map(
+      ([bytes, count, path = '']) =>
+        `${redact(path, 120)} (${sizeOf(Number(bytes))}${count === '1' ? '' : ` in ${count} files`})`,
+    ),
+    ...fieldsOf('fullest', /^(\d+) (.*)/).map(
+      ([count, path = '']) => `${redact(path, 120)} (${count} files)`,
+    ),
+  ].join(', ');
+  const removable = fieldsOf('removable', /^(\d+) (\/[\w./@:+%~-]{1,300})$/).map(([bytes, path = '']) => ({
+    path,
+    bytes: Number(bytes),
+  }));
+  return { ...(largest && { largest }), ...(removable.length > 0 && { removable }) };
 }
 
 function parseMemory(meminfo: string): Pick<HostState, 'memory'> {

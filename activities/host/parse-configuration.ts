@@ -12,6 +12,7 @@ import { messageOf } from '../../domain/text.ts';
 import { linesOf, numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import { parseLimitsAndProbes, parsePodName, parseStaticPod } from '../platform/static-pod.ts';
 import { redact } from '../redact.ts';
+import { hostPathOf } from './changes/manifest-settings.ts';
 
 /** How many paths `configuration::report_kubelet` checks. */
 const STATE_PATHS = 3;
@@ -163,7 +164,8 @@ function parseManifest(values: Values, key: string): ManifestFile {
 
 /** `absent`: the flags whose path does not exist on the host. Undefined if the script did not check. */
 function parseSettings(component: Component, body: string, absent: string | undefined): PodSettings {
-  const { image, flags, mounts } = parseStaticPod(component, body);
+  const pod = parseStaticPod(component, body);
+  const { image, flags, mounts } = pod;
   const urlsIn = (flag: string) => flags.get(flag)?.split(',') ?? [];
   const paths = [...flags].filter(
     ([flag, value]) => value.startsWith('/') && /(file|config|key|certificate|path|dir)$/.test(flag),
@@ -174,6 +176,7 @@ function parseSettings(component: Component, body: string, absent: string | unde
     paths: paths.map(([flag, path]) => ({
       flag: `--${flag}`,
       path: redact(path),
+      hostPath: hostPathOf(pod, flag) === path ? undefined : redact(hostPathOf(pod, flag)!),
       isMounted: [...mounts.keys()].some((mount) => `${path}/`.startsWith(`${mount}/`)),
       exists: absent === undefined ? undefined : !linesOf(absent).includes(flag),
     })),

@@ -1,14 +1,24 @@
 import type { Health } from '../../domain/cluster/health.ts';
-import type { AdmissionProbe, Connection, HostState } from '../../domain/cluster/host.ts';
+import {
+  type AdmissionProbe,
+  type Connection,
+  type HostState,
+  subjects,
+  type WriteProbe,
+} from '../../domain/cluster/host.ts';
 import { raised } from '../../lib/time-limits.ts';
 import { fieldsIn } from '../connections/api/kubernetes-errors.ts';
 import { numbered, requireValue, type Values } from '../connections/node/script-values.ts';
 import { redact, verbatim } from '../redact.ts';
 
-type Probes = Pick<HostState, 'health' | 'failingReadyChecks' | 'localRead' | 'connections' | 'admission'>;
+type Probes = Pick<
+  HostState,
+  'health' | 'failingReadyChecks' | 'localRead' | 'write' | 'unauthorized' | 'connections' | 'admission'
+>;
 
 /** Parses the results of `lib/control-plane/host-probes.sh`. */
 export function parseProbes(values: Values): Probes {
+  const unauthorized = subjects.filter((name) => isDenial(values[`access.${name}.body`] ?? ''));
   return {
     health: {
       'kube-controller-manager': healthOf(responseOf(values, 'controller')),
@@ -16,6 +26,8 @@ export function parseProbes(values: Values): Probes {
     },
     failingReadyChecks: failingChecksIn(responseOf(values, 'readyz').body),
     ...(values['read.code'] !== undefined && localReadOf(responseOf(values, 'read'))),
+    ...(values['write.code'] !== undefined && { write: writeOf(responseOf(values, 'write')) }),
+    ...(unauthorized.length > 0 && { unauthorized }),
     connections: numbered(values, 'peer').map((key) => parseConnection(values, key)),
     admission: ['default', 'kube-system']
       .filter((_, index) => values[`admission.${index}.code`] !== undefined)
@@ -66,6 +78,21 @@ function localReadOf({ status, body }: ProbeResponse): Pick<Probes, 'localRead'>
       detail: redact(`${status} ${typeof message === 'string' ? message : body}`, 400),
     },
   };
+}
+
+function writeOf({ status, body }: ProbeResponse): WriteProbe {
+  const { message: written } = fieldsIn(body);
+  const message = redact(typeof written === 'string' ? written : `HTTP ${status}`, 400);
+  if (status === 409 || status === 201) return { outcome: 'works', message: '' };
+  if (status === 0) return { outcome: 'timed out', message: `no response within ${raised(3)} s` };
+  if (status >= 500 && /etcdserver: (?!request timed out|leader changed|no leader)/.test(message))
+    return { outcome: 'failed', message };
+  return { outcome: status === 403 && !message.includes(' cannot create ') ? 'denied' : 'unknown', message };
+}
+
+/** Only the response to a SubjectAccessReview has this field, so a failed request is not a denial. */
+function isDenial(body: string): boolean {
+  return /"allowed":\s*false/.test(body);
 }
 
 function admissionOf(namespace: string, { status, exit, body }: ProbeResponse): AdmissionProbe {

@@ -10,6 +10,8 @@ const builtins = new Set(
 const optional = new Set([
   'chcon',
   'ctr',
+  'md5sum',
+  'rpm',
   'ionice',
   'logger',
   'renice',

@@ -15,9 +15,12 @@ import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
 import { failure } from '../failure.ts';
+import { revertInput } from '../host/reference/revert-input.ts';
 import { nodeScripts } from '../node-scripts/scripts.ts';
 import { redact } from '../redact.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
+
+const CHECKS_PER_COMPARISON = 5;
 
 interface RepairCheck extends VerificationResult {
   remainingFault?: string;
@@ -27,34 +30,41 @@ interface RepairCheck extends VerificationResult {
 /** The activities of the runbooks with `repairsOutage`. */
 export function createRepairActivities(registry: ClusterRegistry): RepairActivities {
   return {
-    runRepairScript: (input) => withCluster(registry, input, (access) => runRepairScript(access, input)),
+    runRepairScript: (input) =>
+      withCluster(registry, input, (access) => runRepairScript(registry, access, input)),
     verifyRepair: (input) => withCluster(registry, input, (access) => verifyRepair(access, input)),
   };
 }
 
 async function runRepairScript(
+  registry: ClusterRegistry,
   { transport, signal }: ClusterAccess,
-  { node, runId, mode, action }: RepairScriptInput,
+  { cluster, node, runId, mode, action }: RepairScriptInput,
 ): Promise<ActivityResult> {
   const name = mode === 'run' ? action.script : action.rollback;
   const script = nodeScripts.find((one) => one === name);
   if (!script) throw failure('PreconditionFailed', `this worker has no node script ${name}`);
   const args = [node, mode, ...(action.args ?? [])];
-  const values = await transport.run({
-    node,
-    runId,
-    script,
-    args,
-    timeoutMs: action.timeoutSeconds * 1000,
-    signal,
-  });
+  const call = { node, runId, script, args, timeoutMs: action.timeoutSeconds * 1000, signal };
+  let values = await transport.run(call);
+  if (values['needsInput'] !== undefined) {
+    // Like a verification, this reads with the worker's own scripts. The approved IDs bind the result.
+    const input = await withCluster(registry, { cluster }, (access) =>
+      revertInput(access, node, args.slice(3)),
+    );
+    values = await transport.run({ ...call, input });
+  }
   return { changed: true, sentence: `${node}: ${redact(requireValue(values, 'output'), 600)}` };
 }
 
 async function verifyRepair({ cluster, transport, signal }: ClusterAccess, input: VerifyRepairInput) {
   const { action, soakMs } = input;
-  const check = async () =>
-    checkRepair(input, await observeControlPlane(cluster, transport, signal, { withHosts: true }));
+  let checks = 0;
+  const check = async () => {
+    // The comparison would slow down the programs that are starting.
+    const options = { withHosts: true, withDifferences: ++checks % CHECKS_PER_COMPARISON === 0 };
+    return checkRepair(input, await observeControlPlane(cluster, transport, signal, options));
+  };
   const result = await waitUntilStable(check, repairFailure, {
     goal: `for the checks on ${action.node} to pass`,
     soakMs,

@@ -16,7 +16,7 @@ import { watchRun } from './watch-run.ts';
 interface RunOptions
   extends
     StartOptions,
-    Pick<RecoveryRequest, 'restore' | 'replace' | 'staged'>,
+    Pick<RecoveryRequest, 'restore' | 'replace' | 'staged' | 'differences'>,
     Omit<ChosenRecovery, 'runbook'> {
   /** Not called for a run that was only joined. */
   onStarted?: () => void;
@@ -39,7 +39,7 @@ export async function startRun(
 }
 
 export function requestOf(context: Context, cluster: string, options: RunOptions): RecoveryRequest {
-  const { node, by, dryRun, breakGlass, restore, replace, staged, unrepairable } = options;
+  const { node, by, dryRun, breakGlass, restore, replace, staged, differences, unrepairable } = options;
   return {
     cluster,
     requester: claimedName(context, by),
@@ -50,6 +50,7 @@ export function requestOf(context: Context, cluster: string, options: RunOptions
     ...(restore && { restore }),
     ...(replace && { replace }),
     ...(staged && { staged }),
+    ...(differences && { differences }),
     ...(unrepairable && { unrepairable }),
   };
 }

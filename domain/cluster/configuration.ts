@@ -63,8 +63,14 @@ export interface ManifestFile {
 export interface PodSettings {
   image: string;
   flags: string[];
-  /** The flags whose value is a path. `exists`: on the host. */
-  paths: { flag: string; path: string; isMounted: boolean; exists?: boolean | undefined }[];
+  /** The flags whose value is a path. `hostPath`: only if a volume puts it elsewhere. `exists`: on the host. */
+  paths: {
+    flag: string;
+    path: string;
+    hostPath?: string | undefined;
+    isMounted: boolean;
+    exists?: boolean | undefined;
+  }[];
   /** The IP addresses that etcd binds to, except loopback and wildcard ones. */
   bindAddresses: string[];
   etcdServers: string[];
@@ -101,9 +107,11 @@ export type PodMisconfiguration = { file: string } & (
   | { kind: 'manifest-invalid'; error: string }
   | { kind: 'manifest-missing' | 'settings-rejected' | 'encryption-key-missing' }
   | { kind: 'gate-unknown'; gate: string }
-  | { kind: 'flag-rejected'; flag: string }
+  /** `path`: the error names only the file that the flag points to. */
+  | { kind: 'flag-rejected'; flag: string; path?: string }
   | {
       kind: 'path-not-mounted' | 'path-missing' | 'etcd-certificate-rejected' | 'etcd-not-trusted';
+      hostPath?: string;
       flag: string;
       path: string;
     }
@@ -118,4 +126,6 @@ export type PodMisconfiguration = { file: string } & (
 export interface ProgramFault {
   program: Program;
   misconfiguration?: Misconfiguration;
+  /** The IDs of the differences that its repair reverts. */
+  reverts?: string[];
 }

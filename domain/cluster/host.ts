@@ -24,10 +24,16 @@ export interface HostState {
   failingReadyChecks: string[];
   /** A read of the Node through the local API server. Absent without a usable kubelet certificate or a response. */
   localRead?: Health;
+  /** A write through the local API server that changes nothing. Absent if the Node could not be read. */
+  write?: WriteProbe;
+  /** Those to whom the local API server denies a permission that they cannot work without. Absent if there are none. */
+  unauthorized?: Subject[];
   /** What each port is for, from this master's manifests. Older scripts do not say; see `controlPlanePorts`. */
   ports?: Record<number, PortRole>;
   /** The control plane ports that are open on this master. */
   listening: number[];
+  /** The control plane ports that the firewall closes. Only read if no other master was probed. */
+  blockedPorts?: BlockedPort[];
   /** Connections to the other masters. Empty if the local etcd member did not list them. */
   connections: Connection[];
   /** Dry-run pod creations through the local API server. Empty if the kubelet has no usable certificate. */
@@ -57,6 +63,14 @@ export interface FileSystem {
   readOnly: string[];
   /** The largest files, or the directories with the most files. Only read if space or inodes are low. */
   largest?: string;
+  /** Files that are safe to lose, oldest first. Only read if space is low. */
+  removable?: RemovableFile[];
+}
+
+/** A rotated log, an archived journal, a core dump or a downloaded package. */
+export interface RemovableFile {
+  path: string;
+  bytes: number;
 }
 
 export interface HostUnit extends KubeletUnit {
@@ -79,11 +93,28 @@ export const controlPlanePorts: Record<number, PortRole> = {
   10250: 'kubelet',
 };
 
+export interface BlockedPort {
+  port: number;
+  /** As `iptables -S` prints it. */
+  rule: string;
+  /** It is closed to the master itself. Otherwise it is closed to everybody else. */
+  isLocal: boolean;
+}
+
 export interface Connection {
   to: string;
   port: number;
   /** Absent if the connection works. `stalled`: TCP connected, but no response arrived. */
   failure?: { kind: 'refused' | 'unreachable' | 'tls' | 'stalled'; error: string };
+}
+
+export const subjects = ['scheduler', 'controllers', 'administrators'] as const;
+export type Subject = (typeof subjects)[number];
+
+export interface WriteProbe {
+  /** `failed`: etcd refused it. `denied`: admission did. `unknown`: it did not get that far. */
+  outcome: 'works' | 'failed' | 'denied' | 'timed out' | 'unknown';
+  message: string;
 }
 
 export interface AdmissionProbe {

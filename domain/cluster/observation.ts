@@ -3,6 +3,7 @@ import type { OverrideTargetName } from '../overrides/override.ts';
 import type { OverrideReading } from '../overrides/rules.ts';
 import type { WithInstallation } from '../platform/installation.ts';
 import type { ObservationCost } from './cost.ts';
+import type { MasterDifferences } from './differences.ts';
 import type { MemberView } from './etcd/member.ts';
 import type { ControlPlaneFunctions, LeaderLease } from './functions.ts';
 import type { Health } from './health.ts';
@@ -135,6 +136,8 @@ export interface MasterObservation {
   programs?: Reading<Programs>;
   /** Whether the API server can get container logs from this master's kubelet. */
   podLogs?: Reading<Health>;
+  /** Only read on kubeadm, if the master's configuration may explain a fault. */
+  differences?: Reading<MasterDifferences>;
 }
 
 export interface GatheredLog {

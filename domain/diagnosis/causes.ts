@@ -1,4 +1,5 @@
 import { type Finding, findings, headlineOf } from './finding.ts';
+import { possibleCausesOf, possibleCausesOnMastersOf } from './possible-causes.ts';
 
 /**
  * Sorts causes before effects, each by severity. A cause ranks as high as its most severe effect. Effects of an `info`
@@ -49,7 +50,7 @@ function withCause(finding: Finding, found: Finding[]): Finding {
 /** Follows the first matching cause recursively. Returns the finding itself if it has no cause. */
 function rootCauseOf(finding: Finding, found: Finding[]): Finding {
   const { code } = finding;
-  const { causedBy = [], causedOnMastersBy } = findings[code];
+  const [causedBy, causedOnMastersBy] = [possibleCausesOf(code), possibleCausesOnMastersOf(code)];
   // A master's fault and a cluster-wide outage can each list the other, so no finding is visited twice.
   const others = found.filter((one) => one !== finding);
   const candidates = others.filter((one) => !isUnconfirmed(one) && !one.doesNotExplain?.includes(code));
@@ -60,7 +61,7 @@ function rootCauseOf(finding: Finding, found: Finding[]): Finding {
     candidates.find((one) => causedBy.includes(one.code) && isInScope(one, finding)) ??
     causeOnMasters(
       finding,
-      candidates.filter((one) => causedOnMastersBy?.includes(one.code)),
+      candidates.filter((one) => causedOnMastersBy.includes(one.code)),
     );
   return cause ? rootCauseOf(cause, others) : finding;
 }

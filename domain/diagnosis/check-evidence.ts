@@ -1,7 +1,7 @@
 import type { LeaderLease } from '../cluster/functions.ts';
 import { isLeaseFresh } from '../cluster/kubelet/identity.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
-import { components } from '../cluster/programs.ts';
+import { componentOfPod, components } from '../cluster/programs.ts';
 import { known, type Reading, unknown, valueOf } from '../cluster/reading.ts';
 import { describeMissingPrograms } from '../platform/missing-programs.ts';
 import { operatorNames } from './impact.ts';
@@ -9,8 +9,10 @@ import { mainContainerOf } from './programs.ts';
 
 /** What each check needs in order to pass. The absence of a finding is not enough. */
 
-/** `isInsufficient`: it was read, but does not show that the part works. */
-type Readings = ((Reading<unknown> & { isInsufficient?: true }) | undefined)[];
+/**
+ * `isInsufficient`: it was read, but does not show that the part works. `isEssential`: other checks cannot make up for it.
+ */
+type Readings = ((Reading<unknown> & { isInsufficient?: true; isEssential?: true }) | undefined)[];
 export type Needs = (observation: Observation) => Readings;
 
 export function onMasters(pick: (master: MasterObservation, observation: Observation) => Readings): Needs {
@@ -88,8 +90,15 @@ export const staticPods = onMasters((master, observation) => {
         `${component} was not seen running`,
       ),
     ),
+    ...(observation.origin ? [] : unreadyPods(master)),
   ];
 });
+
+/** For a minute, a failing probe looks like a pod that is starting. After that, it is a finding. */
+function unreadyPods({ name: node, mirrorPods }: MasterObservation): Readings {
+  const pod = valueOf(mirrorPods)?.find(({ name, ready }) => !ready && componentOfPod(name, node));
+  return pod ? [{ ...unknown(`${pod.name} is not ready yet`, mirrorPods.source), isEssential: true }] : [];
+}
 
 export const connections = onMasters(({ name, host, node, podLogs }, observation) => {
   const hasPeers = observation.masters.length > 1 && hasEtcdPods(observation);
@@ -130,12 +139,17 @@ export const etcdMembers = onMasters(({ name, member }, { masters }) => {
   ];
 });
 
-/** Every kubelet writes its Lease every ten seconds, so cpr does not have to write anything itself. */
-export const apiWrites: Needs = ({ masters, signer }) => [
-  masters.some(renewsLease)
-    ? known(true, 'node Leases')
-    : having(signer, ({ alive }) => alive, 'no Lease was renewed recently'),
-];
+/** A test write shows the present. If none could be made, a Lease that was renewed recently is the next best evidence. */
+export const apiWrites: Needs = ({ masters, signer }) => {
+  const outcomes = masters.map(({ host }) => valueOf(host)?.write?.outcome);
+  if (outcomes.includes('works')) return [known(true, 'a test write')];
+  if (outcomes.includes('timed out')) return [unknown('a test write timed out', '')];
+  return [
+    masters.some(renewsLease)
+      ? known(true, 'node Leases')
+      : having(signer, ({ alive }) => alive, 'no Lease was renewed recently'),
+  ];
+};
 
 function renewsLease({ node, kubelet }: MasterObservation): boolean {
   return kubelet.known && isLeaseFresh(valueOf(node)?.leaseRenewedAt, kubelet.value.nodeTime);

@@ -6,7 +6,7 @@ import { platformOf } from '../platform/index.ts';
 import { seesEtcdMembers } from '../platform/installation.ts';
 import * as evidence from './check-evidence.ts';
 import type { Finding, FindingCode } from './finding.ts';
-import { etcdMemberFaults } from './possible-causes.ts';
+import { etcdMemberFaults } from './findings/etcd/member.ts';
 import { faultOf } from './programs.ts';
 
 /** The result of one functional check. */
@@ -113,7 +113,12 @@ const definitions = {
     needs: evidence.etcdMembers,
   },
   'API reads': {
-    failsWith: ['ApiUnreachable', 'ApiRequestsFailing', 'ServiceAccountKeysDiffer'],
+    failsWith: [
+      'ApiUnreachable',
+      'ApiRequestsFailing',
+      'ServiceAccountKeysDiffer',
+      'DefaultPermissionsMissing',
+    ],
     needs: ({ api, origin, workers }) => [origin ? workers : api],
   },
   'API writes': {
@@ -173,6 +178,8 @@ interface CheckResult {
   check: Check;
   /** The check is unknown for a reason that casts no doubt on the cluster. */
   isExcused?: boolean;
+  /** The cluster cannot be called healthy while the check is unknown. */
+  isEssential?: boolean;
 }
 
 function runCheck(
@@ -194,15 +201,22 @@ function runCheck(
   const isForbidden = missing.every(({ cause }) => cause === 'ApiForbidden');
   const isNotGathered = observation.origin && !('isInsufficient' in first);
   const reason = isNotGathered ? 'not in the archive' : isForbidden ? 'no permission' : first.why;
-  return { check: { name, status: 'unknown', reason }, isExcused: isForbidden };
+  return {
+    check: { name, status: 'unknown', reason },
+    isExcused: isForbidden,
+    isEssential: essential.has(name) || missing.some((one) => 'isEssential' in one),
+  };
 }
+
+/** No other evidence makes up for these. */
+const essential = new Set<CheckName>(['etcd', 'API writes']);
 
 /** A master that reboots for an update cannot be inspected, which leaves most checks unknown. */
 function isEnough(results: CheckResult[], { cost }: Observation, findings: Finding[]): boolean {
   if (hasTimedOut(cost)) return false;
   if (findings.some(({ code }) => code === 'MasterUpdating')) return true;
   const doubtful = results.filter(({ check, isExcused }) => check.status === 'unknown' && !isExcused);
-  return doubtful.length <= results.length / 4;
+  return doubtful.length <= results.length / 4 && !doubtful.some(({ isEssential }) => isEssential);
 }
 
 /** No archive has evidence for every check, but it must show at least one part of the control plane at work. */

@@ -1,4 +1,5 @@
 import type { Misconfiguration } from '../cluster/configuration.ts';
+import type { Blame } from '../cluster/differences.ts';
 import type { Assessment } from '../cluster/etcd/assessment/assess.ts';
 import type { EtcdMaster, MemberView } from '../cluster/etcd/observation.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
@@ -7,6 +8,7 @@ import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import type { Program } from '../cluster/programs.ts';
 import { type Evidence, existing, type Reading } from '../cluster/reading.ts';
 import type { RunbookName } from '../run/plan.ts';
+import type { Part } from './parts.ts';
 
 /** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
 export interface FindingDefinition {
@@ -15,13 +17,10 @@ export interface FindingDefinition {
    * findings: unconfirmed, or not yet an outage.
    */
   headline: string | readonly [critical: string, otherwise: string];
-  /**
-   * Possible causes, on the same node or cluster-wide. If one is also found, this finding is reported as its effect
-   * (see `causes.ts`). Causes must not form a cycle.
-   */
-  causedBy?: readonly string[];
-  /** Possible causes of a cluster-wide finding on each of the masters in its `failedOn`. */
-  causedOnMastersBy?: readonly string[];
+  /** The part that does not work while this finding is present. The finding then explains what needs that part. */
+  breaks?: Part;
+  /** The finding is reported as the effect of any finding that breaks this part, or something that the part needs. */
+  symptomOf?: Part;
   /** Explains every finding on its node that can have a cause, or every such finding if it is cluster-wide. */
   explainsAll?: true;
   /** The program that fails on the finding's node. Supplies the defaults for `errors` and `commands`. */
@@ -47,6 +46,8 @@ export interface Occurrence {
   program?: Program;
   /** The setting that explains the failure. */
   misconfiguration?: Misconfiguration;
+  /** The differences from the master's references that explain the failure. */
+  differences?: Blame;
   /** For a cluster-wide outage: the masters where it failed, and how many of them must recover to end it. */
   failedOn?: { nodes: string[]; needed: number };
   /** What to do if no runbook applies. */
@@ -55,7 +56,7 @@ export interface Occurrence {
   commands?: string[];
   /** The node on which to run them. Defaults to `node`, except for `kubectl` and `oc`. */
   commandsOn?: string;
-  /** Findings that this occurrence cannot have caused, although their definitions list it. */
+  /** Findings that this occurrence cannot have caused, although it is one of their possible causes. */
   doesNotExplain?: readonly string[];
   /** Alternative explanations, and the facts that exclude them. */
   ruledOut?: string[];

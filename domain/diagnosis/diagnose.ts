@@ -7,6 +7,7 @@ import { type Reading, valueOf } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
+import { explainByDifferences } from './differences/explain.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
 import { etcdClusterFindings } from './findings/etcd/cluster.ts';
 import { etcdMemberFindings } from './findings/etcd/member.ts';
@@ -52,8 +53,10 @@ export function diagnose(
           .map((one) => toFinding(code, one, observation)),
       ),
   );
-  return mergeAcrossMasters(found, observation.masters.length).map((one) =>
-    withConfigurationRemedy(one, observation),
+  const merged = mergeAcrossMasters(found, observation.masters.length);
+  return explainByDifferences(
+    merged.map((one) => withConfigurationRemedy(one, observation)),
+    observation,
   );
 }
 

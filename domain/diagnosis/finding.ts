@@ -2,6 +2,7 @@ import type { FindingDefinition, Occurrence } from './definition.ts';
 import { admissionFindings } from './findings/api/admission.ts';
 import { apiFindings, permissionFindings } from './findings/api/api.ts';
 import { authenticationFindings } from './findings/api/authentication.ts';
+import { authorizationFindings } from './findings/api/authorization.ts';
 import { connectionFindings, reachabilityFindings } from './findings/api/connections.ts';
 import { serviceAccountKeyFindings } from './findings/api/service-account-keys.ts';
 import { archiveFindings } from './findings/archive.ts';
@@ -45,6 +46,7 @@ const entries = {
   ...certificateFindings,
   ...controlPlaneCertificateFindings,
   ...authenticationFindings,
+  ...authorizationFindings,
   ...stalledFindings,
   ...nodeFindings,
   ...connectionFindings,

@@ -1,83 +1,110 @@
-/** Lists of finding names that several findings share as possible causes. */
+import { type FindingCode, findingCodes, findings } from './finding.ts';
+import { etcdMemberFaults } from './findings/etcd/member.ts';
+import { dependenciesOnMasters, type Part, withDependencies } from './parts.ts';
 
-/** An etcd outage also takes down the API. Expired certificates take down both. */
-export const etcdOutages = [
-  'ControlPlaneCertificatesExpired',
-  'MastersMoved',
-  'EtcdStartedEmpty',
-  'EtcdDataUnreadable',
-  'EtcdQuorumLost',
-  'EtcdNoLeader',
-];
+const expired = 'ControlPlaneCertificatesExpired';
+const invalid = 'ControlPlaneCertificateInvalid';
+const rollouts: FindingCode[] = ['MasterUpdating', 'EtcdRollOut', 'RevisionRollOut'];
+/** A member of a separate cluster appears to have been removed, and no runbook repairs a machine that cpr does not know. */
+const hidesMember: FindingCode[] = ['EtcdSplit', 'HostKeyRejected'];
+/** These keep the kubelet from replacing a static pod. */
+const stalesPods: FindingCode[] = ['KubeletClientCredentialLost', 'NodeNotReady'];
 
-/** Faults that prevent all kubelets from reporting node status to the API. */
-export const apiOutages = [
-  'EtcdOutOfSpace',
-  'EtcdDataInconsistent',
-  'WritesRefused',
-  ...etcdOutages,
-  'ApiUnreachable',
-  'ApiEndpointDown',
-  'NodesLostTogether',
-  'AdmissionFailing',
-  'ApiRequestsFailing',
-];
+/** The causes that do not follow from the graph in `parts.ts`. Add a row only if a recorded outage needs it. */
+const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
+  // Reaching the masters.
+  ClusterUnreachable: ['HostKeyRejected'],
+  NodeUnreachable: [
+    'ClusterUnreachable',
+    'HostKeyRejected',
+    'MastersMoved',
+    'EtcdMemberAddressChanged',
+    'MasterUpdating',
+    'ContainerRuntimeFailing',
+  ],
+  ConnectionFailing: [expired, 'MastersMoved', 'KubeletHung', ...rollouts, ...etcdMemberFaults],
+  ApiEndpointDown: [expired],
+  ApiUnreachable: ['ClusterUnreachable'],
 
-/** Rollouts that restart components on a master. */
-export const restarts = ['MasterUpdating', 'EtcdRollOut', 'RevisionRollOut'];
+  // Certificates.
+  [expired]: ['ClockSkew'],
+  [invalid]: ['ClockSkew', 'ClusterWasOff', 'EtcdMemberCertificateBroken'],
+  ClusterWasOff: [expired],
+  CertificateRequestsWaiting: ['EtcdOutOfSpace', 'WritesRefused', 'ClusterWasOff'],
+  KubeletCertificateEnding: [expired, 'ClusterWasOff', 'CertificateRequestsWaiting', 'SignerDown'],
+  KubeletClientCredentialLost: [expired, 'ClusterWasOff'],
+  KubeletAuthenticationFault: [expired, 'ClusterWasOff'],
 
-/** Without a working kubelet, a static pod that exits is not restarted. */
-export const kubeletOutages = [
-  'KubeletCrashLooping',
-  'KubeletStopped',
-  'KubeletHung',
-  'KubeletClientCredentialLost',
-];
+  // Kubelets and runtimes.
+  ContainerRuntimeHung: ['ContainerRuntimeFailing'],
+  KubeletStopped: [expired, 'MasterUpdating', 'ContainerRuntimeFailing', 'KubeletCrashLooping'],
+  KubeletCutOff: ['MasterUpdating'],
+  StaticPodMisconfigured: [invalid],
+  PodLogsUnavailable: ['CertificateRequestsWaiting', 'KubeletCertificateEnding'],
+  WorkersNotReady: ['ClusterWasOff'],
 
-export const hostFaults = ['DiskFull', 'DiskReadOnly', 'NodeUnderPressure'];
+  // etcd.
+  EtcdAddressesUnreached: ['MastersMoved'],
+  EtcdDataUnreadable: ['MasterReset'],
+  EtcdNoLeader: ['EtcdDiskSlow', 'ConnectionFailing'],
+  EtcdMemberAddressChanged: ['EtcdSplit', 'MastersMoved'],
+  EtcdMemberDataLost: hidesMember,
+  EtcdMemberDataCorrupt: hidesMember,
+  EtcdMemberCertificateBroken: [...hidesMember, expired],
+  EtcdMemberManifestBroken: hidesMember,
+  EtcdMemberNotRejoined: hidesMember,
+  EtcdMemberUnhealthy: [
+    'EtcdOutOfSpace',
+    'EtcdDataInconsistent',
+    'EtcdDiskSlow',
+    'EtcdAddressesUnreached',
+    ...stalesPods,
+  ],
+  BackupOverdue: ['BackupFailed'],
 
-export const runtimeOutages = ['ContainerRuntimeFailing', 'ContainerRuntimeHung'];
+  // The API, and what uses it.
+  ApiServerUnhealthy: stalesPods,
+  ApiRequestsFailing: ['ClockSkew', invalid, 'EtcdSplit', ...rollouts],
+  WritesRefused: ['EtcdDataInconsistent', 'AdmissionFailing'],
+  NodesLostTogether: ['AdmissionFailing'],
+  AdmissionFailing: ['EtcdOutOfSpace'],
+  ConversionWebhookFailing: ['NodesLostTogether'],
+  AggregatedApiUnavailable: ['NodesLostTogether'],
+  SignerDown: [invalid, 'RenewedCertificatesNotLoaded'],
+  SchedulerDown: [invalid, 'RenewedCertificatesNotLoaded'],
+  RightsMissing: ['DefaultPermissionsMissing'],
+  ComponentErrors: ['AggregatedApiUnavailable'],
+  UpdateStuck: ['SignerDown', 'SchedulerDown', 'ConfigurationStuck'],
+  OperatorDegraded: ['EtcdMemberWithoutNode', 'ConfigurationStuck', 'UpdateStuck'],
 
-/** Faults that keep a static pod from starting. */
-export const startFailures = [
-  ...hostFaults,
-  ...runtimeOutages,
-  'KubeletCrashLooping',
-  'KubeletStopped',
-  'StaticPodMisconfigured',
-];
+  // Archives.
+  NodeStatusStale: [invalid, 'EtcdOutOfSpace', 'ClusterWasOff'],
+  GatherFailed: [
+    invalid,
+    'NodeStatusStale',
+    'ClusterWasOff',
+    'PodLogsUnavailable',
+    'SignerDown',
+    'SchedulerDown',
+  ],
+};
 
-/** The faults that EtcdRecovery repairs. */
-export const etcdMemberFaults = [
-  'EtcdMemberAddressChanged',
-  'EtcdMemberDataLost',
-  'EtcdMemberDataCorrupt',
-  'EtcdMemberCertificateBroken',
-  'EtcdMemberManifestBroken',
-  'EtcdMemberNotRejoined',
-] as const;
+/** The findings that explain this one, if they are on the same node or cluster-wide. */
+export function possibleCausesOf(code: FindingCode): FindingCode[] {
+  const { symptomOf, breaks } = findings[code];
+  const derived = symptomOf ? findingsThatBreak(withDependencies(symptomOf)) : [];
+  // Of two findings that break the same part, the earlier one is the deeper fault.
+  const isDeeper = (other: FindingCode) =>
+    findings[other].breaks !== breaks || findingCodes.indexOf(other) < findingCodes.indexOf(code);
+  return [...derived.filter(isDeeper), ...(specialCauses[code] ?? [])];
+}
 
-/** Faults that take down a master or one of its components. */
-export const nodeFaults = [
-  ...restarts,
-  ...hostFaults,
-  'ClockSkew',
-  'ClusterWasOff',
-  'ControlPlaneCertificateInvalid',
-  'NodeUnreachable',
-  'NodeDeleted',
-  ...kubeletOutages,
-  ...runtimeOutages,
-  'KubeletCutOff',
-  'KubeletAuthenticationFault',
-  'AdminCredentialOnNode',
-  'NodeNotReady',
-  'ConnectionFailing',
-  'EtcdSplit',
-  ...etcdMemberFaults,
-  'EtcdMemberUnhealthy',
-  'ApiServerUnhealthy',
-];
+/** The findings that explain this cluster-wide one, if they are on enough masters. */
+export function possibleCausesOnMastersOf(code: FindingCode): FindingCode[] {
+  const { symptomOf } = findings[code];
+  return [...possibleCausesOf(code), ...findingsThatBreak(symptomOf ? dependenciesOnMasters(symptomOf) : [])];
+}
 
-/** Every fault that an operator or a running component can report as an error of its own. */
-export const deeperFaults = [...apiOutages, ...nodeFaults, 'SignerDown', 'SchedulerDown', 'StaticPodFailing'];
+function findingsThatBreak(parts: Part[]): FindingCode[] {
+  return findingCodes.filter((code) => parts.some((part) => findings[code].breaks === part));
+}

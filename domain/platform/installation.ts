@@ -35,6 +35,8 @@ export interface Installation {
   /** It runs under systemd on a master, and can be backed up. Diagnosing quorum needs the members to be the masters. */
   systemdEtcd?: { membersAreMasters: boolean };
   upgrade?: Evidence[];
+  /** `kubeadm upgrade` is running on a master. */
+  isUpgrading?: true;
   manifestErrors?: (Evidence & { node: string })[];
   missingPrograms?: MissingPrograms[];
 }
@@ -70,6 +72,7 @@ function limitsOn(masters: InspectedMaster[]): Installation {
   return {
     ...(externalEtcd && { externalEtcd, ...systemdEtcdOn(masters) }),
     ...(upgrade && { upgrade }),
+    ...(masters.some(({ node }) => valueOf(node)?.isUpgrading) && { isUpgrading: true }),
     ...(manifestErrors.length > 0 && { manifestErrors }),
     ...(missingPrograms.length > 0 && { missingPrograms }),
   };

@@ -2,6 +2,7 @@ import type { ApprovalRequest, RecordedResponse } from '../approvals/approval.ts
 import type { AuthoredMessage, VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
 import type { DiagnosisResult } from '../diagnosis/result.ts';
+import type { DifferenceChoices } from './difference-choices.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy/policy.ts';
 import type { ReplaceChoices } from './replace-choices.ts';
@@ -20,6 +21,7 @@ export interface RecoveryRequest {
   /** The user's input and choices for when etcd has lost quorum. */
   restore?: RestoreChoices;
   staged?: StagedSnapshot;
+  differences?: DifferenceChoices;
   /** Set if a person has asked to replace `node`. */
   replace?: ReplaceChoices;
   /** The requester's diagnosis, if no runbook repairs its cause. The run makes no plan, and refuses with this text. */

@@ -86,7 +86,7 @@ function certificatesOf(node: string, address: string, at: string): CertificateF
   return address === '' ? certificates.map(({ name }) => ({ name, state: 'missing' })) : certificates;
 }
 
-function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMaster): void {
+function describeHost(master: EtcdMaster, { data, files, manifest, stopped }: SimulatedMaster): void {
   const host = knownValue(master.host);
   if (data === 'lost' || data === 'aside') Object.assign(host.data, { state: 'empty' });
   if (data === 'lost' || data === 'aside') host.log.dataDestroyed = 4;
@@ -98,7 +98,7 @@ function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMa
     host.certificates = { state: 'key-mismatch', detail: 'private key does not match public key' };
     host.log.certificateUnusable = 4;
   }
-  host.manifest.state = manifest;
+  host.manifest.state = stopped ? 'missing' : manifest;
 }
 
 /** One member's responses. All are unknown if the member is not serving or has no quorum. */

@@ -1,4 +1,5 @@
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
+import { type DifferenceChoices, validateDifferenceChoices } from '../../domain/run/difference-choices.ts';
 import { type ReplaceChoices, validateReplaceChoices } from '../../domain/run/replace-choices.ts';
 import {
   isStagedSnapshot,
@@ -47,6 +48,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
     ...choicesIn(fields),
     ...replacementIn(fields),
     ...stagedIn(fields),
+    ...differencesIn(fields),
     ...unrepairableIn(fields),
   };
 }
@@ -70,6 +72,13 @@ function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 
   const fault = validateRestoreChoices(restore, (field) => `"restore.${field}"`);
   if (fault !== undefined) throw invalidRequest(fault);
   return { restore: restore as RestoreChoices };
+}
+
+function differencesIn({ differences }: Record<string, unknown>): Pick<RecoveryRequest, 'differences'> {
+  if (differences === undefined) return {};
+  const fault = validateDifferenceChoices(differences, (field) => `"differences.${field}"`);
+  if (fault !== undefined) throw invalidRequest(fault);
+  return { differences: differences as DifferenceChoices };
 }
 
 function replacementIn({ replace, node }: Record<string, unknown>): Pick<RecoveryRequest, 'replace'> {

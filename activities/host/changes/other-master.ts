@@ -5,7 +5,7 @@ import type { HostObservation } from '../observe-host.ts';
 import { redactedDiff } from './diff.ts';
 import { type NodeFile, parseFiles } from './report.ts';
 
-interface Master {
+export interface Master {
   name: string;
   address: string;
 }
@@ -74,20 +74,25 @@ async function readReference(
   return { ...master, files: parseFiles(values) };
 }
 
-function compare(path: string, text: string, master: Master, other: Reference): Partial<FileChange> {
-  const file = other.files.get(path);
-  if (file?.text === undefined) return {};
+/** Another master's file, with this master's name and address. */
+export function adaptedText(otherText: string, other: Master, ownText: string, master: Master): string {
   const own = new Map([
     [other.name, master.name],
     [other.address, master.address],
   ]);
-  const lines = new Set(text.split('\n'));
+  const lines = new Set(ownText.split('\n'));
   // A line that both have, such as a list of all masters, is left alone.
-  const adapted = file.text.replaceAll(/.+/g, (line) =>
+  return otherText.replaceAll(/.+/g, (line) =>
     lines.has(line)
       ? line
       : line.replaceAll(/(?:[\da-f]{0,4}:){2,7}[\da-f]{1,4}|[\w.-]+/g, (word) => own.get(word) ?? word),
   );
+}
+
+function compare(path: string, text: string, master: Master, other: Reference): Partial<FileChange> {
+  const file = other.files.get(path);
+  if (file?.text === undefined) return {};
+  const adapted = adaptedText(file.text, other, text, master);
   const diff = redactedDiff(withoutJoinFlags(adapted), withoutJoinFlags(text));
   return {
     ...(diff && { diff }),

@@ -107,7 +107,7 @@ function withImages(facts: MachineFacts, pods: ReturnType<typeof podsIn>): Machi
 const names = z.array(z.string()).default([]);
 const imagesSchema = z.object({ images: z.array(z.object({ repoTags: names, repoDigests: names })).min(1) });
 
-function parseImages(json = ''): string[] | undefined {
+export function parseImages(json = ''): string[] | undefined {
   try {
     return imagesSchema
       .parse(JSON.parse(json))

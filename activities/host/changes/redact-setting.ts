@@ -1,3 +1,4 @@
+import { distance } from '../../../domain/did-you-mean.ts';
 import { redact } from '../../redact.ts';
 
 /** `value` is that of an environment variable or a header, whose name is on another line. */
@@ -23,10 +24,20 @@ const tomlTable = /^\[+(plugins\.[\w."'-]+|[A-Z]?[a-z_.]+)\]+$/;
 
 /** Redacts a line of a configuration file. Names are kept, and a value only if it is known to be harmless. */
 export function redactSetting(line: string): string {
-  // Indentation is often the mistake.
-  const indent = /^[ \t]{0,40}/.exec(line)![0].replaceAll('\t', String.raw`\t`);
   const text = line.trim().slice(0, 2000);
-  return indent + redact(tomlTable.test(text) ? text : redactValue('', text), 200);
+  return indented(line, tomlTable.test(text) ? text : redactValue('', text));
+}
+
+/** Like `redactSetting`, but also keeps a line that is known to be public, or is a misspelling of one. */
+export function redactAgainst(line: string, publicLines: string[]): string {
+  const text = line.trim().slice(0, 400);
+  const isPublic = publicLines.some((one) => distance(text, one.trim().slice(0, 400)) <= 6);
+  return isPublic ? indented(line, text) : redactSetting(line);
+}
+
+/** Indentation is often the mistake. */
+function indented(line: string, text: string): string {
+  return /^[ \t]{0,40}/.exec(line)![0].replaceAll('\t', String.raw`\t`) + redact(text, 200);
 }
 
 function redactValue(name: string, text: string): string {
@@ -34,7 +45,7 @@ function redactValue(name: string, text: string): string {
   if (secretName.test(name) && !isHarmless(name, text.split(' --')[0]!)) return hidden(text);
   if (isHarmless(name, text)) return text;
   const [start, flag, key] = namePattern.exec(text) ?? [];
-  const canNest = flag !== undefined || ['', 'Environment'].includes(name);
+  const canNest = flag !== undefined || ['', 'Environment', 'DefaultEnvironment'].includes(name);
   if (start && canNest) return start + redactValue(flag ?? key!, text.slice(start.length));
   const [, first = '', rest] = /^(.+?)( --[a-z].*)$/.exec(text) ?? [];
   return rest ? redactValue(name, first) + redactValue('', rest) : hidden(text);

@@ -97,14 +97,14 @@ function imageBlocker(
 }
 
 /** The runtime lists full names, and a digest without its tag. */
-function isSameImage(listed: string, written: string): boolean {
+export function isSameImage(listed: string, written: string): boolean {
   const [, digest] = written.split('@');
   return digest
     ? listed.endsWith(digest)
     : [written, `${written}:latest`].some((name) => `/${listed}`.endsWith(`/${name}`));
 }
 
-function isNewer(image: string, than: string): boolean {
+export function isNewer(image: string, than: string): boolean {
   const [one, other] = [image, than].map((name) => /^([^:@]+):v?(\d[^@]*)/.exec(posix.basename(name)));
   return (
     !!one && !!other && one[1] === other[1] && one[2]!.localeCompare(other[2]!, 'en', { numeric: true }) > 0

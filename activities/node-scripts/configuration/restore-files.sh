@@ -12,18 +12,6 @@ if [ "$2" = rollback ]; then
     changes::finish 'restored the replaced files'
 fi
 
-# Refuses unless etcd would find its data with the restored manifest. The current one may be missing or invalid.
-# Arguments: COPY
-require_etcd_data() {
-    local directory
-    while read -r directory; do
-        if compgen -G "$ROOT$directory/member/wal/*.wal" >/dev/null || compgen -G "$ROOT$directory/*.wal" >/dev/null; then
-            return 0
-        fi
-    done < <(grep -oE '(path"?: *"?|-dir=)/[^", }]+' "$1" | sed 's|^[^/]*||')
-    cpr::refuse "no volume of etcd's restored manifest has data, so the kubelet would start a new, empty etcd cluster"
-}
-
 ETCD_CHECK=(restart::require_safe_etcd)
 for ((i = 0; i < ${#FILES[@]}; i += 4)); do
     changes::check "$ROOT${FILES[i]}" "${FILES[i + 1]}"
@@ -33,7 +21,7 @@ for ((i = 0; i < ${#FILES[@]}; i += 4)); do
     [ "$(file::sha256 "$WORK_DIR/$i")" = "${FILES[i + 3]}" ] ||
         cpr::refuse "the last known good copy of ${FILES[i]} is missing or damaged"
     if [ "$ROOT${FILES[i]}" = "$ETCD_MANIFEST" ]; then
-        ETCD_CHECK=(require_etcd_data "$WORK_DIR/$i")
+        ETCD_CHECK=(restart::require_etcd_data "$WORK_DIR/$i")
     fi
 done
 "${ETCD_CHECK[@]}"

@@ -2,7 +2,7 @@
 # and probes its connections. Returns certificates, configuration and log lines, which the worker redacts, but no
 # private key. Read-only, except that `record` updates the last known good configuration. `files` reports only the
 # tracked files.
-# uses: host-probes host-logs host-configuration kubeadm-pki host-changes record-update
+# uses: host-disks host-probes host-logs host-configuration kubeadm-pki host-changes record-update
 
 NODE=$1
 MODE=${2:-}
@@ -45,63 +45,7 @@ cpr::report ports "${ETCD_URL##*:} $ETCD_PEER_PORT ${LOCAL_API_URL##*:}"
 cpr::report peerUrls "${ETCD_FLAGS["initial-advertise-peer-urls"]:-}"
 cpr::report listening "$(exec ss -Hltn 2>/dev/null)"
 
-# Reports the usage of each disk that the control plane writes to, and what fills a nearly full one.
-report_file_systems() {
-    local directories=() directory number=0 id size blocks free inodes free_inodes
-    local -A searched=()
-    local etcd_directories=("$ETCD_DATA_DIR")
-    if etcd::has_separate_wal; then
-        etcd_directories+=("$ETCD_WAL_DIR")
-    fi
-    for directory in "${etcd_directories[@]}" "$ROOT${KUBELET_FLAGS["root-dir"]:-/var/lib/kubelet}" \
-        "$ROOT"/var/lib/{containers,containerd,docker} "$ROOT"/var/log{,/pods,/kube-apiserver} \
-        "$ROOT/etc/kubernetes"; do
-        if [ -d "$directory" ]; then
-            directories+=("$directory")
-        fi
-    done
-    while read -r id size blocks free inodes free_inodes directory; do
-        cpr::report "disk.$number" "$id $((size * blocks)) $((size * free)) $inodes $free_inodes ${directory#"$ROOT"}"
-        if [ ! -w "$directory" ]; then
-            cpr::report "disk.$number.readOnly" yes
-        fi
-        if [ -z "${searched[$id]:-}" ]; then
-            searched[$id]=yes
-            if ((free * 10 < blocks && size * free < 2 ** 31)); then
-                cpr::report "disk.$number.largest" "$(largest_files "$directory")"
-            elif ((free_inodes * 30 < inodes)); then
-                cpr::report "disk.$number.fullest" "$(fullest_directories "$directory")"
-            fi
-        fi
-        number=$((number + 1))
-    done < <(exec timeout $((3 * TIMEOUT_FACTOR)) stat -fc '%i %S %b %a %c %d %n' -- "${directories[@]}")
-    if [ "$number" != ${#directories[@]} ] || [ -n "$LAYOUT_ERROR" ]; then
-        cpr::report unmeasuredDisk yes
-    fi
-}
-
-# A large file system is only searched in part.
-# Arguments: DIRECTORY EXPRESSION...
-search_file_system() {
-    timeout 2 find "$(stat -c %m -- "$1")" -xdev "${@:2}" 2>/dev/null || :
-}
-
-# Prints the three largest files on the file system.
-# etcd's own files are left out, so that nobody deletes them.
-# Arguments: DIRECTORY
-largest_files() {
-    search_file_system "$1" -type f -size +1024k -not -path '*/member/*' -not -name '*.wal' -printf '%s %p\n' |
-        sort -rn | awk 'NR <= 3'
-}
-
-# Prints the three directories with the most entries on the file system.
-# Arguments: DIRECTORY
-fullest_directories() {
-    search_file_system "$1" -printf '%h\n' | awk '{ n[$0]++ } END { for (d in n) print n[d], d }' | sort -rn |
-        awk 'NR <= 3'
-}
-
-report_file_systems
+disks::report
 
 # Reports the public keys that verify service account tokens, or nothing if one of them is unknown.
 # The flag is repeated during a rotation, and may name a private key.

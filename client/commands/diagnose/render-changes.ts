@@ -93,11 +93,16 @@ function diffOf(change: Change, { wide, style }: View): string[] {
     (line, index) =>
       wide || diff.slice(0, index).filter((one) => one[0] === line[0]).length < SHORT_DIFF_LINES,
   );
-  const indent = Math.min(...shown.map((line) => line.slice(1).search(/\S|$/)));
-  const lines = shown.flatMap((line) => {
+  const lines = paintDiff(shown, style);
+  return shown.length < diff.length ? [...lines, style.dim('…')] : lines;
+}
+
+/** Removes the common indentation, and breaks long lines. */
+export function paintDiff(diff: string[], style: View['style']): string[] {
+  const indent = Math.min(...diff.map((line) => line.slice(1).search(/\S|$/)));
+  return diff.flatMap((line) => {
     const paint = line.startsWith('+') ? style.green : style.red;
     const parts = line.slice(1 + indent).match(new RegExp(`.{1,${DIFF_WIDTH}}`, 'g')) ?? [];
     return parts.map((part, index) => paint(`${index === 0 ? line[0] : ' '} ${part}`));
   });
-  return shown.length < diff.length ? [...lines, style.dim('…')] : lines;
 }

@@ -13,6 +13,7 @@ import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, plural, type Style, wrap } 
 import { formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { renderChanges } from './render-changes.ts';
+import { renderDifferences } from './render-differences.ts';
 
 /** For a must-gather, `cluster` is the path. */
 type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } };
@@ -50,9 +51,14 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
 
 /** Changes that are unrelated to the cause must not push the fix off the first screen. */
 function renderChangesAndFix(result: DisplayedResult, first: Finding | undefined, view: View): string[] {
-  const changes = renderChanges(result, view);
+  // Differences say more than the times at which files were written.
+  const differences = first ? renderDifferences(first, view) : '';
+  const changes = differences && !view.wide ? '' : renderChanges(result, view);
   const fix = first && !view.isRepairNext ? renderFix(result, first, view) : '';
-  return result.changes?.items.some(({ related }) => related) ? [changes, fix] : [fix, changes];
+  return [
+    differences,
+    ...(result.changes?.items.some(({ related }) => related) ? [changes, fix] : [fix, changes]),
+  ];
 }
 
 /** Evidence keeps its original timestamps, so that they can be matched against logs. */

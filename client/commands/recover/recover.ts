@@ -1,5 +1,6 @@
 import type { Declare } from '../../declare-command.ts';
 import { addStartOptions } from '../../runs/start-options.ts';
+import { addDifferenceOptions } from './difference-options.ts';
 import { addReplaceOptions } from './replace-options.ts';
 import { addRestoreOptions } from './restore-options.ts';
 import type { RecoverOptions } from './start-recovery.ts';
@@ -26,7 +27,7 @@ export const declareRecover: Declare = (parent) => {
     '--host-key <fingerprint>',
     "The new machine's SSH host key, as shown on its console: SHA256:…",
   );
-  addRestoreOptions(command)
+  addDifferenceOptions(addRestoreOptions(command))
     .examples(
       ['cpr recover prod-eu-1', 'Start a recovery and show its plan for approval'],
       ['cpr recover prod-eu-1 --dry-run', 'Show the plan only'],

@@ -9,7 +9,17 @@ export interface ReplaceOptions extends ReplaceChoices {
 }
 
 /** The options that select or configure a repair. */
-export const repairOptions = ['runbook', 'node', 'way', 'snapshot', 'intact', 'setBack', 'off'];
+export const repairOptions = [
+  'runbook',
+  'node',
+  'way',
+  'snapshot',
+  'intact',
+  'setBack',
+  'off',
+  'keep',
+  'revert',
+];
 
 /** Leaves the group open for the command's own options. */
 export function addReplaceOptions(command: CprCommand): CprCommand {

@@ -8,7 +8,7 @@ import { failure } from '../../failure.ts';
 
 export const restoreRunbook = 'EtcdQuorumRestore';
 
-const collect = (value: string, before: string[] = []) => [
+export const collect = (value: string, before: string[] = []) => [
   ...before,
   ...value.split(',').map((name) => name.trim()),
 ];

@@ -1,3 +1,4 @@
+import type { DifferenceChoices } from '../../../domain/run/difference-choices.ts';
 import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
 import type { AbortRequest, RunState } from '../../../domain/run/run.ts';
 import { recoveries, runbookNamed } from '../../../domain/runbooks/index.ts';
@@ -15,10 +16,10 @@ import type { StartOptions } from '../../runs/start-options.ts';
 import { startRun } from '../../runs/start-run.ts';
 import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
+import { choicesOf } from './difference-options.ts';
 import { replacementOf, type ReplaceOptions } from './replace-options.ts';
-import { restoreChoices, restoreRunbook } from './restore-options.ts';
 
-export interface RecoverOptions extends StartOptions, RestoreChoices {
+export interface RecoverOptions extends StartOptions, RestoreChoices, DifferenceChoices {
   runbook?: string;
   supersede?: boolean;
   reason?: string;
@@ -34,8 +35,7 @@ export async function startRecovery(
 ): Promise<ExitCode> {
   await requireRunbook(context, cluster, options.runbook);
   requireReason(options);
-  const restore = restoreChoices(options);
-  const chosen = replacementOf(options) ?? (restore && { runbook: restoreRunbook, restore });
+  const chosen = replacementOf(options) ?? choicesOf(options);
   const gateway = await connectFor(context, cluster);
   const named = chosen ?? (options.runbook && { runbook: options.runbook });
   const { runbook, ...found } = named || (await chooseRunbook(context, gateway, cluster, options));

@@ -61,7 +61,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
 }
 
 function planFlags(options: RescueOptions): string[] {
-  const { runbook, node, way, snapshot, intact, setBack, off, replace } = options;
+  const { runbook, node, way, snapshot, intact, setBack, off, replace, keep, revert } = options;
   return asFlags({
     runbook,
     node,
@@ -72,6 +72,8 @@ function planFlags(options: RescueOptions): string[] {
     off,
     replace,
     with: options.with,
+    keep,
+    revert,
   });
 }
 

@@ -14,16 +14,21 @@ import { viewOf } from '../../runs/run-view.ts';
 import { showProgress } from '../../terminal/show-progress.ts';
 import { exitCodeOf } from '../diagnose/diagnose.ts';
 import { renderHealth } from '../diagnose/render.ts';
+import { choicesOf } from '../recover/difference-options.ts';
 import { replacementOf } from '../recover/replace-options.ts';
-import { restoreChoices, restoreRunbook } from '../recover/restore-options.ts';
 import { rebuildRunbook } from './options.ts';
 import { type Rescue, show } from './rescue-context.ts';
 import { diagnosisLimit } from './slow-masters.ts';
 
-export interface Repair extends Pick<RecoveryRequest, 'node' | 'restore' | 'replace' | 'breakGlass'> {
+export interface Repair extends Pick<
+  RecoveryRequest,
+  'node' | 'restore' | 'replace' | 'differences' | 'breakGlass'
+> {
   runbook: string;
   /** Identifies the finding to repair. Absent if the diagnosis did not choose the runbook. */
   fault?: string;
+  /** The IDs of the differences that the diagnosis blames. */
+  blamed?: string[];
 }
 
 /** Components that were waiting for the repaired one come back after their own backoff. */
@@ -62,9 +67,10 @@ export async function findNextRepair(
   return repair;
 }
 
-/** A member that has only just failed shows its cause after its third restart. */
-function mayBeRestarting({ findings: [first] }: HealthCheckResult): boolean {
-  return first?.code === 'EtcdMemberUnhealthy';
+/** A member that has only just failed shows its cause after its third restart, and a failing probe after a minute. */
+function mayBeRestarting({ findings: [first], verdict, checks }: HealthCheckResult): boolean {
+  const pods = checks?.find(({ name }) => name === 'static pods');
+  return first?.code === 'EtcdMemberUnhealthy' || (verdict === 'inconclusive' && pods?.status === 'unknown');
 }
 
 function isFinal(rescue: Rescue, result: HealthCheckResult): boolean {
@@ -98,17 +104,15 @@ export function chooseRepair(
   diagnosis: HealthCheckResult,
 ): Repair | undefined {
   const given = runs.length === 0 ? options : {};
-  const restore = restoreChoices(given);
-  const named = restore ? restoreRunbook : given.runbook;
   const repair: Repair | undefined =
     replacementOf(given) ??
-    (named === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: named });
+    choicesOf(given) ??
+    (given.runbook === undefined ? diagnosedRepair(diagnosis, given.node) : { runbook: given.runbook });
   // A repair that did not help would otherwise be proposed indefinitely.
   if (!repair || (repair.fault !== undefined && attempted.has(repair.fault))) return undefined;
   return {
     ...(given.node && { node: given.node }),
     ...repair,
-    ...(restore && { restore }),
     ...(options.breakGlass && { breakGlass: true }),
   };
 }
@@ -118,6 +122,11 @@ function diagnosedRepair(diagnosis: HealthCheckResult, named: string | undefined
   const choice = chooseRunbook(diagnosis.findings, named);
   if (!choice) return undefined;
   const { runbook, finding, node } = choice;
-  const fault = JSON.stringify([runbook.name, finding.code, finding.node, finding.misconfiguration]);
-  return { runbook: runbook.name, fault, ...(node !== undefined && { node }) };
+  const blamed = finding.differences?.blamed.map(({ id }) => id);
+  const fault = JSON.stringify([
+    runbook.name,
+    finding.node,
+    blamed ?? [finding.code, finding.misconfiguration],
+  ]);
+  return { runbook: runbook.name, fault, ...(blamed && { blamed }), ...(node !== undefined && { node }) };
 }

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import type { DifferenceChoices } from '../../../domain/run/difference-choices.ts';
 import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
 import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import { type CprCommand, parsePort } from '../../declare-command.ts';
@@ -7,7 +8,8 @@ import type { CopyOptions } from '../snapshots/find-copies.ts';
 
 export const resolutions = ['retry', 'skip', 'abort', 'discard'] as const;
 
-export interface RescueOptions extends SshFlags, RestoreChoices, ReplaceOptions, CopyOptions {
+export interface RescueOptions
+  extends SshFlags, RestoreChoices, DifferenceChoices, ReplaceOptions, CopyOptions {
   backupKey?: string;
   /** Not a flag: the value of `from`, once the rebuild is complete. */
   rebuiltFrom?: string;

@@ -71,21 +71,25 @@ async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, clie
     .terminate('cpr rescue will not continue this run');
 }
 
-/** Continues the run of a dry run or of a declined plan, which keeps its digest and does not repeat its wait. */
-async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
-  const { context, cluster, state, options } = rescue;
-  const { gateway } = engine;
-  const { runbook, fault, ...choices } = repair;
-  if (fault !== undefined) rescue.attempted.add(fault);
-  const { planned } = state.record;
-  // A later diagnosis may name the node that the run has since found by itself.
-  const request = JSON.stringify([
-    runbook,
+/** Leaves out the node of a diagnosis, because a later one may name the node that the run has since found by itself. */
+export function requestKey({ options, cluster }: Rescue, repair: Repair): string {
+  return JSON.stringify([
+    repair.runbook,
     options.replace ?? options.node,
-    choices.replace ?? choices.restore,
-    choices.breakGlass,
+    repair.replace ?? repair.restore ?? repair.differences ?? repair.blamed,
+    repair.breakGlass,
     Object.keys(cluster.masters),
   ]);
+}
+
+/** Continues the run of a dry run or of a declined plan, which keeps its digest and does not repeat its wait. */
+async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
+  const { context, cluster, state } = rescue;
+  const { gateway } = engine;
+  const { runbook, fault, blamed: _, ...choices } = repair;
+  if (fault !== undefined) rescue.attempted.add(fault);
+  const { planned } = state.record;
+  const request = requestKey(rescue, repair);
   const open = await gateway.newestRun(cluster.name);
   if (open?.status === 'RUNNING' && open.runId === planned?.runId && request === planned.request) {
     const { phase, gate } = await gateway.state(open);

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { type Declare, durationOption } from '../../declare-command.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { addDifferenceOptions } from '../recover/difference-options.ts';
 import { addReplaceOptions } from '../recover/replace-options.ts';
 import { addRestoreOptions } from '../recover/restore-options.ts';
 import { addRebuildOptions, addSshOptions, type RescueOptions, resolutions } from './options.ts';
@@ -53,7 +54,7 @@ export const declareRescue: Declare = (parent) => {
         `${DIAGNOSIS_MINUTES}m`,
       ),
     );
-  addRebuildOptions(addRestoreOptions(addReplaceOptions(addSshOptions(command))))
+  addRebuildOptions(addDifferenceOptions(addRestoreOptions(addReplaceOptions(addSshOptions(command)))))
     .examples(
       ['cpr rescue ubuntu@10.0.0.11', 'Repair the cluster that this master belongs to'],
       ['cpr rescue -i ~/.ssh/prod -J bastion core@master-0', 'Use a key and a jump host'],

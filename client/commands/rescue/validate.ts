@@ -4,8 +4,8 @@ import type { RescueRecord } from '../../../rescue/state.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
+import { choicesOf } from '../recover/difference-options.ts';
 import { replacementOf } from '../recover/replace-options.ts';
-import { restoreChoices } from '../recover/restore-options.ts';
 import { requireName } from '../setup/options.ts';
 import { rebuildRunbook, type RescueOptions } from './options.ts';
 
@@ -35,7 +35,7 @@ export function validateOptions(hosts: string[], options: RescueOptions): void {
       'If a master is listed by its address, name it by its node name instead.',
     );
   if (name !== undefined) requireName(name);
-  restoreChoices(options);
+  choicesOf(options);
   replacementOf(options);
   validateRebuild(hosts, options);
 }

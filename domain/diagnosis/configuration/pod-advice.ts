@@ -57,20 +57,30 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
       restartKubelet,
     ],
   }),
-  'flag-rejected': ({ file, flag }) => ({
-    problem: 'rejects one of its flags',
-    detail: `${flag}, which is set in ${file}`,
-    fix: 'Correct or remove the flag. If it names a file, check that file too.',
-  }),
+  'flag-rejected': ({ file, flag, path }) =>
+    path === undefined
+      ? {
+          problem: 'rejects one of its flags',
+          detail: `${flag}, which is set in ${file}`,
+          fix: 'Correct or remove the flag. If it names a file, check that file too.',
+        }
+      : {
+          problem: 'rejects one of its files',
+          detail: `${path}, which ${flag} in ${file} names`,
+          fix: 'Correct what the error reports in that file, or restore it from a backup.',
+          commands: [`sudoedit ${shellWord(path)}`, restartKubelet],
+        },
   'path-not-mounted': ({ file, flag, path }) => ({
     problem: 'lacks a volume for a file',
     detail: `${flag} names ${path}, but no volume in ${file} mounts that path into the container`,
     fix: 'Add a hostPath volume and a volumeMount for the file, or correct the flag.',
   }),
-  'path-missing': ({ file, flag, path }) => ({
+  'path-missing': ({ file, flag, path, hostPath }) => ({
     problem: 'needs a missing file',
-    detail: `${flag} in ${file} names ${path}, which does not exist on the node`,
-    fix: 'Restore the file, or correct the flag.',
+    detail: `${flag} in ${file} names ${path}, ${hostPath ? `but its volume leads to ${hostPath}, ` : ''}which does not exist on the node`,
+    fix: hostPath
+      ? 'Correct the volume or the flag, or restore the file.'
+      : 'Restore the file, or correct the flag.',
   }),
   'image-unavailable': ({ file, image }) => ({
     problem: 'cannot get its image',

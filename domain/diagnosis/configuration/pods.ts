@@ -117,8 +117,8 @@ const portInUse: Rule = ({ configuration: { listeners }, file, error }) => {
 const paths: Rule = ({ file, settings, error }) => {
   const named = pathNamedIn(error, settings);
   if (!named || !error.includes('no such file')) return undefined;
-  const { flag, path, exists, isMounted } = named;
-  if (exists === false) return { kind: 'path-missing', file, flag, path };
+  const { flag, path, hostPath, exists, isMounted } = named;
+  if (exists === false) return { kind: 'path-missing', file, flag, path, ...(hostPath && { hostPath }) };
   return isMounted ? undefined : { kind: 'path-not-mounted', file, flag, path };
 };
 
@@ -148,8 +148,11 @@ const flags: Rule = ({ file, settings, error }) => {
   const words = error.split(/[^\w-]+/);
   const isNamed = (flag: string) =>
     namesFlag(error, flag) || (flag.includes('-', 2) && words.includes(flag.slice(2)));
-  const flag = settings.flags.find(isNamed) ?? pathNamedIn(error, settings)?.flag;
-  return flag && !aboutEtcdData.test(error) ? { kind: 'flag-rejected', file, flag } : undefined;
+  if (aboutEtcdData.test(error)) return undefined;
+  const flag = settings.flags.find(isNamed);
+  if (flag) return { kind: 'flag-rejected', file, flag };
+  const named = pathNamedIn(error, settings);
+  return named && { kind: 'flag-rejected', file, flag: named.flag, path: named.hostPath ?? named.path };
 };
 
 /** These errors of etcd name a flag, but are about its data or its membership. */

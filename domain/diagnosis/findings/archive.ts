@@ -3,7 +3,6 @@ import type { Observation } from '../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
 import { shortListOf } from '../../text.ts';
 import { type FindingDefinition, isWithinMinutes } from '../definition.ts';
-import { apiOutages } from '../possible-causes.ts';
 import { describeSpan } from './certificates/renewal.ts';
 
 /** Findings from evidence that only an archive has. */
@@ -11,7 +10,6 @@ export const archiveFindings = {
   /** The controller manager would have marked these Nodes Unknown, so it is not working either. */
   NodeStatusStale: {
     headline: 'the status of the cluster is out of date',
-    causedBy: ['ControlPlaneCertificateInvalid', 'EtcdOutOfSpace', 'ClusterWasOff'],
     commands: ['oc get leases -n kube-node-lease', 'oc get csr'],
     find: ({ observation: { masters, at } }) => {
       const nodes = masters.flatMap(({ node }) => valueOf(node) ?? []);
@@ -40,15 +38,7 @@ export const archiveFindings = {
 
   GatherFailed: {
     headline: '`oc adm must-gather` failed',
-    causedBy: [
-      ...apiOutages,
-      'ControlPlaneCertificateInvalid',
-      'NodeStatusStale',
-      'ClusterWasOff',
-      'PodLogsUnavailable',
-      'SignerDown',
-      'SchedulerDown',
-    ],
+    symptomOf: 'API writes',
     find: ({ observation }) => {
       const errors = gatherErrors(observation);
       if (errors.length === 0) return undefined;

@@ -37,17 +37,20 @@ export const changeFindings = {
   /** An update restarts one master at a time, so it cannot explain two being down. */
   MasterUpdating: {
     headline: 'NODE is restarting for an update',
+    breaks: 'machine',
     find: (context) => (context.masters.filter(isDown).length > 1 ? [] : onEachMaster(restarting)(context)),
   },
 
   /** Separate from RevisionRollOut, because an API server restart does not explain an etcd outage. */
   EtcdRollOut: {
     headline: 'a new etcd revision is rolling out on NODE',
+    breaks: 'etcd member',
     find: rollOut(({ kind }) => kind === 'etcd'),
   },
 
   RevisionRollOut: {
     headline: 'a new static pod revision is rolling out on NODE',
+    breaks: 'API server',
     find: rollOut(({ kind }) => kind !== 'etcd'),
   },
 } satisfies Record<string, FindingDefinition>;

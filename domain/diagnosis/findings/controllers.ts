@@ -6,27 +6,14 @@ import { checkSigner } from '../../run/preflight/masters.ts';
 import { formatDuration } from '../../text.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
 import { commandsFor, ownErrorsOf } from '../own-errors.ts';
-import { etcdOutages, startFailures } from '../possible-causes.ts';
 import { failedContainerOf, faultOf, hasOwnCrash, programNames } from '../programs.ts';
-
-const leaseCauses = [
-  ...etcdOutages,
-  'EtcdOutOfSpace',
-  'EtcdDataInconsistent',
-  'ApiRequestsFailing',
-  'ApiEndpointDown',
-  'WritesRefused',
-  'AdmissionFailing',
-  'ControlPlaneCertificateInvalid',
-  'RenewedCertificatesNotLoaded',
-];
 
 /** Findings about the controller manager and the scheduler. */
 export const controllerFindings = {
   SignerDown: {
     headline: ['the controller manager is down', 'the controller manager may be down'],
-    causedBy: leaseCauses,
-    causedOnMastersBy: startFailures,
+    breaks: 'controller manager',
+    symptomOf: 'controller manager',
     find: ({ observation }) => {
       const { api, signer, origin, functions } = observation;
       // An unreachable API is a separate finding.
@@ -46,8 +33,8 @@ export const controllerFindings = {
 
   SchedulerDown: {
     headline: 'the scheduler is down',
-    causedBy: leaseCauses,
-    causedOnMastersBy: startFailures,
+    breaks: 'scheduler',
+    symptomOf: 'scheduler',
     find: ({ observation }) => (observation.api.known ? outageOf('kube-scheduler', observation) : undefined),
   },
 } satisfies Record<string, FindingDefinition>;

@@ -11,14 +11,13 @@ import {
   type Occurrence,
   updaterTimeoutMinutes,
 } from '../definition.ts';
-import { apiOutages, deeperFaults } from '../possible-causes.ts';
 import { slowDiskPattern } from './etcd/space.ts';
 
 /** Findings that quote OpenShift's cluster operators. */
 export const operatorFindings = {
   UpdateStuck: {
     headline: 'the OpenShift update is stuck',
-    causedBy: [...apiOutages, 'SignerDown', 'SchedulerDown', 'ConfigurationStuck'],
+    symptomOf: 'API writes',
     commands: ['oc adm upgrade', 'oc get clusteroperators'],
     find: (context) => {
       const { platform, at } = context.observation;
@@ -45,7 +44,7 @@ export const operatorFindings = {
   /** If another finding explains the degradation, this finding becomes its effect. */
   OperatorDegraded: {
     headline: 'OpenShift operators are degraded',
-    causedBy: [...deeperFaults, 'EtcdMemberWithoutNode', 'ConfigurationStuck', 'UpdateStuck'],
+    symptomOf: 'control plane',
     find: (context) => {
       const { masters, platform } = context.observation;
       const degraded = unhealthyOperators(context);

@@ -1,14 +1,13 @@
 import { existing, valueOf } from '../../cluster/reading.ts';
 import { shortListOf } from '../../text.ts';
 import { type FindingDefinition, isWithinMinutes } from '../definition.ts';
-import { apiOutages, nodeFaults } from '../possible-causes.ts';
 
 /** Faults outside the control plane, usually caused by a control plane fault. */
 export const platformFindings = {
   /** Usually because a worker node cannot be drained before its reboot. */
   ConfigurationStuck: {
     headline: 'a machine config rollout is stuck',
-    causedBy: [...apiOutages, ...nodeFaults],
+    symptomOf: 'master',
     find: ({ observation: { platform } }) =>
       (existing(platform.pools) ?? [])
         .filter(({ degraded }) => degraded !== undefined)
@@ -24,7 +23,7 @@ export const platformFindings = {
 
   WorkersNotReady: {
     headline: 'some worker nodes are not Ready',
-    causedBy: [...apiOutages, 'ClusterWasOff'],
+    symptomOf: 'API writes',
     find: ({ observation: { cluster, workers } }) => {
       const all = valueOf(workers) ?? [];
       const notReady = all.filter(({ ready }) => ready !== 'True');
@@ -48,7 +47,7 @@ export const platformFindings = {
 
   BareMetalHostHangs: {
     headline: 'a bare-metal host is stuck',
-    causedBy: [...apiOutages, ...nodeFaults],
+    symptomOf: 'master',
     find: ({ observation: { platform, at } }) => {
       const hosts = (existing(platform.hosts) ?? []).filter(
         ({ error, since }) => error !== '' || (since !== undefined && !isWithinMinutes(since, at, 30)),

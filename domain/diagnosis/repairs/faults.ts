@@ -17,11 +17,16 @@ const programsByFinding: Partial<Record<FindingCode, readonly Program[]>> = {
 };
 
 /** The programs that a finding shows to be failing on this master. */
-export function faultsIn(
-  { code, node, misconfiguration }: Finding,
-  master: MasterObservation,
-): ProgramFault[] {
+export function faultsIn(finding: Finding, master: MasterObservation): ProgramFault[] {
+  const { code, node, misconfiguration, differences, remedy } = finding;
   if ((node ?? master.name) !== master.name) return [];
+  if (differences) {
+    const readers = differences.blamed.flatMap(({ readBy }) => readBy);
+    // Every repair restarts the kubelet.
+    const programs = new Set<Program>(readers.length > 0 ? readers : ['kubelet']);
+    const reverts = 'runbook' in remedy && { reverts: differences.blamed.map(({ id }) => id) };
+    return [...programs].map((program) => Object.assign({ program }, reverts));
+  }
   if (misconfiguration) return programsOf(misconfiguration).map((program) => ({ program, misconfiguration }));
   return (programsByFinding[code] ?? [])
     .filter((program) => !isComponent(program) || hasOwnCrash(failedContainerOf(master, program)))

@@ -35,6 +35,7 @@ export function runbookFor(
   observation: Observation,
 ): ConfigurationRunbook | undefined {
   if (!master.kubelet.known || master.kubelet.value.etcdWouldStartEmpty) return undefined;
+  if (fault.reverts) return 'ConfigurationRollback';
   if (!valueOf(master.host)?.configuration) return undefined;
   if (!hasOwnFiles(observation)) return isStoppedUnit(fault) ? 'ConfigurationRepair' : undefined;
   const files = suspectFiles(master, fault);

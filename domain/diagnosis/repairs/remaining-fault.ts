@@ -28,11 +28,18 @@ export function findRemainingFault(
   if (own.length > 0) return own.every((cause) => wasHidden(cause, repaired)) ? own[0] : undefined;
   const seconds = Math.min(...programs.map((program) => secondsWorking(master, program, observation)));
   if (seconds >= SETTLED_SECONDS) return causes[0];
-  return seconds >= STARTED_SECONDS ? causes.find(({ misconfiguration }) => misconfiguration) : undefined;
+  return seconds >= STARTED_SECONDS ? causes.find(hasKnownReason) : undefined;
+}
+
+function hasKnownReason({ misconfiguration, differences }: Finding): boolean {
+  return misconfiguration !== undefined || differences?.isCertain === true;
 }
 
 /** A program reports only its first error, and none while it is stopped. */
 function wasHidden(cause: Finding, repaired: ProgramFault[]): boolean {
+  const reverted = repaired.flatMap(({ reverts = [] }) => reverts);
+  if (cause.differences)
+    return cause.differences.isCertain && !cause.differences.blamed.some(({ id }) => reverted.includes(id));
   const isRepaired = ({ misconfiguration }: ProgramFault) =>
     JSON.stringify(misconfiguration) === JSON.stringify(cause.misconfiguration);
   if (!cause.misconfiguration || repaired.some(isRepaired)) return false;

@@ -1,8 +1,9 @@
 import type { ProgramFault } from '../../cluster/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { components, isComponent, type Program } from '../../cluster/programs.ts';
+import { type Component, components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
+import { describeBlame } from '../../diagnosis/differences/describe.ts';
 import { headlineOf } from '../../diagnosis/finding.ts';
 import { failureOf, programNames, respondsLocally } from '../../diagnosis/programs.ts';
 import { causesIn } from '../../diagnosis/repairs/causes.ts';
@@ -29,7 +30,10 @@ export function faultsFor(runbook: ConfigurationRunbook): FaultsOn {
         .filter((fault) => runbookFor(master, fault, observation) === runbook)
         .map((fault) => {
           const failing = sentenceCase(`${programNames[fault.program]} on ${master.name} keeps failing.`);
-          return Object.assign(fault, { problem: fault.misconfiguration ? cause.sentence : failing });
+          const problem = fault.misconfiguration ? cause.sentence : failing;
+          return Object.assign(fault, {
+            problem: cause.differences ? describeBlame(master.name, cause.differences) : problem,
+          });
         }),
     );
 }
@@ -66,12 +70,21 @@ function othersServe(master: MasterObservation, { masters }: Observation): true 
   );
 }
 
+/** A tool may have rewritten the manifest without changing it. Without the API, only the comparison shows that. */
+function isKnownToWork({ differences }: MasterObservation, component: Component): boolean {
+  const { items, incomplete } = valueOf(differences) ?? {};
+  if (!items || incomplete !== undefined) return false;
+  return items.every(({ readBy, history }) => !readBy.includes(component) || history === 'deliberate');
+}
+
 export function commonPreflight(faultsOn: FaultsOn): Condition[] {
   return [
     {
       description: 'there is disk space for a backup',
       advice: 'Free some space, then try again. `sudo journalctl --vacuum-size=100M` is often enough.',
-      check: (target) => checkBackupSpace({ target })?.evidence[0]?.fact ?? true,
+      check: (target, observation) =>
+        faultsOn(target, observation).length === 0 ||
+        (checkBackupSpace({ target })?.evidence[0]?.fact ?? true),
     },
     {
       description: 'etcd would keep its other members',
@@ -116,7 +129,9 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
         'The kubelet would apply that change at once. Undo it, or restart the kubelet yourself if it is intended.',
       check(target, observation) {
         const repaired = faultsOn(target, observation).flatMap(repairedFor);
-        const kept = components.filter((name) => respondsLocally(target, name) && !repaired.includes(name));
+        const kept = components.filter(
+          (name) => respondsLocally(target, name) && !repaired.includes(name) && !isKnownToWork(target, name),
+        );
         return changedPodsOn(target).find(({ pod }) => kept.some((name) => pod.includes(name)))?.fact ?? true;
       },
     },

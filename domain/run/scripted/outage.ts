@@ -1,6 +1,7 @@
-import { sentenceCase } from '../../text.ts';
+import { listOf, sentenceCase } from '../../text.ts';
 import type { ActivityResult, RunRef } from '../activities.ts';
 import { type StepContext, upTo } from '../context.ts';
+import { unknownChoices, withChoices } from '../difference-choices.ts';
 import { createRefusers, type Refusal } from '../refusals.ts';
 import type { DecisionInput, Runbook } from '../runbook.ts';
 import type { ExecutableStep } from '../step.ts';
@@ -40,9 +41,10 @@ type PlannedStep = ExecutableStep<ScriptedPlan, OutageContext>;
 
 const refusals = {
   ...scriptedRefusals,
+  UnknownDifference: { handOver: 'Run `cpr diagnose -o wide` for the differences and their IDs.' },
   RepairDidNotHelp: {
     handOver:
-      'Run `cpr diagnose` for the current error. If a configuration manager controls the files, correct them there.',
+      'Run `cpr diagnose -o wide` for the current error and the other differences, and choose among them with --keep or --revert. If a configuration manager controls the files, correct them there.',
   },
 } satisfies Record<string, Refusal>;
 
@@ -109,6 +111,18 @@ function runScript({ plan, activities }: OutageContext, name: string, mode: 'run
   return activities.runRepairScript(input, upTo(minutesFor(action.timeoutSeconds)));
 }
 
+function decideWithChoices(definition: ScriptedDefinition, input: DecisionInput) {
+  const { observation, request } = input;
+  const unknown = unknownChoices(observation, request.differences);
+  if (unknown.length > 0)
+    return refuse(
+      'UnknownDifference',
+      `no failing master has a difference with the ID ${listOf(unknown)}`,
+      [],
+    );
+  return decideScripted(definition, { ...input, observation: withChoices(observation, request.differences) });
+}
+
 /** A scripted runbook with `repairsOutage`. Every worker has its definition, and its scripts are archived. */
 export function outageRunbook(definition: ScriptedDefinition): OutageRunbook {
   const { name } = definition;
@@ -123,7 +137,7 @@ export function outageRunbook(definition: ScriptedDefinition): OutageRunbook {
     yieldsToUpgrade: () => false,
     ignoresManifests: true,
     decide(input) {
-      if (!input.policy.usesPods) return decideScripted(definition, input);
+      if (!input.policy.usesPods) return decideWithChoices(definition, input);
       const because = `${input.request.cluster} is reached through pods, which need the kubelet that ${name} restarts`;
       return refuse('RunbookNotApplicable', because, []);
     },

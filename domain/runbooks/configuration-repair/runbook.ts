@@ -10,6 +10,7 @@ import { type Condition, scriptStep } from '../../run/scripted/definition.ts';
 import { listOf, sentenceCase } from '../../text.ts';
 import { faultsOn } from './corrections/correction.ts';
 import { corrections, correctionsOn } from './corrections/index.ts';
+import { freeSpace, isFreeingSpace, summaryOfDeletion } from './free-space.ts';
 
 const filesAreEditable: Condition = {
   description: 'the files can be changed',
@@ -27,10 +28,14 @@ export const configurationRepair = defineRunbook({
   title: 'Correct a setting that keeps a master from starting',
   platforms: ['kubeadm', 'openshift'],
   repairsOutage: true,
-  select: (master, observation) => faultsOn(master, observation).length > 0,
+  select: (master, observation) =>
+    observation.masters.some(isFreeingSpace)
+      ? isFreeingSpace(master)
+      : faultsOn(master, observation).length > 0,
   preflight: [filesAreEditable, ...commonPreflight(faultsOn)],
   summary({ nodes, observation }) {
     const masters = observation.masters.filter(({ name }) => nodes.includes(name));
+    if (masters.some(isFreeingSpace)) return summaryOfDeletion(masters);
     const planned = masters.flatMap((master) => correctionsOn(master, observation));
     const distinct = (part: 'action' | 'impact') => [...new Set(planned.map((one) => one[part]))];
     return {
@@ -40,6 +45,7 @@ export const configurationRepair = defineRunbook({
     };
   },
   steps: [
+    freeSpace,
     ...corrections.map(({ plan, undo, ...step }) =>
       scriptStep({
         ...step,
@@ -50,6 +56,6 @@ export const configurationRepair = defineRunbook({
       }),
     ),
     verifyControlPlane(faultsOn),
-    checkChanges,
+    { ...checkChanges, when: (master) => !isFreeingSpace(master) },
   ],
 });

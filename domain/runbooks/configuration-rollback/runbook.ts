@@ -15,6 +15,7 @@ import {
 } from '../../run/scripted/configuration.ts';
 import { scriptStep } from '../../run/scripted/definition.ts';
 import { listOf } from '../../text.ts';
+import { blameOf, revertArguments, revertChanges, summaryOfReverts } from './differences.ts';
 
 const faultsOn = faultsFor('ConfigurationRollback');
 
@@ -31,10 +32,14 @@ export const configurationRollback = defineRunbook({
       'kubelet',
       ...masters.flatMap((one) => restartedOn(one, observation)),
     ]);
+    const problem = describeProblem(faultsOn, nodes, observation);
+    const restarts = `Restarts ${listOf([...programs].map((program) => programNames[program]))}.`;
+    const blames = masters.flatMap((master) => blameOf(master, observation) ?? []);
+    if (blames.length > 0) return { problem, ...summaryOfReverts(blames, nodes, restarts) };
     return {
-      problem: describeProblem(faultsOn, nodes, observation),
+      problem,
       plan: `Restore the last known good version of the changed files on ${listOf(nodes)}. If that does not help, revert to the current files.`,
-      impact: `Restarts ${listOf([...programs].map((program) => programNames[program]))}. Every edit to these files is undone, including intended ones.`,
+      impact: `${restarts} Every edit to these files is undone, including intended ones.`,
     };
   },
   steps: [
@@ -42,6 +47,7 @@ export const configurationRollback = defineRunbook({
       id: 'restore',
       title: 'Restore the files and restart what reads them',
       script: 'restore-files.sh',
+      when: (master, observation) => !blameOf(master, observation),
       args: (master, observation) => [
         restartedOn(master, observation).join(' '),
         ...filesOn(master, observation).flatMap(({ path, sha256, baseline }) => [
@@ -53,6 +59,18 @@ export const configurationRollback = defineRunbook({
       ],
       changes: (master, observation) => filesOn(master, observation).map(changeOf),
       rollback: { script: 'restore-files.sh', description: 'restore the replaced files' },
+    }),
+    scriptStep({
+      id: 'revert',
+      title: 'Revert the differences and restart what reads them',
+      script: 'revert-differences.sh',
+      when: (master, observation) => blameOf(master, observation) !== undefined,
+      args: (master, observation) => [
+        restartedOn(master, observation).join(' '),
+        ...revertArguments(blameOf(master, observation)!),
+      ],
+      changes: (master, observation) => revertChanges(blameOf(master, observation)!),
+      rollback: { script: 'revert-differences.sh', description: 'restore the replaced files' },
     }),
     { ...verifyControlPlane(faultsOn), rollBackOnFailure: true },
     checkChanges,

@@ -43,8 +43,7 @@ export const quorumRefusals = {
   NothingNeedsLosing: {
     handOver:
       'Get these members connected: check port 2380 between their masters, and check etcd with `crictl logs`. If a member can never start, exclude it with `--set-back <master>`.',
-    onSingleMaster:
-      'Do not restore. Find out why etcd is not running: run `cpr diagnose`, or `crictl logs` on the master.',
+    onSingleMaster: 'Do not restore. Find out why etcd is not running with `crictl logs` on the master.',
   },
   DataMayBeSetBack: {
     handOver:

@@ -38,6 +38,8 @@ export const etcdQuorumRestore = defineRunbook({
 
 /** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */
 function mayHaveLostQuorum(findings: Finding[]): boolean {
+  // Only the runbook's own inspection finds damaged data that etcd's log does not show.
+  if (findings.some((one) => isCause(one) && one.code === 'EtcdQuorumLost' && !one.fix)) return true;
   const without = findings
     .filter(isCause)
     .filter(({ code }) => code === 'NodeUnreachable' || code === 'EtcdMemberUnhealthy');

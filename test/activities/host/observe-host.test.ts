@@ -248,6 +248,16 @@ describe('the results of probes', () => {
       assert.equal(parseProbes(values).admission[0]?.outcome, outcome);
     });
 
+  it('count only an answered access review as a denial', () => {
+    const values = {
+      ...healthy,
+      'access.scheduler.body': JSON.stringify({ status: { allowed: false } }, null, 2),
+      'access.controllers.body': JSON.stringify({ code: 403, message: 'forbidden' }),
+      'access.administrators.body': JSON.stringify({ status: { allowed: true } }),
+    };
+    assert.deepEqual(parseProbes(values).unauthorized, ['scheduler']);
+  });
+
   for (const [retry, kind] of [
     ['curl: (28) Connection timed out after 1500 milliseconds\n000 0.000000', 'unreachable'],
     ['curl: (28) SSL connection timeout\n000 0.000210', 'stalled'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { chmodSync, statSync, symlinkSync } from 'node:fs';
+import { chmodSync, statSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
@@ -107,6 +107,54 @@ describe('restoring files', { concurrency: 4 }, () => {
     node.write(etcdManifest, etcdPod('--force-new-cluster'));
     await assert.rejects(run('start-units.sh', 'run', 'kubelet', 'start'), /force-new-cluster/);
   });
+});
+
+describe('reverting differences', { concurrency: 4 }, () => {
+  it('asks for the new content once, keeps it for a retry, and rolls back', async (t) => {
+    const { node } = nodeWith(t, 'bad');
+    const revert = (mode: string, more = {}) =>
+      node.transport.run({
+        node: 'master-1',
+        script: 'revert-differences.sh',
+        runId: 'r1',
+        args: ['master-1', mode, 'kubelet', file, sha('bad'), '0000000a', '/new', 'missing', '0000000b'],
+        ...more,
+      });
+    const state = () => [node.read(file), node.has('/new')];
+    assert.equal((await revert('run'))['needsInput'], 'yes');
+    const input = `config \nwrite ${btoa('better')}\ncopy /copy ${sha('good')}\n`;
+    await assert.rejects(
+      revert('run', { input: input.replace(sha('good'), sha('older')) }),
+      /\/copy has changed/,
+    );
+    assert.deepEqual(state(), ['bad', false]);
+    await revert('run', { input });
+    assert.equal((await revert('run'))['needsInput'], undefined);
+    assert.deepEqual(state(), ['better', true]);
+    assert.equal(node.calls().filter((call) => call === 'systemctl restart kubelet').length, 1);
+    for (const _ of [1, 2]) await revert('rollback');
+    assert.deepEqual(state(), ['bad', false]);
+  });
+});
+
+it('freeing space deletes only rotated files, and nothing if the list has another one', async (t) => {
+  const { node, run } = nodeWith(t, '');
+  const rotated = ['/var/log/audit/audit-2026-01-01T00-00-10.000.log', '/var/log/syslog.2.gz'];
+  const needed = [
+    '/var/log/audit/audit.log',
+    '/var/log/journal/a/system.journal',
+    '/var/lib/etcd/db.2026-01-01',
+  ];
+  for (const path of [...rotated, ...needed]) {
+    node.write(path, 'x'.repeat(2 ** 20));
+    utimesSync(join(node.root, path), 1, 1);
+  }
+  const free = (...paths: string[]) => run('free-space.sh', 'run', 'keep', ...paths);
+  const left = () => [...rotated, ...needed].filter((path) => node.has(path));
+  for (const path of needed) await assert.rejects(free(...rotated, path), /in use again/);
+  assert.deepEqual(left(), [...rotated, ...needed]);
+  for (const _ of [1, 2]) await free(...rotated);
+  assert.deepEqual(left(), needed);
 });
 
 describe('correcting a setting', { concurrency: 4 }, () => {

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import { adviceFor } from '../../../client/commands/rescue/advice.ts';
 import { chooseRepair } from '../../../client/commands/rescue/next-repair.ts';
+import { requestKey } from '../../../client/commands/rescue/repair.ts';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { fakeConsole } from '../support/console.ts';
 
@@ -46,6 +47,17 @@ describe('cpr rescue', () => {
       rescue.attempted.add(repair!.fault!);
       assert.equal(chooseRepair(rescue, diagnosis), undefined);
     }
+  });
+
+  it('does not reuse the plan of a dry run for other differences', () => {
+    const rescue = { options: {}, runs: [], attempted: new Set<string>(), cluster: { masters: {} } };
+    const keyFor = (id: string) => {
+      const diagnosis = diagnosisWith('ConfigurationDiffers', 'ConfigurationRollback', 'master-0');
+      Object.assign(diagnosis.findings[0]!, { differences: { blamed: [{ id }] } });
+      return requestKey(rescue as never, chooseRepair(rescue, diagnosis)!);
+    };
+    assert.equal(keyFor('0000000a'), keyFor('0000000a'));
+    assert.notEqual(keyFor('0000000a'), keyFor('0000000b'));
   });
 
   it('suggests only commands that work without an inventory', () => {

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { known } from '../../../domain/cluster/reading.ts';
 import { causesFirst } from '../../../domain/diagnosis/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { type Finding, type FindingCode, findingCodes, findings } from '../../../domain/diagnosis/finding.ts';
+import { type Finding, type FindingCode, findingCodes } from '../../../domain/diagnosis/finding.ts';
+import { possibleCausesOf } from '../../../domain/diagnosis/possible-causes.ts';
 import { rollOutRevision } from '../../support/faults/platform.ts';
 import {
   healthyObservation,
@@ -13,18 +14,13 @@ import {
   secondsAfter,
 } from '../../support/observations.ts';
 
-function causesOf(code: string): readonly string[] {
-  return findings[code as FindingCode].causedBy ?? [];
-}
-
-test('every listed cause is a finding, and there are no cycles', () => {
+test('no finding is among its own possible causes', () => {
   for (const code of findingCodes) {
     const before = new Set<string>();
-    for (const queue = [...causesOf(code)]; queue.length > 0;) {
+    for (const queue = [...possibleCausesOf(code)]; queue.length > 0;) {
       const cause = queue.shift()!;
-      assert.ok(cause in findings, `${code} names ${cause}`);
       assert.notEqual(cause, code, `${code} causes itself`);
-      if (!before.has(cause)) queue.push(...causesOf(cause));
+      if (!before.has(cause)) queue.push(...possibleCausesOf(cause));
       before.add(cause);
     }
   }

@@ -109,7 +109,7 @@ for (const [name, expected, change, text] of faults) {
 
 /** Covered in etcd.test.ts, outages.test.ts, backups.test.ts and test/must-gather/incidents.test.ts. */
 const coveredElsewhere =
-  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MasterReset|HostKeyRejected|NodeNameChanged|EtcdPeerUrlStale|StaticPodMisconfigured|MachineAddressStale|NodeStatusStale|GatherFailed|AlertsFiring|UpdateStuck|Backup)/;
+  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MasterReset|HostKeyRejected|NodeNameChanged|EtcdPeerUrlStale|StaticPodMisconfigured|ConfigurationDiffers|MachineAddressStale|NodeStatusStale|GatherFailed|AlertsFiring|UpdateStuck|Backup)/;
 
 test('every finding is covered by a case above', () => {
   const reached = new Set(faults.flatMap(([, codes]) => codes.map((code) => code.split(' ')[0])));

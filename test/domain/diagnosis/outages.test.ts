@@ -82,7 +82,7 @@ const cases: [when: string, masters: Change[], causes: string, runbook?: string]
   ['the disk of the only master is full', [diskFull], 'DiskFull on master-0'],
   ['a sandbox exceeds the memory limit', [tinyLimit], 'StaticPodMisconfigured on master-0'],
   ['etcd has not been started yet', [rebooted], 'EtcdQuorumLost'],
-  ['etcd crashes for an unknown reason', [panicking], 'EtcdQuorumLost', 'EtcdQuorumRestore'],
+  ['etcd crashes for an unknown reason', [panicking], 'EtcdQuorumLost'],
   [
     'one kubelet is disabled',
     [stopped, healthy, healthy],

@@ -57,6 +57,7 @@ function planOf(...changes: Change[]) {
 }
 
 const elsewhere: Change = (seen) => (candidateIn(seen).entry.address = '10.78.0.24');
+const hasManifest: Change = ({ masters }) => (valueOf(masters[1]!.host)!.manifest.state = 'present');
 const isOff: Change = ({ masters }) =>
   (masters[1]!.host = unknown('No route to host', 'ssh', 'NodeUnreachable'));
 const thirdIsDown: Change = ({ masters }) => (masters[2]!.view.read = unknown('timed out', 'etcd'));
@@ -86,7 +87,7 @@ const refusals: [string, RegExp, ...Change[]][] = [
   ['MachineNotPrepared', /another master has its address/, machine({ sourceAddress: '10.78.0.11' })],
   ['MachineNotPrepared', /firewall/, (seen) => (candidateIn(seen).inbound = { 'new:2380': 'unreachable' })],
   ['MachineNotPrepared', /another node is named/, (seen) => (candidateIn(seen).isNameTaken = true)],
-  ['MasterStillRunning', /has not been reset/, elsewhere],
+  ['MasterStillRunning', /has not been reset/, elsewhere, hasManifest],
   [
     'MasterStillRunning',
     /responds/,

@@ -83,6 +83,17 @@ export const componentFaults: Fault[] = [
     /webhook of widgets\.example\.net/,
   ],
   [
+    "the scheduler's binding is gone, and its Lease is still fresh",
+    ['DefaultPermissionsMissing'],
+    (observation) => Object.assign(hostOf(observation, 'master-1'), { unauthorized: ['scheduler'] }),
+    /scheduler may not bind pods/,
+  ],
+  [
+    "the cluster never had a binding for kubeadm's administrators",
+    [],
+    (observation) => Object.assign(hostOf(observation, 'master-1'), { unauthorized: ['administrators'] }),
+  ],
+  [
     'a quota denies pods in kube-system',
     ['PodsDenied'],
     (observation) =>

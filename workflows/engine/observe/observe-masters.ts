@@ -29,7 +29,14 @@ export function observeMasters<Detail extends keyof Activities>(
     const [{ policy, scripts }, observation, details] = await Promise.all([
       readPolicyOf(cluster),
       observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [
-        { cluster, ...(runbook.definition?.repairsOutage && { withHosts: true }) },
+        {
+          cluster,
+          ...(runbook.definition?.repairsOutage && {
+            withHosts: true,
+            withFunctions: true,
+            withDifferences: true,
+          }),
+        },
       ]),
       inspect(request),
     ]);

@@ -1,4 +1,4 @@
-# For observe-host.sh: probes the local components, the connections to the other masters, and admission.
+# For observe-host.sh: probes the local components, the connections to the other masters, admission and authorization.
 # uses: http kubelet-api
 
 # curl's configuration for each credential.
@@ -63,6 +63,8 @@ probes::run_all() {
     fi
     if [ -n "$NODE_UID" ]; then
         probes::find_image
+        probes::queue_write
+        probes::queue_access_reviews
     fi
     if [ -n "$PROBE_IMAGE" ]; then
         probes::queue_admission
@@ -81,7 +83,27 @@ probes::run_all() {
         probes::report_response admission.0 default
         probes::report_response admission.1 kube-system
     fi
+    if [ -n "$NODE_UID" ]; then
+        for name in write access.{scheduler,controllers,administrators}; do
+            probes::report_response "$name" "$name"
+        done
+    fi
     probes::report_peers
+    if [ ${#PROBED_PEERS[@]} = 0 ]; then
+        probes::report_firewall
+    fi
+}
+
+# Without another master to connect from, only the rules show that a port is closed.
+probes::report_firewall() {
+    local program=iptables rules
+    if [[ ${ETCD_FLAGS["initial-advertise-peer-urls"]:-} == *\[* ]]; then
+        program=ip6tables
+    fi
+    # A part of the rules would prove nothing.
+    if rules=$(exec timeout $((2 * TIMEOUT_FACTOR)) "$program" -w -S 2>/dev/null) && [ ${#rules} -lt 200000 ]; then
+        cpr::report firewall "$rules"
+    fi
 }
 
 # Sets NODE_UID, and reports the conditions that are true.
@@ -128,6 +150,31 @@ probes::queue_admission() {
             'header = "Content-Type: application/json"' "data-binary = \"@$WORK_DIR/pod.json\""
         SECOND_BATCH+=("$namespace")
     done
+}
+
+# Queues the creation of the node's Lease, which already exists.
+# Unlike a dry run, that request is only rejected by etcd's own transaction, so it tests a write and changes nothing.
+probes::queue_write() {
+    printf '{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"%s"}}' "$NODE" >"$WORK_DIR/lease.json"
+    http::queue write "$LOCAL_API_URL/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases" \
+        "${CURL_AS_KUBELET[@]}" 'header = "Content-Type: application/json"' "data-binary = \"@$WORK_DIR/lease.json\""
+    SECOND_BATCH+=(write)
+}
+
+# Asks whether the scheduler may bind pods, the controller manager may start controllers, and admin.conf may read Nodes.
+# A program keeps its Lease and passes its health check without these permissions.
+probes::queue_access_reviews() {
+    probes::queue_review scheduler '"user":"system:kube-scheduler"' create pods binding
+    probes::queue_review controllers '"user":"system:kube-controller-manager"' create serviceaccounts token
+    probes::queue_review administrators '"groups":["kubeadm:cluster-admins"]' get nodes ''
+}
+
+# Arguments: NAME SUBJECT VERB RESOURCE SUBRESOURCE
+probes::queue_review() {
+    printf '{"spec":{%s,"resourceAttributes":{"verb":"%s","resource":"%s","subresource":"%s"}}}' "${@:2}" >"$WORK_DIR/$1.json"
+    http::queue "access.$1" "$LOCAL_API_URL/apis/authorization.k8s.io/v1/subjectaccessreviews" \
+        "${CURL_AS_KUBELET[@]}" 'header = "Content-Type: application/json"' "data-binary = \"@$WORK_DIR/$1.json\""
+    SECOND_BATCH+=("access.$1")
 }
 
 # Queues a request to each control plane port of the other masters.

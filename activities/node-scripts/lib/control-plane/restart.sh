@@ -9,6 +9,18 @@ restart::require_safe_etcd() {
     fi
 }
 
+# Refuses unless etcd would find its data with the restored manifest. The current one may be missing or invalid.
+# Arguments: MANIFEST
+restart::require_etcd_data() {
+    local directory
+    while read -r directory; do
+        if compgen -G "$ROOT$directory/member/wal/*.wal" >/dev/null || compgen -G "$ROOT$directory/*.wal" >/dev/null; then
+            return 0
+        fi
+    done < <(grep -oE '(path"?: *"?|-dir=)/[^", }]+' "$1" | sed 's|^[^/]*||')
+    cpr::refuse "no volume of etcd's restored manifest has data, so the kubelet would start a new, empty etcd cluster"
+}
+
 # Restarts a unit with its current files.
 # Arguments: UNIT
 restart::unit() {

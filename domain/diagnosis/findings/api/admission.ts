@@ -5,7 +5,6 @@ import { platformOf } from '../../../platform/index.ts';
 import { shortListOf } from '../../../text.ts';
 import { type FindingDefinition, isUpdating, isWithinMinutes, type Occurrence } from '../../definition.ts';
 import { eventsIn, loggedBy, loggedFact, loggedRecently } from '../../own-errors.ts';
-import { etcdOutages } from '../../possible-causes.ts';
 import { persistentErrorsOf } from '../../programs.ts';
 import { gatherErrors } from '../archive.ts';
 
@@ -13,7 +12,8 @@ import { gatherErrors } from '../archive.ts';
 export const admissionFindings = {
   AdmissionFailing: {
     headline: ['admission rejects requests', 'admission rejects some requests'],
-    causedBy: [...etcdOutages, 'EtcdOutOfSpace'],
+    breaks: 'API writes',
+    symptomOf: 'etcd',
     commands: ['kubectl get validatingwebhookconfigurations', 'kubectl get mutatingwebhookconfigurations'],
     find: ({ observation }) => {
       const leases = observation.masters.flatMap(leaseRejections);
@@ -40,7 +40,7 @@ export const admissionFindings = {
 
   ConversionWebhookFailing: {
     headline: 'the conversion webhook of a CRD is failing',
-    causedBy: [...etcdOutages, 'NodesLostTogether'],
+    symptomOf: 'etcd',
     commands: ['kubectl describe crd <name>'],
     find: ({ observation: { masters } }) => {
       const errors = masters.flatMap((master) =>
@@ -58,7 +58,7 @@ export const admissionFindings = {
 
   AggregatedApiUnavailable: {
     headline: 'an aggregated API is unavailable',
-    causedBy: [...etcdOutages, 'NodesLostTogether'],
+    symptomOf: 'etcd',
     find: (context) => {
       const { functions, at } = context.observation;
       const [first, ...more] = valueOf(functions?.unavailableApis) ?? [];

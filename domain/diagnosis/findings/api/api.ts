@@ -11,14 +11,6 @@ import {
 } from '../../definition.ts';
 import { apiServerFacts, unhealthy } from '../../health.ts';
 import { commandsFor, loggedRecently, ownErrorsOf } from '../../own-errors.ts';
-import {
-  etcdMemberFaults,
-  etcdOutages,
-  hostFaults,
-  kubeletOutages,
-  restarts,
-  runtimeOutages,
-} from '../../possible-causes.ts';
 import { failedContainerOf, isCrashLooping, mainContainerOf, secondsSince } from '../../programs.ts';
 import { isKubeletCrashLooping } from '../node/host.ts';
 
@@ -26,20 +18,8 @@ import { isKubeletCrashLooping } from '../node/host.ts';
 export const apiFindings = {
   ApiServerUnhealthy: {
     headline: ['the API server on NODE is not ready', 'the API server on NODE is not responding yet'],
-    causedBy: [
-      ...etcdOutages,
-      ...restarts,
-      ...etcdMemberFaults,
-      'EtcdMemberUnhealthy',
-      'EtcdSplit',
-      'ConnectionFailing',
-      ...kubeletOutages,
-      ...runtimeOutages,
-      ...hostFaults,
-      'ControlPlaneCertificateInvalid',
-      'StaticPodMisconfigured',
-      'NodeNotReady',
-    ],
+    breaks: 'API server',
+    symptomOf: 'API server',
     program: 'kube-apiserver',
     find: unhealthy('apiServer', 'the API server', (master, context) =>
       isRestarting(master, context) ? startupSeverity(context) : 'critical',
@@ -49,22 +29,16 @@ export const apiFindings = {
   /** `/readyz` is exempt from authentication and from API Priority and Fairness. */
   ApiRequestsFailing: {
     headline: 'the API server on NODE is ready, but fails requests',
-    causedBy: [...etcdOutages, ...restarts, 'ClockSkew', 'ControlPlaneCertificateInvalid'],
-    causedOnMastersBy: ['EtcdSplit'],
+    breaks: 'API writes',
+    symptomOf: 'etcd',
     program: 'kube-apiserver',
     find: (context) => [...failedLocalReads(context), ...rejectedReads(context)],
   },
 
   ApiUnreachable: {
     headline: 'the control plane is unreachable',
-    causedBy: [...etcdOutages, 'ClusterUnreachable'],
-    causedOnMastersBy: [
-      'ApiServerUnhealthy',
-      'EtcdSplit',
-      'ContainerRuntimeFailing',
-      'KubeletCrashLooping',
-      'KubeletStopped',
-    ],
+    breaks: 'API',
+    symptomOf: 'API',
     find: ({ observation: { api, at, cluster, masters, ownToken } }) => {
       // An API that responds but rejects the expired token is reported as OwnTokenEnding.
       const isRefused =
@@ -92,7 +66,8 @@ export const apiFindings = {
 
   NodesLostTogether: {
     headline: 'all masters stopped reporting at the same time',
-    causedBy: [...etcdOutages, 'EtcdOutOfSpace', 'WritesRefused', 'ApiEndpointDown', 'AdmissionFailing'],
+    breaks: 'API writes',
+    symptomOf: 'API writes',
     find: ({ masters, observation }) => {
       const times = masters.map((observed) => {
         const { master, kubelet } = observed;

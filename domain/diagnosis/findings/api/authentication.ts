@@ -16,7 +16,7 @@ import { impactSummary } from '../../impact.ts';
 export const authenticationFindings = {
   KubeletClientCredentialLost: {
     headline: "NODE's kubelet cannot authenticate",
-    causedBy: ['ControlPlaneCertificatesExpired', 'ClusterWasOff'],
+    breaks: 'Node',
     find: onEachMaster((observed, context) => {
       if (!isCredentialLost(observed, context)) return undefined;
       const found = authenticationFault(observed, context);
@@ -27,7 +27,7 @@ export const authenticationFindings = {
 
   KubeletAuthenticationFault: {
     headline: ["NODE's kubelet cannot authenticate", "NODE's kubelet may not survive its next restart"],
-    causedBy: ['ControlPlaneCertificatesExpired', 'ClusterWasOff'],
+    breaks: 'Node',
     find: onEachMaster((observed, context) => {
       const { master, kubelet } = observed;
       if (isCredentialLost(observed, context) || isClusterAdmin(observed)) return undefined;
@@ -47,6 +47,7 @@ export const authenticationFindings = {
       "NODE's kubelet cannot authenticate as its node",
       'a cluster-admin credential is stored on NODE',
     ],
+    breaks: 'Node',
     find: onEachMaster((observed, context) => {
       const { name, kubelet } = observed.master;
       const files = evidenceFrom(kubelet.source, valueOf(kubelet)?.adminCredentials ?? []);

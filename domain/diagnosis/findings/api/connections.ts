@@ -1,5 +1,5 @@
 import { isAboutConnection } from '../../../cluster/error-classes.ts';
-import { type Connection, controlPlanePorts, type PortRole } from '../../../cluster/host.ts';
+import type { Connection } from '../../../cluster/host.ts';
 import { isReached } from '../../../cluster/kubelet/classification/classify.ts';
 import { isLeaseFresh } from '../../../cluster/kubelet/identity.ts';
 import { observedOnApiClock } from '../../../cluster/kubelet/kubelet-csrs.ts';
@@ -18,45 +18,22 @@ import {
 } from '../../definition.ts';
 import { apiServerFacts } from '../../health.ts';
 import { impactSummary } from '../../impact.ts';
-import {
-  apiOutages,
-  etcdMemberFaults,
-  kubeletOutages,
-  restarts,
-  runtimeOutages,
-} from '../../possible-causes.ts';
 import { mainContainerOf, secondsSince } from '../../programs.ts';
 import { gatherErrors } from '../archive.ts';
+import { closedByFirewall, roleOf } from './firewall.ts';
 
 /** Findings about the connections between control plane components. */
 export const connectionFindings = {
   ConnectionFailing: {
     headline: 'connections between NODE and other masters fail',
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'MastersMoved',
-      ...restarts,
-      ...etcdMemberFaults,
-      'KubeletHung',
-    ],
+    breaks: 'network',
     commands: ['sudo iptables -S', 'ip route'],
-    find: (context) => [...betweenMasters(context), ...toApiEndpoint(context)],
+    find: (context) => [...closedByFirewall(context), ...betweenMasters(context), ...toApiEndpoint(context)],
   },
 
   PodLogsUnavailable: {
     headline: "the API server cannot get logs from NODE's kubelet",
-    causedBy: [
-      ...apiOutages,
-      ...restarts,
-      ...kubeletOutages,
-      ...runtimeOutages,
-      'NodeUnreachable',
-      'EtcdSplit',
-      'ConnectionFailing',
-      'ControlPlaneCertificateInvalid',
-      'CertificateRequestsWaiting',
-      'KubeletCertificateEnding',
-    ],
+    symptomOf: 'master',
     program: 'kubelet',
     find: ({ masters, observation }) => {
       // A kubelet with a fault of its own has its own finding.
@@ -92,7 +69,6 @@ export const reachabilityFindings = {
   /** The worker cannot determine whether anything is wrong inside the cluster. */
   ClusterUnreachable: {
     headline: 'the entire cluster is unreachable',
-    causedOnMastersBy: ['HostKeyRejected'],
     find: ({ observation: { api, cluster, masters, origin } }) => {
       if (api.known || origin === 'must-gather' || masters.length === 0 || masters.some(isReached))
         return undefined;
@@ -111,14 +87,7 @@ export const reachabilityFindings = {
 
   NodeUnreachable: {
     headline: ['NODE is down or unreachable', 'NODE cannot be inspected over SSH'],
-    causedBy: [
-      'ClusterUnreachable',
-      'MastersMoved',
-      'EtcdMemberAddressChanged',
-      'MasterUpdating',
-      'HostKeyRejected',
-      'ContainerRuntimeFailing',
-    ],
+    breaks: 'machine',
     find: onEachMaster(({ master, kubelet: { sentence, evidence } }, { observation }) => {
       // A must-gather never includes a node inspection.
       if (master.kubelet.known || observation.origin === 'must-gather') return undefined;
@@ -153,7 +122,7 @@ export const reachabilityFindings = {
 
   ApiEndpointDown: {
     headline: 'the API endpoint is down, but the masters respond',
-    causedBy: ['ControlPlaneCertificatesExpired'],
+    breaks: 'API writes',
     find: ({ observation: { api, cluster, masters } }) => {
       if (!api.known || api.value.through === undefined) return undefined;
       const { server, through } = api.value;
@@ -234,10 +203,6 @@ function isServing(target: MasterObservation, { port, failure }: FailedConnectio
   // If the server is not running, another process has taken its port.
   if (!(secondsSince(startedAt, target) >= 20)) return false;
   return respondsLocally === true || failure.kind !== 'stalled';
-}
-
-function roleOf(port: number, { host }: MasterObservation): PortRole | undefined {
-  return (valueOf(host)?.ports ?? controlPlanePorts)[port];
 }
 
 function serverOn(master: MasterObservation, port: number) {

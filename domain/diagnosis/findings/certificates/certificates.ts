@@ -17,7 +17,7 @@ export const certificateFindings = {
   /** A running kubelet rotates its certificate early, so several long-expired certificates imply a shutdown. */
   ClusterWasOff: {
     headline: 'certificates expired while the cluster was shut down',
-    causedBy: ['ControlPlaneCertificatesExpired'],
+    breaks: 'Node',
     find: (context) => {
       const {
         masters,
@@ -46,7 +46,6 @@ export const certificateFindings = {
 
   CertificateRequestsWaiting: {
     headline: 'kubelet CSRs are waiting for approval',
-    causedBy: ['EtcdOutOfSpace', 'WritesRefused', 'ClusterWasOff'],
     find: (context) => {
       const waiting = newestPendingCsrs(context);
       const serving = waiting.filter(({ kind }) => kind === 'serving').map(nodeOf);
@@ -86,12 +85,6 @@ export const certificateFindings = {
 
   KubeletCertificateEnding: {
     headline: "a certificate of NODE's kubelet is not being renewed",
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'ClusterWasOff',
-      'CertificateRequestsWaiting',
-      'SignerDown',
-    ],
     find: onEachMaster((observed) => {
       const kubelet = valueOf(observed.master.kubelet);
       const expiring = kubelet ? overdue(kubelet) : [];

@@ -20,7 +20,7 @@ import { notLoadedOn, oldCredentialErrors } from './not-loaded.ts';
 export const controlPlaneCertificateFindings = {
   ControlPlaneCertificateInvalid: {
     headline: ['control plane certificates are invalid', 'control plane certificates expire soon'],
-    causedBy: ['ClockSkew', 'ClusterWasOff', 'EtcdMemberCertificateBroken'],
+    breaks: 'API server',
     find: ({ observation }) => {
       const all = certificatesIn(observation).flatMap(({ certificate, node, source }) => {
         const problem = problemOf(certificate, Date.parse(observation.at));
@@ -98,7 +98,7 @@ export function describeSpan(ms: number): string {
 export const certificateRenewalFindings = {
   ControlPlaneCertificatesExpired: {
     headline: 'the control plane certificates have expired',
-    causedBy: ['ClockSkew'],
+    breaks: 'certificates',
     find: (context) => {
       const expired = expiredIn(context.observation);
       if (expired.length === 0) return strandedKubelets(context);

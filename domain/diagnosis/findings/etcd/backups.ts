@@ -3,7 +3,6 @@ import { evidenceAbout, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { formatDuration } from '../../../text.ts';
 import { type FindingDefinition, isWithinMinutes } from '../../definition.ts';
-import { apiOutages, nodeFaults } from '../../possible-causes.ts';
 
 const TWO_DAYS = 2 * 24 * 60;
 
@@ -20,7 +19,7 @@ function isCoveredBy({ everyMs, latest }: BackupStatus, at: string): boolean {
 export const backupFindings = {
   BackupFailed: {
     headline: 'the last etcd backup failed',
-    causedBy: [...apiOutages, ...nodeFaults],
+    symptomOf: 'master',
     find: ({ observation: { backups, cluster } }) =>
       backups?.failure && {
         severity: 'warning',
@@ -32,7 +31,6 @@ export const backupFindings = {
 
   BackupOverdue: {
     headline: 'the scheduled etcd backup is overdue',
-    causedBy: ['BackupFailed'],
     find: ({ observation: { backups, cluster, at } }) => {
       if (backups?.everyMs === undefined) return undefined;
       const { latest, everyMs } = backups;

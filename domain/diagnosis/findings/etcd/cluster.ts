@@ -6,8 +6,7 @@ import { listOf } from '../../../text.ts';
 import { explainAddressChange, isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, ObservedMember, Occurrence } from '../../definition.ts';
 import { healthyComponents } from '../../impact.ts';
-import { ownErrorsOf } from '../../own-errors.ts';
-import { startFailures } from '../../possible-causes.ts';
+import { commandsFor, ownErrorsOf } from '../../own-errors.ts';
 import { failedContainerOf, isCrash, mainContainerOf } from '../../programs.ts';
 import {
   alarmsOf,
@@ -26,6 +25,7 @@ import {
 export const etcdClusterFindings = {
   EtcdDataInconsistent: {
     headline: 'the etcd members have inconsistent data',
+    breaks: 'API writes',
     find: (context) => {
       const raised = alarmsOf(context, 'CORRUPT');
       if (raised.length === 0) return undefined;
@@ -40,6 +40,7 @@ export const etcdClusterFindings = {
 
   EtcdSplit: {
     headline: 'etcd on NODE has formed a separate cluster',
+    breaks: 'etcd member',
     find: ({ members, observation }) => {
       const [largest = [], ...others] = clustersAmong(members);
       const evidence = members.flatMap(clusterFacts);
@@ -63,6 +64,7 @@ export const etcdClusterFindings = {
   /** etcd and its pods keep the masters' old addresses. A single changed address is `EtcdMemberAddressChanged`. */
   MastersMoved: {
     headline: 'the masters have new addresses, but etcd still uses the old ones',
+    breaks: 'etcd',
     find: ({ members, observation }) => {
       const changes = observation.masters.map((master) => explainAddressChange(master, observation));
       const moved = members.filter(
@@ -98,7 +100,6 @@ export const etcdClusterFindings = {
   /** From the etcd operator's log: a master has a new address or is off. Inspecting the master often shows which. */
   EtcdAddressesUnreached: {
     headline: 'etcd member addresses are unreachable',
-    causedBy: ['MastersMoved'],
     find: ({ members, etcd, observation: { platform, origin } }) => {
       const unreached = valueOf(platform.unreached) ?? [];
       const gone = unreached.filter(({ because }) => because.includes('no route to host'));
@@ -121,6 +122,7 @@ export const etcdClusterFindings = {
   /** If the other members still serve, this is `EtcdSplit`. */
   EtcdStartedEmpty: {
     headline: 'etcd has lost its data and started an empty cluster',
+    breaks: 'etcd',
     find: ({ members, observation }) => {
       const empty = observation.masters.filter(({ member }) => member?.isEmpty);
       const names = empty.map(({ name }) => name);
@@ -134,6 +136,7 @@ export const etcdClusterFindings = {
           source: member?.members.source ?? '',
         })),
         consequences: ['the API rejects most credentials and has no workloads'],
+        doesNotExplain: ['EtcdMemberUnhealthy'],
         remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
         repairFirst: true,
       };
@@ -142,7 +145,7 @@ export const etcdClusterFindings = {
 
   EtcdDataUnreadable: {
     headline: 'most etcd members cannot read their data',
-    causedBy: ['MasterReset'],
+    breaks: 'etcd',
     find: ({ members, observation }) => {
       const broken = members.filter(dataFaultOf);
       // During a restore, masters that have not joined yet have no data, but they are not voting members either.
@@ -165,8 +168,8 @@ export const etcdClusterFindings = {
 
   EtcdQuorumLost: {
     headline: 'etcd has lost quorum',
-    causedBy: ['ControlPlaneCertificatesExpired', 'MastersMoved', 'EtcdDataUnreadable'],
-    causedOnMastersBy: startFailures,
+    breaks: 'etcd',
+    symptomOf: 'etcd',
     find: (context) => {
       const down = quorumLoss(context);
       if (!down) return undefined;
@@ -190,10 +193,7 @@ export const etcdClusterFindings = {
             ? ownErrorsOf(master, 'etcd', observation).slice(0, 1)
             : [],
         ),
-        ...(awaitedStart(down, context) ?? {
-          remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
-          repairFirst: true,
-        }),
+        ...(awaitedStart(down, context) ?? remedyForQuorum(down, context)),
         working: healthyComponents(observation, 'etcd'),
       };
     },
@@ -202,13 +202,8 @@ export const etcdClusterFindings = {
   /** Members run but cannot elect a leader, due to the network or a disk. A normal election takes about a second. */
   EtcdNoLeader: {
     headline: 'etcd has no leader',
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'EtcdDataUnreadable',
-      'EtcdQuorumLost',
-      'EtcdDiskSlow',
-      'ConnectionFailing',
-    ],
+    breaks: 'etcd',
+    symptomOf: 'etcd',
     find: ({ members, observation }) => {
       const leaderless = members.filter(lacksLeader);
       if (leaderless.length < quorumOf(members.length) || members.some(canRead)) return undefined;
@@ -232,6 +227,21 @@ function startable(down: ObservedMember[], { observation }: DiagnosisContext): s
     .filter((master) => !isReset(master) && !valueOf(master.kubelet)?.etcdWouldStartEmpty)
     .map(({ name }) => name)
     .filter((name) => down.some((member) => member.name === name && !dataFaultOf(member)));
+}
+
+/** The runbook refuses to restore while a quorum of members has its data and its manifest. */
+function remedyForQuorum(
+  down: ObservedMember[],
+  { members, observation }: DiagnosisContext,
+): Partial<Occurrence> {
+  const intact = down.filter(
+    (member) => valueOf(member.host)?.manifest.state === 'present' && !dataFaultOf(member),
+  );
+  const lost = down.filter((member) => !intact.includes(member));
+  if (breaksQuorum(members, lost))
+    return { remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster }, repairFirst: true };
+  const master = observation.masters.find(({ name }) => name === intact[0]?.name);
+  return { commands: commandsFor(master, 'etcd'), commandsOn: listOf(intact.map(({ name }) => name)) };
 }
 
 /** A restore is no remedy for members that have their data and have not been given the chance to start. */

@@ -16,14 +16,23 @@ import {
   onEachMaster,
 } from '../../definition.ts';
 import { unhealthy } from '../../health.ts';
-import { hostFaults, kubeletOutages, runtimeOutages } from '../../possible-causes.ts';
 import { dataFaultOf, quorumLoss } from './members.ts';
+
+/** The faults that EtcdRecovery repairs. */
+export const etcdMemberFaults = [
+  'EtcdMemberAddressChanged',
+  'EtcdMemberDataLost',
+  'EtcdMemberDataCorrupt',
+  'EtcdMemberCertificateBroken',
+  'EtcdMemberManifestBroken',
+  'EtcdMemberNotRejoined',
+] as const;
 
 /** Faults of a single etcd member. If the detailed observation finds the cause, the finding reports that cause. */
 export const etcdMemberFindings = {
   EtcdMemberAddressChanged: {
     headline: 'etcd on NODE is disconnected: the node has a new address',
-    causedBy: ['EtcdSplit', 'MastersMoved'],
+    breaks: 'etcd member',
     program: 'etcd',
     find: (context) => {
       const changed = context.members.length > 1 ? changedAddresses(context) : [];
@@ -38,24 +47,8 @@ export const etcdMemberFindings = {
 
   EtcdMemberUnhealthy: {
     headline: ['etcd on NODE is unhealthy', 'etcd on NODE could not be checked'],
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'EtcdOutOfSpace',
-      'EtcdDataInconsistent',
-      'EtcdNoLeader',
-      'EtcdDiskSlow',
-      'EtcdAddressesUnreached',
-      'MasterUpdating',
-      'EtcdRollOut',
-      'NodeUnreachable',
-      ...kubeletOutages,
-      ...runtimeOutages,
-      ...hostFaults,
-      'StaticPodMisconfigured',
-      'EtcdMemberAddressChanged',
-      'ConnectionFailing',
-      'NodeNotReady',
-    ],
+    breaks: 'etcd member',
+    symptomOf: 'etcd member',
     program: 'etcd',
     find: (context) => {
       // EtcdQuorumLost already lists all affected members.
@@ -170,11 +163,7 @@ function faultsOf(cause: FaultKind, context: DiagnosisContext): Occurrence[] {
 
 function repairableFault(cause: FaultKind, headline: string): FindingDefinition {
   const find = (context: DiagnosisContext) => faultsOf(cause, context);
-  const expiry = cause === 'certificate' ? ['ControlPlaneCertificatesExpired'] : [];
-  // A member of a separate cluster is missing from the member list, so it appears to have been removed.
-  // EtcdRecovery cannot repair a machine that cpr does not recognize.
-  const causedBy = ['EtcdSplit', 'HostKeyRejected', ...expiry];
-  return { headline, causedBy, program: 'etcd', find };
+  return { headline, breaks: 'etcd member', program: 'etcd', find };
 }
 
 /** The assessment names at most one member, and none if it lacks evidence. Each master's files still show data faults. */

@@ -5,6 +5,7 @@ import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
 import { sizeOf } from '../../../text.ts';
 import type { DiagnosisContext, ObservedMember } from '../../definition.ts';
+import { isEtcdBehindFirewall } from '../api/firewall.ts';
 
 /** Combines the observations of all etcd members. Works even if the operator could not be read. */
 
@@ -139,6 +140,7 @@ export function quorumLoss({
   hasApiFailed,
 }: DiagnosisContext): ObservedMember[] | undefined {
   const [leaderless, others] = [members.filter(lacksLeader), members.filter((one) => !lacksLeader(one))];
+  if (members.length === 1 && observation.masters.some(isEtcdBehindFirewall)) return undefined;
   const down = others.filter(({ health }) => (health.known ? !health.value.healthy : leaderless.length > 0));
   const isCommitting =
     // An API server's cache still has a valid Lease in the first seconds of an outage.

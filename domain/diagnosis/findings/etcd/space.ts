@@ -5,7 +5,6 @@ import { listOf } from '../../../text.ts';
 import type { DiagnosisContext, FindingDefinition, ObservedMaster, Occurrence } from '../../definition.ts';
 import { healthyComponents } from '../../impact.ts';
 import { loggedFact, ownErrorsOf } from '../../own-errors.ts';
-import { etcdOutages } from '../../possible-causes.ts';
 import { persistentErrorsOf } from '../../programs.ts';
 import { alertFacts, diskAlerts } from '../archive.ts';
 import { alarmsOf, quotaOf, sizeFacts } from './members.ts';
@@ -14,6 +13,7 @@ export const etcdSpaceFindings = {
   /** Reads succeed and writes fail, so `readyz` passes and Nodes stay Ready: their status cannot be updated. */
   EtcdOutOfSpace: {
     headline: 'etcd is out of space',
+    breaks: 'API writes',
     find: (context) => {
       const raised = alarmsOf(context, 'NOSPACE');
       if (raised.length === 0) return undefined;
@@ -34,11 +34,14 @@ export const etcdSpaceFindings = {
   /** Covers a full etcd whose alarms could not be read, and any other cause of rejected writes. */
   WritesRefused: {
     headline: 'the control plane rejects writes',
+    breaks: 'API writes',
+    symptomOf: 'etcd',
     // Without quorum, the API server keeps serving reads from its cache.
-    causedBy: [...etcdOutages, 'EtcdDataInconsistent', 'AdmissionFailing'],
     find: (context) => {
       const { api, signer } = context.observation;
       if (alarmsOf(context, 'NOSPACE').length > 0) return undefined;
+      const refused = refusedWrite(context);
+      if (refused) return refused;
       if (!api.known || api.value.through || !signer.known || signer.value.alive) return undefined;
       if (context.masters.length === 0 || !context.masters.every(cannotRenewLease)) return undefined;
       const areAlarmsKnown = context.members.some(({ view }) => view?.alarms.known);
@@ -102,6 +105,35 @@ export const etcdSpaceFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** A policy may deny the test write alone, so admission counts only if it denies pods too. */
+function refusedWrite({ observation }: DiagnosisContext): Occurrence | undefined {
+  const hosts = observation.masters.flatMap(({ name, host }) => (host?.known ? { name, ...host } : []));
+  const refused = hosts.find(
+    ({ value: { write, admission } }) =>
+      write?.outcome === 'failed' ||
+      (write?.outcome === 'denied' &&
+        admission.length > 0 &&
+        admission.every(({ outcome }) => outcome === 'denied')),
+  );
+  if (!refused || hosts.some(({ value }) => value.write?.outcome === 'works')) return undefined;
+  const { outcome, message } = refused.value.write!;
+  return {
+    severity: 'critical',
+    sentence: `the API serves reads, but ${outcome === 'failed' ? 'etcd' : 'admission'} rejects writes`,
+    evidence: [],
+    errors: [
+      { fact: `a test write through the API server on ${refused.name}: ${message}`, source: refused.source },
+    ],
+    ...(/etcdserver: (permission denied|user name)/.test(message) && etcdAuthentication),
+  };
+}
+
+const etcdAuthentication = {
+  sentence:
+    "etcd's own authentication is enabled, and the role of the API server's user does not allow writes",
+  fix: "Kubernetes does not use etcd's users. As etcd's root user, run `etcdctl auth disable`, or grant the role root to the user that has the name in the API server's etcd certificate.",
+};
 
 function isFragmented({ dbInUseBytes, dbSizeBytes }: MemberStatus): boolean {
   return dbInUseBytes < dbSizeBytes / 2;

@@ -1,7 +1,6 @@
 import { systemdEtcdAdvice } from '../../../platform/installation.ts';
 import type { Occurrence } from '../../definition.ts';
 import { unitCommands } from '../../own-errors.ts';
-import { kubeletOutages, runtimeOutages } from '../../possible-causes.ts';
 
 /** The findings that need only the members' responses, and so also apply to etcd under systemd. */
 export const systemdEtcdFindings = new Set([
@@ -18,8 +17,12 @@ export const systemdEtcdFindings = new Set([
 
 /** These stop a static pod, but not a unit with its own certificates. */
 const unrelated = new Set([
-  ...kubeletOutages,
-  ...runtimeOutages,
+  'ContainerRuntimeFailing',
+  'ContainerRuntimeHung',
+  'KubeletCrashLooping',
+  'KubeletStopped',
+  'KubeletHung',
+  'KubeletClientCredentialLost',
   'ControlPlaneCertificatesExpired',
   'StaticPodMisconfigured',
   'NodeNotReady',

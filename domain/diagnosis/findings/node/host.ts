@@ -17,9 +17,9 @@ import {
   type Occurrence,
   onEachMaster,
 } from '../../definition.ts';
+import { filesToDelete, MIB, shortageOf } from '../../disks.ts';
 import { impactSummary } from '../../impact.ts';
 import { eventsIn, loggedBy, loggedFact, loggedRecently, ownErrorsOf } from '../../own-errors.ts';
-import { hostFaults } from '../../possible-causes.ts';
 import { isUnitCrashLooping, isUnitStopped, persistentErrorsOf } from '../../programs.ts';
 import { alertFacts, clockAlerts } from '../archive.ts';
 
@@ -27,18 +27,23 @@ import { alertFacts, clockAlerts } from '../archive.ts';
 export const hostFindings = {
   DiskFull: {
     headline: ['a disk on NODE is full', 'a disk on NODE is almost full'],
+    breaks: 'resources',
     find: onEachMaster(({ master }, { observation }) => {
       const shortages = (valueOf(master.host)?.fileSystems ?? []).flatMap(
         (one) => shortageOn(one, master) ?? [],
       );
       const worst = shortages.find(({ severity }) => severity === 'critical') ?? shortages[0];
-      if (!pressureOn(master).includes('DiskPressure')) return worst;
+      const remedy =
+        filesToDelete(master).length > 0 &&
+        ({ remedy: { runbook: 'ConfigurationRepair', target: master.name }, repairFirst: true } as const);
+      if (!pressureOn(master).includes('DiskPressure')) return worst && { ...worst, ...remedy };
       return {
         sentence: `the node ${master.name} is low on disk space: its kubelet reports DiskPressure, so it evicts pods and accepts no new ones`,
         evidence: pressureFacts(master),
         errors: eventsIn(observation, ({ object }) => object === `Node ${master.name}`),
         commands: ['df -h /var', 'sudo du -xh /var | sort -h | tail'],
         ...worst,
+        ...remedy,
         severity: 'critical',
         ...(worst?.severity !== 'critical' && { headline: `${master.name} is low on disk space` }),
       };
@@ -47,6 +52,7 @@ export const hostFindings = {
 
   DiskReadOnly: {
     headline: 'a file system on NODE is read-only',
+    breaks: 'resources',
     find: onEachMaster(({ master }) => {
       const paths = (valueOf(master.host)?.fileSystems ?? []).flatMap(({ readOnly }) => readOnly);
       if (paths.length === 0) return undefined;
@@ -62,6 +68,7 @@ export const hostFindings = {
 
   NodeUnderPressure: {
     headline: ['NODE is out of memory or process IDs', 'NODE is low on memory'],
+    breaks: 'resources',
     find: onEachMaster(({ master }) => {
       const conditions = pressureOn(master).filter((type) => type !== 'DiskPressure');
       const memory = valueOf(master.host)?.memory;
@@ -81,13 +88,10 @@ export const hostFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-const MIB = 1024 ** 2;
-/** etcd allocates each WAL file in advance. */
-const WAL_BYTES = 64 * MIB;
-
 export const clockFindings = {
   ClockSkew: {
     headline: ['the clock on NODE is wrong', 'the clock on NODE is off'],
+    breaks: 'clock',
     commands: ['timedatectl', 'chronyc tracking'],
     find: ({ observation }) =>
       observation.origin === 'must-gather' ? reportedSkew(observation) : measuredSkew(observation.masters),
@@ -103,7 +107,8 @@ const CRITICAL_MS = 5 * 60_000;
 export const unitFindings = {
   ContainerRuntimeFailing: {
     headline: 'the container runtime on NODE is failing',
-    causedBy: hostFaults,
+    breaks: 'runtime',
+    symptomOf: 'runtime',
     program: 'runtime',
     find: onEachMaster((observed, { observation }) => {
       const { master } = observed;
@@ -120,12 +125,8 @@ export const unitFindings = {
 
   KubeletCrashLooping: {
     headline: "NODE's kubelet is crash-looping",
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      ...hostFaults,
-      'ContainerRuntimeFailing',
-      'ContainerRuntimeHung',
-    ],
+    breaks: 'kubelet',
+    symptomOf: 'kubelet',
     program: 'kubelet',
     find: onEachMaster((observed, { observation }) => {
       const { master } = observed;
@@ -178,25 +179,6 @@ function cannotRunPods(master: MasterObservation, observation: Observation): Occ
     errors,
     ...(explanation ?? explainRuntimeState(master.name, errors.map(({ fact }) => fact).join())),
   };
-}
-
-/** Thresholds are both relative and absolute, because 5% of a large disk is plenty. */
-function shortageOf({ totalBytes, freeBytes, totalInodes, freeInodes }: FileSystem) {
-  const shortages = [
-    {
-      isLow: freeBytes < Math.min(totalBytes / 10, 2048 * MIB),
-      isFull: freeBytes < WAL_BYTES,
-      free: `${sizeOf(freeBytes)} of ${sizeOf(totalBytes)}`,
-      option: '-h',
-    },
-    {
-      isLow: freeInodes < Math.min(totalInodes / 30, 100_000),
-      isFull: freeInodes < 100,
-      free: `${freeInodes} of ${totalInodes} inodes`,
-      option: '--inodes',
-    },
-  ];
-  return shortages.find(({ isLow }) => isLow);
 }
 
 function shortageOn(fileSystem: FileSystem, master: MasterObservation): Occurrence | undefined {

@@ -8,19 +8,20 @@ import { misconfigurationOf } from '../../configuration/pods.ts';
 import { configurationOf, explainResolvConf, explainStaticPodPath } from '../../configuration/units.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
 import { loggedFact, ownErrorsOf } from '../../own-errors.ts';
-import { hostFaults, runtimeOutages } from '../../possible-causes.ts';
 import { respondsLocally } from '../../programs.ts';
 import { dataFaultOf } from '../etcd/members.ts';
 
 export const manifestFindings = {
+  /** It explains other findings, so `differences/explain.ts` adds it after they have been found. */
+  ConfigurationDiffers: {
+    headline: 'NODE is misconfigured',
+    find: () => undefined,
+  },
+
   StaticPodMisconfigured: {
     headline: 'a static pod on NODE is misconfigured',
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'ControlPlaneCertificateInvalid',
-      ...hostFaults,
-      ...runtimeOutages,
-    ],
+    breaks: 'manifests',
+    symptomOf: 'manifests',
     find: (context) =>
       context.masters.flatMap(
         ({ master }) =>

@@ -17,7 +17,6 @@ import {
 } from '../../definition.ts';
 import { healthyComponents } from '../../impact.ts';
 import { loggedBy, loggedRecently } from '../../own-errors.ts';
-import { apiOutages, deeperFaults, hostFaults, runtimeOutages } from '../../possible-causes.ts';
 import { isKubeletCrashLooping } from './host.ts';
 import { kubeletOutage } from './stalled.ts';
 
@@ -26,7 +25,8 @@ export const nodeFindings = {
   /** A restart does not help a kubelet that cannot reach the API. */
   KubeletCutOff: {
     headline: "NODE's kubelet cannot reach the API",
-    causedBy: [...apiOutages, 'MasterUpdating'],
+    breaks: 'Node',
+    symptomOf: 'API writes',
     program: 'kubelet',
     find: onEachMaster((observed, { observation }) => {
       if (!isCutOff(observed) || lacksOwnApiServer(observed, observation)) return undefined;
@@ -42,6 +42,7 @@ export const nodeFindings = {
   /** A kubelet registers its Node only at startup, and may not set role labels. */
   NodeDeleted: {
     headline: 'the Node NODE has been deleted',
+    breaks: 'Node',
     find: onEachMaster(({ master }) => {
       if (!isDeleted(master)) return undefined;
       const { name, node } = master;
@@ -56,7 +57,8 @@ export const nodeFindings = {
 
   NodeNotReady: {
     headline: ['NODE is not Ready', 'NODE appears Ready but may not be'],
-    causedBy: [...apiOutages, 'MasterUpdating', ...hostFaults, 'ClockSkew', ...runtimeOutages],
+    breaks: 'Node',
+    symptomOf: 'Node',
     program: 'kubelet',
     find: (context) => {
       const reported = notReadyByOperators(context);
@@ -85,7 +87,7 @@ export const nodeFindings = {
 
   MirrorPodMissing: {
     headline: 'static pods of NODE are missing from the API',
-    causedBy: deeperFaults,
+    symptomOf: 'control plane',
     program: 'kubelet',
     find: onEachMaster(({ master, kubelet }) => {
       if (kubelet.standing !== 'ailing' || !lacksOnlyPods(master)) return undefined;

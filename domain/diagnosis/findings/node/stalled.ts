@@ -24,12 +24,7 @@ import { isKubeletCrashLooping } from './host.ts';
 export const stalledFindings = {
   KubeletStopped: {
     headline: "NODE's kubelet is stopped",
-    causedBy: [
-      'ControlPlaneCertificatesExpired',
-      'MasterUpdating',
-      'ContainerRuntimeFailing',
-      'KubeletCrashLooping',
-    ],
+    breaks: 'kubelet',
     find: onEachMaster((observed, context) => {
       const { master, kubelet } = observed;
       const isStopped = master.kubelet.known
@@ -41,12 +36,13 @@ export const stalledFindings = {
 
   KubeletHung: {
     headline: "NODE's kubelet is unresponsive",
+    breaks: 'kubelet',
     find: onEachMaster((observed, context) => hung(observed, context, 'kubelet')),
   },
 
   ContainerRuntimeHung: {
     headline: 'the container runtime on NODE is unresponsive',
-    causedBy: ['ContainerRuntimeFailing'],
+    breaks: 'runtime',
     find: onEachMaster((observed, context) => {
       const { master } = observed;
       if (isUnitStopped(master, 'runtime') && !valueOf(master.programs)?.containers)

@@ -18,7 +18,6 @@ import {
   startupSeverity,
 } from '../../definition.ts';
 import { commandsFor, loggedFact, ownErrorsOf } from '../../own-errors.ts';
-import { apiOutages, deeperFaults, nodeFaults } from '../../possible-causes.ts';
 import {
   failedContainerOf,
   faultOf,
@@ -37,7 +36,8 @@ import { misconfiguredPod } from './manifests.ts';
 export const staticPodFindings = {
   StaticPodFailing: {
     headline: 'a static pod on NODE is failing',
-    causedBy: [...apiOutages, ...nodeFaults],
+    breaks: 'control plane',
+    symptomOf: 'master',
     find: (context) =>
       components.flatMap((component) =>
         context.masters.flatMap(({ master }) => failingPod(master, component, context) ?? []),
@@ -46,7 +46,7 @@ export const staticPodFindings = {
 
   ComponentErrors: {
     headline: 'a control plane component keeps logging errors',
-    causedBy: [...deeperFaults, 'AggregatedApiUnavailable'],
+    symptomOf: 'control plane',
     find: ({ observation }) => {
       const logged = observation.masters.flatMap((master) =>
         persistentErrorsOf(master, 'storage', 'leaderElection', 'informer', 'denied', 'resources', 'manifest')
@@ -69,7 +69,7 @@ export const staticPodFindings = {
 export const podFindings = {
   StaticPodSilent: {
     headline: 'a static pod on NODE is unresponsive',
-    causedBy: [...apiOutages, ...nodeFaults],
+    symptomOf: 'master',
     find: onEachMaster((observed) => {
       const [guard] = failing(observed, 'health check');
       if (!guard) return undefined;
@@ -91,7 +91,7 @@ export const podFindings = {
 
   PodsCrashLooping: {
     headline: 'pods on NODE are crash-looping',
-    causedBy: [...apiOutages, ...nodeFaults],
+    symptomOf: 'master',
     find: onEachMaster((observed) => {
       const pods = failing(observed, 'crash loop').filter(({ goesOn }) => goesOn);
       if (pods.length === 0) return undefined;

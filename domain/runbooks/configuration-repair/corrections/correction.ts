@@ -4,6 +4,7 @@ import { configurationOf } from '../../../diagnosis/configuration/units.ts';
 import type { Change } from '../../../run/plan.ts';
 import { faultsFor } from '../../../run/scripted/configuration.ts';
 import type { ScriptStep } from '../../../run/scripted/definition.ts';
+import { isFreeingSpace } from '../free-space.ts';
 
 export interface Correction extends Pick<ScriptStep, 'id' | 'title' | 'script'> {
   undo: string;
@@ -20,7 +21,11 @@ export interface PlannedCorrection {
   changes: Change[];
 }
 
-export const faultsOn = faultsFor('ConfigurationRepair');
+const faultsToCorrect = faultsFor('ConfigurationRepair');
+
+export function faultsOn(master: MasterObservation, observation: Observation) {
+  return isFreeingSpace(master) ? [] : faultsToCorrect(master, observation);
+}
 
 export const startsPods = 'The kubelet starts the pods of the node. Running containers keep running.';
 

@@ -1,0 +1,22 @@
+# free-space.sh NODE run restart|keep FILE...: deletes files that are safe to lose. With `restart`, it then restarts the
+# kubelet, which ends the back-off of the pods that failed. It writes nothing to the full disk.
+# uses: removable-files restart
+
+cpr::expect_node "$1"
+cpr::lock
+if [ "$3" = restart ]; then
+    restart::require_safe_etcd
+fi
+FILES=()
+for path in "${@:4}"; do
+    [ -e "$ROOT$path" ] || continue
+    [[ -f $ROOT$path && -n $(removable::find "$ROOT$path") ]] || cpr::refuse "$path is in use again, or is no longer the same file"
+    FILES+=("$ROOT$path")
+done
+rm -f -- "${FILES[@]}"
+cpr::log "deleted ${*:4}"
+if [ "$3" = restart ]; then
+    restart::unit kubelet
+fi
+cpr::report output "deleted $(($# - 3)) files"
+cpr::finish ok

@@ -1,0 +1,63 @@
+# Restarts programs after a change to their configuration. The verification step finds out whether they work.
+# uses: systemd container
+
+# Refuses if a working kubelet would start a second etcd cluster. Call before the first change.
+restart::require_safe_etcd() {
+    etcd::refuse_empty_start
+    if [ "${ETCD_FLAGS["force-new-cluster"]:-false}" != false ]; then
+        cpr::refuse "${ETCD_MANIFEST#"$ROOT"} has --force-new-cluster, so etcd would start without its other members"
+    fi
+}
+
+# Restarts a unit with its current files.
+# Arguments: UNIT
+restart::unit() {
+    systemctl daemon-reload
+    systemctl reset-failed "$1" || :
+    timeout 30 systemctl restart "$1" || :
+}
+
+# Replaces the pods of these components. Without an API server, only a new kubelet does that, and it has no back-off.
+# Arguments: COMPONENT...
+restart::pods() {
+    local ids=() listed status=0
+    systemctl stop kubelet
+    listed=$(container::list 8 containers \
+        '.[] | select(.labels["io.kubernetes.pod.namespace"] == "kube-system"
+            and .labels["io.kubernetes.pod.name"] == "\(.metadata.name)-\($node)")
+        | select(.metadata.name as $name | $names | split(" ") | index($name)) | .id' \
+        --arg node "$ACTUAL_NODE_NAME" --arg names "$*") || status=$?
+    if [ -n "$listed" ]; then
+        mapfile -t ids <<<"$listed"
+        container::crictl 30 stop --timeout 2 "${ids[@]}" >/dev/null || status=$?
+        # Otherwise their errors would be taken for those of the new containers.
+        container::crictl 30 rm "${ids[@]}" >/dev/null 2>&1 || :
+    fi
+    restart::unit kubelet
+    [ "$status" = 0 ] || container::abort_unresponsive
+}
+
+# Refuses if restarting the runtime would kill its containers.
+restart::require_safe_runtime() {
+    local unit
+    unit=$(node::runtime_unit || platform::guess_runtime_unit)
+    systemd::probe "$unit"
+    systemd::require_state
+    if [[ $unit == containerd && ${UNIT_STATE[SubState]} == running && ${UNIT_STATE[KillMode]} != process ]]; then
+        cpr::refuse "$unit.service has KillMode=${UNIT_STATE[KillMode]}, so a restart would stop every container"
+    fi
+}
+
+# Restarts these programs, and always the kubelet.
+# Arguments: kubelet|runtime|COMPONENT...
+restart::programs() {
+    if [[ $* == *runtime* ]]; then
+        restart::unit "$(node::runtime_unit || platform::guess_runtime_unit)"
+    fi
+    case $* in
+    # A new kubelet would wait half a minute for an API server that listens but has no etcd.
+    *etcd*) restart::pods "$@" kube-apiserver ;;
+    *kube-*) restart::pods "$@" ;;
+    *) restart::unit kubelet ;;
+    esac
+}

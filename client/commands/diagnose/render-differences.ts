@@ -1,0 +1,46 @@
+import { type Difference, referenceNames } from '../../../domain/cluster/differences.ts';
+import { describeDifference, diffOf } from '../../../domain/diagnosis/differences/describe.ts';
+import type { Finding } from '../../../domain/diagnosis/finding.ts';
+import { joinNonEmpty, labeled, plural } from '../../render/text.ts';
+import { formatTime } from '../../render/time.ts';
+import type { View } from '../../render/view.ts';
+import { paintDiff } from './render-changes.ts';
+
+const SHORT_LIST = 3;
+
+/** The differences that explain the finding, with their lines. The others are only named, unless `wide` is set. */
+export function renderDifferences({ differences }: Finding, view: View): string {
+  if (!differences) return '';
+  const { blamed, others } = differences;
+  const shown = view.wide ? blamed : blamed.slice(0, SHORT_LIST);
+  const more = blamed.length - shown.length;
+  return joinNonEmpty([
+    ...shown.map((one, index) => renderDifference(index === 0 ? 'Differs' : '', one, view)),
+    more > 0 ? labeled('', `Add -o wide for ${plural(more, 'more difference')}.`, view.style) : '',
+    renderOthers(others, view),
+  ]);
+}
+
+function renderDifference(label: string, difference: Difference, { now, style }: View): string {
+  const { id, path, line, at, reference, setting } = difference;
+  const place = setting === undefined ? describeDifference(difference) : `${path}, line ${line}`;
+  const details = [`ID ${id}`, ...(at ? [`written ${formatTime(at, now)}`] : [])].join(', ');
+  const legend = setting === undefined ? '' : ` On the node (-) and in ${referenceNames[reference]} (+):`;
+  return labeled(label, `${place} (${details}).${legend}`, style, paintDiff(diffOf(difference), style));
+}
+
+function renderOthers(others: Difference[], view: View): string {
+  if (others.length === 0) return '';
+  const count = `${plural(others.length, 'other difference')} ${others.length === 1 ? 'stays as it is' : 'stay as they are'}`;
+  if (view.wide)
+    return joinNonEmpty([
+      labeled('Unrelated', `${count}.`, view.style),
+      ...others.map((one) => renderDifference('', one, view)),
+    ]);
+  const names = others.slice(0, SHORT_LIST).map(({ setting, path }) => setting ?? path);
+  return labeled(
+    'Unrelated',
+    `${count}: ${names.join(', ')}${others.length > SHORT_LIST ? ', …' : '.'}`,
+    view.style,
+  );
+}

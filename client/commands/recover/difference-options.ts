@@ -1,0 +1,49 @@
+import { Option } from 'commander';
+import { type DifferenceChoices, validateDifferenceChoices } from '../../../domain/run/difference-choices.ts';
+import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
+import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import type { CprCommand } from '../../declare-command.ts';
+import { failure } from '../../failure.ts';
+import { collect, flagOf, restoreChoices, restoreRunbook } from './restore-options.ts';
+
+const revertRunbook = 'ConfigurationRollback';
+
+function idsOption(flags: string, description: string): Option {
+  return new Option(flags, description)
+    .argParser(collect)
+    .conflicts(['way', 'snapshot', 'intact', 'setBack', 'off']);
+}
+
+export function addDifferenceOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup(`Configuration options (each selects ${revertRunbook}):`)
+    .addOption(idsOption('--keep <ids>', 'Differences that are deliberate, by their IDs in the diagnosis'))
+    .addOption(idsOption('--revert <ids>', 'Revert exactly these differences, even if that has consequences'))
+    .optionsGroup('Options:');
+}
+
+/** Returns undefined if neither option was given. */
+function differenceChoices(options: DifferenceChoices & { runbook?: string }): DifferenceChoices | undefined {
+  const { keep, revert, runbook = revertRunbook } = options;
+  if (!keep && !revert) return undefined;
+  const choices = { ...(keep && { keep }), ...(revert && { revert }) };
+  const fault =
+    runbook === revertRunbook
+      ? validateDifferenceChoices(choices, flagOf)
+      : `--keep and --revert apply only to ${revertRunbook}`;
+  if (fault === undefined) return choices;
+  throw failure('BadUsage', {
+    what: `${fault}.`,
+    next: `See \`cpr explain ${revertRunbook}\` for these options.`,
+  });
+}
+
+/** The runbook that the restore or configuration options select, with their values. */
+export function choicesOf(
+  options: RestoreChoices & DifferenceChoices & { runbook?: string },
+): ({ runbook: string } & Pick<RecoveryRequest, 'restore' | 'differences'>) | undefined {
+  const [restore, differences] = [restoreChoices(options), differenceChoices(options)];
+  return restore
+    ? { runbook: restoreRunbook, restore }
+    : differences && { runbook: revertRunbook, differences };
+}

@@ -1,0 +1,120 @@
+import type { Blame, Difference } from '../../cluster/differences.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { components, isComponent, type Program } from '../../cluster/programs.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import type { Finding } from '../finding.ts';
+import { failedContainerOf, hasOwnCrash, respondsLocally, secondsSince } from '../programs.ts';
+import { errorsOn, isMentioned } from './mentions.ts';
+import { isExplained, suspectsOf } from './suspects.ts';
+
+/** Until then, a component that is down without a crash may only be starting. */
+const STARTUP_SECONDS = 30;
+const DAY_SECONDS = 86_400;
+
+export function blameOn(
+  master: MasterObservation,
+  causes: Finding[],
+  observation: Observation,
+): Blame | undefined {
+  const all = valueOf(master.differences)?.items ?? [];
+  const own = causes.filter((cause) => suspectsOf(cause, master).length > 0);
+  const failing = own.flatMap((cause) => suspectsOf(cause, master));
+  const result = (blamed: Difference[], isCertain: boolean) =>
+    blamed.length === 0 ? undefined : { blamed, others: othersThan(blamed, all), isCertain };
+  const chosen = all.filter(({ choice }) => choice === 'revert');
+  if (own.length === 0 || chosen.length > 0) return result(chosen, false);
+
+  const candidates = all.filter(
+    ({ readBy, choice }) => choice !== 'keep' && readBy.some((program) => mayAffect(program, failing)),
+  );
+  const errors = errorsOn(master, own, observation);
+  const mentioned = candidates.filter((one) => isMentioned(one, errors));
+  const proven = candidates.filter(
+    (one) => one.defect !== undefined || (mentioned.includes(one) && one.history !== 'deliberate'),
+  );
+  if (proven.length > 0) return result(nearest(proven, failing), true);
+  const unusable = unusableByCpr(all, own);
+  if (unusable.length > 0) return result(unusable, true);
+  if (own.every(isExplained) || mayBeStarting(master, own)) return undefined;
+  const likely = mostLikely(
+    candidates.filter((one) => isPlausible(one, failing, master)),
+    master,
+  );
+  return result(likely.length > 0 ? likely : mentioned.filter((one) => isReadBy(one, failing)), false);
+}
+
+/** No program reads the administrator's kubeconfig, so it is only to blame if cpr could not use it. */
+function unusableByCpr(all: Difference[], causes: Finding[]): Difference[] {
+  const isNamed = (path: string) => causes.some(({ sentence }) => sentence.includes(path));
+  return all.filter(({ readBy, path, choice }) => readBy.length === 0 && choice !== 'keep' && isNamed(path));
+}
+
+/** Nothing depends on the controller manager or the scheduler. */
+function mayAffect(program: Program, failing: Program[]): boolean {
+  return failing.includes(program) || (program !== 'kube-controller-manager' && program !== 'kube-scheduler');
+}
+
+function isReadBy({ readBy }: Difference, programs: Program[]): boolean {
+  return readBy.some((program) => programs.includes(program));
+}
+
+/** Every repair restarts the kubelet, so a defect in its files cannot wait. */
+function nearest(proven: Difference[], failing: Program[]): Difference[] {
+  const hasDefect = (path: string) => proven.some((one) => one.path === path && one.defect !== undefined);
+  // An error about a defect also quotes the harmless lines around it.
+  const needed = proven.filter(({ path, defect }) => defect !== undefined || !hasDefect(path));
+  if (!needed.some((one) => isReadBy(one, failing))) return needed;
+  return needed.filter((one) => isReadBy(one, one.defect === undefined ? failing : [...failing, 'kubelet']));
+}
+
+function mayBeStarting(master: MasterObservation, causes: Finding[]): boolean {
+  // A starting API server does not reject writes.
+  if (causes.some(({ code }) => code === 'WritesRefused')) return false;
+  const kubelet = valueOf(master.host)?.units.kubelet;
+  if (components.some((component) => hasOwnCrash(failedContainerOf(master, component)))) return false;
+  return kubelet?.recentFailures === 0 && secondsSince(kubelet.startedAt, master) < STARTUP_SECONDS;
+}
+
+/** While a static pod works, the kubelet and the runtime are not what keeps another from working. */
+function isPlausible(difference: Difference, failing: Program[], master: MasterObservation): boolean {
+  const runsPods = components.some((component) => respondsLocally(master, component));
+  return isReadBy(difference, failing) || difference.readBy.some(isComponent) || !runsPods;
+}
+
+/** In the file that was written last, the differences that look most like a mistake. */
+function mostLikely(candidates: Difference[], master: MasterObservation): Difference[] {
+  const suspicious = candidates.filter((one) => suspicionOf(one, master) > 0);
+  // A missing file has no time, and may never have existed.
+  const [latest] = suspicious.toSorted((one, other) => (other.at ?? '').localeCompare(one.at ?? '', 'en'));
+  const inFile = suspicious.filter(({ path }) => path === latest?.path);
+  const highest = Math.max(...inFile.map((one) => suspicionOf(one, master)));
+  return inFile.filter((one) => suspicionOf(one, master) === highest);
+}
+
+/** People add and tune settings on purpose. They rarely change or remove what the installer wrote. */
+function suspicionOf(
+  { change, history, reference, at, sha256 }: Difference,
+  master: MasterObservation,
+): number {
+  const isAltered = change === 'changed' || change === 'removed';
+  const isRecent = secondsSince(at, master) < DAY_SECONDS;
+  if (sha256 === 'unknown') return 0;
+  // A pod can be ready although it does not do its job.
+  if (history === 'deliberate') return isAltered && isRecent && reference === 'installer' ? 1 : 0;
+  if (reference === 'defaults') return isRecent || sha256 === 'missing' ? 2 : 0;
+  if (isAltered) return 4;
+  return history === 'new' ? 3 : 2;
+}
+
+/** Every cluster differs from the defaults, and nothing reads some credentials, so those are not listed. */
+function othersThan(blamed: Difference[], all: Difference[]): Difference[] {
+  return all.filter((one) => !blamed.includes(one) && one.reference !== 'defaults' && one.readBy.length > 0);
+}
+
+/** Whether the differences may be reverted without asking for more than an approval. */
+export function isRevertible({ blamed }: Blame): boolean {
+  return blamed.every(
+    ({ correction, consequence, choice }) =>
+      correction !== undefined && (!consequence || choice === 'revert'),
+  );
+}

@@ -1,0 +1,170 @@
+import type { Blame, Difference } from '../../cluster/differences.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import type { Program } from '../../cluster/programs.ts';
+import { evidenceFrom } from '../../cluster/reading.ts';
+import { shellWord } from '../../shell.ts';
+import { listOf } from '../../text.ts';
+import { isCause, isCausedBy, isFixedBy } from '../causes.ts';
+import type { Finding } from '../finding.ts';
+import { programNames } from '../programs.ts';
+import { faultsIn } from '../repairs/faults.ts';
+import { blameOn, isRevertible } from './blame.ts';
+import { describeBlame, describeDifference } from './describe.ts';
+import { suspectsOf } from './suspects.ts';
+
+/** Makes the differences that explain a failure its cause, whichever findings report that failure. */
+export function explainByDifferences(findings: Finding[], observation: Observation): Finding[] {
+  const causes = findings.filter((one) => isCause(one) && one.severity !== 'info');
+  const blames = observation.masters.flatMap((master) => {
+    const blame = blameOn(master, causes, observation);
+    const own = causes.filter((cause) => suspectsOf(cause, master).length > 0);
+    return blame && !own.some((cause) => hasBetterRemedy(cause, blame)) ? { master, blame, own } : [];
+  });
+  // One master's mistake makes the others fail too.
+  const proven = blames.filter(({ blame }) => blame.isCertain || isChosen(blame));
+  return (proven.length > 0 ? proven : blames).reduceRight((all, { master, blame, own }) => {
+    const effects = own.filter((cause) => endsWithRepairOf(cause, blames.length));
+    return withCause(all, causeOf(observation.cluster, master, blame, own), effects);
+  }, findings);
+}
+
+function isChosen({ blamed, others }: Blame): boolean {
+  return [...blamed, ...others].some(({ choice }) => choice !== undefined);
+}
+
+function hasBetterRemedy(cause: Finding, blame: Blame): boolean {
+  if ('page' in cause.remedy || isChosen(blame)) return false;
+  // A restore loses data, and would not start an etcd that is misconfigured.
+  if (isFixedBy('EtcdQuorumRestore', cause)) return false;
+  if (isFixedBy('ConfigurationRollback', cause) || !blame.isCertain || !isRevertible(blame)) return true;
+  const { misconfiguration } = cause;
+  return (
+    isFixedBy('ConfigurationRepair', cause) && blame.blamed.every((one) => isIntended(one, misconfiguration))
+  );
+}
+
+/** A correction makes an intended change work. It is the wrong repair for a line that was mistyped or deleted. */
+function isIntended({ change, setting, expected }: Difference, found: Finding['misconfiguration']): boolean {
+  if (change === 'added' || found?.kind === 'swap-enabled') return true;
+  const wasCredential = expected.some((line) => /\.(crt|key|pub|conf)$/.test(line));
+  return found?.kind === 'path-not-mounted' && setting === found.flag && !wasCredential;
+}
+
+/** A lost quorum stays a cause if repairing these masters would not restore it. */
+function endsWithRepairOf({ failedOn }: Finding, masters: number): boolean {
+  return (failedOn?.needed ?? 0) <= masters;
+}
+
+function causeOf(
+  cluster: string,
+  master: MasterObservation,
+  blame: Blame,
+  own: Finding[],
+): { finding: Finding; replaces?: Finding } {
+  const { name } = master;
+  const program = misconfiguredProgram(
+    blame,
+    own.flatMap((cause) => suspectsOf(cause, master)),
+  );
+  const explanation = { differences: blame, ...remedyFor(cluster, name, blame, program) };
+  const evidence = evidenceFrom(master.differences?.source ?? '', blame.blamed.map(describeDifference));
+  const same = own.find((cause) => cause.node === name && isAbout(cause, program, master));
+  const sentence = describeBlame(name, blame);
+  if (same) {
+    const { fix: _, commands: __, commandsOn: ___, ...kept } = same;
+    return {
+      replaces: same,
+      finding: {
+        ...kept,
+        sentence: combinedSentence(same, blame, sentence),
+        evidence: [...same.evidence, ...evidence],
+        ...explanation,
+      },
+    };
+  }
+  const errors = own.find((cause) => cause.errors)?.errors;
+  const finding: Finding = {
+    code: 'ConfigurationDiffers',
+    severity: own.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+    node: name,
+    program,
+    headline: headlineFor(name, program, blame),
+    sentence,
+    evidence: [...(errors ?? []), ...evidence],
+    ...(errors && { errors }),
+    ...explanation,
+  };
+  return { finding };
+}
+
+function headlineFor(node: string, program: Program, { blamed, isCertain }: Blame): string {
+  if (blamed.every(({ readBy }) => readBy.length === 0))
+    return `the administrator's kubeconfig on ${node} is unusable`;
+  return `${programNames[program]} on ${node} ${isCertain ? 'is' : 'may be'} misconfigured`;
+}
+
+/** A rule may have blamed the same file in better words, or the flag that merely names the damaged file. */
+function combinedSentence({ sentence, misconfiguration }: Finding, blame: Blame, blamed: string): string {
+  if (!misconfiguration || !blame.isCertain) return `${sentence} ${blamed}`;
+  return blame.blamed.every(({ path }) => sentence.includes(path)) ? sentence : blamed;
+}
+
+function misconfiguredProgram({ blamed }: Blame, failing: Program[]): Program {
+  const readers = blamed.flatMap(({ readBy }) => readBy);
+  return readers.find((one) => failing.includes(one)) ?? readers[0] ?? 'kubelet';
+}
+
+/** A finding with another runbook states another cause. */
+function isAbout(cause: Finding, program: Program, master: MasterObservation): boolean {
+  const hasOtherRunbook = 'runbook' in cause.remedy && !cause.remedy.runbook.startsWith('Configuration');
+  return !hasOtherRunbook && faultsIn(cause, master).some((fault) => fault.program === program);
+}
+
+function remedyFor(
+  cluster: string,
+  node: string,
+  blame: Blame,
+  program: Program,
+): Pick<Finding, 'remedy' | 'repairFirst' | 'fix' | 'commands' | 'commandsOn'> {
+  if (isRevertible(blame))
+    return { remedy: { runbook: 'ConfigurationRollback', target: node }, repairFirst: true };
+  const { blamed } = blame;
+  const consequences = [...new Set(blamed.flatMap(({ consequence }) => consequence ?? []))];
+  const ids = blamed.every(({ correction }) => correction) && blamed.map(({ id }) => id).join();
+  const sentences = [
+    ...(ids ? [`cpr does not revert this unless you choose to, because ${listOf(consequences)}.`] : []),
+    ...new Set(blamed.flatMap(({ advice }) => advice ?? [])),
+    ...(ids ? [`To revert it, run \`cpr recover ${cluster} --revert ${ids}\`.`] : []),
+  ];
+  const edited = blamed.filter(isEditable).map(({ path }) => path);
+  const units = program === 'runtime' ? [] : ['sudo systemctl restart kubelet'];
+  const commands = [...[...new Set(edited)].map((path) => `sudoedit ${shellWord(path)}`), ...units];
+  return {
+    remedy: { page: 'docs/findings.md#configurationdiffers' },
+    fix: sentences.join(' '),
+    ...(commands.length > 0 && { commands, commandsOn: node }),
+  };
+}
+
+/** A file without a reference differs as a whole, but a person can still correct its lines. */
+function isEditable({ setting, reference, change }: Difference): boolean {
+  return setting !== undefined || (reference === 'defaults' && change === 'changed');
+}
+
+/** Puts the cause first, and makes the other findings, and their effects, its effects. */
+function withCause(
+  all: Finding[],
+  { finding, replaces }: ReturnType<typeof causeOf>,
+  explained: Finding[],
+): Finding[] {
+  const cause = { code: finding.code, node: finding.node! };
+  const isEffect = (one: Finding) => explained.some((other) => one === other || isCausedBy(one, other));
+  const rest = all
+    .filter((one) => one !== replaces)
+    .map((one) => (isEffect(one) ? effectOf(cause, one) : one));
+  return [finding, ...rest.filter(isCause), ...rest.filter((one) => !isCause(one))];
+}
+
+function effectOf(cause: NonNullable<Finding['cause']>, finding: Finding): Finding {
+  return { ...finding, cause };
+}

@@ -1,0 +1,84 @@
+import type { Difference } from '../../cluster/differences.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { components, type Program } from '../../cluster/programs.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import type { Finding } from '../finding.ts';
+import { eventsIn, ownErrorsOf } from '../own-errors.ts';
+
+/** Finds the differences that a master's errors point to. */
+
+export interface MasterErrors {
+  /** What each program reports about itself, and what the kubelet reports about its pod. */
+  own: (program: Program) => string;
+  all: string;
+}
+
+export function errorsOn(
+  master: MasterObservation,
+  causes: Finding[],
+  observation: Observation,
+): MasterErrors {
+  const programs: Program[] = ['runtime', 'kubelet', ...components];
+  const own = new Map(
+    programs.map((program) => [program, ownErrorsOf(master, program, observation).map(({ fact }) => fact)]),
+  );
+  const all = [
+    ...[...own.values()].flat(),
+    ...causes.flatMap(({ errors = [] }) => errors.map(({ fact }) => fact)),
+    ...causes.flatMap(({ misconfiguration }) => valuesIn(misconfiguration)),
+    ...eventsIn(observation, ({ object }) => object.endsWith(master.name)).map(({ fact }) => fact),
+    ...Object.values(valueOf(master.host)?.units ?? {}).flatMap((unit) =>
+      unit.subState === 'running' ? [] : (unit.lastExit ?? []),
+    ),
+    valueOf(master.node)?.readyMessage,
+  ];
+  return { own: (program) => own.get(program)!.join('\n'), all: all.join('\n') };
+}
+
+function valuesIn(misconfiguration: Finding['misconfiguration']): string[] {
+  const { kind: _, ...fields } = misconfiguration ?? { kind: '' };
+  return Object.entries(fields).flatMap(([name, value]) =>
+    ['component', 'unit', 'file'].includes(name) ? [] : [value].flat().map(String),
+  );
+}
+
+/** An error quotes the wrong value, or the program that reads the file names the setting. */
+export function isMentioned(difference: Difference, errors: MasterErrors): boolean {
+  const { symptoms = [], setting = '', readBy } = difference;
+  if (symptoms.some((words) => errors.all.includes(words))) return true;
+  if (wrongWords(difference).some((word) => contains(errors.all, word))) return true;
+  const name = plain(setting.startsWith('-') ? setting : setting.split('.').at(-1)!);
+  const words = readBy.flatMap((program) => errors.own(program).match(/[\w-]+/g) ?? []);
+  return isDistinctive(name) && words.some((word) => plain(word) === name);
+}
+
+/** Errors spell a setting as a flag, a key or a field: `--cpu-cfs-quota`, `cpuCFSQuota`, `CPUCFSQuota`. */
+function plain(name: string): string {
+  return name.replaceAll(/[-_]/g, '').toLowerCase();
+}
+
+function wrongWords({ found, expected }: Difference): string[] {
+  const right = new Set(expected.flatMap(wordsIn));
+  // The keys of an added block are ordinary words, and a changed key is a misspelling.
+  const lines = expected.length === 0 ? found.map((line) => line.replace(/^[\s-]*\w+:/, '')) : found;
+  return lines.flatMap(wordsIn).filter((word) => !right.has(word) && isDistinctive(word));
+}
+
+/** Also the parts of a URL, because a failed connection names only its address. */
+function wordsIn(line: string): string[] {
+  const words = line.split(/[\s=,"'[\]{}]+|:(?= |$)/).map((word) => word.replace(/^-+/, ''));
+  return words.flatMap((word) => [word, word.replace(/^\w+:\/\//, '')]);
+}
+
+/** Words that occur in errors whatever the fault is. */
+const commonWords =
+  /^(true|false|null|none|name|path|port|host|type|kind|mode|value|image|enabled|error|failed|version|config|https?|redacted|default|lines|more|node|kubelet|etcd|kube-\w+(-manager)?|containerd?|containers|kubernetes|localhost|127\.0\.0\.1|0\.0\.0\.0|\d+m?s)$/i;
+
+function isDistinctive(word: string): boolean {
+  return word.length >= 4 && !commonWords.test(word);
+}
+
+function contains(text: string, word: string): boolean {
+  const escaped = word.replaceAll(/\W/g, String.raw`\$&`);
+  return new RegExp(String.raw`(?<![\w/]|\w[.-])${escaped}(?![\w-]|\.\w)`).test(text);
+}

@@ -1,0 +1,197 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import type { Difference } from '../../../domain/cluster/differences.ts';
+import { known } from '../../../domain/cluster/reading.ts';
+import { isCause } from '../../../domain/diagnosis/causes.ts';
+import { diffLines } from '../../../domain/pages/plan-text.ts';
+import type { DifferenceChoices } from '../../../domain/run/difference-choices.ts';
+import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
+import { configurationRollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
+import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
+import { observedAt } from '../../support/observations.ts';
+
+type Break = (on: BreakableMaster) => unknown;
+
+const api = 'kube-apiserver';
+
+function difference(id: string, fields: Partial<Difference> = {}): Difference {
+  const [program = api] = fields.readBy ?? [];
+  return {
+    id,
+    path: `/etc/kubernetes/manifests/${program}.yaml`,
+    sha256: 'now',
+    readBy: [program],
+    at: observedAt,
+    reference: 'installer',
+    change: 'added',
+    setting: `--${id}`,
+    found: [`- --${id}=1`],
+    expected: [],
+    correction: 'only this is changed',
+    ...fields,
+  };
+}
+
+const altered = (id: string, fields: Partial<Difference> = {}) =>
+  difference(id, { change: 'changed', expected: [`- --${id}=2`], ...fields });
+
+const withDifferences =
+  (fault: Break, ...items: Difference[]): Break =>
+  (on) => {
+    fault(on);
+    on.master.differences = known({ items }, 'read-settings.sh');
+  };
+
+const apiExits =
+  (error: string): Break =>
+  (on) =>
+    on.exit(api, error);
+const etcdExits: Break = (on) => on.exit('etcd', 'something new');
+
+function causeOf(fault: Break, ...items: Difference[]) {
+  const causes = diagnoseOutage(withDifferences(fault, ...items)).filter(
+    (one) => isCause(one) && one.severity !== 'info',
+  );
+  assert.equal(causes.length, 1);
+  const [cause] = causes;
+  return {
+    ...cause!,
+    blamed: cause!.differences?.blamed.map(({ id }) => id).join(),
+    isCertain: cause!.differences?.isCertain,
+  };
+}
+
+function decide(choices: DifferenceChoices | undefined, fault: Break, ...items: Difference[]) {
+  const { observation } = observeOutage(withDifferences(fault, ...items));
+  const request = {
+    cluster: observation.cluster,
+    requester: 'ada',
+    origin: 'cli' as const,
+    ...(choices && { differences: choices }),
+  };
+  const input = {
+    observation,
+    request,
+    policy: defaultPolicy,
+    runId: 'r1',
+    scripts: scriptHashes(),
+    now: observedAt,
+  };
+  return configurationRollback.decide(input);
+}
+
+describe('the cause is', () => {
+  const cases: [string, Break, Difference[], string | undefined, boolean?][] = [
+    [
+      'the difference that the error names',
+      apiExits('invalid --second-flag'),
+      [altered('first-flag'), difference('second-flag')],
+      'second-flag',
+      true,
+    ],
+    [
+      'a defect, whatever the error names',
+      apiExits('invalid --second-flag'),
+      [altered('broken', { defect: 'is bad' }), difference('second-flag')],
+      'broken',
+      true,
+    ],
+    [
+      'a changed line rather than an added one',
+      apiExits('boom'),
+      [difference('added'), altered('changed')],
+      'changed',
+      false,
+    ],
+    [
+      'what the pod never worked with',
+      apiExits('boom'),
+      [difference('old', { history: 'deliberate' }), difference('recent', { history: 'new' })],
+      'recent',
+      false,
+    ],
+    [
+      'not an edit that the pod worked with',
+      apiExits('boom'),
+      [difference('old', { history: 'deliberate' })],
+      undefined,
+    ],
+    [
+      'not an edit of a component that depends on the failing one',
+      apiExits('boom'),
+      [altered('other', { readBy: ['kube-scheduler'], defect: 'is bad' })],
+      undefined,
+    ],
+    [
+      'not a guess about the kubelet while it runs pods',
+      apiExits('boom'),
+      [altered('kubelets', { readBy: ['kubelet'] })],
+      undefined,
+    ],
+    [
+      'the server whose client fails',
+      (on) => on.exit('kube-scheduler', 'denied by AlwaysDeny'),
+      [difference('plugins', { found: ['- --plugins=AlwaysDeny'] })],
+      'plugins',
+      true,
+    ],
+  ];
+  for (const [name, fault, items, blamed, isCertain] of cases)
+    it(name, () => {
+      const cause = causeOf(fault, ...items);
+      assert.deepEqual([cause.blamed, cause.isCertain], [blamed, isCertain]);
+    });
+});
+
+it('a misconfigured etcd is reverted instead of restored', () => {
+  const { code, remedy, sentence } = causeOf(etcdExits, altered('name', { readBy: ['etcd'] }));
+  assert.deepEqual(
+    [code, remedy],
+    ['ConfigurationDiffers', { runbook: 'ConfigurationRollback', target: 'master-0' }],
+  );
+  assert.match(sentence, /"--name=1" where kubeadm's configuration has "--name=2"\. No error confirms/);
+});
+
+const corrupt: Break = (on) => {
+  etcdExits(on);
+  on.isCorrupt = true;
+};
+
+it('an edit does not take the blame for a corrupt database', () => {
+  assert.equal(causeOf(corrupt, altered('name', { readBy: ['etcd'] })).code, 'EtcdDataUnreadable');
+});
+
+describe('the plan', () => {
+  const fault = apiExits('boom');
+  const items = [altered('0000000a'), altered('0000000b'), difference('0000000c')];
+  const revertedBy = (choices?: DifferenceChoices, all = items) => {
+    const decision = decide(choices, fault, ...all);
+    return 'plan' in decision
+      ? diffLines(decision.plan)
+          .filter((line) => line.startsWith('-'))
+          .join()
+      : decision.reason;
+  };
+
+  it('reverts the blamed differences, less those that a person keeps', () => {
+    assert.equal(revertedBy(), '-- --0000000a=1,-- --0000000b=1');
+    assert.equal(revertedBy({ keep: ['0000000a'] }), '-- --0000000b=1');
+  });
+
+  it('reverts exactly what a person chooses', () =>
+    assert.equal(revertedBy({ revert: ['0000000c'] }), '-- --0000000c=1'));
+
+  it('is refused if an ID is unknown', () =>
+    assert.equal(revertedBy({ keep: ['0000000f'] }), 'UnknownDifference'));
+
+  it('has a difference with a consequence only by choice, and then states it', () => {
+    const risky = altered('0000000d', { consequence: 'it would drop an encryption setting' });
+    assert.equal(revertedBy(undefined, [risky]), 'NoNodeSelected');
+    assert.match(causeOf(fault, risky).fix!, /drop an encryption setting.* --revert 0000000d/);
+    assert.match(
+      JSON.stringify(decide({ revert: ['0000000d'] }, fault, risky)),
+      /although it would drop an encryption/,
+    );
+  });
+});
