@@ -47,3 +47,7 @@ const validityOf = memoize((pem) => {
     parsed && { notBefore: parsed.validFromDate.toISOString(), notAfter: parsed.validToDate.toISOString() }
   );
 }, 100_000);
+
+export function certificateBlocks(text: string): string[] {
+  return text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
+}

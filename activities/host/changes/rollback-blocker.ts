@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { FileRole, MachineFacts } from '../../../domain/cluster/changes.ts';
 import { canonicalHost } from '../../../domain/cluster/etcd/addresses.ts';
 import { type Component, isComponent, type Program } from '../../../domain/cluster/programs.ts';
-import { parsePem } from '../parse-certificate-files.ts';
+import { certificateBlocks, parsePem } from '../parse-certificate-files.ts';
 import { keepsEveryKey } from './encryption-keys.ts';
 import { hostPathOf, type ManifestSettings, settingsOf } from './manifest-settings.ts';
 import type { NodeFile } from './report.ts';
@@ -230,7 +230,7 @@ function credentialBlocker(
 }
 
 function pemBlocksIn({ publicParts = '' }: NodeFile): string[] {
-  return publicParts.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
+  return certificateBlocks(publicParts);
 }
 
 function certificatesIn(file: NodeFile): X509Certificate[] {

@@ -1,58 +1,14 @@
-import { createPublicKey, type KeyObject, type X509Certificate } from 'node:crypto';
+import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
-import type { Program } from '../../../domain/cluster/programs.ts';
 import { listOf } from '../../../domain/text.ts';
 import { redact } from '../../redact.ts';
-import { parsePem } from '../parse-certificate-files.ts';
 import { type Comparison, fromBackup, wholeFile, writing } from './compare-file.ts';
+import { certificatesIn, type Credential } from './credentials.ts';
 import type { KubeadmConfig } from './kubeadm-config.ts';
-import type { Settings } from './settings.ts';
 
 /** Checks that a master's certificates, keys and kubeconfigs fit together. Expiry has findings of its own. */
-
-/** One entry of `lib/reference/public-parts.sh`. */
-export interface Credential {
-  path: string;
-  sha256: string;
-  changedMs: number;
-  readBy: Program[];
-  certificates: X509Certificate[];
-  key: KeyObject | undefined;
-  /** Only a kubeconfig that can be loaded has a server and authorities. */
-  server: string | undefined;
-  authorities: X509Certificate[];
-  /** The kubeconfig authenticates with a token or a program. */
-  hasOtherUser: boolean;
-}
-
-export function parseCredentials(text: string, { files }: Settings): Map<string, Credential> {
-  const entries = [...text.matchAll(/^==> (\w+) (\d+) (.+)\n((?:(?!==> ).*\n)*)/gm)];
-  return new Map(
-    entries.map(([, sha256 = '', seconds, path = '', parts = '']) => {
-      const [, trusted = '', own = parts] = /^authority\n(.*?)^(?:client|other)\n(.*)/ms.exec(parts) ?? [];
-      const [key] = /-----BEGIN PUBLIC KEY-----.*?-----END PUBLIC KEY-----/s.exec(own) ?? [];
-      const credential = {
-        path,
-        sha256,
-        changedMs: Number(seconds) * 1000,
-        readBy: files.find((file) => file.path === path)?.readBy ?? [],
-        certificates: certificatesIn(own),
-        key: key === undefined ? undefined : createPublicKey(key),
-        server: /^server (.*)/.exec(parts)?.[1],
-        authorities: certificatesIn(trusted),
-        hasOtherUser: /^other$/m.test(parts),
-      };
-      return [path, credential];
-    }),
-  );
-}
-
-function certificatesIn(text: string): X509Certificate[] {
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
-  return blocks.flatMap((block) => parsePem(block) ?? []);
-}
 
 /** By CA: the certificates that it signs. A file's name, with `-` for `/`, is also the name of kubeadm's phase. */
 const authorities = {
@@ -322,10 +278,4 @@ function compareServiceAccountKey({ all, config }: Context): Comparison[] {
 
 function pemOf(key: KeyObject | undefined): string {
   return key?.export({ type: 'spki', format: 'pem' }).toString() ?? '';
-}
-
-/** The names in the API server's current certificate, which a new one must keep. */
-export function serverNamesIn(all: Map<string, Credential>, { pki }: KubeadmConfig): string[] {
-  const names = all.get(`${pki}/apiserver.crt`)?.certificates[0]?.subjectAltName ?? '';
-  return [...names.matchAll(/(?:DNS|IP Address):([\w.:*-]+)/g)].map(([, name = '']) => name);
 }
