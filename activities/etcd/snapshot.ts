@@ -1,7 +1,8 @@
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
-import type { EtcdParameters, SnapshotTaken } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { snapshotFault } from '../../domain/runbooks/etcd-recovery/snapshot-fault.ts';
+import type { SnapshotTaken } from '../../domain/run/etcd/parameters.ts';
+import { snapshotFault } from '../../domain/run/etcd/snapshot-fault.ts';
+import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { highestRevision, readAllMembers } from './observe/read-members.ts';

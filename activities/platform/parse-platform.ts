@@ -8,7 +8,7 @@ import type {
 } from '../../domain/cluster/etcd/operator/operator.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
-import { pausesIn } from '../../domain/run/remediators/pausing.ts';
+import { pausesIn } from '../../domain/run/remediators.ts';
 import { conditionOf, parseCondition, timeOf } from '../cluster/parse/objects.ts';
 import type { Condition } from '../connections/objects/objects.ts';
 import type {

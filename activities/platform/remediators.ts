@@ -6,7 +6,7 @@ import {
   type PauseDecision,
   pausesIn,
   remediatorName,
-} from '../../domain/run/remediators/pausing.ts';
+} from '../../domain/run/remediators.ts';
 import { bindToCluster, type ClusterRegistry } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { readUnlessGone } from '../connections/objects/reads.ts';

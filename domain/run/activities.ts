@@ -1,3 +1,5 @@
+import type { Plan } from './plan.ts';
+
 export interface NodeRef {
   cluster: string;
   node: string;
@@ -30,3 +32,8 @@ export interface ActivityResult {
 
 /** A run's outcome, as recorded on the node. Releases have stored these values; `labelOf` has the text for users. */
 export type Conclusion = 'healed' | 'left owing' | 'put back' | 'cleaned up';
+
+/** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
+export function runRefOf(plan: Plan): Required<RunRef> {
+  return { cluster: plan.cluster, node: plan.target, runId: plan.pins.runId, scripts: plan.pins.scripts };
+}

@@ -5,11 +5,11 @@ import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
 import { platformOf } from '../../domain/platform/index.ts';
+import { verifyEtcdRecovered } from '../../domain/run/etcd/postconditions.ts';
 import type {
   EtcdActivityInput,
   EtcdParameters,
 } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { change, unchanged } from '../kubelet/actions.ts';
 import { simulationOf } from '../platforms.ts';
 import { spaceOn } from './database.ts';

@@ -10,7 +10,7 @@ import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator/oper
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
-import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
+import type { DataHash } from '../../domain/run/etcd/postconditions.ts';
 import {
   certificatesFor,
   condition,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { delayBeforeCheck, progressOf, waitLimit } from '../../activities/wait-until-stable.ts';
 import { unknown } from '../../domain/cluster/reading.ts';
+import { verifyEtcdRecovered } from '../../domain/run/etcd/postconditions.ts';
 import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';
 import { evaluateConditions, nodeReady } from '../../domain/run/scripted/conditions.ts';
 import { verifyRenewal } from '../../domain/runbooks/control-plane-certificates/postconditions.ts';
@@ -9,7 +10,6 @@ import {
   verifyOperatorsSettled,
   verifyServingState,
 } from '../../domain/runbooks/etcd-quorum-restore/postconditions.ts';
-import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { verifyFinalized } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { verifyKubeletServing } from '../../domain/runbooks/kubelet-restart/postconditions.ts';
 import { useTimeLimits } from '../../lib/time-limits.ts';

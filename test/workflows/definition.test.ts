@@ -3,8 +3,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { etcdQuorumRestore } from '../../domain/runbooks/etcd-quorum-restore/runbook.ts';
+import { etcdSpace } from '../../domain/runbooks/etcd-space/runbook.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 import { nodeCertificates } from '../../domain/runbooks/node-certificates/runbook.ts';
+import { observeMasters } from '../../workflows/engine/observe/observe-masters.ts';
 import { runRunbook } from '../../workflows/engine/run-runbook.ts';
 import * as workflows from '../../workflows/index.ts';
 import type { RecoveryInput } from '../../workflows/messages.ts';
@@ -27,6 +29,21 @@ test('shared code reaches runbooks only through the registry', () => {
   const importsRunbook = (file: string) =>
     /from '[^']*\/runbooks\/[^'/]+\//.test(readFileSync(join(root, file), 'utf8'));
   assert.deepEqual(shared.filter(importsRunbook), []);
+});
+
+test('no runbook imports another', () => {
+  const files = globSync('{domain/runbooks,workflows}/*/**/*.ts', { cwd: root });
+  const folders = globSync('*/', { cwd: join(root, 'domain/runbooks') });
+  const runbookIn = (path: string) => path.split('/').find((part) => folders.includes(part));
+  const crossings = files.flatMap((file) =>
+    [...readFileSync(join(root, file), 'utf8').matchAll(/from '(\.[^']+)'/g)]
+      .map(([, path]) => join(file, '..', path!))
+      .filter((path) => !path.startsWith('activities/'))
+      .filter((path) => runbookIn(file) && runbookIn(path) && runbookIn(path) !== runbookIn(file))
+      .map((path) => `${file} imports ${path}`),
+  );
+  assert.ok(folders.includes('etcd-recovery'));
+  assert.deepEqual(crossings, []);
 });
 
 /** Never called: `npm run check` fails if one of the mistakes below starts to compile. */

@@ -3,7 +3,7 @@ import { describeOverride } from '../../domain/overrides/leftovers.ts';
 import { type OverrideTargetName, watchdogId } from '../../domain/overrides/override.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { RunbookContext } from '../../domain/run/context.ts';
-import { describePause, findLeftoverPauses } from '../../domain/run/remediators/pausing.ts';
+import { describePause, findLeftoverPauses } from '../../domain/run/remediators.ts';
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { CleanupContext } from '../../domain/runbooks/cleanup/context.ts';

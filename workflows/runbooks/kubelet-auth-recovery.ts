@@ -1,12 +1,11 @@
 import { type ActivityOptions, ApplicationFailure, getExternalWorkflowHandle } from '@temporalio/workflow';
 import type { VerifyInput } from '../../activities/kubelet/verify-recovery.ts';
-import type { ActivityResult } from '../../domain/run/activities.ts';
+import { type ActivityResult, runRefOf } from '../../domain/run/activities.ts';
 import type { RunbookContext } from '../../domain/run/context.ts';
 import { type KubeletContext, newMemory } from '../../domain/runbooks/kubelet-auth-recovery/context.ts';
 import { followUpWorkflowId } from '../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import type { KubeletPlan } from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { kubeletAuthRecovery } from '../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
-import { runRefOf } from '../../domain/runbooks/kubelet-auth-recovery/steps/backup.ts';
 import { retryPreflight } from '../engine/execute/fresh-observation.ts';
 import { postpone } from '../engine/execute/point-of-no-return.ts';
 import { observeMasters } from '../engine/observe/observe-masters.ts';
@@ -87,7 +86,7 @@ export function kubeletContext(
     },
     conclude: (how) =>
       change.concludeRun.executeWithOptions(labelled(`${label.summary}: record the result on the node`), [
-        { ...runRefOf({ plan }), how },
+        { ...runRefOf(plan), how },
       ]),
     openFollowUp: () => openFollowUp(run, plan),
   });

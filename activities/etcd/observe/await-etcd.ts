@@ -1,20 +1,20 @@
 import type { EtcdOperator } from '../../../domain/cluster/etcd/operator/operator.ts';
 import { rolloutOf } from '../../../domain/cluster/etcd/operator/rollout.ts';
 import { isNotOnPlatform, type Reading } from '../../../domain/cluster/reading.ts';
-import type { VerificationResult, WaitText } from '../../../domain/run/postconditions/postcondition.ts';
 import {
   missingForRevision,
   missingForRollout,
   missingForVoter,
   waitsForMachine,
-} from '../../../domain/runbooks/etcd-recovery/goals.ts';
-import type { GoalParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+} from '../../../domain/run/etcd/goals.ts';
+import type { GoalParameters } from '../../../domain/run/etcd/parameters.ts';
 import {
   type DataHash,
   unsettledIn,
   verifyEtcdRecovered,
   withoutDeferred,
-} from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+} from '../../../domain/run/etcd/postconditions.ts';
+import type { VerificationResult, WaitText } from '../../../domain/run/postconditions/postcondition.ts';
 import { sleep } from '../../../lib/wait.ts';
 import { type ApiSession, openApiSession, read } from '../../cluster/api-session.ts';
 import { createBudget } from '../../connections/api/budget.ts';

@@ -1,7 +1,7 @@
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
+import type { DataHash } from '../../../domain/run/etcd/postconditions.ts';
 import type { MembersSeen } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
-import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { unreadable } from '../../cluster/readings.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { parseHash } from '../parse/etcdctl.ts';

@@ -2,7 +2,7 @@ import { hostOf } from '../../../domain/cluster/etcd/addresses.ts';
 import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdAlarm, EtcdMember, MemberStatus } from '../../../domain/cluster/etcd/observation.ts';
 import type { Health } from '../../../domain/cluster/observation.ts';
-import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+import type { DataHash } from '../../../domain/run/etcd/postconditions.ts';
 import { redact, verbatim } from '../../redact.ts';
 import { listIn, type Lossless, parseLossless, textIn } from './lossless.ts';
 

@@ -1,7 +1,6 @@
 import { snapshotDirectory } from '../../../domain/cluster/etcd/names.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
-import { timeText } from '../../../domain/runbooks/etcd-quorum-restore/facts.ts';
-import { listOf } from '../../../domain/text.ts';
+import { listOf, timeText } from '../../../domain/text.ts';
 import { linesOf, type Values } from '../../connections/node/script-values.ts';
 import { redact } from '../../redact.ts';
 import { reachableMasters, type RestoreContext, runOn } from './context.ts';

@@ -1,8 +1,7 @@
+import type { MemberParameters, SnapshotTaken } from '../../../domain/run/etcd/parameters.ts';
 import type {
   EtcdActivityInput,
   EtcdParameters,
-  MemberParameters,
-  SnapshotTaken,
 } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { bindToCluster, type ClusterRegistry, withCluster } from '../../cluster-registry.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';

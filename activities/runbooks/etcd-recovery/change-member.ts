@@ -1,15 +1,12 @@
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
+import { type MemberParameters, survivorsIn } from '../../../domain/run/etcd/parameters.ts';
 import {
   isSame,
   type Membership,
   membershipOf,
   type MembersSeen,
 } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
-import {
-  type MemberParameters,
-  survivorsIn,
-} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { poll } from '../../../lib/wait.ts';
 import { readAllMembers } from '../../etcd/observe/read-members.ts';
 import { type Command, type NodeAccess, runScript } from '../../etcd/run-script.ts';

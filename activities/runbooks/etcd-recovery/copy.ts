@@ -1,10 +1,7 @@
 import { copiesToRemove } from '../../../domain/backups/backup.ts';
 import { type CopyRecord, shownRecipient } from '../../../domain/backups/record.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
-import type {
-  MemberParameters,
-  SnapshotTaken,
-} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { MemberParameters, SnapshotTaken } from '../../../domain/run/etcd/parameters.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { ClusterConnection, SnapshotStorage } from '../../connections/cluster.ts';
 import { listCopies, nameOf, readAndCompare, removeCopy } from '../../connections/storage/copies.ts';

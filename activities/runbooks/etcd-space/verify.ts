@@ -1,5 +1,5 @@
 import type { ActivityResult } from '../../../domain/run/activities.ts';
-import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+import type { DataHash } from '../../../domain/run/etcd/postconditions.ts';
 import { outlookOf } from '../../../domain/runbooks/etcd-space/outlook.ts';
 import type { EtcdSpaceParameters } from '../../../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../../../domain/text.ts';

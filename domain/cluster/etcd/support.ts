@@ -44,3 +44,11 @@ export const etcdImageAdvice =
 function isBefore(version: string, other: string): boolean {
   return version.localeCompare(other, 'en', { numeric: true }) < 0;
 }
+
+/** A learner receives the leader's whole file, and starts a WAL. */
+export function spaceForMember(fileBytes: number): number {
+  return fileBytes + 2 * walFileBytes;
+}
+
+/** etcd preallocates WAL files of this size. */
+export const walFileBytes = 64 * 2 ** 20;

@@ -5,7 +5,7 @@ import { bootstrapPath } from '../../cluster/kubelet/names.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeOverride, findLeftoverOverrides } from '../../overrides/leftovers.ts';
 import { platformOf } from '../../platform/index.ts';
-import { describePause, findLeftoverPauses } from '../../run/remediators/pausing.ts';
+import { describePause, findLeftoverPauses } from '../../run/remediators.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,

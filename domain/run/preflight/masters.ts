@@ -6,7 +6,7 @@ import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/read
 import { hasExternalEtcd, isSingleNode, quorumOf } from '../../cluster/topology.ts';
 import type { PriorFaults } from '../prior-faults.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
-import { remediatorName } from '../remediators/pausing.ts';
+import { remediatorName } from '../remediators.ts';
 
 /** Undefined if the check passed. */
 type CheckResult = PreflightFailure<CommonRefusal> | undefined;

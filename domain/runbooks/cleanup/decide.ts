@@ -8,7 +8,7 @@ import {
   type LeftoverOverrides,
 } from '../../overrides/leftovers.ts';
 import { onPlatform } from '../../platform/index.ts';
-import { describePause, findLeftoverPauses, type LeftoverPause } from '../../run/remediators/pausing.ts';
+import { describePause, findLeftoverPauses, type LeftoverPause } from '../../run/remediators.ts';
 import { pinStepScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
 import type { CleanupPlanInput } from './context.ts';

@@ -1,6 +1,6 @@
 import type { LeftoverOverride } from '../../overrides/leftovers.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
-import type { LeftoverPause } from '../../run/remediators/pausing.ts';
+import type { LeftoverPause } from '../../run/remediators.ts';
 
 export type CleanupPlan = Plan<'Cleanup', CleanupParameters>;
 

@@ -1,7 +1,7 @@
 import { hostOf } from '../../cluster/etcd/addresses.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import type { PlanSummary } from '../../run/runbook.ts';
-import { timeText } from '../etcd-quorum-restore/facts.ts';
+import { timeText } from '../../text.ts';
 import { decideRebuild, rebuildRefusals } from './decide.ts';
 import { isMoved, type RebuildParameters, type RebuildPlan } from './parameters.ts';
 import { rebuildSteps } from './steps.ts';

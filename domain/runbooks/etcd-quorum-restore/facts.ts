@@ -1,6 +1,6 @@
 import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
 import type { RestoreChoices } from '../../run/restore-choices.ts';
-import { listOf } from '../../text.ts';
+import { listOf, timeText } from '../../text.ts';
 import {
   type DataHistory,
   hasUsableDatabase,
@@ -89,10 +89,6 @@ function directoryFact(
 /** `revision 5918 (2026-12-18 02:04:31 UTC)`. */
 export function progressText({ revision, until }: Progress): string {
   return `revision ${revision} (${until === undefined ? 'time unknown' : timeText(until)})`;
-}
-
-export function timeText(time: string): string {
-  return `${time.slice(0, 19).replace('T', ' ')} UTC`;
 }
 
 export const stuckMessages = {

@@ -2,6 +2,7 @@ import type { Observation } from '../../cluster/observation.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
 import { outageOf } from '../../diagnosis/findings/controllers.ts';
 import { mainContainerOf, respondsLocally } from '../../diagnosis/programs.ts';
+import type { DataHash } from '../../run/etcd/postconditions.ts';
 import { workersNotReady } from '../../run/postconditions/platform.ts';
 import {
   evaluatePostconditions,
@@ -10,7 +11,6 @@ import {
   type VerificationResult,
 } from '../../run/postconditions/postcondition.ts';
 import { listOf } from '../../text.ts';
-import type { DataHash } from '../etcd-recovery/postconditions.ts';
 import { restoreOn } from './platforms.ts';
 
 /** Compares the objects in one API server's cache with those in etcd. */

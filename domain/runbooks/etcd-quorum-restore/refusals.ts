@@ -1,7 +1,7 @@
+import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals.ts';
 import type { RecoveryRequest } from '../../run/run.ts';
 import type { Refuse } from '../../run/verdict.ts';
-import { etcdRefusals } from '../etcd-recovery/refusals.ts';
 
 /** Reasons to refuse a quorum restore, each with the next step to take. */
 export const quorumRefusals = {

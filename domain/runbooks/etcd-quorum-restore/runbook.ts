@@ -1,7 +1,7 @@
 import { isCause } from '../../diagnosis/causes.ts';
 import type { Finding } from '../../diagnosis/finding.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
-import { checkQuorum } from '../etcd-recovery/preflight/cluster.ts';
+import { checkQuorum } from '../../run/etcd/preflight.ts';
 import { decideQuorumRestore } from './decide.ts';
 import { achievedBy, summaryOfQuorumPlan } from './plan/summary.ts';
 import { quorumRefusals } from './refusals.ts';

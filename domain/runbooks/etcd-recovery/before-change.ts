@@ -3,8 +3,9 @@ import { isStopped } from '../../cluster/etcd/assessment/signals.ts';
 import type { EtcdMember, EtcdObservation, MemberView } from '../../cluster/etcd/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
-import type { EtcdParameters, EtcdPlan, MemberParameters, MemberRef } from './plan/parameters.ts';
-import { checkQuorum, checkRemediation, checkRequiredReadings } from './preflight/cluster.ts';
+import type { MemberParameters, MemberRef } from '../../run/etcd/parameters.ts';
+import { checkQuorum, checkRemediation, checkRequiredReadings } from '../../run/etcd/preflight.ts';
+import type { EtcdParameters, EtcdPlan } from './plan/parameters.ts';
 import { checkEtcdCluster, type PreflightOptions } from './preflight/index.ts';
 
 /**

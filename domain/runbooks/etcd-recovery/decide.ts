@@ -3,6 +3,16 @@ import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
 import { quorumGuardOf } from '../../cluster/etcd/operator/kind.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { describeQuorumImpact } from '../../cluster/topology.ts';
+import {
+  checkQuorum,
+  checkRequiredReadings,
+  checkSnapshotTools,
+  checkTopology,
+  hasArbiter,
+  kindOf,
+  type OverrideOwnerRef,
+} from '../../run/etcd/preflight.ts';
+import { type EtcdPreflightFailure, refuseFor } from '../../run/etcd/refusals.ts';
 import type { EtcdPolicy } from '../../run/policy/policy.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
@@ -11,14 +21,6 @@ import type { PlanInput } from './plan/build-parameters.ts';
 import type { EtcdPlan } from './plan/parameters.ts';
 import { planEtcdRecovery } from './plan/plan.ts';
 import { strategyFor } from './plan/strategy.ts';
-import {
-  checkQuorum,
-  checkRequiredReadings,
-  checkTopology,
-  hasArbiter,
-  kindOf,
-  type OverrideOwnerRef,
-} from './preflight/cluster.ts';
 import { checkEtcdCluster } from './preflight/index.ts';
 import {
   checkCause,
@@ -28,7 +30,6 @@ import {
   checkMachine,
   checkRepairable,
   checkSnapshotSpace,
-  checkSnapshotTools,
   checkTargetNode,
 } from './preflight/target.ts';
 import {
@@ -40,7 +41,6 @@ import {
   rolloutWait,
   sightingWait,
 } from './preflight/waits.ts';
-import { type EtcdPreflightFailure, refuseFor } from './refusals.ts';
 
 export interface EtcdDecision extends DecisionInput<EtcdObservation, EtcdPolicy> {
   /** Identifies this run as an override owner, so that its own override does not block it. Absent if it has none. */

@@ -1,9 +1,9 @@
 import { isCause } from '../../diagnosis/causes.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { listOf } from '../../text.ts';
 import { decideEtcdRecovery } from './decide.ts';
 import { summaryOfEtcdPlan } from './plan/summary.ts';
-import { etcdRefusals } from './refusals.ts';
 import { etcdSteps } from './steps/index.ts';
 
 /** Findings that take down all of etcd. If no runbook fixes one, the refusal explains what to do. */

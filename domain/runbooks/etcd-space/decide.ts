@@ -4,11 +4,11 @@ import { snapshotToolProblem } from '../../cluster/etcd/support.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
+import { checkSnapshotTools } from '../../run/etcd/preflight.ts';
 import { preflightFailure } from '../../run/refusals.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import { pinScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, wait } from '../../run/verdict.ts';
-import { checkSnapshotTools } from '../etcd-recovery/preflight/target.ts';
 import type { SpaceMeasured } from './observation.ts';
 import {
   type EtcdSpaceParameters,

@@ -1,11 +1,10 @@
+import { walFileBytes } from '../../cluster/etcd/support.ts';
 import { listOf, sizeOf } from '../../text.ts';
 import type { KindSize, MemberSpace } from './observation.ts';
 
 /** Disk space requirements. Decisions and activities share them, so that no activity rejects what the plan allowed. */
 
 const mebibyte = 1024 ** 2;
-/** etcd preallocates WAL files of this size. */
-const walFileBytes = 64 * mebibyte;
 
 /**
  * Defragmentation copies all live data into a second file with pages only 90% full, while the WAL keeps growing.
@@ -13,11 +12,6 @@ const walFileBytes = 64 * mebibyte;
  */
 export function spaceForDefragmentation({ inUseBytes }: Pick<MemberSpace, 'inUseBytes'>): number {
   return Math.ceil(1.2 * inUseBytes) + 2 * walFileBytes;
-}
-
-/** A learner receives the leader's whole file, and starts a WAL. */
-export function spaceForMember(fileBytes: number): number {
-  return fileBytes + 2 * walFileBytes;
 }
 
 /** A snapshot is a copy of the whole file, and is still on disk when that member is defragmented. */

@@ -1,5 +1,5 @@
+import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../../run/refusals.ts';
-import { etcdRefusals } from '../etcd-recovery/refusals.ts';
 
 /** Reasons to refuse freeing space in etcd. */
 export const spaceRefusals = {

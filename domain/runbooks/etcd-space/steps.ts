@@ -8,7 +8,7 @@ import {
   snapshotNote,
   snapshotText,
   snapshotTimeouts,
-} from '../etcd-recovery/steps/snapshot.ts';
+} from '../../run/steps/snapshot.ts';
 import { type EtcdSpacePlan, hasOneMember, type SpaceActivityInput, spaceScripts } from './parameters.ts';
 
 type SpaceContext = StepContext<EtcdSpacePlan, EtcdSpaceActivities>;

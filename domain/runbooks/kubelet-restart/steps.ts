@@ -1,7 +1,7 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
+import { runRefOf } from '../../run/activities.ts';
 import { verificationTitle } from '../../run/prior-faults.ts';
-import { runRefOf } from '../kubelet-auth-recovery/steps/backup.ts';
-import { recordsOutcome } from '../kubelet-auth-recovery/steps/verify.ts';
+import { recordsOutcome } from '../../run/steps/kubelet.ts';
 import type { KubeletRestartContext, KubeletRestartStep } from './context.ts';
 import { restarted } from './stall.ts';
 
@@ -21,9 +21,9 @@ const saveDiagnostics: KubeletRestartStep = {
     skipMeans: 'the root cause may never be found',
   }),
   script: 'keep-kubelet-traces.sh',
-  run: (context) => context.activities.keepKubeletTraces(runRefOf(context)),
+  run: (context) => context.activities.keepKubeletTraces(runRefOf(context.plan)),
   // Otherwise the directory would look like a leftover from a killed run.
-  rollback: (context) => context.activities.concludeRun({ ...runRefOf(context), how: 'put back' }),
+  rollback: (context) => context.activities.concludeRun({ ...runRefOf(context.plan), how: 'put back' }),
   alsoRuns: ['conclude-run.sh'],
 };
 
@@ -82,7 +82,13 @@ const restart: KubeletRestartStep = {
 
 function inputOf(context: KubeletRestartContext) {
   const { failedMasters, cannotReport } = context.plan.pins;
-  return { ...runRefOf(context), failedMasters, cannotReport, attempt: context.attempt, hang: context.hang };
+  return {
+    ...runRefOf(context.plan),
+    failedMasters,
+    cannotReport,
+    attempt: context.attempt,
+    hang: context.hang,
+  };
 }
 
 /** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
@@ -107,7 +113,7 @@ const verify: KubeletRestartStep = {
     const timeoutMs = recoveryTimeMs + soakMs;
     const minutes = Math.ceil(timeoutMs / 60_000);
     return context.activities.proveKubeletServes(
-      { ...runRefOf(context), etcdWasUnhealthy, cannotReport, stall, soakMs, timeoutMs },
+      { ...runRefOf(context.plan), etcdWasUnhealthy, cannotReport, stall, soakMs, timeoutMs },
       // The cpr worker may be unavailable for a while.
       { startToCloseTimeout: `${minutes + 1}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
     );

@@ -7,7 +7,7 @@ import type { StepTimeouts } from '../../run/context.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import type { Step } from '../../run/step.ts';
-import type { SnapshotContext } from '../etcd-recovery/context.ts';
+import type { SnapshotContext } from '../../run/steps/snapshot.ts';
 import type { ReplacementObservation } from './observation.ts';
 import type { NamedNode } from './openshift/observation.ts';
 import type { NewNodeInput } from './openshift/parameters.ts';

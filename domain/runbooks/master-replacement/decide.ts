@@ -1,7 +1,7 @@
 import { factOf, valueOf } from '../../cluster/reading.ts';
 import { describeOutageRisk } from '../../cluster/topology.ts';
 import { onPlatform } from '../../platform/index.ts';
-import { remediatorsToPause } from '../../run/remediators/pausing.ts';
+import { remediatorsToPause } from '../../run/remediators.ts';
 import { pinScripts, planSteps, scriptsOf } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import type { ReplacementDecision } from './context.ts';

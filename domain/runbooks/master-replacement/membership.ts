@@ -1,8 +1,8 @@
 import { hostsOf, includesHost } from '../../cluster/etcd/addresses.ts';
 import type { EtcdMaster, EtcdMember } from '../../cluster/etcd/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
+import type { MemberRef } from '../../run/etcd/parameters.ts';
 import type { Refuse } from '../../run/verdict.ts';
-import type { MemberRef } from '../etcd-recovery/plan/parameters.ts';
 import { hasNoEtcd, type OldMaster } from './observation.ts';
 import { refuse } from './refusals.ts';
 

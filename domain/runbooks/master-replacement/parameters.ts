@@ -1,8 +1,8 @@
 import type { MasterEntry } from '../../cluster/master-entry.ts';
 import type { MachineParameters } from '../../cluster/new-machine.ts';
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
+import type { MemberParameters } from '../../run/etcd/parameters.ts';
 import type { Plan } from '../../run/plan.ts';
-import type { MemberParameters } from '../etcd-recovery/plan/parameters.ts';
 import type { JoinSource } from './observation.ts';
 
 export type ReplacementPlan = Plan<'MasterReplacement', ReplacementParameters>;

@@ -1,6 +1,6 @@
+import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { newMachineRefusals } from '../../run/preflight/new-machine.ts';
 import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals.ts';
-import { etcdRefusals } from '../etcd-recovery/refusals.ts';
 
 export const replacementRefusals = {
   ...commonRefusals,

@@ -1,5 +1,5 @@
-import { pausingSteps } from '../../run/remediators/steps.ts';
-import { copyOffNode, snapshot } from '../etcd-recovery/steps/snapshot.ts';
+import { pausingSteps } from '../../run/steps/remediators.ts';
+import { copyOffNode, snapshot } from '../../run/steps/snapshot.ts';
 import type { ReplacementStep } from './context.ts';
 import type { ReplacementParameters } from './parameters.ts';
 

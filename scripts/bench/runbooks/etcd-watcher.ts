@@ -1,6 +1,6 @@
 import { parseEtcdOperator } from '../../../activities/platform/parse-platform.ts';
 import { rolloutOf } from '../../../domain/cluster/etcd/operator/rollout.ts';
-import { unsettledIn } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+import { unsettledIn } from '../../../domain/run/etcd/postconditions.ts';
 import { peerUrlOf, survivorOf } from '../../../lab/faults/shared/etcd-members.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { type EtcdClient, openEtcd } from '../../../lab/operator/etcd-client.ts';

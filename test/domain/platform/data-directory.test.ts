@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { snapshot as ofRecovery } from '../../../domain/runbooks/etcd-recovery/steps/snapshot.ts';
+import { snapshot as ofRecovery } from '../../../domain/run/steps/snapshot.ts';
 import { snapshot as ofSpace } from '../../../domain/runbooks/etcd-space/steps.ts';
 
 const custom = (node: string) => ({ platformName: 'kubeadm', dataDirectories: { [node]: '/srv/etcd' } });

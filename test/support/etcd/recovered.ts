@@ -1,8 +1,8 @@
 import { clusterViewOf } from '../../../domain/cluster/etcd/assessment/cluster-view.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
+import type { DataHash } from '../../../domain/run/etcd/postconditions.ts';
 import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { certificatesFor, etcdMaster, healthyCluster, knownValue, podOf } from './observations.ts';
 
 const newMemberId = 'a3f1c2d4e5b60718';

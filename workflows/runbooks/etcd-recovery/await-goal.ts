@@ -1,8 +1,6 @@
 import type { AwaitEtcdInput } from '../../../activities/etcd/observe/await-etcd.ts';
-import type {
-  EtcdParameters,
-  GoalParameters,
-} from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { GoalParameters } from '../../../domain/run/etcd/parameters.ts';
+import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
 import type { Run } from '../../engine/run.ts';
 import { clusterActivities, labelled } from '../../temporal/activities.ts';

@@ -1,10 +1,10 @@
 import { type ActivityOptions, ApplicationFailure } from '@temporalio/workflow';
 import { assess } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
+import { refuseFor } from '../../../domain/run/etcd/refusals.ts';
 import type { RollbackResult } from '../../../domain/run/step.ts';
 import type { EtcdContext } from '../../../domain/runbooks/etcd-recovery/context.ts';
 import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { refuseFor } from '../../../domain/runbooks/etcd-recovery/refusals.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
 import type { Run } from '../../engine/run.ts';
 import { overrideActivities } from '../../overrides/override-activities.ts';

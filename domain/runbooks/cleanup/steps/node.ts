@@ -1,7 +1,7 @@
 import { backupDirectory, bootstrapPath, bootstrapRequester } from '../../../cluster/kubelet/names.ts';
 import type { RunOnNode } from '../../../cluster/observation.ts';
-import { runRefOf } from '../../kubelet-auth-recovery/steps/backup.ts';
-import { describeDurableBootstrap } from '../../kubelet-auth-recovery/steps/bootstrap.ts';
+import { runRefOf } from '../../../run/activities.ts';
+import { describeDurableBootstrap } from '../../../run/steps/kubelet.ts';
 import type { CleanupContext, CleanupPlanInput, CleanupStep } from '../context.ts';
 
 /** Steps for leftovers on a node. Each script gets the ID of the original run, to locate that run's backup. */
@@ -54,7 +54,7 @@ function replaceCredential(context: CleanupContext) {
   const { bootstrap } = context.plan.pins;
   if (!bootstrap) throw context.fail('the plan specifies no credential');
   const { runId, aborted, server, caSha256 } = bootstrap;
-  const left = { ...runRefOf(context), runId };
+  const left = { ...runRefOf(context.plan), runId };
   if (aborted) return context.activities.restoreKubeletBackup(left);
   return context.activities.installDurableBootstrap({ ...left, server, caSha256 });
 }
@@ -68,7 +68,8 @@ export const concludeRun: CleanupStep = {
     return concludeText(nodeOf(found), run!);
   },
   script: 'conclude-run.sh',
-  run: (context, runId) => context.activities.concludeRun({ ...runRefOf(context), runId, how: 'cleaned up' }),
+  run: (context, runId) =>
+    context.activities.concludeRun({ ...runRefOf(context.plan), runId, how: 'cleaned up' }),
 };
 
 function concludeText(node: string, { runId, hasDirectory, concluded, halfWritten }: RunOnNode) {

@@ -1,5 +1,5 @@
 import type { ActivityResult } from '../../../run/activities.ts';
-import { remediatorName } from '../../../run/remediators/pausing.ts';
+import { remediatorName } from '../../../run/remediators.ts';
 import type { CleanupStep } from '../context.ts';
 
 export const resumeRemediators: CleanupStep = {

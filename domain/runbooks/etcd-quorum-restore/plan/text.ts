@@ -1,5 +1,5 @@
-import { listOf } from '../../../text.ts';
-import { progressText, timeText } from '../facts.ts';
+import { listOf, timeText } from '../../../text.ts';
+import { progressText } from '../facts.ts';
 import { masterCount, type QuorumParameters, remainingAlarms, type Source } from './parameters.ts';
 
 export function sourceText({ way, node, path }: Source): string {

@@ -1,8 +1,7 @@
 import { defaultDataDirectory } from '../../../cluster/etcd/names.ts';
-import { layoutProblem } from '../../../cluster/etcd/support.ts';
+import { layoutProblem, spaceForMember } from '../../../cluster/etcd/support.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { listOf, sizeOf } from '../../../text.ts';
-import { spaceForMember } from '../../etcd-space/disk-space.ts';
 import { isInPlace, readableDataDirectories } from '../data-directories.ts';
 import { type Inspection, type ReachableMaster, reachedIn } from '../inspection.ts';
 import { type Obstacle, restoreOn } from '../platforms.ts';

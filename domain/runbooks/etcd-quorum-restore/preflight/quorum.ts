@@ -4,9 +4,8 @@ import { failedWith } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { duration } from '../../../pages/markdown.ts';
 import type { ApprovalMode, EtcdPolicy } from '../../../run/policy/policy.ts';
-import { listOf } from '../../../text.ts';
+import { listOf, timeText } from '../../../text.ts';
 import { restoredAt } from '../data-directories.ts';
-import { timeText } from '../facts.ts';
 import {
   highestRevision,
   type Inspection,

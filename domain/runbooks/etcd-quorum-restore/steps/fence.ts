@@ -6,8 +6,8 @@ import {
 } from '../../../cluster/etcd/quarantine.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { upTo } from '../../../run/context.ts';
+import { deletionHint } from '../../../run/steps/snapshot.ts';
 import { listOf } from '../../../text.ts';
-import { deletionHint } from '../../etcd-recovery/context.ts';
 import { approvedInput, type QuorumStep } from '../context.ts';
 import { guardWorkflowId, joiningLater, masterCount } from '../plan/parameters.ts';
 

@@ -1,7 +1,7 @@
 import { snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../../cluster/etcd/quarantine.ts';
 import { upTo } from '../../../run/context.ts';
-import { deletionHint } from '../../etcd-recovery/context.ts';
+import { deletionHint } from '../../../run/steps/snapshot.ts';
 import { approvedInput, type QuorumStep, withRetries } from '../context.ts';
 import { sourceText } from '../plan/text.ts';
 

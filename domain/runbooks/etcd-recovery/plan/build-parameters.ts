@@ -8,19 +8,19 @@ import { isMemberId } from '../../../cluster/etcd/member-id.ts';
 import { etcdScripts } from '../../../cluster/etcd/names.ts';
 import type { MasterNode } from '../../../cluster/etcd/observation.ts';
 import type { OperatorKind } from '../../../cluster/etcd/operator/kind.ts';
-import type { Json } from '../../../cluster/etcd/operator/operator.ts';
 import { canQuarantineBeside, dataDirectoriesOf } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { onPlatform } from '../../../platform/index.ts';
+import { type MemberRef, overridesForm, type Strategy } from '../../../run/etcd/parameters.ts';
+import type { EtcdPreflightFailure } from '../../../run/etcd/refusals.ts';
 import type { EtcdPolicy } from '../../../run/policy/policy.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
-import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { remediatorsToPause } from '../../../run/remediators.ts';
 import { pinScripts } from '../../../run/step.ts';
 import { recoveryOn } from '../platforms.ts';
 import { withSnapshotSpace } from '../preflight/target.ts';
-import type { EtcdPreflightFailure } from '../refusals.ts';
-import type { EtcdParameters, MemberRef } from './parameters.ts';
-import { certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
+import type { EtcdParameters } from './parameters.ts';
+import { certificateRenewal, needsQuarantine, strategyFor } from './strategy.ts';
 
 export interface PlanInput {
   state: MemberState;
@@ -120,10 +120,4 @@ function memberRefs({ clusterView }: Assessment): MemberRef[] {
     memberId,
     peerUrls: clusterView.members.find(({ id }) => id === memberId)?.peerUrls ?? [],
   }));
-}
-
-/** Empty differs from absent: anything but null counts as set, and blocks upgrades with "setting: []". */
-export function overridesForm(overrides: Json | undefined): 'absent' | 'empty' | 'other keys' {
-  if (overrides === undefined || overrides === null) return 'absent';
-  return typeof overrides === 'object' && Object.keys(overrides).length === 0 ? 'empty' : 'other keys';
 }

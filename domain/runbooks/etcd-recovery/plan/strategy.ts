@@ -7,32 +7,13 @@ import type { Rollout } from '../../../cluster/etcd/operator/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
+import type { CertificateRenewal, Strategy } from '../../../run/etcd/parameters.ts';
 import type { EtcdPolicy } from '../../../run/policy/policy.ts';
-
-/**
- * - `replace`: remove the member and add a new one.
- * - `in-place`: keep the member's ID and data, and update its address.
- * - `rewrite`: keep the member's ID and data, and only rewrite its files.
- */
-export type Strategy = 'replace' | 'in-place' | 'rewrite';
 
 export function strategyFor(fault: Fault, policy: EtcdPolicy): Strategy {
   if (fault.cause === 'certificate' || fault.cause === 'manifest') return 'rewrite';
   const isUpdatable = fault.cause === 'address-changed' && fault.member !== undefined;
   return isUpdatable && policy.inPlace ? 'in-place' : 'replace';
-}
-
-/** How to renew certificates that are not valid for the node. */
-export interface CertificateRenewal {
-  /**
-   * - `none`: the certificates are valid.
-   * - `operator`: the operator renews them as soon as the override is set.
-   * - `drop-from-all-certs`: remove one key from `etcd-all-certs`, which makes the signer run even during a rollout.
-   * - `delete-secrets`: delete the secrets so that the operator recreates them. Does not work during a rollout.
-   */
-  cure: 'none' | 'operator' | 'drop-from-all-certs' | 'delete-secrets';
-  /** The secrets with an invalid certificate. */
-  secrets: string[];
 }
 
 export function certificateRenewal(

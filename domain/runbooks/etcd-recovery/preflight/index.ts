@@ -1,7 +1,12 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import {
+  checkAlarms,
+  checkOperator,
+  checkSurvivorsAgree,
+  type OverrideOwnerRef,
+} from '../../../run/etcd/preflight.ts';
+import type { EtcdPreflightFailure } from '../../../run/etcd/refusals.ts';
 import type { EtcdPolicy } from '../../../run/policy/policy.ts';
-import type { EtcdPreflightFailure } from '../refusals.ts';
-import { checkAlarms, checkOperator, checkSurvivorsAgree, type OverrideOwnerRef } from './cluster.ts';
 import {
   checkLearners,
   checkMemberCount,

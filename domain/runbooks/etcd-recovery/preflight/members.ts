@@ -5,9 +5,9 @@ import { memberStateFacts, type NamedReading, namesOf, unreadFacts } from '../..
 import type { EtcdMember } from '../../../cluster/etcd/observation.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
 import { checkVoterCount } from '../../../cluster/topology.ts';
+import type { EtcdPreflightFailure } from '../../../run/etcd/refusals.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { listOf } from '../../../text.ts';
-import type { EtcdPreflightFailure } from '../refusals.ts';
 
 export function checkTarget(
   assessment: Assessment,

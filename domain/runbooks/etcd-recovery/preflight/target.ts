@@ -7,18 +7,16 @@ import {
 } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import { unreadFacts } from '../../../cluster/etcd/facts.ts';
-import type { EtcdImage } from '../../../cluster/etcd/observation.ts';
 import { operatorUsesMachines } from '../../../cluster/etcd/operator/machines.ts';
-import { layoutProblem, snapshotToolProblem } from '../../../cluster/etcd/support.ts';
-import { factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
+import { layoutProblem, snapshotToolProblem, spaceForMember } from '../../../cluster/etcd/support.ts';
+import { factOf, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
-import { preflightFailure, type PreflightFailure } from '../../../run/refusals.ts';
+import type { Strategy } from '../../../run/etcd/parameters.ts';
+import type { EtcdPreflightFailure, EtcdRefusal } from '../../../run/etcd/refusals.ts';
+import { preflightFailure } from '../../../run/refusals.ts';
 import { sizeOf } from '../../../text.ts';
-import { spaceForMember } from '../../etcd-space/disk-space.ts';
-import { type Strategy } from '../plan/strategy.ts';
 import { recoveryOn } from '../platforms.ts';
-import type { EtcdPreflightFailure, EtcdRefusal } from '../refusals.ts';
 import { nodeFact } from './members.ts';
 
 /** A node that is not Ready must be fixed first, and a kubelet that cannot authenticate never replaces a pod. */
@@ -77,18 +75,6 @@ export function checkLayout({ master: { name, host } }: MemberState): EtcdPrefli
   const fact = layoutProblem(valueOf(host)?.data);
   if (fact === undefined) return undefined;
   return preflightFailure('EtcdLayoutUnsupported', `on ${name}, ${fact}`, [{ fact, source: host.source }]);
-}
-
-/** Nothing is changed without a verified snapshot, so one of these masters must be able to verify it. */
-export function checkSnapshotTools(
-  masters: [name: string, seen: Reading<{ image?: EtcdImage }>][],
-): PreflightFailure<'EtcdToolMissing'> | undefined {
-  const evidence = masters.flatMap(([name, seen]) => {
-    const problem = snapshotToolProblem(valueOf(seen)?.image);
-    return problem === undefined ? [] : { fact: `${name}: ${problem}`, source: seen.source };
-  });
-  if (evidence.length < masters.length) return undefined;
-  return preflightFailure('EtcdToolMissing', 'no healthy master has etcdutl to verify a snapshot', evidence);
 }
 
 const refusedCauses: Partial<Record<Cause, EtcdRefusal>> = {

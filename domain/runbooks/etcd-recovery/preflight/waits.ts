@@ -6,12 +6,12 @@ import { isMachineStale } from '../../../cluster/etcd/operator/machines.ts';
 import { isBlockedBy } from '../../../cluster/etcd/operator/rollout.ts';
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
+import type { Strategy } from '../../../run/etcd/parameters.ts';
+import { checkRemediation } from '../../../run/etcd/preflight.ts';
+import { refuse } from '../../../run/etcd/refusals.ts';
 import type { EtcdPolicy } from '../../../run/policy/policy.ts';
 import { type Refuse, type Wait, wait } from '../../../run/verdict.ts';
-import type { Strategy } from '../plan/strategy.ts';
 import { recoveryOn } from '../platforms.ts';
-import { refuse } from '../refusals.ts';
-import { checkRemediation } from './cluster.ts';
 
 /** How long the fault has been observed without interruption. */
 function seenMs({ sighting, observation }: Assessment): number {

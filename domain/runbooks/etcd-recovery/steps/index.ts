@@ -1,9 +1,9 @@
-import { pausingSteps } from '../../../run/remediators/steps.ts';
+import { pausingSteps } from '../../../run/steps/remediators.ts';
+import { copyOffNode, snapshot } from '../../../run/steps/snapshot.ts';
 import type { EtcdPlanInput, EtcdStep } from '../context.ts';
 import { addMember, removeMember, updateMember } from './membership.ts';
 import { awaitRollout, awaitVoter, disableQuorumGuard, renewCertificates, verify } from './operator.ts';
 import { quarantine } from './quarantine.ts';
-import { copyOffNode, snapshot } from './snapshot.ts';
 
 const { pauseRemediators, resumeRemediators } = pausingSteps<EtcdPlanInput>({
   paused: 'paused by this run',

@@ -2,8 +2,8 @@ import { memberStateText } from '../../../cluster/etcd/assessment/member-state.t
 import { etcdScripts } from '../../../cluster/etcd/names.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
+import { survivorsIn } from '../../../run/etcd/parameters.ts';
 import type { EtcdStep } from '../context.ts';
-import { survivorsIn } from '../plan/parameters.ts';
 import { needsUpdate } from '../plan/strategy.ts';
 import { recoveryOn } from '../platforms.ts';
 

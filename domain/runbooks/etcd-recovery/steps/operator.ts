@@ -6,7 +6,8 @@ import {
   overrideKey,
   signerTrigger,
 } from '../../../cluster/etcd/names.ts';
-import { deletionHint, type EtcdPlanInput, type EtcdStep } from '../context.ts';
+import { deletionHint } from '../../../run/steps/snapshot.ts';
+import type { EtcdPlanInput, EtcdStep } from '../context.ts';
 import { needsOverride } from '../plan/strategy.ts';
 import { recoveryOn } from '../platforms.ts';
 

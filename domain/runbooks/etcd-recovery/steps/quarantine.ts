@@ -7,8 +7,9 @@ import {
 import { platformOf } from '../../../platform/index.ts';
 import type { StepTimeouts } from '../../../run/context.ts';
 import type { RollbackResult } from '../../../run/step.ts';
+import { deletionHint } from '../../../run/steps/snapshot.ts';
 import { withPeriod } from '../../../text.ts';
-import { deletionHint, type EtcdContext, type EtcdStep } from '../context.ts';
+import type { EtcdContext, EtcdStep } from '../context.ts';
 import { needsQuarantine } from '../plan/strategy.ts';
 import { recoveryOn } from '../platforms.ts';
 import { memberUnchangedAdvice } from './membership.ts';

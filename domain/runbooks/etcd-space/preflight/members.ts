@@ -3,9 +3,9 @@ import type { EtcdMember, MemberView } from '../../../cluster/etcd/member.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
+import { alarmFacts } from '../../../run/etcd/preflight.ts';
 import { preflightFailure } from '../../../run/refusals.ts';
 import { listOf } from '../../../text.ts';
-import { alarmFacts } from '../../etcd-recovery/preflight/cluster.ts';
 import type { SpacePreflightFailure } from '../refusals.ts';
 
 /** Any member reports the alarms of all members, but only while there is quorum. */

@@ -8,7 +8,7 @@ import { hasPlatform, operatorsUnhealthyBeforeNode } from '../../../run/postcond
 import type { Endpoint } from '../../../run/preflight/endpoint.ts';
 import { checkBootstrapSecret } from '../../../run/preflight/masters.ts';
 import { priorFaultsOf } from '../../../run/prior-faults.ts';
-import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { remediatorsToPause } from '../../../run/remediators.ts';
 import { onSingleNode } from '../../../run/single-node.ts';
 import { findAdminKubeconfig } from '../strategies/break-glass.ts';
 import type { KubeletStrategy, StrategyInput } from '../strategies/strategy.ts';

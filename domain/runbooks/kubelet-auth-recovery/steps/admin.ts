@@ -1,10 +1,11 @@
 import { adminGroupsOf, mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import { runRefOf } from '../../../run/activities.ts';
 import type { StepText } from '../../../run/step.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
 import { adminFilesToRemove, type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
 import { nextCredentials } from '../strategies/strategy.ts';
-import { restoreBackup, runRefOf } from './backup.ts';
+import { restoreBackup } from './backup.ts';
 import { describeBootstrap } from './bootstrap.ts';
 
 /** Steps that give a kubelet temporary cluster-admin when nothing safer applies, and remove it. */
@@ -31,7 +32,7 @@ export const withdrawAdmin: KubeletStep = {
   run: (context) =>
     context.pastPointOfNoReturn(() =>
       context.activities.withdrawAdmin({
-        ...runRefOf(context),
+        ...runRefOf(context.plan),
         means: requiredParameter(nextCredentials[strategyOf(context.plan)]),
       }),
     ),
@@ -91,7 +92,7 @@ async function installAdmin(context: KubeletContext, place: 'bootstrap' | 'kubec
   await context.verifyOtherMasters('lending');
   const { admin, bootstrapSha256 } = context.plan.pins;
   return await context.activities.lendAdmin({
-    ...runRefOf(context),
+    ...runRefOf(context.plan),
     admin: requiredParameter(admin),
     place,
     expectedBootstrapSha256: bootstrapSha256,

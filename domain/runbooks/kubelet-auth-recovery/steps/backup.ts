@@ -1,7 +1,6 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import type { Kubeconfig } from '../../../cluster/observation.ts';
-import type { RunRef } from '../../../run/activities.ts';
-import type { Plan } from '../../../run/plan.ts';
+import { runRefOf } from '../../../run/activities.ts';
 import type { KubeletContext, KubeletStep } from '../context.ts';
 
 export const backup: KubeletStep = {
@@ -25,7 +24,7 @@ export const backup: KubeletStep = {
     };
   },
   script: 'back-up-kubelet.sh',
-  run: (context) => context.activities.backUpKubelet(runRefOf(context)),
+  run: (context) => context.activities.backUpKubelet(runRefOf(context.plan)),
   // Nothing needs restoring yet, but this records on the node that the run finished.
   rollback: restoreBackup,
   alsoRuns: ['restore-kubelet.sh'],
@@ -35,12 +34,7 @@ function describeFile(file: Kubeconfig): string {
   return file.state === 'present' ? `SHA-256 ${file.sha256}` : file.state;
 }
 
-/** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
-export function runRefOf({ plan }: { plan: Plan }): Required<RunRef> {
-  return { cluster: plan.cluster, node: plan.target, runId: plan.pins.runId, scripts: plan.pins.scripts };
-}
-
 /** Shared by several steps: the first rollback that finds this run's credential restores the previous one. */
 export function restoreBackup(context: KubeletContext) {
-  return context.activities.restoreKubeletBackup(runRefOf(context));
+  return context.activities.restoreKubeletBackup(runRefOf(context.plan));
 }

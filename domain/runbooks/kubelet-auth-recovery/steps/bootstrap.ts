@@ -1,9 +1,6 @@
-import {
-  bootstrapNamespace,
-  bootstrapPath,
-  bootstrapRequester,
-  bootstrapSecretName,
-} from '../../../cluster/kubelet/names.ts';
+import { bootstrapPath, bootstrapRequester } from '../../../cluster/kubelet/names.ts';
+import { runRefOf } from '../../../run/activities.ts';
+import { describeDurableBootstrap } from '../../../run/steps/kubelet.ts';
 import type { KubeletContext, KubeletStep } from '../context.ts';
 import {
   finalizesCredentials,
@@ -13,7 +10,7 @@ import {
   restarts,
   strategyOf,
 } from '../plan/input.ts';
-import { restoreBackup, runRefOf } from './backup.ts';
+import { restoreBackup } from './backup.ts';
 
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
@@ -67,10 +64,6 @@ export const finalizeCredentials: KubeletStep = {
   when: (input) => finalizesCredentials(input) && !finalizesCredentialsFirst(input),
 };
 
-export function describeDurableBootstrap({ server, caSha256 }: { server: string; caSha256: string }): string {
-  return `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${server}, CA SHA-256 ${caSha256}`;
-}
-
 export function describeBootstrap(sha256: string): string {
   return sha256 === 'missing' ? 'missing' : `SHA-256 ${sha256}`;
 }
@@ -84,7 +77,7 @@ function describeReplacedBootstrap(input: KubeletPlanInput): string {
 function bootstrapInput(context: KubeletContext) {
   const { server, caSha256, source, bootstrapSha256 } = context.plan.pins;
   return {
-    ...runRefOf(context),
+    ...runRefOf(context.plan),
     expectedBootstrapSha256: bootstrapSha256,
     server,
     caSha256,

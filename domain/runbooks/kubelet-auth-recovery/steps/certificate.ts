@@ -1,6 +1,7 @@
 import { backupDirectory, clientSigner, manualCsrName, pathsOf } from '../../../cluster/kubelet/names.ts';
+import { runRefOf } from '../../../run/activities.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { restoreBackup, runRefOf } from './backup.ts';
+import { restoreBackup } from './backup.ts';
 
 /** Steps that relink an existing certificate (R1), or request one for a new key generated on the node (R3). */
 
@@ -35,7 +36,7 @@ export const relink: KubeletStep = {
   script: 'relink-certificate.sh',
   run: (context) =>
     context.activities.relinkCertificate({
-      ...runRefOf(context),
+      ...runRefOf(context.plan),
       kept: requiredParameter(context.plan.pins.kept),
     }),
 };
@@ -55,7 +56,7 @@ export const generateKey: KubeletStep = {
   }),
   script: 'make-kubelet-key.sh',
   run: async (context) => {
-    const report = await context.activities.makeKubeletKey(runRefOf(context));
+    const report = await context.activities.makeKubeletKey(runRefOf(context.plan));
     context.memory.own.publicKeySha256 = report.publicKeySha256;
     return report;
   },
@@ -124,5 +125,5 @@ export const installCertificate: KubeletStep = {
 export const fewerRetries = { retry: { maximumAttempts: 4 } };
 
 function manualCsrInput(context: KubeletContext) {
-  return { ...runRefOf(context), csr: context.plan.pins.csr, ...context.memory.own };
+  return { ...runRefOf(context.plan), csr: context.plan.pins.csr, ...context.memory.own };
 }

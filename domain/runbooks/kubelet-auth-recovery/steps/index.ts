@@ -1,4 +1,4 @@
-import { pausingSteps } from '../../../run/remediators/steps.ts';
+import { pausingSteps } from '../../../run/steps/remediators.ts';
 import type { KubeletStep } from '../context.ts';
 import type { KubeletPlanInput } from '../plan/input.ts';
 import type { KubeletStrategy } from '../strategies/strategy.ts';

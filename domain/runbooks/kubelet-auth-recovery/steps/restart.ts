@@ -1,12 +1,12 @@
 import { backupDirectory, clientCertificatePath, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
 import type { ClientCertificate } from '../../../cluster/observation.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { runRefOf } from '../../../run/activities.ts';
 import type { Change } from '../../../run/plan.ts';
 import type { KubeletStep } from '../context.ts';
 import { type KubeletPlanInput, removesAdmin, restarts, strategyOf } from '../plan/input.ts';
 import type { KubeletParameters } from '../plan/parameters.ts';
 import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
-import { runRefOf } from './backup.ts';
 
 /** Where a retry resumes: the new credential may have expired or been removed while the step was blocked. */
 export const retryFromCredential = ['bootstrap', 'sign-certificate', 'restart'] as const;
@@ -61,7 +61,7 @@ export const restart: KubeletStep = {
     try {
       const report = await context.pastPointOfNoReturn(() => {
         Object.assign(memory, { before: uids, attempt });
-        return context.activities.restartKubelet({ ...runRefOf(context), ...how, attempt });
+        return context.activities.restartKubelet({ ...runRefOf(context.plan), ...how, attempt });
       });
       memory.since ??= report.startedAt;
       return report;

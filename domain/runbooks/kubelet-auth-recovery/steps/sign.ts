@@ -1,9 +1,9 @@
 import { needsRelinkedKubeconfig } from '../../../cluster/kubelet/certificate.ts';
 import { backupDirectory, pathsOf } from '../../../cluster/kubelet/names.ts';
+import { runRefOf } from '../../../run/activities.ts';
 import type { Change } from '../../../run/plan.ts';
 import { type KubeletStep, requiredParameter } from '../context.ts';
 import type { KubeletPlanInput } from '../plan/input.ts';
-import { runRefOf } from './backup.ts';
 import { describeBootstrap } from './bootstrap.ts';
 import { describeCertificate } from './restart.ts';
 
@@ -37,7 +37,7 @@ export const signCertificate: KubeletStep = {
     const { signing, wasDown } = context.plan.pins;
     await context.recheckAfterPause(() => context.verifyOtherMasters());
     const { issuedAt, ...report } = await context.pastPointOfNoReturn(() =>
-      context.activities.signKubeletCertificate({ ...runRefOf(context), ...requiredParameter(signing) }),
+      context.activities.signKubeletCertificate({ ...runRefOf(context.plan), ...requiredParameter(signing) }),
     );
     // A kubelet that starts before the next step posts its pods' status, and need not post it again afterwards.
     if (wasDown) context.memory.since ??= issuedAt;

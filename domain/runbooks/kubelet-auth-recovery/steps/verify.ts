@@ -1,20 +1,10 @@
-import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { platformOf } from '../../../platform/index.ts';
-import type { RunParameters } from '../../../run/plan.ts';
 import { verificationTitle } from '../../../run/prior-faults.ts';
-import type { StepText } from '../../../run/step.ts';
+import { recordsOutcome } from '../../../run/steps/kubelet.ts';
 import { listOf } from '../../../text.ts';
 import type { KubeletStep } from '../context.ts';
 import type { KubeletParameters } from '../plan/parameters.ts';
 import { retryFromCredential } from './restart.ts';
-
-/** The text of a verification step that also records the run's outcome on the node. */
-export function recordsOutcome({ runId }: RunParameters, to: string): Pick<StepText, 'changes' | 'undo'> {
-  return {
-    changes: { what: `${backupDirectory(runId)}/concluded`, from: 'absent', to },
-    undo: 'not needed: the step only records the outcome in the run directory',
-  };
-}
 
 export const verify: KubeletStep = {
   id: 'verify',

@@ -4,13 +4,13 @@ import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import type { EtcdObservation } from '../../../cluster/etcd/observation.ts';
 import { rolloutOf } from '../../../cluster/etcd/operator/rollout.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { missingForVoter } from '../../../run/etcd/goals.ts';
+import { ofOperator, votersFault } from '../../../run/etcd/postconditions.ts';
 import {
   evaluatePostconditions,
   faultOf,
   type VerificationResult,
 } from '../../../run/postconditions/postcondition.ts';
-import { missingForVoter } from '../../etcd-recovery/goals.ts';
-import { ofOperator, votersFault } from '../../etcd-recovery/postconditions.ts';
 import { goalOf, type NewNodeInput } from './parameters.ts';
 
 /** Nothing here is read on the new master, whose host key nobody has confirmed. */

@@ -1,8 +1,8 @@
-import type { EtcdParameters, GoalParameters } from '../../etcd-recovery/plan/parameters.ts';
+import type { GoalParameters } from '../../../run/etcd/parameters.ts';
 import type { ReplacementParameters } from '../parameters.ts';
 import type { MachineRef, NamedNode } from './observation.ts';
 
-export interface ProvisionParameters extends ReplacementParameters, Pick<EtcdParameters, 'overrides'> {
+export interface ProvisionParameters extends ReplacementParameters, Pick<GoalParameters, 'overrides'> {
   oldMachine?: MachineRef;
   /** A surviving master's Machine. Absent without the Machine API. */
   template?: MachineRef;

@@ -1,15 +1,10 @@
 import { type NamedReading, unreadFacts } from '../../../cluster/etcd/facts.ts';
 import { evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
+import { overridesForm } from '../../../run/etcd/parameters.ts';
+import { checkOperator, checkRemediation, checkTopology, kindOf } from '../../../run/etcd/preflight.ts';
+import { refuseFor as refuseForEtcd } from '../../../run/etcd/refusals.ts';
 import type { Refuse } from '../../../run/verdict.ts';
 import { listOf } from '../../../text.ts';
-import { overridesForm } from '../../etcd-recovery/plan/build-parameters.ts';
-import {
-  checkOperator,
-  checkRemediation,
-  checkTopology,
-  kindOf,
-} from '../../etcd-recovery/preflight/cluster.ts';
-import { refuseFor as refuseForEtcd } from '../../etcd-recovery/refusals.ts';
 import type { ReplacementDecision } from '../context.ts';
 import type { ReplacementObservation } from '../observation.ts';
 import type { ReplacementParameters } from '../parameters.ts';

@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { renewCertificates } from '../../../../activities/runbooks/etcd-recovery/certificates.ts';
 import { forceRedeployment } from '../../../../activities/runbooks/etcd-recovery/redeploy.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
-import type { CertificateRenewal } from '../../../../domain/runbooks/etcd-recovery/plan/strategy.ts';
+import type { CertificateRenewal } from '../../../../domain/run/etcd/parameters.ts';
 import { SubjectAlternativeNameExtension } from '../../../../lib/x509.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';

@@ -19,7 +19,7 @@ import {
   quorumOf,
   toleranceOf,
 } from '../../../../domain/cluster/topology.ts';
-import { snapshotFault } from '../../../../domain/runbooks/etcd-recovery/snapshot-fault.ts';
+import { snapshotFault } from '../../../../domain/run/etcd/snapshot-fault.ts';
 import { decideEtcd, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged } from '../../../support/etcd/faults.ts';
 import {

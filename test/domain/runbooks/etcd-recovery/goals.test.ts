@@ -8,7 +8,7 @@ import {
   missingForRollout,
   missingForVoter,
   waitsForMachine,
-} from '../../../../domain/runbooks/etcd-recovery/goals.ts';
+} from '../../../../domain/run/etcd/goals.ts';
 import { planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged } from '../../../support/etcd/faults.ts';
 import {

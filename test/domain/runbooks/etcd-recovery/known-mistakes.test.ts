@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { decideRevert, decideSet } from '../../../../domain/overrides/rules.ts';
+import { verifyEtcdRecovered } from '../../../../domain/run/etcd/postconditions.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange, membershipOf } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
-import { verifyEtcdRecovered } from '../../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataLost, memberDown, memberRemoved } from '../../../support/etcd/faults.ts';
 import {

@@ -2,11 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { type DataHash, verifyEtcdRecovered } from '../../../../domain/run/etcd/postconditions.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
-import {
-  type DataHash,
-  verifyEtcdRecovered,
-} from '../../../../domain/runbooks/etcd-recovery/postconditions.ts';
 import { planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged, memberDown } from '../../../support/etcd/faults.ts';
 import {

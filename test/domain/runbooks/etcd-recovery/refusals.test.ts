@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { etcdRefusals } from '../../../../domain/run/etcd/refusals.ts';
 import type { EtcdDecision } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
-import { etcdRefusals } from '../../../../domain/runbooks/etcd-recovery/refusals.ts';
 import { decideAfter, decideEtcd, etcdScripts, outcomeOf } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,

@@ -1,5 +1,5 @@
 import { etcdImageAdvice } from '../../cluster/etcd/support.ts';
-import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../../run/refusals.ts';
+import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../refusals.ts';
 
 /** Reasons to refuse changing an etcd member. */
 export const etcdRefusals = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decidePause, decideResume, pausesIn } from '../../../../domain/run/remediators/pausing.ts';
+import { decidePause, decideResume, pausesIn } from '../../../domain/run/remediators.ts';
 
 const metadata = { name: 'control-plane', resourceVersion: '7' };
 const ours = 'control-plane-recovery run r1';

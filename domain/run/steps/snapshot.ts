@@ -1,10 +1,11 @@
-import { shownRecipient } from '../../../backups/record.ts';
-import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
-import { platformOf } from '../../../platform/index.ts';
-import type { StepTimeouts } from '../../../run/context.ts';
-import type { Step, StepText } from '../../../run/step.ts';
-import { deletionHint, type SnapshotContext } from '../context.ts';
-import type { MemberParameters } from '../plan/parameters.ts';
+import type { EtcdActivities } from '../../../activities/runbooks/etcd-recovery/activities.ts';
+import { shownRecipient } from '../../backups/record.ts';
+import { etcdScripts, snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { platformOf } from '../../platform/index.ts';
+import type { StepContext, StepTimeouts } from '../context.ts';
+import type { MemberParameters, SnapshotTaken } from '../etcd/parameters.ts';
+import type { Plan } from '../plan.ts';
+import type { Step, StepText } from '../step.ts';
 
 type SnapshotStep = Step<{ pins: MemberParameters }, SnapshotContext>;
 
@@ -121,3 +122,18 @@ export const copyOffNode: SnapshotStep = {
   // If the snapshot is missing or has changed, a new one is needed.
   retryFrom: { from: ['snapshot'], after: ['PreconditionFailed'] },
 };
+
+export function deletionHint(node: string, paths: string): string {
+  return `When no longer needed, run on ${node}: sudo rm -rf -- ${paths}`;
+}
+
+/** What the two snapshot steps need. */
+export interface SnapshotContext<
+  P extends Plan = Plan<string, MemberParameters>,
+  Activities = EtcdActivities,
+> extends StepContext<P, Activities> {
+  /** This run's snapshot, once taken. */
+  memory: { snapshot?: SnapshotTaken };
+  /** Returns the error to throw when the plan must not continue. Completed steps are rolled back. */
+  withdraw(reason: 'SnapshotNotVerified', because: string, fact: string): Error;
+}

@@ -1,12 +1,13 @@
 import { hostsOf, includesHost } from '../../cluster/etcd/addresses.ts';
 import { hasStarted } from '../../cluster/etcd/assessment/cluster-view.ts';
 import { certificateFaults } from '../../cluster/etcd/certificates.ts';
+import type { EtcdMember } from '../../cluster/etcd/member.ts';
 import { ipVariable, urlHostVariable } from '../../cluster/etcd/names.ts';
-import type { EtcdMaster, EtcdMember, EtcdPod } from '../../cluster/etcd/observation.ts';
+import type { EtcdMaster, EtcdPod } from '../../cluster/etcd/observation.ts';
 import { isMachineStale } from '../../cluster/etcd/operator/machines.ts';
 import type { EtcdOperator } from '../../cluster/etcd/operator/operator.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
-import type { GoalParameters } from './plan/parameters.ts';
+import type { GoalParameters } from './parameters.ts';
 
 /** Each function lists the unmet conditions of a goal; empty if it is reached. Unreadable data counts as unmet. */
 

@@ -1,5 +1,5 @@
-import { fieldsOf } from '../../approvals/input.ts';
-import type { PlannedRemediator, Remediator } from '../../cluster/platform-view.ts';
+import { fieldsOf } from '../approvals/input.ts';
+import type { PlannedRemediator, Remediator } from '../cluster/platform-view.ts';
 import {
   addAnnotation,
   type JsonPatch,
@@ -7,7 +7,7 @@ import {
   removalPatch,
   testResourceVersion,
   valueAt,
-} from '../../overrides/annotation.ts';
+} from '../overrides/annotation.ts';
 
 /** How each kind of remediator is paused. All decisions are based on the object as it was read. */
 

@@ -10,13 +10,8 @@ import type { EtcdOperator } from '../../cluster/etcd/operator/operator.ts';
 import type { Rollout } from '../../cluster/etcd/operator/rollout.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { perPlatform } from '../../platform/index.ts';
-import {
-  evaluatePostconditions,
-  faultOf,
-  type VerificationResult,
-} from '../../run/postconditions/postcondition.ts';
-import { overridesForm } from './plan/build-parameters.ts';
-import type { GoalParameters } from './plan/parameters.ts';
+import { evaluatePostconditions, faultOf, type VerificationResult } from '../postconditions/postcondition.ts';
+import { type GoalParameters, overridesForm } from './parameters.ts';
 
 /** From `etcdctl endpoint hashkv --rev`. Hashes are comparable only at the same revision. */
 export interface DataHash {

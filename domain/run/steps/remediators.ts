@@ -1,8 +1,8 @@
 import type { RemediatorActivities } from '../../../activities/platform/remediators.ts';
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { RunParameters } from '../plan.ts';
+import { describePauseState, remediatorName } from '../remediators.ts';
 import type { Step, StepText } from '../step.ts';
-import { describePauseState, remediatorName } from './pausing.ts';
 
 interface PausingPlanInput {
   pins: RunParameters & { remediators?: PlannedRemediator[] };

@@ -1,24 +1,28 @@
-import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
-import { type ClusterView, clusterViewOf, membersAt } from '../../../cluster/etcd/assessment/cluster-view.ts';
+import type { Assessment } from '../../cluster/etcd/assessment/assess.ts';
+import { type ClusterView, clusterViewOf, membersAt } from '../../cluster/etcd/assessment/cluster-view.ts';
 import {
   memberStateFacts,
   type NamedReading,
   namesOf,
   readFacts,
   unreadFacts,
-} from '../../../cluster/etcd/facts.ts';
-import type {
-  EtcdMaster,
-  EtcdMember,
-  EtcdObservation,
-  MemberView,
-} from '../../../cluster/etcd/observation.ts';
-import { operatorKind, type OperatorKind } from '../../../cluster/etcd/operator/kind.ts';
-import { type Evidence, evidenceFrom, factOf, isNotOnPlatform, valueOf } from '../../../cluster/reading.ts';
-import { quorumOf } from '../../../cluster/topology.ts';
-import { preflightFailure } from '../../../run/refusals.ts';
-import { remediatorName } from '../../../run/remediators/pausing.ts';
-import type { EtcdPreflightFailure } from '../refusals.ts';
+} from '../../cluster/etcd/facts.ts';
+import type { EtcdMember, MemberView } from '../../cluster/etcd/member.ts';
+import type { EtcdImage, EtcdMaster, EtcdObservation } from '../../cluster/etcd/observation.ts';
+import { operatorKind, type OperatorKind } from '../../cluster/etcd/operator/kind.ts';
+import { snapshotToolProblem } from '../../cluster/etcd/support.ts';
+import {
+  type Evidence,
+  evidenceFrom,
+  factOf,
+  isNotOnPlatform,
+  type Reading,
+  valueOf,
+} from '../../cluster/reading.ts';
+import { quorumOf } from '../../cluster/topology.ts';
+import { preflightFailure, type PreflightFailure } from '../refusals.ts';
+import { remediatorName } from '../remediators.ts';
+import type { EtcdPreflightFailure } from './refusals.ts';
 
 /** Checked before the API: without quorum the API is down too, but only as a symptom. */
 export function checkQuorum(observation: EtcdObservation): EtcdPreflightFailure | undefined {
@@ -227,4 +231,16 @@ export function checkAlarms({ clusterView }: Assessment): EtcdPreflightFailure |
 export function alarmFacts(alarms: MemberView['alarms']): Evidence[] {
   const facts = (valueOf(alarms) ?? []).map(({ memberId, type }) => `alarm ${type} on member ${memberId}`);
   return evidenceFrom(alarms.source, facts);
+}
+
+/** Nothing is changed without a verified snapshot, so one of these masters must be able to verify it. */
+export function checkSnapshotTools(
+  masters: [name: string, seen: Reading<{ image?: EtcdImage }>][],
+): PreflightFailure<'EtcdToolMissing'> | undefined {
+  const evidence = masters.flatMap(([name, seen]) => {
+    const problem = snapshotToolProblem(valueOf(seen)?.image);
+    return problem === undefined ? [] : { fact: `${name}: ${problem}`, source: seen.source };
+  });
+  if (evidence.length < masters.length) return undefined;
+  return preflightFailure('EtcdToolMissing', 'no healthy master has etcdutl to verify a snapshot', evidence);
 }
