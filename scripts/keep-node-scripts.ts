@@ -8,7 +8,8 @@ import {
   superseded,
   versionOf,
 } from '../activities/node-scripts/released.ts';
-import { filesOf, nodeScripts, readScript, scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { filesOf, readScript, scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { nodeScripts } from '../domain/run/node-scripts.ts';
 
 /**
  * A run finishes or rolls back with the node scripts that were approved, so every release stays available.

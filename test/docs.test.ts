@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { archive, releasedScripts } from '../activities/node-scripts/released.ts';
-import { nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { scriptHashes } from '../activities/node-scripts/scripts.ts';
 import {
   approvalRefusals,
   type CommandRefusal,
@@ -15,6 +15,7 @@ import {
 } from '../domain/approvals/refusals.ts';
 import { kubeletClassNames } from '../domain/cluster/kubelet/classification/classes.ts';
 import { activityErrorTypes } from '../domain/run/error-types.ts';
+import { nodeScripts } from '../domain/run/node-scripts.ts';
 import { runbooks } from '../domain/runbooks/index.ts';
 import { stepsByStrategy } from '../domain/runbooks/kubelet-auth-recovery/steps/index.ts';
 import { kubeletStrategies } from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';

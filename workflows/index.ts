@@ -1,17 +1,17 @@
 /** The workflow types, named as in the Web UI. See README.md. */
-export { Cleanup } from './runbooks/cleanup.ts';
-export { ControlPlaneCertificates } from './runbooks/control-plane-certificates.ts';
-export { ControlPlaneRebuild } from './runbooks/control-plane-rebuild.ts';
-export { EtcdQuorumRestore } from './runbooks/etcd-quorum-restore.ts';
-export { EtcdRecovery } from './runbooks/etcd-recovery.ts';
-export { EtcdSpace } from './runbooks/etcd-space.ts';
-export { KubeletAuthRecovery } from './runbooks/kubelet-auth-recovery.ts';
-export { KubeletRestart } from './runbooks/kubelet-restart.ts';
-export { MasterReplacement } from './runbooks/master-replacement.ts';
-export { NodeCertificates } from './runbooks/node-certificates.ts';
-export { AddressChange, ConfigurationRepair, ConfigurationRollback } from './runbooks/outage.ts';
+export { Cleanup } from './cleanup/workflow.ts';
+export { ControlPlaneCertificates } from './control-plane-certificates/workflow.ts';
+export { ControlPlaneRebuild } from './control-plane-rebuild/workflow.ts';
+export { EtcdQuorumRestore } from './etcd-quorum-restore/workflow.ts';
+export { EtcdRecovery } from './etcd-recovery/workflow.ts';
+export { EtcdSpace } from './etcd-space/workflow.ts';
+export { KubeletAuthRecovery } from './kubelet-auth-recovery/workflow.ts';
+export { KubeletRestart } from './kubelet-restart/workflow.ts';
+export { MasterReplacement } from './master-replacement/workflow.ts';
+export { NodeCertificates } from './node-certificates/workflow.ts';
+export { AddressChange, ConfigurationRepair, ConfigurationRollback } from './scripted/workflow.ts';
 // oxlint-disable-next-line import/no-default-export -- Temporal runs it for every other type: the custom runbooks.
-export { ListRunbooks, ScriptedRunbook as default } from './runbooks/scripted.ts';
+export { ListRunbooks, CustomRunbook as default } from './scripted/workflow.ts';
 
 export { AccessCheck } from './access-check.ts';
 export { Brake } from './pause.ts';

@@ -28,7 +28,7 @@ interface RestartCheck {
   rung?: KubeletStrategy;
   failedMasters?: string[] | undefined;
   /** Set when checking before a temporary cluster-admin grant rather than before a restart. */
-  lending?: true;
+  lending?: boolean;
 }
 
 interface MemberChangeCheck {

@@ -1,6 +1,6 @@
+import type { NodeScriptName } from '../../domain/run/node-scripts.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Values } from '../connections/node/script-values.ts';
-import type { NodeScriptName } from '../node-scripts/scripts.ts';
 
 export type NodeAccess = Pick<ClusterAccess, 'transport' | 'signal'>;
 

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { hostKeyPattern, isHostName, type MasterEntry } from '../../domain/cluster/master-entry.ts';
 import { machineArguments, type MachineParameters } from '../../domain/cluster/new-machine.ts';
-import type { RollbackResult } from '../../domain/run/step.ts';
+import type { RollbackResult } from '../../domain/run/activities.ts';
 import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { requireValue, type Values } from '../connections/node/script-values.ts';

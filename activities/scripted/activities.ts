@@ -6,7 +6,7 @@ import type { WaitText } from '../../domain/run/postconditions/postcondition.ts'
 import type { DecisionInput } from '../../domain/run/runbook.ts';
 import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
 import { refuse } from '../../domain/run/scripted/decide.ts';
-import { type Action, scriptRunner } from '../../domain/run/scripted/definition.ts';
+import { type PlannedAction, scriptRunner } from '../../domain/run/scripted/definition.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
 import { failure, messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
@@ -25,7 +25,7 @@ interface ActionInput extends Omit<RunRef, 'node'> {
   runbook: string;
   version: string | undefined;
   masters: number;
-  action: Action;
+  action: PlannedAction;
 }
 
 type ScriptInput = ActionInput & { mode: 'run' | 'rollback' };

@@ -2,6 +2,7 @@ import type { Observation } from '../../domain/cluster/observation.ts';
 import { headlineOf } from '../../domain/diagnosis/finding.ts';
 import { findRemainingFault } from '../../domain/diagnosis/repairs/remaining-fault.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
+import { nodeScripts } from '../../domain/run/node-scripts.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import { evaluateConditions } from '../../domain/run/scripted/conditions.ts';
 import type {
@@ -16,7 +17,6 @@ import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
 import { failure } from '../failure.ts';
 import { revertInput } from '../host/reference/revert-input.ts';
-import { nodeScripts } from '../node-scripts/scripts.ts';
 import { redact } from '../redact.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 

@@ -37,3 +37,12 @@ export type Conclusion = 'healed' | 'left owing' | 'put back' | 'cleaned up';
 export function runRefOf(plan: Plan): Required<RunRef> {
   return { cluster: plan.cluster, node: plan.target, runId: plan.pins.runId, scripts: plan.pins.scripts };
 }
+
+/** `kept`: the step's change must stay in place, and the sentence explains why. */
+export interface RollbackResult extends ActivityResult {
+  kept?: true;
+}
+
+export function verifiedResult(proofs: string[]): ActivityResult {
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}` };
+}

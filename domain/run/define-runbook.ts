@@ -2,12 +2,12 @@ import type { Plan } from './plan.ts';
 import type { AnyDecisionInput, DecisionInput, ExtraObservations, Runbook } from './runbook.ts';
 import { decideScripted } from './scripted/decide.ts';
 import type { ScriptedDefinition } from './scripted/definition.ts';
-import { type OutageRunbook, outageRunbook } from './scripted/outage.ts';
-import { scriptedRunbook } from './scripted/runbook.ts';
+import { outageRunbook } from './scripted/outage.ts';
+import { scriptedRunbook, type ScriptedRunbook } from './scripted/runbook.ts';
 
-/** A built-in runbook that decides and plans for itself, and whose steps call their own activities. */
-type Definition<P extends Plan, Input extends AnyDecisionInput, Context, Detail> = Omit<
-  Runbook<P, Input, Context, Detail>,
+/** A built-in runbook that decides and plans for itself. */
+type Definition<P extends Plan, Input extends AnyDecisionInput, Detail> = Omit<
+  Runbook<P, Input, Detail>,
   'command' | 'healthCheckInput' | 'definition'
 > & {
   /** Defaults to `recover`. */
@@ -18,13 +18,10 @@ type Definition<P extends Plan, Input extends AnyDecisionInput, Context, Detail>
   ) => NoInfer<{ [Key in keyof Input]: unknown }>;
 };
 
-export function defineRunbook<
-  P extends Plan,
-  Input extends AnyDecisionInput,
-  Context,
-  Detail extends string = never,
->(definition: Definition<P, Input, Context, Detail>): Runbook<P, Input, Context, Detail>;
-export function defineRunbook(definition: ScriptedDefinition & { repairsOutage: true }): OutageRunbook;
+export function defineRunbook<P extends Plan, Input extends AnyDecisionInput, Detail extends string = never>(
+  definition: Definition<P, Input, Detail>,
+): Runbook<P, Input, Detail>;
+export function defineRunbook(definition: ScriptedDefinition & { repairsOutage: true }): ScriptedRunbook;
 /**
  * Defines a runbook. The engine adds the cluster's lock, the standard preflight checks, script hashes, approvals, crash
  * recovery, pauses, rollback, notifications and the report.

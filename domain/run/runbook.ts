@@ -8,19 +8,14 @@ import type { EtcdPolicy, Policy } from './policy/policy.ts';
 import type { PreflightFailure, Refusal } from './refusals.ts';
 import type { RecoveryRequest, RequiredFollowUp } from './run.ts';
 import type { ScriptedDefinition } from './scripted/definition.ts';
-import type { ExecutableStep } from './step.ts';
+import type { StepDescription } from './step.ts';
 import type { Decision } from './verdict.ts';
 
 /**
- * What `defineRunbook` returns. Code that runs, displays or proposes runbooks uses only this interface. `Context` is what
- * the steps need, and `Detail` the name of `detailActivity`.
+ * What `defineRunbook` returns. Code that runs, displays or proposes runbooks uses only this interface.
+ * `Detail` is the name of `detailActivity`.
  */
-export interface Runbook<
-  P extends Plan = Plan,
-  Input extends AnyDecisionInput = never,
-  Context = never,
-  Detail = string,
-> {
+export interface Runbook<P extends Plan = Plan, Input extends AnyDecisionInput = never, Detail = string> {
   /** The workflow type, and the heading of the runbook's page in docs/runbooks/. */
   name: P['runbook'];
   /** The command that starts the runbook. `recover` inspects the cluster to choose one. */
@@ -37,7 +32,7 @@ export interface Runbook<
   /** Never throws. Runs in the activity `decide<name>`. */
   decide: (input: Input) => Decision<P>;
   /** In the order of the operating procedure. */
-  steps: readonly ExecutableStep<never, Context>[];
+  steps: readonly StepDescription[];
   /** What the engine plans from, if the runbook has no decision of its own. */
   definition?: ScriptedDefinition;
   /** Advice for resolving any failed step, by error type. */

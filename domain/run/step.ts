@@ -1,15 +1,11 @@
-import type { NodeScriptName } from '../../activities/node-scripts/scripts.ts';
-import type { ActivityResult } from './activities.ts';
+import type { NodeScriptName } from './node-scripts.ts';
 import type { Change, Plan, PlanStep, RunParameters } from './plan.ts';
 
-/**
- * One step of a runbook: when it is needed, the text that users approve, and how it runs. `Input` is the plan input; `S`
- * is the step context.
- */
-export interface Step<Input extends { pins: RunParameters }, S> extends ExecutableStep<
-  Plan<string, Input['pins']>,
-  S
-> {
+/** One step of a runbook: when it is needed, and the text that users approve. Its action is in `workflows/`. */
+export interface Step<
+  Input extends { pins: RunParameters },
+  Id extends string = string,
+> extends StepDescription<Plan<string, Input['pins']>, Id> {
   /** Plans the step once per name. */
   each?: (input: Input) => string[];
   /** Defaults to always. */
@@ -17,10 +13,10 @@ export interface Step<Input extends { pins: RunParameters }, S> extends Executab
   text: (input: Input, name: string) => StepText;
 }
 
-/** What the engine needs to run a planned step, to roll it back, and to advise on its failure. */
-export interface ExecutableStep<P, S> {
+/** What is known about a step once the plan is made. */
+export interface StepDescription<P = never, Id extends string = string> {
   /** Never changes: approved plans and recorded histories contain it. */
-  id: string;
+  id: Id;
   /** If set, a name is appended to the step ID: `conclude-0b1c2d3e4f50`. */
   each?: unknown;
   /** The step's name on every screen. Its description in the plan starts with the same verb and object. */
@@ -30,19 +26,8 @@ export interface ExecutableStep<P, S> {
   alsoRuns?: readonly NodeScriptName[];
   /** A verification step: it only observes, and its findings verify the recovery. */
   verifies?: true;
-  run: (context: S, name: string) => Promise<ActivityResult>;
-  rollback?: (context: S, name: string) => Promise<RollbackResult>;
-  /** Defaults to always. */
-  rollbackApplies?: (context: S, name: string) => boolean;
-  /** The step is rolled back even after the point of no return. */
-  alwaysRollBack?: true;
   /** Advice for resolving a failure of this step. Defaults to generic advice. */
   advice?: (plan: P, errorType: string) => string | undefined;
-  /**
-   * After one of the `after` errors (default: any), a retry restarts from the first `from` step in the plan. `patch` is
-   * the `patched()` ID if an earlier release lacked this rule, so that runs retried under that release still replay.
-   */
-  retryFrom?: { from: readonly string[]; after?: readonly string[]; patch?: string };
 }
 
 /** A step's user-facing text. The defaults suit a read-only step. */
@@ -51,14 +36,9 @@ export type StepText = Pick<PlanStep, 'sentence' | 'proof'> &
     changes?: Change | Change[];
   };
 
-/** `kept`: the step's change must stay in place, and the sentence explains why. */
-export interface RollbackResult extends ActivityResult {
-  kept?: true;
-}
-
 /** The steps needed for this input, as shown in the plan. */
 export function planSteps<Input extends { pins: RunParameters }>(
-  steps: readonly Step<Input, never>[],
+  steps: readonly Step<Input>[],
   input: Input,
   target: string,
 ): PlanStep[] {
@@ -68,7 +48,7 @@ export function planSteps<Input extends { pins: RunParameters }>(
 }
 
 export function planStep<Input extends { pins: RunParameters }>(
-  { id, text, script, verifies }: Pick<Step<Input, never>, 'id' | 'text' | 'verifies'> & { script?: string },
+  { id, text, script, verifies }: Pick<Step<Input>, 'id' | 'text' | 'verifies'> & { script?: string },
   input: Input,
   target: string,
   name: string,
@@ -88,7 +68,7 @@ export function planStep<Input extends { pins: RunParameters }>(
 }
 
 /** Finds the step for a plan's step ID, and the name appended to that ID. */
-export function findStep<S extends ExecutableStep<never, never>>(
+export function findStep<S extends StepDescription>(
   steps: readonly S[],
   stepId: string,
 ): { step: S; name: string } | undefined {
@@ -100,7 +80,7 @@ export function findStep<S extends ExecutableStep<never, never>>(
   return undefined;
 }
 
-export function scriptsOf(steps: readonly ExecutableStep<never, never>[]): string[] {
+export function scriptsOf(steps: readonly StepDescription[]): string[] {
   return [...new Set(steps.flatMap(({ script = [], alsoRuns = [] }) => [script, alsoRuns].flat()))];
 }
 
@@ -115,7 +95,7 @@ const diagnosisScripts: NodeScriptName[] = ['observe-kubelet.sh', 'observe-host.
 /** During an upgrade, the hashes can be from a worker that lacks some scripts. Only planned steps require theirs. */
 export function pinStepScripts(
   hashes: Record<string, string>,
-  steps: readonly ExecutableStep<never, never>[],
+  steps: readonly StepDescription[],
 ): Record<string, string> {
   const names = [...scriptsOf(steps), ...diagnosisScripts].filter((name) => name in hashes);
   return pinScripts(hashes, names);

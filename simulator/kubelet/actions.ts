@@ -1,10 +1,11 @@
 import { failure } from '../../activities/failure.ts';
-import { codeWithHash, nodeScripts } from '../../activities/node-scripts/scripts.ts';
+import { codeWithHash } from '../../activities/node-scripts/scripts.ts';
 import type { KubeletActivities } from '../../activities/runbooks/kubelet-auth-recovery/activities.ts';
 import { matchCsr } from '../../domain/cluster/kubelet/csr.ts';
 import type { ClientCsr } from '../../domain/cluster/observation.ts';
 import { labelOf } from '../../domain/pages/labels.ts';
 import type { NodeRef } from '../../domain/run/activities.ts';
+import { nodeScripts } from '../../domain/run/node-scripts.ts';
 import { kubeletCsr } from '../observations/control-plane.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from '../state.ts';
 

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import type * as NodeScripts from '../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../domain/run/node-scripts.ts';
 import { mustRun, run } from '../../lib/process.ts';
 import { installed, type Installed, packed, root } from './support/install.ts';
 
@@ -47,7 +48,7 @@ describe('the package, installed outside any checkout', () => {
     const scripts = join(product.folder, 'dist/activities/node-scripts/scripts.js');
     const { codeWithHash } = (await import(scripts)) as typeof NodeScripts;
     for (const { name, sha256 } of releasedScripts())
-      assert.ok(codeWithHash(name as NodeScripts.NodeScriptName, sha256), `${name} with hash ${sha256}`);
+      assert.ok(codeWithHash(name as NodeScriptName, sha256), `${name} with hash ${sha256}`);
   });
 
   it('shows its version and its help', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { KubeletAuthRecovery } from '../../workflows/kubelet-auth-recovery/workflow.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
-import type { KubeletAuthRecovery } from '../../workflows/runbooks/kubelet-auth-recovery.ts';
 import { until } from '../temporal/support/processes.ts';
 import { untilState } from '../temporal/support/recoveries.ts';
 import { writesByCpr } from './support/checks/audit.ts';

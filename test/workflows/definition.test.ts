@@ -2,15 +2,20 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { platformNames } from '../../domain/platform/platform.ts';
 import { etcdQuorumRestore } from '../../domain/runbooks/etcd-quorum-restore/runbook.ts';
 import { etcdSpace } from '../../domain/runbooks/etcd-space/runbook.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
+import { replacementOn } from '../../domain/runbooks/master-replacement/platforms.ts';
 import { nodeCertificates } from '../../domain/runbooks/node-certificates/runbook.ts';
 import { observeMasters } from '../../workflows/engine/observe/observe-masters.ts';
 import { runRunbook } from '../../workflows/engine/run-runbook.ts';
+import { createQuorumObserver } from '../../workflows/etcd-quorum-restore/observe.ts';
+import { restoreQuorum } from '../../workflows/etcd-quorum-restore/workflow.ts';
+import { freeSpace } from '../../workflows/etcd-space/workflow.ts';
 import * as workflows from '../../workflows/index.ts';
 import type { RecoveryInput } from '../../workflows/messages.ts';
-import { createQuorumObserver, quorumContext } from '../../workflows/runbooks/etcd-quorum-restore.ts';
+import { procedures } from '../support/procedures.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -19,6 +24,22 @@ test('every runbook in the registry is a named workflow', () => {
     runbooks.map(({ name }) => name).filter((name) => !(name in workflows)),
     [],
   );
+});
+
+test('each procedure has the steps of its runbook, in the same order', () => {
+  const pins = { target: {}, masters: [], workers: [] };
+  const actionsOf = (name: string, platformName?: string) =>
+    Object.keys(procedures[name]!({ pins: { ...pins, platformName } } as never));
+  const idsOf = (steps: readonly { id: string }[]) => [...new Set(steps.map(({ id }) => id))];
+  for (const { name, steps } of runbooks.filter(({ definition }) => !definition)) {
+    if (name === 'MasterReplacement')
+      for (const platformName of platformNames)
+        assert.deepEqual(actionsOf(name, platformName), idsOf(replacementOn({ platformName }).steps));
+    // Its strategies order the steps differently.
+    else if (name === 'KubeletAuthRecovery')
+      assert.deepEqual(new Set(actionsOf(name)), new Set(idsOf(steps)));
+    else assert.deepEqual(actionsOf(name), idsOf(steps), name);
+  }
 });
 
 test('shared code reaches runbooks only through the registry', () => {
@@ -48,13 +69,13 @@ test('no runbook imports another', () => {
 
 /** Never called: `npm run check` fails if one of the mistakes below starts to compile. */
 export function mistakesThatMustNotCompile(input: RecoveryInput) {
-  const withoutContext = { runbook: etcdQuorumRestore, observe: createQuorumObserver() };
+  const definition = { runbook: etcdQuorumRestore, observe: createQuorumObserver() };
   const { detailActivity: _, ...withoutDetails } = nodeCertificates;
   const target = { cluster: 'a', node: 'b', runId: 'c' };
   return [
-    runRunbook(input, { ...withoutContext, context: quorumContext }),
-    // @ts-expect-error -- the steps need their context
-    runRunbook(input, withoutContext),
+    runRunbook(input, { ...definition, procedure: restoreQuorum }),
+    // @ts-expect-error -- the procedure of another runbook
+    runRunbook(input, { ...definition, procedure: freeSpace }),
     // @ts-expect-error -- a misspelt detailed observation
     observeMasters({ ...nodeCertificates, detailActivity: 'readAwaited' as const }),
     // @ts-expect-error -- the detailed observation of another runbook

@@ -1,9 +1,7 @@
-import type { ActivityOptions } from '@temporalio/workflow';
-import type { Activities } from '../../activities/contract.ts';
-import type { StepContext } from '../../domain/run/context.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
+import type { Procedure } from './procedure.ts';
 import type { Ending, Run } from './run.ts';
 
 /** How a workflow obtains its plan. */
@@ -15,11 +13,10 @@ export interface Planner<P extends Plan = Plan> {
   pace?: () => Pace;
 }
 
-/** Everything that `runRunbook` needs. It compiles only if the activities and `context` provide all that the steps use. */
-export interface WorkflowDefinition<P extends Plan, Extra> extends Planner<P> {
-  runbook: Runbook<P, never, NoInfer<StepContext<P, Activities> & Extra>>;
-  /** Called once per plan execution, so the result can hold state that the steps share. */
-  context?: (run: Run, plan: P) => (label: ActivityOptions) => Extra;
+/** Everything that `runRunbook` needs. */
+export interface WorkflowDefinition<P extends Plan> extends Planner<P> {
+  /** Called once per execution of a plan, so its variables hold what the steps pass to each other. */
+  procedure: (plan: P) => Procedure;
   /** Called for every ending, while the run still holds the cluster's lock. Must not throw. */
   cleanUp?: (run: Run, ending: Ending) => Promise<Ending>;
 }

@@ -35,9 +35,9 @@ interface Recovery extends Planner {
  * The run is not cancelable. A cancel request is treated as an abort, which takes effect between steps while that is
  * still possible, so that no node is left in an intermediate state.
  */
-export async function runRunbook<P extends Plan, Extra>(
+export async function runRunbook<P extends Plan>(
   input: RecoveryInput,
-  definition: WorkflowDefinition<P, Extra>,
+  definition: WorkflowDefinition<P>,
 ): Promise<RecoveryResult> {
   const request = readRequest(input, workflowInfo().workflowId);
   const run = openRun(definition.runbook.name, request);

@@ -14,7 +14,7 @@ import type { Observation } from '../../domain/cluster/observation.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { AnyDecisionInput, Runbook } from '../../domain/run/runbook.ts';
-import { isScripted } from '../../domain/run/scripted/runbook.ts';
+import { isCustom } from '../../domain/run/scripted/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
 import { describeFailure } from './failures.ts';
@@ -30,7 +30,7 @@ const heartbeatTimeout = '5s';
  * Reads are retried for ten minutes. Waiting is harmless before the first action, but if no worker serves the cluster,
  * the run must report that instead of showing "observing" indefinitely.
  */
-const observeOptions: ActivityOptions = {
+export const observeOptions: ActivityOptions = {
   startToCloseTimeout: '10m',
   scheduleToCloseTimeout: '10m',
   heartbeatTimeout,
@@ -107,7 +107,7 @@ export function decisionOf<Input extends AnyDecisionInput>(
 ): Promise<Verdict> {
   const { name } = runbook;
   const { cluster } = input.request;
-  if (!isScripted(runbook)) return proxyActivities({ ...decide, ...label })[`decide${name}`]!(input);
+  if (!isCustom(runbook)) return proxyActivities({ ...decide, ...label })[`decide${name}`]!(input);
   const onCluster = proxyActivities({ ...observeOptions, ...label, taskQueue: clusterQueue(cluster) });
   return onCluster['decideScripted' satisfies keyof Activities]!({ ...input, cluster, runbook: name });
 }

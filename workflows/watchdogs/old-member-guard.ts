@@ -10,7 +10,6 @@ import {
 } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { list, safe } from '../../domain/pages/markdown.ts';
-import { upTo } from '../../domain/run/context.ts';
 import {
   joining,
   joiningLater,
@@ -18,6 +17,7 @@ import {
   type QuorumActivityInput,
 } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { listOf } from '../../domain/text.ts';
+import { upTo } from '../engine/procedure.ts';
 import { type GuardState, guardStateQuery } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { badRequest, describeFailure } from '../temporal/failures.ts';

@@ -3,8 +3,8 @@ import type { ReplacementInput } from '../../activities/runbooks/master-replacem
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { dayMs } from '../../domain/cluster/kubeadm-certificates.ts';
 import { safe } from '../../domain/pages/markdown.ts';
-import { upTo } from '../../domain/run/context.ts';
 import { guardDays } from '../../domain/runbooks/master-replacement/parameters.ts';
+import { upTo } from '../engine/procedure.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { badRequest, describeFailure } from '../temporal/failures.ts';
 import { watchOptions } from './watch-options.ts';

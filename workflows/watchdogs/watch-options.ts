@@ -1,5 +1,5 @@
 import { type ActivityOptions, workflowInfo } from '@temporalio/workflow';
-import { slowHeartbeats, upTo } from '../../domain/run/context.ts';
+import { slowHeartbeats, upTo } from '../engine/procedure.ts';
 import { labelled } from '../temporal/activities.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { NodeScriptName } from '../../node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../domain/run/node-scripts.ts';
 
 /** Runs node scripts as root on a cluster's masters, over SSH or in a short-lived pod. Installs nothing on them. */
 export interface NodeTransport {

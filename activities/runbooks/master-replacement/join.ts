@@ -1,8 +1,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import type { EtcdMember } from '../../../domain/cluster/etcd/member.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
-import type { ActivityResult } from '../../../domain/run/activities.ts';
-import type { RollbackResult } from '../../../domain/run/step.ts';
+import type { ActivityResult, RollbackResult } from '../../../domain/run/activities.ts';
 import type { JoinParameters } from '../../../domain/runbooks/master-replacement/parameters.ts';
 import { readAllMembers } from '../../etcd/observe/read-members.ts';
 import { type NodeAccess, runScript } from '../../etcd/run-script.ts';

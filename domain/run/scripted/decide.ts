@@ -9,7 +9,13 @@ import type { DecisionInput } from '../runbook.ts';
 import { pinScripts, planStep, type StepText } from '../step.ts';
 import { type Decision, propose, type Refuse } from '../verdict.ts';
 import { checkMayChange, evaluateConditions } from './conditions.ts';
-import type { Action, ScriptedDefinition, ScriptedPlan, ScriptStep, VerifyStep } from './definition.ts';
+import type {
+  PlannedAction,
+  ScriptedDefinition,
+  ScriptedPlan,
+  ScriptStep,
+  VerifyStep,
+} from './definition.ts';
 
 export const scriptedRefusals = {
   ...commonRefusals,
@@ -102,7 +108,7 @@ function buildPlan(
   const nodes = targets.map((target) => target.name);
   const { problem, plan, impact, afterwards } = summary({ nodes, observation });
   requireStrings('the problem, plan and impact of the summary', [problem, plan, impact]);
-  const actions: Record<string, Action> = {};
+  const actions: Record<string, PlannedAction> = {};
   const params = {
     runId,
     scripts,
@@ -152,7 +158,7 @@ function actionOf(
   step: ScriptStep | VerifyStep,
   master: MasterObservation,
   observation: Observation,
-): Action {
+): PlannedAction {
   const { id, title, timeoutSeconds = 300 } = step;
   const common = { step: id, node: master.name, title: `${title} on ${master.name}`, timeoutSeconds };
   if (step.kind === 'verify') {
@@ -177,7 +183,7 @@ function actionOf(
 
 function textOf(
   step: ScriptStep | VerifyStep,
-  { title, args = [] }: Pick<Action, 'title' | 'args'>,
+  { title, args = [] }: Pick<PlannedAction, 'title' | 'args'>,
   master: MasterObservation,
   observation: Observation,
 ): StepText {

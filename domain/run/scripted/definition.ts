@@ -99,11 +99,11 @@ export interface ScriptedParameters extends RunParameters {
   masters: number;
   summary: ScriptedSummary & { title: string };
   /** By `<step>-<node>`. */
-  actions: Record<string, Action>;
+  actions: Record<string, PlannedAction>;
 }
 
 /** One step on one master. Scripts are keys of the plan's `scripts`. */
-export interface Action {
+export interface PlannedAction {
   step: string;
   node: string;
   title: string;

@@ -1,24 +1,22 @@
 import { listOf, sentenceCase } from '../../text.ts';
 import type { ActivityResult, RunRef } from '../activities.ts';
-import { type StepContext, upTo } from '../context.ts';
 import { unknownChoices, withChoices } from '../difference-choices.ts';
 import { createRefusers, type Refusal } from '../refusals.ts';
-import type { DecisionInput, Runbook } from '../runbook.ts';
-import type { ExecutableStep } from '../step.ts';
+import type { DecisionInput } from '../runbook.ts';
 import type { Refuse } from '../verdict.ts';
 import { decideScripted, scriptedRefusals } from './decide.ts';
-import type { Action, ScriptedDefinition, ScriptedPlan } from './definition.ts';
-import { minutesFor, scriptedRunbook } from './runbook.ts';
+import type { PlannedAction, ScriptedDefinition } from './definition.ts';
+import { scriptedRunbook, type ScriptedRunbook, scriptedSteps } from './runbook.ts';
 
 export interface RepairScriptInput extends RunRef {
-  action: Action;
+  action: PlannedAction;
   mode: 'run' | 'rollback';
 }
 
 export interface VerifyRepairInput {
   cluster: string;
   runbook: string;
-  action: Action;
+  action: PlannedAction;
   soakMs: number;
 }
 
@@ -27,17 +25,6 @@ export interface RepairActivities {
   runRepairScript: (input: RepairScriptInput) => Promise<ActivityResult>;
   verifyRepair: (input: VerifyRepairInput) => Promise<ActivityResult>;
 }
-
-interface OutageContext extends StepContext<ScriptedPlan, RepairActivities> {
-  /** The masters whose last verification has passed. A rollback would bring their outage back. */
-  repaired: Set<string>;
-  /** Returns the error that makes the engine roll back and end the run with this refusal. */
-  withdraw(refusal: Refuse): Error;
-}
-
-export type OutageRunbook = Runbook<ScriptedPlan, DecisionInput, OutageContext, never>;
-
-type PlannedStep = ExecutableStep<ScriptedPlan, OutageContext>;
 
 const refusals = {
   ...scriptedRefusals,
@@ -50,65 +37,22 @@ const refusals = {
 
 const { refuse } = createRefusers(refusals);
 
-/** The outage may last until the next master is repaired, so only the last verification gets the full soak time. */
-const SHORT_SOAK_MS = 5000;
-
-const title: PlannedStep['title'] = ({ pins }, name) => pins.actions[name]!.title;
-
-const script: PlannedStep = {
-  id: 'run',
-  each: true,
-  title,
-  advice: (_plan, errorType) =>
-    errorType === 'PreconditionFailed'
-      ? 'Fix what the error reports, then retry. If a file has changed, abort and start again for a new plan.'
-      : undefined,
-  run(context, name) {
-    const run = () => runScript(context, name, 'run');
-    return context.plan.pins.actions[name]!.irreversible ? context.pastPointOfNoReturn(run) : run();
+const steps = scriptedSteps(
+  {
+    advice: (_plan, errorType) =>
+      errorType === 'PreconditionFailed'
+        ? 'Fix what the error reports, then retry. If a file has changed, abort and start again for a new plan.'
+        : undefined,
   },
-  async rollback(context, name) {
-    const { node } = context.plan.pins.actions[name]!;
-    if (!context.repaired.has(node)) return await runScript(context, name, 'rollback');
-    return { changed: false, kept: true, sentence: `The change on ${node} stays, because it was verified` };
+  {
+    advice: () =>
+      'Run `cpr diagnose` for the current error. Retry to wait longer, or abort to roll back. If a configuration manager has reverted the change, correct the files there.',
   },
-  rollbackApplies: ({ plan }, name) => plan.pins.actions[name]!.rollback !== undefined,
-};
+);
 
-const verification: PlannedStep = {
-  id: 'verify',
-  each: true,
-  title,
-  verifies: true,
-  advice: () =>
-    'Run `cpr diagnose` for the current error. Retry to wait longer, or abort to roll back. If a configuration manager has reverted the change, correct the files there.',
-  async run(context, name) {
-    const { cluster, runbook, pins, steps } = context.plan;
-    const action = pins.actions[name]!;
-    const verifications = steps.filter((step) => !step.script);
-    const later = verifications.slice(verifications.findIndex(({ id }) => id === `verify-${name}`) + 1);
-    const soakMs = Math.min(context.soakMs, later.length === 0 ? Infinity : SHORT_SOAK_MS);
-    try {
-      const timeouts = upTo(minutesFor(action.timeoutSeconds + soakMs / 1000));
-      const result = await context.activities.verifyRepair({ cluster, runbook, action, soakMs }, timeouts);
-      if (!later.some(({ target }) => target === action.node)) context.repaired.add(action.node);
-      return result;
-    } catch (error) {
-      const { type, message } = context.describeFailure(error);
-      if (!action.rollBackOnFailure || type !== 'NotYetHealthy') throw error;
-      const evidence = [{ fact: message, source: `observed on ${action.node} after the change` }];
-      throw context.withdraw(
-        refuse('RepairDidNotHelp', `the change did not repair ${action.node}: ${message}`, evidence),
-      );
-    }
-  },
-};
-
-function runScript({ plan, activities }: OutageContext, name: string, mode: 'run' | 'rollback') {
-  const { runId, scripts, actions } = plan.pins;
-  const action = actions[name]!;
-  const input = { cluster: plan.cluster, node: action.node, runId, scripts, action, mode };
-  return activities.runRepairScript(input, upTo(minutesFor(action.timeoutSeconds)));
+export function refuseFailedRepair(node: string, fact: string): Refuse {
+  const evidence = [{ fact, source: `observed on ${node} after the change` }];
+  return refuse('RepairDidNotHelp', `the change did not repair ${node}: ${fact}`, evidence);
 }
 
 function decideWithChoices(definition: ScriptedDefinition, input: DecisionInput) {
@@ -124,7 +68,7 @@ function decideWithChoices(definition: ScriptedDefinition, input: DecisionInput)
 }
 
 /** A scripted runbook with `repairsOutage`. Every worker has its definition, and its scripts are archived. */
-export function outageRunbook(definition: ScriptedDefinition): OutageRunbook {
+export function outageRunbook(definition: ScriptedDefinition): ScriptedRunbook {
   const { name } = definition;
   return {
     ...scriptedRunbook(name),
@@ -141,7 +85,7 @@ export function outageRunbook(definition: ScriptedDefinition): OutageRunbook {
       const because = `${input.request.cluster} is reached through pods, which need the kubelet that ${name} restarts`;
       return refuse('RunbookNotApplicable', because, []);
     },
-    steps: [script, verification],
+    steps,
     achieved: ({ target, pins: { summary } }) => ({
       sentence: `${name} is complete on ${target}.`,
       ...(summary.afterwards && { handOver: sentenceCase(summary.afterwards) }),

@@ -1,4 +1,3 @@
-import type { RemediatorActivities } from '../../../activities/platform/remediators.ts';
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { RunParameters } from '../plan.ts';
 import { describePauseState, remediatorName } from '../remediators.ts';
@@ -6,11 +5,6 @@ import type { Step, StepText } from '../step.ts';
 
 interface PausingPlanInput {
   pins: RunParameters & { remediators?: PlannedRemediator[] };
-}
-
-export interface PausingContext {
-  plan: { cluster: string; pins: PausingPlanInput['pins'] };
-  activities: RemediatorActivities;
 }
 
 /** Runbook-specific plan text, which becomes part of approved plans. */
@@ -24,12 +18,7 @@ interface PausingText<F extends PausingPlanInput> {
 /** Two steps that wrap a runbook's own: they pause and later resume anything that might reboot or replace a master. */
 export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume }: PausingText<F>) {
   const needed = ({ pins }: F) => (pins.remediators ?? []).length > 0;
-  const pauseInput = ({ plan: { cluster, pins } }: PausingContext) => ({
-    cluster,
-    pins: { runId: pins.runId, remediators: pins.remediators ?? [] },
-  });
-  const resumeAll = (context: PausingContext) => context.activities.resumeRemediators(pauseInput(context));
-  const pauseRemediators: Step<F, PausingContext> = {
+  const pauseRemediators: Step<F, 'pause-remediators'> = {
     id: 'pause-remediators',
     title: 'Pause health checks',
     when: needed,
@@ -41,11 +30,8 @@ export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume
         to: paused,
       })),
     }),
-    run: (context) => context.activities.pauseRemediators(pauseInput(context)),
-    rollback: resumeAll,
-    alwaysRollBack: true,
   };
-  const resumeRemediators: Step<F, PausingContext> = {
+  const resumeRemediators: Step<F, 'resume-remediators'> = {
     id: 'resume-remediators',
     title: 'Resume health checks',
     when: needed,
@@ -57,7 +43,6 @@ export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume
         to: 'active',
       })),
     }),
-    run: resumeAll,
   };
   return { pauseRemediators, resumeRemediators };
 }

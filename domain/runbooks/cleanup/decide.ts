@@ -11,11 +11,10 @@ import { onPlatform } from '../../platform/index.ts';
 import { describePause, findLeftoverPauses, type LeftoverPause } from '../../run/remediators.ts';
 import { pinStepScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, type Wait } from '../../run/verdict.ts';
-import type { CleanupPlanInput } from './context.ts';
 import { evaluateNode, evidenceOf, type NodeCleanup, type NodeDecision } from './node.ts';
-import type { CleanupPlan } from './parameters.ts';
+import type { CleanupPlan, CleanupPlanInput } from './parameters.ts';
 import { refuse } from './refusals.ts';
-import { cleanupSteps } from './steps/index.ts';
+import { cleanupSteps } from './steps.ts';
 
 export interface CleanupDecision extends NodeDecision {
   /** The cluster's override watchdog is running. */

@@ -1,3 +1,4 @@
+import type { RetainedEtcdData, RunOnNode } from '../../cluster/observation.ts';
 import type { LeftoverOverride } from '../../overrides/leftovers.ts';
 import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { LeftoverPause } from '../../run/remediators.ts';
@@ -22,4 +23,14 @@ export interface LeftoverBootstrap {
   /** Server and CA for the long-lived file, taken from the node's own kubeconfig. */
   server: string;
   caSha256: string;
+}
+
+export interface CleanupPlanInput {
+  cluster: string;
+  because: string;
+  /** Undefined if the plan changes nothing on a node. */
+  onNode?: { node: string; runs: RunOnNode[]; etcd: RetainedEtcdData[] };
+  /** What is not cleaned up and why, one sentence per item. */
+  stays: string[];
+  pins: CleanupParameters;
 }

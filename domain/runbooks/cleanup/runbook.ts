@@ -2,7 +2,7 @@ import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { decideCleanup } from './decide.ts';
 import { cleanupRefusals } from './refusals.ts';
-import { cleanupSteps } from './steps/index.ts';
+import { cleanupSteps } from './steps.ts';
 
 /**
  * Cleans up after a terminated run: its temporary override, paused health checks, temporary credential, partially

@@ -1,17 +1,10 @@
-import type { RenewalActivities } from '../../../activities/runbooks/control-plane-certificates/activities.ts';
-import type { StepContext } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
 import { listOf } from '../../text.ts';
-import { containersOn, renewalDirectory, type RenewalPlan, type RenewalPlanInput } from './parameters.ts';
+import { containersOn, renewalDirectory, type RenewalPlanInput } from './parameters.ts';
 
-/** `restarted`: the masters whose restart step has finished, so not those that a user skipped. */
-type RenewalContext = StepContext<RenewalPlan, RenewalActivities> & { restarted: Set<string> };
+export type RenewalStepId = 'backup' | 'renew' | 'renew-kubelets' | 'restart' | 'verify';
 
-type RenewalStep = Step<RenewalPlanInput, RenewalContext>;
-
-function inputOf({ plan: { cluster, pins } }: RenewalContext): RenewalPlanInput {
-  return { cluster, pins };
-}
+type RenewalStep = Step<RenewalPlanInput, RenewalStepId>;
 
 const backUp: RenewalStep = {
   id: 'backup',
@@ -27,7 +20,6 @@ const backUp: RenewalStep = {
     proof: 'the copies exist',
   }),
   script: 'back-up-certificates.sh',
-  run: (context) => context.activities.backUpCertificates(inputOf(context)),
 };
 
 const renew: RenewalStep = {
@@ -46,8 +38,6 @@ const renew: RenewalStep = {
     proof: 'each new certificate is valid and has the names of the old one',
   }),
   script: 'renew-certificates.sh',
-  // Generating eleven RSA keys can take minutes on a small, busy master.
-  run: (context) => context.activities.renewWithKubeadm(inputOf(context), { startToCloseTimeout: '4m' }),
   advice: () =>
     'Fix the reported error, then retry: masters that are done are left alone. If a master is lost or its files have changed, abort and run `cpr recover` again.',
 };
@@ -72,12 +62,7 @@ const renewKubelets: RenewalStep = {
   },
   script: 'renew-kubelet.sh',
   alsoRuns: ['inspect-certificates.sh'],
-  run: (context) =>
-    context.activities.renewKubeletCertificates(inputOf(context), { startToCloseTimeout: '10m' }),
 };
-
-/** kubeadm's startup probes allow a component this long. */
-const restartTimeoutMs = 4 * 60_000;
 
 const restart: RenewalStep = {
   id: 'restart',
@@ -104,18 +89,9 @@ const restart: RenewalStep = {
   }),
   script: 'restart-control-plane.sh',
   alsoRuns: ['inspect-certificates.sh'],
-  async run(context, node) {
-    const input = { ...inputOf(context), node, timeoutMs: restartTimeoutMs };
-    const result = await context.activities.restartControlPlane(input, { startToCloseTimeout: '6m' });
-    context.restarted.add(node);
-    return result;
-  },
   advice: () =>
     'Check `crictl ps -a` and `journalctl -u kubelet` on the master that the error names, then retry. If this master is lost or has another fault, skip the step, and run `cpr diagnose` afterwards.',
 };
-
-/** Time allowed for the leader elections and the controllers' caches, before the soak time starts. */
-const recoveryTimeMs = 4 * 60_000;
 
 /** The API responds and Nodes are Ready long before the controllers work, so neither counts as proof. */
 const verify: RenewalStep = {
@@ -136,17 +112,6 @@ const verify: RenewalStep = {
   script: 'check-renewal.sh',
   alsoRuns: ['read-leases.sh', 'probe-controller.sh'],
   verifies: true,
-  run: (context) => {
-    const { soakMs, restarted } = context;
-    if (restarted.size === 0) throw context.fail('every restart was skipped, so there is nothing to verify');
-    const timeoutMs = recoveryTimeMs + soakMs;
-    const minutes = Math.ceil(timeoutMs / 60_000);
-    return context.activities.proveCertificatesInUse(
-      { ...inputOf(context), nodes: [...restarted], soakMs, timeoutMs },
-      // The cpr worker may be unavailable for a while.
-      { startToCloseTimeout: `${minutes + 2}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
-    );
-  },
   advice: () =>
     'Check `crictl ps -a` and the logs of the component that the error names, then retry. An abort keeps the new certificates; run `cpr diagnose` afterwards.',
 };

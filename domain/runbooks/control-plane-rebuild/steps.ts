@@ -1,14 +1,12 @@
-import type { NewMachineActivities } from '../../../activities/new-machine/activities.ts';
-import type { RebuildActivities } from '../../../activities/runbooks/control-plane-rebuild/activities.ts';
-import { type StepContext, upTo } from '../../run/context.ts';
 import { newMasterProof } from '../../run/postconditions/new-master.ts';
 import type { Step } from '../../run/step.ts';
-import { isMoved, type RebuildParameters, type RebuildPlan } from './parameters.ts';
+import { isMoved, type RebuildParameters } from './parameters.ts';
 
-export type RebuildContext = StepContext<RebuildPlan, RebuildActivities & NewMachineActivities>;
-type RebuildStep = Step<{ pins: RebuildParameters }, RebuildContext>;
+export type RebuildStepId = 'restore-data' | 'restore-files' | 'renew' | 'start' | 'verify';
 
-const inputOf = ({ plan: { cluster, pins } }: RebuildContext) => ({ cluster, pins });
+type RebuildStep = Step<{ pins: RebuildParameters }, RebuildStepId>;
+
+export const abortMeans = 'the machine stays as it is, and `cpr recover` diagnoses it';
 
 const restoreData: RebuildStep = {
   id: 'restore-data',
@@ -24,8 +22,6 @@ const restoreData: RebuildStep = {
     proof: `the snapshot has the SHA-256 ${backup.snapshot.sha256}`,
   }),
   script: 'restore-data.sh',
-  run: (context) => context.activities.restoreBackupData(inputOf(context), upTo(250)),
-  rollback: (context) => context.activities.deleteRestoredData(inputOf(context)),
 };
 
 const restoreFiles: RebuildStep = {
@@ -42,8 +38,6 @@ const restoreFiles: RebuildStep = {
     proof: 'the files arrived intact, and the kubelet is stopped',
   }),
   script: 'install-files.sh',
-  run: (context) => context.activities.restoreBackupFiles(inputOf(context), upTo(5)),
-  rollback: (context) => context.activities.removeInstalledFiles(inputOf(context)),
 };
 
 const renew: RebuildStep = {
@@ -57,7 +51,6 @@ const renew: RebuildStep = {
     proof: 'each is valid under its CA',
   }),
   script: 'renew-certificates.sh',
-  run: (context) => context.activities.renewRestoredCertificates(inputOf(context), upTo(5)),
 };
 
 const start: RebuildStep = {
@@ -90,11 +83,6 @@ const start: RebuildStep = {
     'renew-kubelet.sh',
     'update-config-maps.sh',
   ],
-  run: (context) =>
-    context.pastPointOfNoReturn(
-      () => context.activities.startRebuiltMaster(inputOf(context), upTo(10)),
-      'the machine stays as it is, and `cpr recover` diagnoses it',
-    ),
 };
 
 const verify: RebuildStep = {
@@ -102,11 +90,6 @@ const verify: RebuildStep = {
   title: 'Verify the control plane',
   verifies: true,
   text: () => ({ sentence: 'Verify the control plane', proof: newMasterProof }),
-  run: (context) =>
-    context.activities.verifyNewMaster(
-      { ...inputOf(context), others: [], soakMs: context.soakMs },
-      upTo(12 + Math.ceil(context.soakMs / 60_000)),
-    ),
   advice: ({ pins }) =>
     `Check that ${pins.endpoint} leads to ${pins.machine.address}, and run \`cpr diagnose\` for the current error. Then retry.`,
 };

@@ -4,7 +4,7 @@ import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { listOf } from '../../text.ts';
 import { decideEtcdRecovery } from './decide.ts';
 import { summaryOfEtcdPlan } from './plan/summary.ts';
-import { etcdSteps } from './steps/index.ts';
+import { etcdSteps } from './steps.ts';
 
 /** Findings that take down all of etcd. If no runbook fixes one, the refusal explains what to do. */
 const refused: readonly string[] = [

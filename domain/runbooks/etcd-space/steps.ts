@@ -1,43 +1,24 @@
-import type { EtcdSpaceActivities } from '../../../activities/runbooks/etcd-space/activities.ts';
 import { dataDirectory } from '../../cluster/etcd/quarantine.ts';
-import type { ActivityResult } from '../../run/activities.ts';
-import type { StepContext, StepTimeouts } from '../../run/context.ts';
 import type { Step } from '../../run/step.ts';
-import {
-  partialSnapshotNote,
-  snapshotNote,
-  snapshotText,
-  snapshotTimeouts,
-} from '../../run/steps/snapshot.ts';
-import { type EtcdSpacePlan, hasOneMember, type SpaceActivityInput, spaceScripts } from './parameters.ts';
+import { snapshotText } from '../../run/steps/snapshot.ts';
+import { hasOneMember, type SpaceActivityInput, spaceScripts } from './parameters.ts';
 
-type SpaceContext = StepContext<EtcdSpacePlan, EtcdSpaceActivities>;
+export type SpaceStepId = 'snapshot' | 'compact' | 'objects-fit' | 'defragment' | 'disarm' | 'verify';
 
-type SpaceStep = Step<SpaceActivityInput, SpaceContext>;
+type SpaceStep = Step<SpaceActivityInput, SpaceStepId>;
 
-export const snapshot: SpaceStep = {
+const snapshot: SpaceStep = {
   id: 'snapshot',
   title: 'Take an etcd snapshot',
   text: ({ pins }) => snapshotText(pins, 'the whole cluster, history included', 'before the snapshot'),
   script: spaceScripts.snapshot,
   alsoRuns: [spaceScripts.read],
-  run: async (context) => {
-    const { cluster, pins } = context.plan;
-    context.keep('snapshot', partialSnapshotNote(pins, dataDirectory(pins, pins.executor.node)));
-    const taken = await context.activities.saveEtcdSnapshot({ cluster, pins }, snapshotTimeouts);
-    const { changed, sentence, path, revision } = taken;
-    context.keep('snapshot', snapshotNote(pins, path, `revision ${revision}, taken before compaction`));
-    return { changed, sentence };
-  },
   advice: ({ pins: { executor } }) =>
     `Check that etcd on ${executor.node} responds and that /var/lib has enough space there, then retry. Only the snapshot directory has been changed.`,
 };
 
-/** Each activity first waits for any running defragmentation. Compacting 8 GB then takes minutes on each member. */
-const compactTimeouts: StepTimeouts = { startToCloseTimeout: '40m', scheduleToCloseTimeout: '2h' };
-const measureTimeouts: StepTimeouts = { startToCloseTimeout: '20m' };
-
-const abortMeans = 'the run stops: no objects are lost, but etcd rejects writes until the alarm is disarmed';
+export const abortMeans =
+  'the run stops: no objects are lost, but etcd rejects writes until the alarm is disarmed';
 
 const compact: SpaceStep = {
   id: 'compact',
@@ -54,13 +35,6 @@ const compact: SpaceStep = {
     proof: 'etcd reports that it is compacted up to that revision',
   }),
   script: spaceScripts.compact,
-  run: (context) => {
-    const { cluster, pins } = context.plan;
-    return context.pastPointOfNoReturn(
-      () => context.activities.compactEtcd({ cluster, pins }, compactTimeouts),
-      abortMeans,
-    );
-  },
 };
 
 const objectsFit: SpaceStep = {
@@ -73,21 +47,11 @@ const objectsFit: SpaceStep = {
   }),
   script: spaceScripts.measure,
   verifies: true,
-  run: ({ plan: { cluster, pins }, activities }) =>
-    activities.proveObjectsFit({ cluster, pins }, measureTimeouts),
   advice: (_plan, errorType) => (errorType === 'LiveObjectsFill' ? deleteFirst : undefined),
-  // Deleted objects stay in the history until the next compaction.
-  retryFrom: { from: ['compact'], after: ['LiveObjectsFill'] },
 };
 
 const deleteFirst =
   'Delete unneeded objects of these kinds, then retry. While the alarm is active, `kubectl delete` works for ConfigMaps, Secrets, Events and custom resources without finalizers. It does not work for Pods or objects with finalizers, because deleting those requires an update, which etcd rejects. This run’s snapshot contains everything that you delete.';
-
-/** A member is unresponsive while it copies its database: 6 s for 2 GB on a fast disk, minutes on a slow one. */
-const defragmentTimeouts: StepTimeouts = { startToCloseTimeout: '35m', scheduleToCloseTimeout: '2h' };
-const settleMs = 5 * 60_000;
-/** The final hash comparison makes every member read all of its data. */
-const compareMinutes = 15;
 
 const defragment: SpaceStep = {
   id: 'defragment',
@@ -107,38 +71,13 @@ const defragment: SpaceStep = {
       : 'no file is larger than its contents, and the other members still respond after each defragmentation',
   }),
   script: spaceScripts.defragment,
-  run: defragmentAll,
   advice: ({ pins: { members } }) =>
     `${members.length === 1 ? '' : 'Do not restart or defragment any other member yet. '}Check that etcd responds and that its data disk has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. ${members.length === 1 ? 'When it responds, retry.' : 'When all members respond, retry. Members that are already defragmented are skipped.'}`,
 };
 
-async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
-  const { cluster, pins } = context.plan;
-  const { length: count } = pins.members;
-  let done = 0;
-  // One extra call allows for a member that needs a second attempt.
-  for (let number = 1; number <= count + 1; number++) {
-    const note = number <= count ? `member ${number} of ${count}` : 'check for remaining members';
-    // An abort takes effect between members, because each may take minutes.
-    const one = await context.pastPointOfNoReturn(
-      () => context.activities.defragmentNext({ cluster, pins }, { ...defragmentTimeouts, note }),
-      abortMeans,
-    );
-    if (one.changed) {
-      done += 1;
-      context.log(one.sentence);
-    }
-    if (one.done && done === 0) return one;
-    if (one.done)
-      return {
-        changed: true,
-        sentence:
-          count === 1
-            ? 'Defragmented the database.'
-            : `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
-      };
-  }
-  throw context.fail('a database file is still too large after the defragmentation');
+export function describeDefragmented(done: number, members: number): string {
+  if (members === 1) return 'Defragmented the database.';
+  return `Defragmented ${done} of ${members} members; no other member has space to reclaim.`;
 }
 
 const disarm: SpaceStep = {
@@ -151,9 +90,6 @@ const disarm: SpaceStep = {
     proof: 'etcd reports no alarms',
   }),
   script: spaceScripts.disarm,
-  run: ({ plan: { cluster, pins }, activities }) => activities.disarmNoSpace({ cluster, pins }),
-  // etcd has filled up again, or a member was missed.
-  retryFrom: { from: ['compact'], after: ['PreconditionFailed'] },
 };
 
 const verify: SpaceStep = {
@@ -166,21 +102,6 @@ const verify: SpaceStep = {
   script: spaceScripts.measure,
   alsoRuns: [spaceScripts.hash],
   verifies: true,
-  run: async ({ plan: { cluster, pins }, soakMs, activities }) => {
-    const timeoutMs = settleMs + soakMs;
-    const minutes = Math.ceil(timeoutMs / 60_000) + compareMinutes;
-    const timeouts: StepTimeouts = {
-      startToCloseTimeout: `${minutes}m`,
-      scheduleToCloseTimeout: `${2 * minutes}m`,
-    };
-    const { outlook, ...result } = await activities.proveSpace(
-      { cluster, pins, soakMs, timeoutMs },
-      timeouts,
-    );
-    return { ...result, next: outlook };
-  },
-  // If the alarm returns, etcd has filled up again and needs another compaction.
-  retryFrom: { from: ['compact'] },
 };
 
 /** The steps in order. Only object history is ever lost, and the snapshot contains it. */

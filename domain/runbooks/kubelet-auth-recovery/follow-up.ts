@@ -95,3 +95,7 @@ function describeOtherFailedMasters(observation: Observation, node: string): str
 export function followUpWorkflowId(cluster: string, node: string): string {
   return `follow-up/${cluster}/${node}`;
 }
+
+export function followUpNote(workflowId: string, node: string): string {
+  return `Workflow ${workflowId} watches ${node} and finishes when the kubelet has rotated its certificate. To stop it earlier: temporal workflow cancel --workflow-id ${workflowId}`;
+}

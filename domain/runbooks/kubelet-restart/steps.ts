@@ -1,9 +1,13 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
-import { runRefOf } from '../../run/activities.ts';
 import { verificationTitle } from '../../run/prior-faults.ts';
+import type { Step } from '../../run/step.ts';
 import { recordsOutcome } from '../../run/steps/kubelet.ts';
-import type { KubeletRestartContext, KubeletRestartStep } from './context.ts';
+import type { KubeletRestartPlanInput } from './parameters.ts';
 import { restarted } from './stall.ts';
+
+export type KubeletRestartStepId = 'keep-traces' | 'restart-runtime' | 'restart' | 'verify';
+
+type KubeletRestartStep = Step<KubeletRestartPlanInput, KubeletRestartStepId>;
 
 /** A restart destroys the evidence of where the kubelet was hung. */
 const saveDiagnostics: KubeletRestartStep = {
@@ -21,16 +25,10 @@ const saveDiagnostics: KubeletRestartStep = {
     skipMeans: 'the root cause may never be found',
   }),
   script: 'keep-kubelet-traces.sh',
-  run: (context) => context.activities.keepKubeletTraces(runRefOf(context.plan)),
-  // Otherwise the directory would look like a leftover from a killed run.
-  rollback: (context) => context.activities.concludeRun({ ...runRefOf(context.plan), how: 'put back' }),
   alsoRuns: ['conclude-run.sh'],
 };
 
 const undo = 'not needed: a restart stops no containers and is safe to repeat';
-
-/** Stopping a service that ignores signals and starting it again can exceed the default activity timeout. */
-const timeouts = { startToCloseTimeout: '4m' } as const;
 
 const restartRuntime: KubeletRestartStep = {
   id: 'restart-runtime',
@@ -51,7 +49,6 @@ const restartRuntime: KubeletRestartStep = {
     };
   },
   script: 'restart-runtime.sh',
-  run: (context) => context.activities.restartRuntime(inputOf(context), timeouts),
 };
 
 const restart: KubeletRestartStep = {
@@ -77,22 +74,7 @@ const restart: KubeletRestartStep = {
     skipMeans: 'the kubelet is left unchanged, unless it was restarted manually',
   }),
   script: 'restart-stalled-kubelet.sh',
-  run: (context) => context.activities.restartStalledKubelet(inputOf(context), timeouts),
 };
-
-function inputOf(context: KubeletRestartContext) {
-  const { failedMasters, cannotReport } = context.plan.pins;
-  return {
-    ...runRefOf(context.plan),
-    failedMasters,
-    cannotReport,
-    attempt: context.attempt,
-    hang: context.hang,
-  };
-}
-
-/** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
-const recoveryTimeMs = 4 * 60_000;
 
 const verify: KubeletRestartStep = {
   id: 'verify',
@@ -107,19 +89,6 @@ const verify: KubeletRestartStep = {
   script: 'observe-kubelet.sh',
   alsoRuns: ['conclude-run.sh'],
   verifies: true,
-  run: (context) => {
-    const { soakMs } = context;
-    const { etcdWasUnhealthy, cannotReport, stall } = context.plan.pins;
-    const timeoutMs = recoveryTimeMs + soakMs;
-    const minutes = Math.ceil(timeoutMs / 60_000);
-    return context.activities.proveKubeletServes(
-      { ...runRefOf(context.plan), etcdWasUnhealthy, cannotReport, stall, soakMs, timeoutMs },
-      // The cpr worker may be unavailable for a while.
-      { startToCloseTimeout: `${minutes + 1}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
-    );
-  },
-  // Responsive components are left alone, so a retry restarts only those that are hung again.
-  retryFrom: { from: ['restart-runtime', 'restart'], after: ['NotYetHealthy'] },
   advice: ({ target }) =>
     `Check \`journalctl -u kubelet\` on ${target}. If a component in this plan is hung again, a retry restarts it. If a different component is hung, or the etcd member has failed, abort and run \`cpr recover\` again.`,
 };

@@ -2,6 +2,7 @@ import type { EtcdMaster, EtcdObservation } from '../../cluster/etcd/observation
 import type { MasterEntry } from '../../cluster/master-entry.ts';
 import type { MasterSettings, NewMachine } from '../../cluster/new-machine.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
 import type { ProvisionObservation } from './openshift/observation.ts';
 
 export interface ReplacementObservation extends EtcdObservation {
@@ -63,3 +64,5 @@ export function hasNoEtcd({ host }: EtcdMaster): boolean {
   const { manifest, data } = valueOf(host) ?? {};
   return manifest?.state === 'missing' && (data?.state === 'missing' || data?.state === 'empty');
 }
+
+export type ReplacementDecision = DecisionInput<ReplacementObservation>;

@@ -1,12 +1,13 @@
 import { perPlatform } from '../../platform/index.ts';
 import type { Refuse } from '../../run/verdict.ts';
-import type { ReplacementDecision, ReplacementStep } from './context.ts';
 import { planJoin } from './kubeadm/plan.ts';
 import { joinSteps } from './kubeadm/steps.ts';
 import type { Membership } from './membership.ts';
+import type { ReplacementDecision } from './observation.ts';
 import { planProvisioning } from './openshift/plan.ts';
 import { provisionSteps } from './openshift/steps.ts';
 import type { ReplacementParameters } from './parameters.ts';
+import type { ReplacementStep } from './steps.ts';
 
 /** How a platform gets its new master. */
 interface PlatformReplacement {

@@ -1,11 +1,15 @@
+import type { Step } from '../../run/step.ts';
 import { pausingSteps } from '../../run/steps/remediators.ts';
 import { copyOffNode, snapshot } from '../../run/steps/snapshot.ts';
-import type { ReplacementStep } from './context.ts';
 import type { ReplacementParameters } from './parameters.ts';
 
 /** The steps that both platforms have. */
 
-export const snapshotSteps: ReplacementStep[] = [
+export type CommonStepId = 'snapshot' | 'copy-off-node' | 'pause-remediators' | 'resume-remediators';
+
+export type ReplacementStep<Id extends string = string> = Step<{ pins: ReplacementParameters }, Id>;
+
+export const snapshotSteps: ReplacementStep<CommonStepId>[] = [
   { ...snapshot, alsoRuns: ['read-members.sh'] },
   // No data is moved or deleted, so a cluster without storage for copies is not refused.
   { ...copyOffNode, when: ({ pins }) => pins.recipient !== '' },

@@ -8,11 +8,11 @@ import { kubeletDowntime, onSingleNode } from '../../run/single-node.ts';
 import { pinStepScripts, planSteps } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { listOf, shortListOf } from '../../text.ts';
-import type { NodeCertificatePlan, NodeCertificatePlanInput } from './context.ts';
 import { isWaiting, type NodeCsrStatus, type PendingCertificates } from './observation.ts';
+import type { NodeCertificatePlan, NodeCertificatePlanInput } from './parameters.ts';
 import { checkEtcdMajority } from './quorum.ts';
 import { type CertificateRefusal, refuse, refuseFor } from './refusals.ts';
-import { certificateSteps } from './steps/index.ts';
+import { certificateSteps } from './steps.ts';
 
 export interface CertificateDecision extends DecisionInput {
   closer: PendingCertificates;

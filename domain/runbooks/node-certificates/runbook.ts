@@ -3,10 +3,10 @@ import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { kubeletDowntime } from '../../run/single-node.ts';
-import type { NodeCertificatePlan } from './context.ts';
 import { decideNodeCertificates, hostKeyWarning } from './decide.ts';
+import type { NodeCertificatePlan } from './parameters.ts';
 import { certificateRefusals } from './refusals.ts';
-import { certificateSteps } from './steps/index.ts';
+import { certificateSteps } from './steps.ts';
 
 /**
  * Approves the pending kubelet CSRs of masters and worker nodes, after a cluster was powered off for weeks or lost its

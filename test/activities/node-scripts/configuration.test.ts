@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { chmodSync, statSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../domain/run/node-scripts.ts';
 import { fakeNode } from '../support/fakes/node.ts';
 
 const sha = (text: string) => hash('sha256', text);

@@ -3,7 +3,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../domain/run/node-scripts.ts';
 import { certificate, token } from '../support/certificates.ts';
 import { bootstrapFile, fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
 

@@ -5,8 +5,8 @@ import { chmodSync, mkdirSync, readdirSync, statSync, unlinkSync, utimesSync } f
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
-import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import type { KubeletEvidence } from '../../../domain/cluster/observation.ts';
+import type { NodeScriptName } from '../../../domain/run/node-scripts.ts';
 import { token } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { bootstrapFile, fakeNode, type FakeNode } from '../support/fakes/node.ts';

@@ -10,6 +10,7 @@ import {
   superseded,
 } from '../../../activities/node-scripts/released.ts';
 import * as present from '../../../activities/node-scripts/scripts.ts';
+import { type NodeScriptName, nodeScripts } from '../../../domain/run/node-scripts.ts';
 import { makeUpgradedCopy } from '../support/upgraded-copy.ts';
 
 const remedy = 'run node scripts/keep-node-scripts.ts';
@@ -47,7 +48,7 @@ describe('the next release', () => {
 
   it('serves the previous scripts, unless the archive was modified', async () => {
     const next = (await import(join(folder, 'scripts.ts'))) as typeof present;
-    const hashes = Object.entries(present.scriptHashes()) as [present.NodeScriptName, string][];
+    const hashes = Object.entries(present.scriptHashes()) as [NodeScriptName, string][];
     for (const [name, hash] of hashes) {
       assert.notEqual(next.scriptHashes()[name], hash);
       assert.equal(next.codeWithHash(name, hash), present.codeOf(name));
@@ -62,7 +63,7 @@ describe('the next release', () => {
     assert.match(keep('../070bd17').stderr, /Name one release/);
     assert.equal(keep('next').status, 0);
     assert.equal(keep('next').status, 0);
-    assert.equal(manifest('next').trim().split('\n').length, present.nodeScripts.length);
+    assert.equal(manifest('next').trim().split('\n').length, nodeScripts.length);
     assert.deepEqual([stored(), manifest('070bd17')], before);
   });
 });

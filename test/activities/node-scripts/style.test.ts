@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { sources } from '../../../activities/node-scripts/released.ts';
-import { filesOf, nodeScripts } from '../../../activities/node-scripts/scripts.ts';
+import { filesOf } from '../../../activities/node-scripts/scripts.ts';
 import { platformNames } from '../../../domain/platform/platform.ts';
+import { nodeScripts } from '../../../domain/run/node-scripts.ts';
 import { type Scope, scopesOf } from '../support/shell-scopes.ts';
 
 const scopes = new Map([...sources].map(([file, text]) => [file, scopesOf(text)]));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../domain/run/node-scripts.ts';
 import type { FakeNode } from './fakes/node.ts';
 
 /** `command`: the script without `.sh`, then the arguments that follow the node name. */

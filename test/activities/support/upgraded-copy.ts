@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { filesOf, nodeScripts } from '../../../activities/node-scripts/scripts.ts';
+import { filesOf } from '../../../activities/node-scripts/scripts.ts';
+import { nodeScripts } from '../../../domain/run/node-scripts.ts';
 
 const project = join(import.meta.dirname, '../../..');
 const copied = [

@@ -8,7 +8,7 @@ import { diffLines } from '../../../domain/pages/plan-text.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { checkMayChange } from '../../../domain/run/scripted/conditions.ts';
-import type { OutageRunbook } from '../../../domain/run/scripted/outage.ts';
+import type { ScriptedRunbook } from '../../../domain/run/scripted/runbook.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { configurationRepair as repair } from '../../../domain/runbooks/configuration-repair/runbook.ts';
 import { configurationRollback as rollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
@@ -72,7 +72,7 @@ const changed =
   };
 const chosen = (...changes: Break[]) => chooseRunbook(diagnoseOutage(all(...changes)))?.runbook.name;
 
-function decide(runbook: OutageRunbook, masters: Break[], policy = defaultPolicy) {
+function decide(runbook: ScriptedRunbook, masters: Break[], policy = defaultPolicy) {
   const { observation } = observeOutage(...masters);
   const request = { cluster: observation.cluster, requester: 'ada', reason: 'test' };
   return decideRunbook(
@@ -82,7 +82,7 @@ function decide(runbook: OutageRunbook, masters: Break[], policy = defaultPolicy
   );
 }
 
-function planned(runbook: OutageRunbook, ...masters: Break[]) {
+function planned(runbook: ScriptedRunbook, ...masters: Break[]) {
   const verdict = decide(runbook, masters);
   assert.equal(verdict.kind, 'proceed', verdict.because);
   return verdict;

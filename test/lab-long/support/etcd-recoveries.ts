@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
+import type { EtcdRecovery } from '../../../workflows/etcd-recovery/workflow.ts';
 import { recoveryWorkflowId, runbookQueue, stateQuery } from '../../../workflows/messages.ts';
-import type { EtcdRecovery } from '../../../workflows/runbooks/etcd-recovery.ts';
 import { type LabFixture, openLabFixture } from '../../lab/support/lab-fixture.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 

@@ -5,13 +5,13 @@ import { decideRunbook } from '../../../domain/run/decide.ts';
 import { planOf } from '../../../domain/run/plan.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
-import type { KubeletRestartPlan } from '../../../domain/runbooks/kubelet-restart/context.ts';
 import type { KubeletRestartDecision } from '../../../domain/runbooks/kubelet-restart/decide.ts';
 import type {
   InspectedKubelet,
   InspectedNode,
   KubeletsInspection,
 } from '../../../domain/runbooks/kubelet-restart/observation.ts';
+import type { KubeletRestartPlan } from '../../../domain/runbooks/kubelet-restart/parameters.ts';
 import { kubeletRestart } from '../../../domain/runbooks/kubelet-restart/runbook.ts';
 import { observationOf } from '../../../simulator/observe.ts';
 import { simulatedKubeletRestart } from '../../../simulator/runbooks/kubelet-restart.ts';

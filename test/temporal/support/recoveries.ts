@@ -4,13 +4,13 @@ import { type WorkflowHandleWithFirstExecutionRunId, WorkflowUpdateFailedError }
 import { ApplicationFailure } from '@temporalio/common';
 import type { RunbookName } from '../../../domain/run/plan.ts';
 import type { BlockedStep, RecoveryRequest, RunState } from '../../../domain/run/run.ts';
+import type { KubeletAuthRecovery } from '../../../workflows/kubelet-auth-recovery/workflow.ts';
 import {
   type RecoveryResult,
   recoveryWorkflowId,
   runbookQueue,
   stateQuery,
 } from '../../../workflows/messages.ts';
-import type { KubeletAuthRecovery } from '../../../workflows/runbooks/kubelet-auth-recovery.ts';
 import type { TestTemporal } from './temporal.ts';
 
 export type Recovery = WorkflowHandleWithFirstExecutionRunId<typeof KubeletAuthRecovery>;

@@ -1,13 +1,12 @@
-import { type ActivityOptions, patched } from '@temporalio/workflow';
+import { patched } from '@temporalio/workflow';
 import { titleOf } from '../../../domain/pages/summaries.ts';
-import type { ActivityResult } from '../../../domain/run/activities.ts';
+import type { ActivityResult, RollbackResult } from '../../../domain/run/activities.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
 import type { ResolveAction, StepState } from '../../../domain/run/run.ts';
 import type { Runbook } from '../../../domain/run/runbook.ts';
-import { findStep, type RollbackResult } from '../../../domain/run/step.ts';
+import { findStep } from '../../../domain/run/step.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { withPeriod } from '../../../domain/text.ts';
-import { labelled } from '../../temporal/activities.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
 import { type AskOrEnd, end, healed, stillUnhealthy, stopped, withdrew } from '../endings.ts';
@@ -47,7 +46,7 @@ export async function executePlan(
     const decision = await decide(run, step, failure, adviceOn(runbook, plan, step, failure.type));
     if (mustStop(run)) return end(await rollBack(run, executor, plan));
     if (decision === 'skip') next += 1;
-    else next = retryIndex(runbook, plan, step, failure.type);
+    else next = retryIndex(executor, plan, step, failure.type);
   }
   const source = `observed on ${plan.target} after the last step`;
   const evidence = run.proofs.map((fact) => ({ fact, source }));
@@ -66,12 +65,12 @@ function adviceOn({ advice, steps }: Runbook, plan: Plan, { id }: PlanStep, erro
 }
 
 /** Usually the failed step, or an earlier one if only that step can produce what the failed step is waiting for. */
-function retryIndex({ steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): number {
-  const { retryFrom } = findStep(steps, id)!.step;
+function retryIndex(executor: StepExecutor, plan: Plan, step: PlanStep, errorType: string): number {
+  const { retryFrom } = executor(step);
   const isEarlier = retryFrom && (retryFrom.after?.includes(errorType) ?? true);
   const from = isEarlier ? retryFrom.from.find((one) => indexOf(plan, one) >= 0) : undefined;
   const isKnown = retryFrom?.patch === undefined || patched(retryFrom.patch);
-  return indexOf(plan, isKnown && from !== undefined ? from : id);
+  return indexOf(plan, isKnown && from !== undefined ? from : step.id);
 }
 
 /** Whether the run continues without asking for a decision. `postponed` counts consecutive postponements. */
@@ -114,7 +113,7 @@ async function attempt(
   const state = markRunning(run, step.id);
   enterPhase(run, verifies ? 'verifying' : 'acting', `Step ${position}: ${title}`);
   try {
-    const report = await execute(labelled(`${position}: ${title}`));
+    const report = await execute(`${position}: ${title}`);
     // A retry may find the work done by an earlier attempt whose response was lost.
     const isDone = report.changed || verifies || before !== undefined;
     remember(run, report);
@@ -179,14 +178,14 @@ async function rollBackStep(
   run: Run,
   step: PlanStep,
   title: string,
-  rollback: (label: ActivityOptions) => Promise<RollbackResult>,
+  rollback: (label: string) => Promise<RollbackResult>,
 ): Promise<void> {
   for (let postponed = 0; ;) {
     await holdRollbackWhilePaused(run);
     enterPhase(run, 'acting', `Rolling back: ${title}`);
     const state = markRunning(run, step.id);
     try {
-      const report = await rollback(labelled(`Roll back: ${title}`));
+      const report = await rollback(`Roll back: ${title}`);
       mark(state, report.kept ? 'done' : 'undone', report.sentence);
       logEvent(run, report.sentence);
       return;

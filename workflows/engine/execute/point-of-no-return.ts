@@ -1,4 +1,6 @@
 import { ApplicationFailure } from '@temporalio/workflow';
+import type { Refuse } from '../../../domain/run/verdict.ts';
+import { unlessAborted } from '../../temporal/background-task.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct } from '../approval/approval.ts';
 import { mustStop, now, publish, type Run } from '../run.ts';
@@ -42,6 +44,19 @@ const postponedType = 'StepPostponed';
 export function postpone(message: string, when?: 'notStarted'): ApplicationFailure {
   const details = when === undefined ? [] : [{ unbegun: true }];
   return ApplicationFailure.nonRetryable(message, postponedType, ...details);
+}
+
+/** Returns the error to throw when the plan must not continue. The run rolls back, and ends with the refusal. */
+export function withdrawPlan(run: Run, verdict: Refuse, message = verdict.because): ApplicationFailure {
+  run.withdrawn = { verdict, faultGone: false };
+  return postpone(message);
+}
+
+/** For a wait that changes nothing, which an abort can therefore end at once. */
+export async function abortable<T>(run: Run, wait: () => Promise<T>): Promise<T> {
+  const result = await unlessAborted(run, wait);
+  if (!result) throw postpone('stopped while waiting');
+  return result.value;
 }
 
 /**

@@ -1,81 +1,61 @@
-import { type ActivityOptions, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
-import type { Activities } from '../../../activities/contract.ts';
-import type { ActivityResult } from '../../../domain/run/activities.ts';
-import type { StepContext, StepTimeouts } from '../../../domain/run/context.ts';
+import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
+import type { ActivityResult, RollbackResult } from '../../../domain/run/activities.ts';
 import { type Plan, planOf, type PlanStep } from '../../../domain/run/plan.ts';
-import { findStep, type RollbackResult } from '../../../domain/run/step.ts';
+import { findStep } from '../../../domain/run/step.ts';
 import { clusterQueue } from '../../messages.ts';
-import { labelled, stepRetryPolicy } from '../../temporal/activities.ts';
-import { describeFailure } from '../../temporal/failures.ts';
+import { labelled, observeOptions, stepRetryPolicy } from '../../temporal/activities.ts';
 import type { WorkflowDefinition } from '../definition.ts';
+import type { Action, ActivityCalls, StepContext, StepOptions } from '../procedure.ts';
 import { logEvent, publish, type Run } from '../run.ts';
 import { holdWhilePaused } from './hold.ts';
 import { pastPointOfNoReturn } from './point-of-no-return.ts';
 
-/** A step of the plan, bound to its context. `label` is the Web UI summary for its activities. */
-interface BoundStep {
+/** A step of the plan with its action. `label` is the Web UI summary for its activities. */
+interface BoundStep extends Pick<Action, 'alwaysRollBack' | 'retryFrom'> {
   verifies: boolean;
-  alwaysRollBack: boolean;
-  run: (label: ActivityOptions) => Promise<ActivityResult>;
-  rollback: ((label: ActivityOptions) => Promise<RollbackResult>) | undefined;
+  run: (label: string) => Promise<ActivityResult>;
+  rollback: ((label: string) => Promise<RollbackResult>) | undefined;
 }
 
 export type StepExecutor = (planned: PlanStep) => BoundStep;
 
-export function stepExecutor<P extends Plan, Extra>(
-  definition: WorkflowDefinition<P, Extra>,
+export function stepExecutor<P extends Plan>(
+  definition: WorkflowDefinition<P>,
   run: Run,
   approved: Plan,
 ): StepExecutor {
-  const plan = planOf<P>(definition.runbook.name, approved);
-  const extra = definition.context?.(run, plan);
-  const options = { ...stepRetryPolicy, taskQueue: clusterQueue(plan.cluster) };
+  const { runbook } = definition;
+  const plan = planOf<P>(runbook.name, approved);
+  const procedure = definition.procedure(plan);
   return ({ id }) => {
-    const { step, name } = findStep(definition.runbook.steps, id)!;
-    const { verifies = false, alwaysRollBack = false, rollback } = step;
-    const context = (label: ActivityOptions) => ({
-      ...commonContext(run, plan, id),
-      activities: bindActivities(options, label),
-      // Without `context`, `Extra` has no members.
-      ...(extra?.(label) as Extra),
-    });
-    const canRollBack = rollback && (step.rollbackApplies?.(context({}), name) ?? true);
+    const { step, name } = findStep(runbook.steps, id)!;
+    const { rollback, rollbackApplies, ...action } = procedure[step.id]!;
+    const context = (label: string) => stepContext(run, { id, name, label });
+    const canRollBack = rollback && (rollbackApplies?.(context('')) ?? true);
     return {
-      verifies,
-      alwaysRollBack,
-      run: (label) => step.run(context(label), name),
-      rollback: canRollBack ? (label) => rollback(context(label), name) : undefined,
+      ...action,
+      verifies: step.verifies ?? false,
+      run: (label) => action.run(context(label)),
+      rollback: canRollBack ? (label) => rollback(context(label)) : undefined,
     };
   };
 }
 
-function bindActivities(options: ActivityOptions, label: ActivityOptions) {
-  const proxy = proxyActivities(options);
-  const bind =
-    (name: string) =>
-    (input: unknown, { note, ...timeouts }: StepTimeouts = {}) => {
-      const summary = note === undefined ? label : labelled(`${label.summary}: ${note}`);
-      return proxy[name]!.executeWithOptions({ ...summary, ...timeouts }, [input]);
-    };
-  // Like the SDK's proxy, it has a property for every activity name.
-  return new Proxy({}, { get: (_target, name) => bind(String(name)) }) as StepContext<
-    Plan,
-    Activities
-  >['activities'];
-}
-
-/** The part of the step context that all runbooks share. */
-export function commonContext<P extends Plan>(
+export function stepContext(
   run: Run,
-  plan: P,
-  stepId: string,
-): Omit<StepContext<P, object>, 'activities'> {
+  { id, name, label }: Record<'id' | 'name' | 'label', string>,
+): StepContext {
+  const taskQueue = clusterQueue(run.request.cluster);
   return {
-    plan,
+    run,
+    name,
+    label,
     soakMs: run.policy.soakMs,
     // A timestamp, because a reset can erase earlier attempts from the run's state but time always advances.
     attempt: Date.now(),
-    pastPointOfNoReturn: (change, abortMeans) => pastPointOfNoReturn(run, stepId, change, abortMeans),
+    activities: bindActivities({ ...stepRetryPolicy, taskQueue }, label),
+    reads: bindActivities({ ...observeOptions, taskQueue }, label),
+    pastPointOfNoReturn: (change, abortMeans) => pastPointOfNoReturn(run, id, change, abortMeans),
     recheckAfterPause: async (check) => {
       for (;;) {
         const result = await check();
@@ -89,7 +69,17 @@ export function commonContext<P extends Plan>(
       run.state.kept = [...run.kept.values()];
       publish(run);
     },
-    fail: (because, type = 'PreconditionFailed') => ApplicationFailure.nonRetryable(because, type),
-    describeFailure,
   };
+}
+
+function bindActivities(defaults: ActivityOptions, label: string): ActivityCalls {
+  const proxy = proxyActivities(defaults);
+  const bind =
+    (name: string) =>
+    (input: unknown, { note, ...options }: StepOptions = {}) => {
+      const summary = labelled(note === undefined ? label : `${label}: ${note}`);
+      return proxy[name]!.executeWithOptions({ ...summary, ...options }, [input]);
+    };
+  // Like the SDK's proxy, it has a property for every activity name.
+  return new Proxy({}, { get: (_target, name) => bind(String(name)) }) as ActivityCalls;
 }

@@ -19,7 +19,7 @@ type Details<Detail> = [Detail] extends [never]
  * compiles only if the runbook's decision needs nothing else.
  */
 export function observeMasters<Detail extends keyof Activities>(
-  runbook: Runbook<Plan, NoInfer<DecisionInput & Details<Detail>>, never, Detail>,
+  runbook: Runbook<Plan, NoInfer<DecisionInput & Details<Detail>>, Detail>,
   inspect = (request: RecoveryRequest): Promise<NoInfer<Details<Detail>>> => observeDetails(runbook, request),
 ): (run: Run) => Promise<Verdict> {
   return async (run) => {
@@ -49,7 +49,7 @@ export function observeMasters<Detail extends keyof Activities>(
 
 /** Runs the runbook's detailed observation, if it has one. */
 export async function observeDetails<Detail extends string>(
-  { detailActivity, name }: Runbook<Plan, never, never, Detail>,
+  { detailActivity, name }: Runbook<Plan, never, Detail>,
   { cluster, node, hangs }: Parameters<Activities['examineKubelets']>[0],
   timeouts: ActivityOptions = {},
 ): Promise<Details<Detail>> {

@@ -2,6 +2,7 @@ import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
 import type { RestoreMethod } from '../../../run/restore-choices.ts';
+import type { Step } from '../../../run/step.ts';
 import type { Alarm, Progress } from '../inspection.ts';
 import { type JoinParameters, restoreOn } from '../platforms.ts';
 
@@ -115,3 +116,19 @@ export interface QuorumActivityInput {
   cluster: string;
   pins: QuorumParameters;
 }
+
+export type QuorumStepId =
+  | 'prepare'
+  | 'note-loss'
+  | 'fence'
+  | 'guard'
+  | 'restore'
+  | 'start-members'
+  | 'api'
+  | 'join'
+  | 'add-members'
+  | 'verify-serving'
+  | 'verify'
+  | 'verify-platform';
+
+export type QuorumStep = Step<QuorumActivityInput, QuorumStepId>;

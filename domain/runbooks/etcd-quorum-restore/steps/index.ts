@@ -1,11 +1,9 @@
 import type { OnPlatform } from '../../../platform/platform.ts';
 import { scriptsOf } from '../../../run/step.ts';
-import type { QuorumStep } from '../context.ts';
+import type { QuorumStep } from '../plan/parameters.ts';
 import { restoreOn } from '../platforms.ts';
-import { fence, fenceOnReturn } from './fence.ts';
-import { addMembers, join } from './join.ts';
-import { noteLoss, prepare } from './prepare.ts';
-import { api, restore, startMembers } from './start.ts';
+import { fence, fenceOnReturn, noteLoss, prepare } from './prepare.ts';
+import { addMembers, api, join, restore, startMembers } from './start.ts';
 import { verifyMembers, verifyPlatform, verifyServing } from './verify.ts';
 
 /** The steps in order. Nothing is stopped until the new data is ready, or started until the old data is fenced. */

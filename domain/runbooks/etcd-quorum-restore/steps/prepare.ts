@@ -1,8 +1,19 @@
 import { snapshotDirectory } from '../../../cluster/etcd/names.ts';
-import { quarantineDirectory } from '../../../cluster/etcd/quarantine.ts';
-import { upTo } from '../../../run/context.ts';
+import {
+  dataDirectory,
+  quarantineDirectory,
+  vendorRestoreWarning,
+} from '../../../cluster/etcd/quarantine.ts';
+import { platformOf } from '../../../platform/index.ts';
 import { deletionHint } from '../../../run/steps/snapshot.ts';
-import { approvedInput, type QuorumStep, withRetries } from '../context.ts';
+import { listOf } from '../../../text.ts';
+import {
+  guardWorkflowId,
+  joiningLater,
+  masterCount,
+  type QuorumParameters,
+  type QuorumStep,
+} from '../plan/parameters.ts';
 import { sourceText } from '../plan/text.ts';
 
 const titles = {
@@ -28,22 +39,6 @@ export const prepare: QuorumStep = {
     proof: `the snapshot's integrity trailer and pages are valid, its revision is at least ${restore!.source.revision}, the revision is bumped, and the restored data accepts a write`,
   }),
   script: 'prepare-restore.sh',
-  run: async (context) => {
-    const { first, runId, restore } = context.plan.pins;
-    const result = await context.activities.prepareRestore(approvedInput(context), withRetries(60));
-    const directory = snapshotDirectory(runId);
-    if (restore?.source.way !== 'snapshot')
-      context.keep(
-        'snapshot',
-        `${directory}/snapshot.db on ${first}: the snapshot, which contains every Secret. ${deletionHint(first, directory)}`,
-      );
-    return result;
-  },
-  rollback: (context) =>
-    context.activities.unfenceMasters(
-      { ...approvedInput(context), nodes: [context.plan.pins.first] },
-      upTo(10),
-    ),
   advice: () =>
     'Nothing was stopped, and the old data is unchanged. Do not restart any member that is still running. Fix the reported error and retry, or abort and choose another source with --way, --node or --snapshot. If etcd rejects the WAL of a copy, --way database restores without it.',
 };
@@ -64,9 +59,52 @@ export const noteLoss: QuorumStep = {
     skipMeans: 'the report does not list the lost changes.',
   }),
   script: 'note-loss.sh',
-  run: async (context) => {
-    const { changes, ...result } = await context.activities.noteLoss(approvedInput(context), upTo(3));
-    context.memory.changes = [result.sentence, ...changes];
-    return result;
-  },
 };
+
+export const fence: QuorumStep = {
+  id: 'fence',
+  title: 'Stop etcd and quarantine the old data',
+  when: ({ pins }) => pins.fenced.length > 0,
+  text: ({ pins, pins: { fenced } }) => ({
+    sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
+    changes: fenced.map((node) => ({
+      what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
+      from: 'in place, if they exist',
+      to: `in ${quarantineDirectory(pins, node)}${platformOf(pins).members.startsWithoutData ? '; the kubelet is restarted, so that it cannot start etcd again' : ''}`,
+    })),
+    undo: `move the data and manifests back${platformOf(pins).members.startsWithoutData ? '; etcd stays stopped on a master without data' : ''}`,
+    proof:
+      masterCount(pins) === 1
+        ? 'the master has no data directory and no listening etcd'
+        : 'none of these masters has a data directory or a listening etcd',
+  }),
+  script: 'fence-etcd.sh',
+  alsoRuns: ['survey-etcd.sh', 'unfence-etcd.sh'],
+  advice: () =>
+    'Nothing has been restored yet. If a master was only unreachable, restore SSH access and retry. If etcd or a previously unreachable master is back, abort: that moves all data back, and a new run plans from the current state.',
+};
+
+export const fenceOnReturn: QuorumStep = {
+  id: 'guard',
+  title: ({ pins }) => `Fence ${listOf(joiningLater(pins))} when reachable`,
+  when: ({ pins }) => joiningLater(pins).length > 0,
+  text: ({ cluster, pins }) => ({
+    sentence: `Fence ${listOf(joiningLater(pins))} as soon as SSH responds there, even after this run has finished`,
+    changes: {
+      what: `workflow ${guardWorkflowId(cluster, pins.runId)}`,
+      from: 'absent',
+      to: 'running; without further approval, it quarantines the old data and lets the master join',
+    },
+    undo: 'the workflow exits automatically if nothing is restored',
+    proof: 'Temporal has started the workflow',
+  }),
+};
+
+export function restoreSnapshotNote({ first, runId }: QuorumParameters): string {
+  const directory = snapshotDirectory(runId);
+  return `${directory}/snapshot.db on ${first}: the snapshot, which contains every Secret. ${deletionHint(first, directory)}`;
+}
+
+export function oldDataNote(pins: QuorumParameters, directory: string, nodes: string): string {
+  return `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory, pins)} ${deletionHint('each', directory)}`;
+}

@@ -1,18 +1,19 @@
-import { upTo } from '../../../run/context.ts';
+import { etcdScripts, overrideKey } from '../../../cluster/etcd/names.ts';
 import { listOf } from '../../../text.ts';
-import { approvedInput, type QuorumContext, type QuorumStep } from '../context.ts';
-import { masterCount, membersAtEnd, remainingAlarms, restartedApiServers } from '../plan/parameters.ts';
+import {
+  joining,
+  masterCount,
+  membersAtEnd,
+  peerUrlOf,
+  type QuorumStep,
+  remainingAlarms,
+  restartedApiServers,
+} from '../plan/parameters.ts';
 import { confirmations, lossText } from '../plan/text.ts';
 import { restoreOn } from '../platforms.ts';
 
 export const abortMeans =
   'the run stops without a rollback: masters that have not joined are left without etcd';
-
-const start = (context: QuorumContext) =>
-  context.pastPointOfNoReturn(
-    () => context.activities.startQuorum(approvedInput(context), upTo(20)),
-    abortMeans,
-  );
 
 const advice = () =>
   'Do not start etcd manually. If a master was only unreachable, restore SSH access and retry: the step first checks whether it already started etcd. If the old etcd cluster or a previously unreachable master is back, abort and start again.';
@@ -35,13 +36,7 @@ export const restore: QuorumStep = {
       'immediately before the start, every fenced master is still fenced, no unreachable master has returned, and no member has accepted a write since the plan was made',
   }),
   script: 'start-etcd.sh',
-  run: async (context) => ({
-    ...(await start(context)),
-    lost: [lossText(context.plan.pins), ...(context.memory.changes ?? [])],
-  }),
   advice,
-  // The old data was moved back outside this run.
-  retryFrom: { from: ['fence'], after: ['PreconditionFailed'] },
 };
 
 export const startMembers: QuorumStep = {
@@ -65,7 +60,6 @@ export const startMembers: QuorumStep = {
       'immediately before the start, no member has a leader or has accepted a write since the plan was made',
   }),
   script: 'start-etcd.sh',
-  run: start,
   advice,
 };
 
@@ -93,8 +87,53 @@ export const api: QuorumStep = {
         : `the API serves a read ${masterCount(pins) === 1 ? 'from etcd' : 'that requires quorum'}, and etcd commits writes without an alarm`,
   }),
   script: 'wake-control-plane.sh',
-  run: (context) =>
-    context.activities.bringApiBack({ ...approvedInput(context), timeoutMs: 10 * 60_000 }, upTo(13)),
   advice: ({ pins: { first } }) =>
     `Do not move any old data back. On ${first}, check etcd and then kube-apiserver with \`crictl logs\`, and retry. If the API rejects the cpr credential, the restored data predates it: run \`cpr setup\` again.`,
+};
+
+export const join: QuorumStep = {
+  id: 'join',
+  title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
+  when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === join.id,
+  text: ({ pins }) => ({
+    sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${joining(pins).length > 1 ? ', one at a time' : ''}`,
+    changes: [
+      ...joining(pins).map((node) => ({
+        what: `etcd on ${node}`,
+        from: 'no manifest, no data',
+        to: 'a learner, promoted as soon as it has caught up',
+      })),
+      {
+        what: `${overrideKey} and forceRedeploymentReason of etcds/cluster`,
+        from: 'current values',
+        to: 'set only if a master needs a new revision; the override is temporary and lasts until that revision exists',
+      },
+    ],
+    undo: 'not needed: the members stay, and a watchdog reverts the override',
+    proof: `${pins.first} lists each of them as a voter`,
+  }),
+  script: 'release-etcd.sh',
+  alsoRuns: ['promote-learner.sh', 'wake-control-plane.sh'],
+  advice: ({ pins: { first } }) =>
+    `etcd is serving on ${first}. The operator adds a master only if its kubelet can reach the API and its Machine has the right address. Run \`cpr diagnose\` to see what is missing, then retry. To continue manually, copy etcd-pod.yaml from the quarantine directory to /etc/kubernetes/manifests, one master at a time.`,
+};
+
+export const addMembers: QuorumStep = {
+  id: 'add-members',
+  title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
+  when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === addMembers.id,
+  text: ({ pins }) => ({
+    sentence: `Add ${listOf(joining(pins))} to the new cluster, each as a learner that is promoted once it has caught up`,
+    changes: joining(pins).map((node) => ({
+      what: `etcd on ${node}`,
+      from: 'no manifest, no data',
+      to: `a voter at ${peerUrlOf(pins, node)}. Its manifest joins the existing cluster, and its API server is restarted`,
+    })),
+    undo: 'not needed: the members stay',
+    proof: `${pins.first} lists each of them as a voter`,
+  }),
+  script: etcdScripts.join,
+  alsoRuns: [etcdScripts.addLearner, 'promote-learner.sh'],
+  advice: ({ pins }) =>
+    `etcd is serving on ${pins.first}. Check etcd on the joining master with \`crictl logs\`, and its connection to ${peerUrlOf(pins, pins.first)}. Its etcd must not be of an older minor version. Then retry. Do not put a quarantined manifest back: without data, it can start a second cluster.`,
 };

@@ -8,7 +8,7 @@ import type { EtcdPreflightFailure } from '../../../run/etcd/refusals.ts';
 import { planSteps } from '../../../run/step.ts';
 import { listOf } from '../../../text.ts';
 import { recoveryOn } from '../platforms.ts';
-import { etcdSteps } from '../steps/index.ts';
+import { etcdSteps } from '../steps.ts';
 import { parametersFor, type PlanInput } from './build-parameters.ts';
 import type { EtcdParameters, EtcdPlan } from './parameters.ts';
 

@@ -2,6 +2,7 @@ import { lacksDurableBootstrap } from '../../../cluster/kubelet/bootstrap.ts';
 import { pathsOf, removableAdminFiles } from '../../../cluster/kubelet/names.ts';
 import type { KubeletEvidence } from '../../../cluster/observation.ts';
 import { platformOf } from '../../../platform/index.ts';
+import type { Step } from '../../../run/step.ts';
 import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
 import type { KubeletParameters } from './parameters.ts';
 
@@ -54,3 +55,28 @@ export function finalizesCredentialsFirst(input: KubeletPlanInput): boolean {
   const hasCertificate = nextCredentials[strategyOf(input)] === 'certificate';
   return hasCertificate && finalizesCredentials(input) && input.pins.source !== undefined;
 }
+
+export type KubeletStepId =
+  | 'backup'
+  | 'pause-remediators'
+  | 'relink'
+  | 'sign-certificate'
+  | 'bootstrap'
+  | 'make-key'
+  | 'file-request'
+  | 'approve-request'
+  | 'install-certificate'
+  | 'admin-bootstrap'
+  | 'admin-kubeconfig'
+  | 'withdraw-admin'
+  | 'restart'
+  | 'approve-csr'
+  | 'verify'
+  | 'verify-serving'
+  | 'graduate'
+  | 'verify-graduated'
+  | 'follow-up'
+  | 'resume-remediators'
+  | 'verify-platform';
+
+export type KubeletStep = Step<KubeletPlanInput, KubeletStepId>;

@@ -44,3 +44,9 @@ export interface FileWithHash {
   path: string;
   sha256: string;
 }
+
+/** Every plan with such a step has the parameter. Throws rather than guessing. */
+export function requiredParameter<T>(value: T | undefined): T {
+  if (value === undefined) throw new TypeError('the plan is missing a required parameter');
+  return value;
+}

@@ -1,11 +1,13 @@
 import { adminGroupsOf, mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
-import { runRefOf } from '../../../run/activities.ts';
 import type { StepText } from '../../../run/step.ts';
-import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { adminFilesToRemove, type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
-import { nextCredentials } from '../strategies/strategy.ts';
-import { restoreBackup } from './backup.ts';
+import {
+  adminFilesToRemove,
+  type KubeletPlanInput,
+  type KubeletStep,
+  removesAdmin,
+  strategyOf,
+} from '../plan/input.ts';
 import { describeBootstrap } from './bootstrap.ts';
 
 /** Steps that give a kubelet temporary cluster-admin when nothing safer applies, and remove it. */
@@ -29,13 +31,6 @@ export const withdrawAdmin: KubeletStep = {
     ...(strategyOf(input) === 'CA' ? {} : { pointOfNoReturn: true }),
   }),
   script: 'withdraw-admin.sh',
-  run: (context) =>
-    context.pastPointOfNoReturn(() =>
-      context.activities.withdrawAdmin({
-        ...runRefOf(context.plan),
-        means: requiredParameter(nextCredentials[strategyOf(context.plan)]),
-      }),
-    ),
 };
 
 export const adminBootstrap: KubeletStep = {
@@ -52,8 +47,6 @@ export const adminBootstrap: KubeletStep = {
     undo: 'the bootstrap kubeconfig is restored from the backup',
   }),
   script: 'install-admin.sh',
-  run: (context) => installAdmin(context, 'bootstrap'),
-  rollback: restoreBackup,
 };
 
 export const adminKubeconfig: KubeletStep = {
@@ -70,8 +63,6 @@ export const adminKubeconfig: KubeletStep = {
     undo: 'the kubeconfig is restored from the backup',
   }),
   script: 'install-admin.sh',
-  run: (context) => installAdmin(context, 'kubeconfig'),
-  rollback: restoreBackup,
 };
 
 function temporaryAdminText(
@@ -86,15 +77,4 @@ function temporaryAdminText(
     risk: 'break-glass',
     proof: 'the API server accepts the kubeconfig from the node',
   };
-}
-
-async function installAdmin(context: KubeletContext, place: 'bootstrap' | 'kubeconfig') {
-  await context.verifyOtherMasters('lending');
-  const { admin, bootstrapSha256 } = context.plan.pins;
-  return await context.activities.lendAdmin({
-    ...runRefOf(context.plan),
-    admin: requiredParameter(admin),
-    place,
-    expectedBootstrapSha256: bootstrapSha256,
-  });
 }

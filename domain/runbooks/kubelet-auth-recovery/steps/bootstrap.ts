@@ -1,16 +1,14 @@
 import { bootstrapPath, bootstrapRequester } from '../../../cluster/kubelet/names.ts';
-import { runRefOf } from '../../../run/activities.ts';
 import { describeDurableBootstrap } from '../../../run/steps/kubelet.ts';
-import type { KubeletContext, KubeletStep } from '../context.ts';
 import {
   finalizesCredentials,
   finalizesCredentialsFirst,
   type KubeletPlanInput,
+  type KubeletStep,
   removesAdmin,
   restarts,
   strategyOf,
 } from '../plan/input.ts';
-import { restoreBackup } from './backup.ts';
 
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
@@ -27,8 +25,6 @@ export const bootstrap: KubeletStep = {
   }),
   script: 'install-bootstrap.sh',
   alsoRuns: ['read-bootstrap.sh'],
-  run: (context) => context.activities.installBootstrapCredential(bootstrapInput(context)),
-  rollback: restoreBackup,
 };
 
 const finalization: KubeletStep = {
@@ -53,8 +49,6 @@ const finalization: KubeletStep = {
   },
   script: 'install-bootstrap.sh',
   alsoRuns: ['read-bootstrap.sh'],
-  run: (context) => context.activities.installDurableBootstrap(bootstrapInput(context)),
-  rollback: restoreBackup,
 };
 
 export const finalizeCredentialsFirst: KubeletStep = { ...finalization, when: finalizesCredentialsFirst };
@@ -72,15 +66,4 @@ function describeReplacedBootstrap(input: KubeletPlanInput): string {
   const strategy = strategyOf(input);
   if (strategy === 'R2b') return `one-hour token for ${bootstrapRequester}`;
   return strategy === 'R4a' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
-}
-
-function bootstrapInput(context: KubeletContext) {
-  const { server, caSha256, source, bootstrapSha256 } = context.plan.pins;
-  return {
-    ...runRefOf(context.plan),
-    expectedBootstrapSha256: bootstrapSha256,
-    server,
-    caSha256,
-    ...(source === undefined ? {} : { source }),
-  };
 }

@@ -1,15 +1,12 @@
+import { needsRelinkedKubeconfig } from '../../../cluster/kubelet/certificate.ts';
 import { backupDirectory, clientSigner, manualCsrName, pathsOf } from '../../../cluster/kubelet/names.ts';
-import { runRefOf } from '../../../run/activities.ts';
-import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { restoreBackup } from './backup.ts';
+import type { Change } from '../../../run/plan.ts';
+import type { KubeletPlanInput, KubeletStep } from '../plan/input.ts';
+import { requiredParameter } from '../plan/parameters.ts';
+import { describeBootstrap } from './bootstrap.ts';
+import { describeCertificate } from './restart.ts';
 
-/** Steps that relink an existing certificate (R1), or request one for a new key generated on the node (R3). */
-
-/**
- * Kubernetes deletes a pending CSR after a day, and any other after an hour. A step may be blocked for longer, so a
- * retry resubmits the CSR if it is gone.
- */
-const retryFromSubmit = { from: ['file-request'], patch: 'request-filed-again' } as const;
+/** Steps that relink an existing certificate, request one for a new key, or sign one with the local CA. */
 
 const csrAdvice: KubeletStep['advice'] = ({ target, pins }, errorType) =>
   errorType === 'CsrDenied'
@@ -34,11 +31,6 @@ export const relink: KubeletStep = {
       'from the node, the API server authenticates the certificate as the node; the symlink points to it',
   }),
   script: 'relink-certificate.sh',
-  run: (context) =>
-    context.activities.relinkCertificate({
-      ...runRefOf(context.plan),
-      kept: requiredParameter(context.plan.pins.kept),
-    }),
 };
 
 export const generateKey: KubeletStep = {
@@ -55,12 +47,6 @@ export const generateKey: KubeletStep = {
     proof: 'the CSR contains the matching public key',
   }),
   script: 'make-kubelet-key.sh',
-  run: async (context) => {
-    const report = await context.activities.makeKubeletKey(runRefOf(context.plan));
-    context.memory.own.publicKeySha256 = report.publicKeySha256;
-    return report;
-  },
-  rollback: restoreBackup,
 };
 
 export const submitCsr: KubeletStep = {
@@ -76,11 +62,6 @@ export const submitCsr: KubeletStep = {
     undo: 'the CSR is left unapproved, and Kubernetes deletes it within a day',
     proof: 'the CSR exists, and its public key matches the key on the node',
   }),
-  run: async (context) => {
-    const report = await context.activities.fileKubeletRequest(manualCsrInput(context));
-    context.memory.own.uid = report.uid;
-    return report;
-  },
 };
 
 export const approveManualCsr: KubeletStep = {
@@ -96,8 +77,6 @@ export const approveManualCsr: KubeletStep = {
     risk: 'irreversible',
     proof: 'the CSR has an issued certificate',
   }),
-  run: (context) => context.activities.approveOwnRequest(manualCsrInput(context), fewerRetries),
-  retryFrom: retryFromSubmit,
   advice: csrAdvice,
 };
 
@@ -116,14 +95,45 @@ export const installCertificate: KubeletStep = {
       'from the node, the API server authenticates the certificate as the node; the symlink points to it and to the key generated there',
   }),
   script: 'install-certificate.sh',
-  run: (context) => context.activities.installKubeletCertificate(manualCsrInput(context)),
-  retryFrom: retryFromSubmit,
   advice: csrAdvice,
 };
 
-/** Each attempt already waits 30 seconds, so the default of ten attempts would report a failure too late. */
-export const fewerRetries = { retry: { maximumAttempts: 4 } };
+/**
+ * The point of no return, with the checks of a restart: a kubelet without a certificate exits every ten seconds, so it
+ * starts by itself as soon as it has one.
+ */
+export const signCertificate: KubeletStep = {
+  id: 'sign-certificate',
+  title: 'Sign a certificate for the kubelet',
+  text: (input) => {
+    const { node, kubelet, pins } = input;
+    const { issuer } = requiredParameter(pins.signing);
+    return {
+      sentence: `Sign a certificate for the kubelet on ${node} with the cluster CA there; no key leaves the node`,
+      changes: [
+        {
+          what: pathsOf(kubelet).clientCertificate,
+          from: describeCertificate(kubelet.clientCertificate),
+          to: `a symlink to a new key and certificate for O=system:nodes, CN=${pins.csr.commonName}, signed by ${issuer.path} (SHA-256 ${issuer.sha256}); any existing file is moved to ${backupDirectory(pins.runId)}`,
+        },
+        ...kubeconfigChange(input),
+      ],
+      risk: 'irreversible',
+      proof: `before it is installed, ${pins.server} authenticates the certificate as the node; if that server is waiting for this kubelet to start it, the certificate is verified with its CA`,
+      pointOfNoReturn: true,
+    };
+  },
+  script: 'issue-kubelet-certificate.sh',
+};
 
-function manualCsrInput(context: KubeletContext) {
-  return { ...runRefOf(context.plan), csr: context.plan.pins.csr, ...context.memory.own };
+function kubeconfigChange({ kubelet, pins }: KubeletPlanInput): Change[] {
+  if (!needsRelinkedKubeconfig({ kubelet, observation: pins })) return [];
+  const { kubeconfig, clientCertificate } = pathsOf(kubelet);
+  return [
+    {
+      what: kubeconfig,
+      from: describeBootstrap(requiredParameter(pins.signing).kubeconfigSha256),
+      to: `references ${clientCertificate}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+    },
+  ];
 }

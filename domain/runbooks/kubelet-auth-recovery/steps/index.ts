@@ -1,16 +1,55 @@
+import { backupDirectory } from '../../../cluster/kubelet/names.ts';
+import type { Kubeconfig } from '../../../cluster/observation.ts';
 import { pausingSteps } from '../../../run/steps/remediators.ts';
-import type { KubeletStep } from '../context.ts';
-import type { KubeletPlanInput } from '../plan/input.ts';
+import type { KubeletPlanInput, KubeletStep } from '../plan/input.ts';
 import type { KubeletStrategy } from '../strategies/strategy.ts';
 import { adminBootstrap, adminKubeconfig, withdrawAdmin } from './admin.ts';
-import { approveCsr } from './approve-csr.ts';
-import { backup } from './backup.ts';
 import { bootstrap, finalizeCredentials, finalizeCredentialsFirst } from './bootstrap.ts';
-import { approveManualCsr, generateKey, installCertificate, relink, submitCsr } from './certificate.ts';
-import { watchRenewal, watchTemporaryAdmin } from './follow-up.ts';
-import { restart } from './restart.ts';
-import { signCertificate } from './sign.ts';
-import { verify, verifyCredentialsFinalized, verifyPlatform, verifyServing } from './verify.ts';
+import {
+  approveManualCsr,
+  generateKey,
+  installCertificate,
+  relink,
+  signCertificate,
+  submitCsr,
+} from './certificate.ts';
+import { approveCsr, restart } from './restart.ts';
+import {
+  verify,
+  verifyCredentialsFinalized,
+  verifyPlatform,
+  verifyServing,
+  watchRenewal,
+  watchTemporaryAdmin,
+} from './verify.ts';
+
+const backup: KubeletStep = {
+  id: 'backup',
+  title: "Back up the kubelet's credentials",
+  text: ({ node, kubelet, pins }) => {
+    const copied = [
+      `bootstrap kubeconfig (${describeFile(kubelet.bootstrap.file)})`,
+      `kubeconfig (${describeFile(kubelet.kubeconfig)})`,
+      'client certificates',
+    ];
+    return {
+      sentence: `Back up the kubelet's credentials on ${node}`,
+      changes: {
+        what: backupDirectory(pins.runId),
+        from: 'absent',
+        to: `copies of: ${copied.join(', ')}; mode 0700, with a manifest of hashes; cluster-admin credentials are excluded`,
+      },
+      undo: 'the directory is marked as rolled back; the copies are harmless and are never overwritten',
+      proof: 'the copies match their manifest of hashes',
+    };
+  },
+  script: 'back-up-kubelet.sh',
+  alsoRuns: ['restore-kubelet.sh'],
+};
+
+function describeFile(file: Kubeconfig): string {
+  return file.state === 'present' ? `SHA-256 ${file.sha256}` : file.state;
+}
 
 const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletPlanInput>({
   paused: 'paused by this run',

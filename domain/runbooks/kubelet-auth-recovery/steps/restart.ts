@@ -1,15 +1,21 @@
-import { backupDirectory, clientCertificatePath, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import {
+  backupDirectory,
+  clientCertificatePath,
+  clientSigner,
+  kubeconfigPath,
+} from '../../../cluster/kubelet/names.ts';
 import type { ClientCertificate } from '../../../cluster/observation.ts';
 import { platformOf } from '../../../platform/index.ts';
-import { runRefOf } from '../../../run/activities.ts';
 import type { Change } from '../../../run/plan.ts';
-import type { KubeletStep } from '../context.ts';
-import { type KubeletPlanInput, removesAdmin, restarts, strategyOf } from '../plan/input.ts';
+import {
+  type KubeletPlanInput,
+  type KubeletStep,
+  removesAdmin,
+  restarts,
+  strategyOf,
+} from '../plan/input.ts';
 import type { KubeletParameters } from '../plan/parameters.ts';
 import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
-
-/** Where a retry resumes: the new credential may have expired or been removed while the step was blocked. */
-export const retryFromCredential = ['bootstrap', 'sign-certificate', 'restart'] as const;
 
 /**
  * The risk is `reversible` because restarting a kubelet that cannot authenticate stops no container and replaces no
@@ -40,37 +46,6 @@ export const restart: KubeletStep = {
     };
   },
   script: 'restart-kubelet.sh',
-  /**
-   * Existing CSRs are recorded before each restart, so that the new one is recognized by UID rather than by time. A
-   * retry records them again and restarts again, even if the last restart may have happened: the kubelet exits every
-   * five minutes and submits a new CSR each time, so a CSR created while the step was blocked is from a dead process.
-   */
-  run: async (context) => {
-    const { memory, plan } = context;
-    const { cluster, target: node, pins } = plan;
-    const { uids } = await context.recheckAfterPause(async () => {
-      await context.verifyOtherMasters();
-      return await context.activities.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
-    });
-    const attempt = memory.attempt + 1;
-    const means = nextCredentials[strategyOf(plan)];
-    const how = {
-      ...(pins.unusable === undefined ? {} : { unusable: pins.unusable }),
-      ...(means === undefined ? {} : { means }),
-    };
-    try {
-      const report = await context.pastPointOfNoReturn(() => {
-        Object.assign(memory, { before: uids, attempt });
-        return context.activities.restartKubelet({ ...runRefOf(context.plan), ...how, attempt });
-      });
-      memory.since ??= report.startedAt;
-      return report;
-    } catch (error) {
-      if (context.describeFailure(error).notStarted) memory.attempt = attempt - 1;
-      throw error;
-    }
-  },
-  retryFrom: { from: retryFromCredential },
   advice: ({ pins }) =>
     platformOf(pins).credentials.keepsBootstrapKubeconfig
       ? 'Fix the reported error, then retry. The run renews the bootstrap credential if it has expired, records all existing CSRs, and restarts the kubelet again.'
@@ -131,3 +106,38 @@ function describeQuarantine({ state }: ClientCertificate, { runId, unusable }: K
   const moves = state === 'dangling' || state === 'corrupt' || unusable !== undefined;
   return moves ? `moved to ${backupDirectory(runId)}; ` : '';
 }
+
+export const approveCsr: KubeletStep = {
+  id: 'approve-csr',
+  title: 'Approve the kubelet CSR',
+  text: ({ node, pins: { csr, rung } }) => {
+    const isWaiting = rung === 'R0';
+    const which = isWaiting
+      ? 'the only one created since the running kubelet started'
+      : 'not present before the restart';
+    return {
+      sentence: isWaiting
+        ? `Approve the kubelet CSR for ${node}: the single pending one from the running kubelet`
+        : `Approve the kubelet CSR for ${node}: the single one submitted after the restart`,
+      changes: {
+        what: `CertificateSigningRequest for ${clientSigner}: requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages limited to ${csr.usages.join(', ')}, no subject alternative names, ${which}`,
+        from: 'Pending',
+        to: 'Approved and issued by the signer; if two CSRs match, neither is approved',
+      },
+      risk: 'irreversible',
+      proof: 'the CSR has an issued certificate',
+    };
+  },
+  advice: ({ target }, errorType) => {
+    switch (errorType) {
+      case 'TwoMatchingCsrs':
+        return 'Two CSRs match, so neither was approved. Find out who submitted the other one. A retry records all existing CSRs, restarts the kubelet again, and approves the new CSR.';
+      case 'CsrDenied':
+        return 'The CSR was denied. Find out who denied it. A retry restarts the kubelet again so that it submits a new CSR.';
+      case 'CsrNotYetThere':
+        return `Check why the kubelet on ${target} is not submitting a CSR (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet again.`;
+      default:
+        return undefined;
+    }
+  },
+};

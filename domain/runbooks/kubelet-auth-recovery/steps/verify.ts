@@ -2,9 +2,8 @@ import { platformOf } from '../../../platform/index.ts';
 import { verificationTitle } from '../../../run/prior-faults.ts';
 import { recordsOutcome } from '../../../run/steps/kubelet.ts';
 import { listOf } from '../../../text.ts';
-import type { KubeletStep } from '../context.ts';
+import type { KubeletStep } from '../plan/input.ts';
 import type { KubeletParameters } from '../plan/parameters.ts';
-import { retryFromCredential } from './restart.ts';
 
 export const verify: KubeletStep = {
   id: 'verify',
@@ -17,8 +16,6 @@ export const verify: KubeletStep = {
   }),
   script: 'observe-kubelet.sh',
   verifies: true,
-  run: (context) => context.verify('recovered'),
-  retryFrom: { from: retryFromCredential, after: ['IdentityMissing'] },
   advice: ({ target }, errorType) =>
     errorType === 'IdentityMissing'
       ? `The kubelet on ${target} has no valid certificate of its own yet. Check why (journalctl -u kubelet). A retry renews the credential if it has expired, and restarts the kubelet again.`
@@ -35,11 +32,6 @@ export const verifyServing: KubeletStep = {
   }),
   script: 'conclude-run.sh',
   verifies: true,
-  run: async (context) => {
-    const report = await context.verify('serving');
-    await context.conclude('left owing');
-    return report;
-  },
 };
 
 export const verifyCredentialsFinalized: KubeletStep = {
@@ -55,11 +47,6 @@ export const verifyCredentialsFinalized: KubeletStep = {
   }),
   script: 'conclude-run.sh',
   verifies: true,
-  run: async (context) => {
-    const report = await context.verify('graduated');
-    await context.conclude('healed');
-    return report;
-  },
 };
 
 function bootstrapCriterion(params: KubeletParameters): string {
@@ -77,5 +64,39 @@ export const verifyPlatform: KubeletStep = {
     skipMeans: 'the node has its own identity again, but you must check the operators manually.',
   }),
   verifies: true,
-  run: (context) => context.verifyPlatform(),
+};
+
+/** Starts before cluster-admin is installed, so that the credential is tracked even if the run is killed. */
+export const watchTemporaryAdmin: KubeletStep = {
+  id: 'follow-up',
+  title: ({ pins }) =>
+    pins.rung === 'R4b'
+      ? 'Start a follow-up to remove cluster-admin'
+      : 'Start a follow-up to watch certificate rotation',
+  text: ({ node }) => ({
+    sentence: `Start a follow-up to remove cluster-admin from ${node} as soon as certificates can be signed`,
+    changes: {
+      what: `workflow KubeletFollowUp for ${node}`,
+      from: 'absent',
+      to: 'running, without the cluster lock; it starts a run to finalize the credentials, which needs its own approval, and sends reminders until that is done',
+    },
+    undo: 'not needed: the workflow only observes and sends reminders',
+    proof: 'the workflow is running',
+  }),
+};
+
+/** Only for a new certificate: the kubelet has not yet shown that it can rotate it. */
+export const watchRenewal: KubeletStep = {
+  ...watchTemporaryAdmin,
+  text: ({ node }) => ({
+    sentence: `Start a follow-up to watch certificate rotation on ${node}, until the kubelet has rotated once`,
+    changes: {
+      what: `workflow KubeletFollowUp for ${node}`,
+      from: 'current state',
+      to: 'running, without the cluster lock; it checks about once a day, changes nothing, and finishes after the first rotation',
+    },
+    undo: 'not needed: the workflow is read-only',
+    proof: 'the workflow is running',
+    skipMeans: 'the first rotation is not monitored: a failure would only show when the certificate expires.',
+  }),
 };

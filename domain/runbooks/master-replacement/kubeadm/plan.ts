@@ -5,9 +5,8 @@ import { checkNewMachine, preflightWarnings, withFacts } from '../../../run/pref
 import { replaceCommand } from '../../../run/replace-choices.ts';
 import type { Refuse } from '../../../run/verdict.ts';
 import { listOf } from '../../../text.ts';
-import type { ReplacementDecision } from '../context.ts';
 import type { Membership } from '../membership.ts';
-import type { Candidate, JoinSource, UnconfirmedKey } from '../observation.ts';
+import type { Candidate, JoinSource, ReplacementDecision, UnconfirmedKey } from '../observation.ts';
 import { guardDays, isGuarded, type JoinParameters, type ReplacementParameters } from '../parameters.ts';
 import { refuse, refuseFor } from '../refusals.ts';
 

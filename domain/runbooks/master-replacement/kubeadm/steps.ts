@@ -1,17 +1,20 @@
-import { upTo } from '../../../run/context.ts';
 import { newMasterProof } from '../../../run/postconditions/new-master.ts';
-import type { ReplacementContext, ReplacementStep } from '../context.ts';
-import { isGuarded, type JoinParameters } from '../parameters.ts';
-import { pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
+import type { Step } from '../../../run/step.ts';
+import type { JoinParameters } from '../parameters.ts';
+import { type CommonStepId, pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
 
-type JoinStep = ReplacementStep<JoinParameters>;
+export type JoinStepId =
+  | CommonStepId
+  | 'remove-master'
+  | 'record-master'
+  | 'copy-files'
+  | 'join'
+  | 'verify-join';
 
-const inputOf = ({ plan: { cluster, pins } }: ReplacementContext<JoinParameters>) => ({ cluster, pins });
+type JoinStep = Step<{ pins: JoinParameters }, JoinStepId>;
 
-const abortMeans =
+export const abortMeans =
   'a machine that has not finished joining is made blank again, and the other masters keep quorum; the old member and Node stay removed';
-/** After a crash, attempts wait in turn for the kubeadm that is still running. */
-const joinTimeouts = { ...upTo(20), retry: { maximumInterval: '5s', maximumAttempts: 40 } } as const;
 
 const removeMaster: JoinStep = {
   id: 'remove-master',
@@ -47,17 +50,6 @@ const removeMaster: JoinStep = {
   }),
   script: 'change-member.sh',
   alsoRuns: ['delete-node.sh', 'fence-master.sh'],
-  async run(context) {
-    await context.recheck();
-    // If no worker takes it in time, a retry rechecks first.
-    const timeouts = { startToCloseTimeout: '4m', scheduleToCloseTimeout: '6m' } as const;
-    const result = await context.pastPointOfNoReturn(
-      () => context.activities.removeMaster(inputOf(context), timeouts),
-      abortMeans,
-    );
-    if (isGuarded(context.plan.pins)) await context.startGuard();
-    return result;
-  },
 };
 
 const recordMaster: JoinStep = {
@@ -81,11 +73,6 @@ const recordMaster: JoinStep = {
     proof: 'the worker uses the new entry',
   }),
   script: 'update-roles.sh',
-  async run(context) {
-    const { unsaved, ...result } = await context.activities.recordMaster(inputOf(context));
-    context.keep('inventory', unsaved);
-    return result;
-  },
 };
 
 const copyFiles: JoinStep = {
@@ -104,9 +91,6 @@ const copyFiles: JoinStep = {
   }),
   script: 'install-files.sh',
   alsoRuns: ['export-files.sh'],
-  run: (context) => context.activities.copySharedFiles(inputOf(context)),
-  rollback: (context) => context.activities.removeInstalledFiles(inputOf(context)),
-  alwaysRollBack: true,
 };
 
 const join: JoinStep = {
@@ -124,9 +108,6 @@ const join: JoinStep = {
   }),
   script: 'join-master.sh',
   alsoRuns: ['join-token.sh', 'reset-join.sh'],
-  run: (context) => context.activities.joinMaster(inputOf(context), joinTimeouts),
-  rollback: (context) => context.activities.rollBackJoin(inputOf(context), joinTimeouts),
-  alwaysRollBack: true,
   advice: ({ pins }) =>
     `Fix what the error reports, then retry. Both a retry and an abort first remove the unfinished member, so etcd keeps quorum. Do not power off or reset ${pins.machine.name} before that.`,
 };
@@ -140,14 +121,6 @@ const verify: JoinStep = {
     target: machine.name,
     proof: newMasterProof,
   }),
-  run(context) {
-    const { soakMs, plan } = context;
-    const others = plan.pins.survivors.map(({ node }) => node);
-    return context.activities.verifyNewMaster(
-      { ...inputOf(context), others, soakMs },
-      upTo(12 + Math.ceil(soakMs / 60_000)),
-    );
-  },
   advice: () =>
     'The master has joined. Run `cpr diagnose` to see what it lacks, such as a network plugin, then retry.',
 };

@@ -1,3 +1,4 @@
+import type { MasterEntry } from '../../../cluster/master-entry.ts';
 import type { GoalParameters } from '../../../run/etcd/parameters.ts';
 import type { ReplacementParameters } from '../parameters.ts';
 import type { MachineRef, NamedNode } from './observation.ts';
@@ -29,5 +30,15 @@ export function goalOf({
     strategy: 'replace',
     target: { ...target, node: node.name, addresses: node.internalIps },
     certificates: { cure: 'none' },
+  };
+}
+
+/** Never has a host key. `sshHost` stays only with the name, because it may select the key in known_hosts. */
+export function entryOf({ pins: { old, target }, node: { name, internalIps } }: NewNodeInput): MasterEntry {
+  const { address, apiPort, sshHost } = old.entry;
+  return {
+    address: internalIps.includes(address) ? address : internalIps[0]!,
+    ...(apiPort !== undefined && { apiPort }),
+    ...(sshHost !== undefined && name === target.node && { sshHost }),
   };
 }

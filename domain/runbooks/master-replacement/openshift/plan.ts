@@ -5,8 +5,7 @@ import { checkOperator, checkRemediation, checkTopology, kindOf } from '../../..
 import { refuseFor as refuseForEtcd } from '../../../run/etcd/refusals.ts';
 import type { Refuse } from '../../../run/verdict.ts';
 import { listOf } from '../../../text.ts';
-import type { ReplacementDecision } from '../context.ts';
-import type { ReplacementObservation } from '../observation.ts';
+import type { ReplacementDecision, ReplacementObservation } from '../observation.ts';
 import type { ReplacementParameters } from '../parameters.ts';
 import { refuse } from '../refusals.ts';
 import type { NamedNode, ProvisionObservation, Registered } from './observation.ts';

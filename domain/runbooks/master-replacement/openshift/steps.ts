@@ -4,24 +4,25 @@ import {
   etcdNamespace,
   overrideKey,
 } from '../../../cluster/etcd/names.ts';
-import type { MasterEntry } from '../../../cluster/master-entry.ts';
-import type { ActivityResult } from '../../../run/activities.ts';
-import { type StepTimeouts, upTo } from '../../../run/context.ts';
-import type { ReplacementContext, ReplacementStep } from '../context.ts';
-import { pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
-import type { NewNodeInput, ProvisionParameters } from './parameters.ts';
+import type { Step } from '../../../run/step.ts';
+import { type CommonStepId, pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
+import type { ProvisionParameters } from './parameters.ts';
 
-type Context = ReplacementContext<ProvisionParameters>;
-type ProvisionStep = ReplacementStep<ProvisionParameters>;
+export type ProvisionStepId =
+  | CommonStepId
+  | 'remove-dead-member'
+  | 'await-deletion'
+  | 'delete-secrets'
+  | 'await-new-node'
+  | 'record-new-node'
+  | 'unblock-operator'
+  | 'verify-new-member'
+  | 'verify-operators';
 
-const inputOf = ({ plan: { cluster, pins } }: Context) => ({ cluster, pins });
-/** The step that finds the Node cannot be skipped. */
-const withNode = (context: Context): NewNodeInput => ({ ...inputOf(context), node: context.memory.node! });
+type ProvisionStep = Step<{ pins: ProvisionParameters }, ProvisionStepId>;
 
-/** As in EtcdRecovery: one rollout before the promotion, and two after it. */
-const settleMinutes = 60;
-/** The person may have replaced a machine that did not work. */
-const retryFrom = { from: ['await-new-node'] };
+export const abortMeans =
+  'the old member stays removed, and the health checks are resumed; start again later or, if the operator has added a new master by then, run `cpr setup`';
 
 const removeMember: ProvisionStep = {
   id: 'remove-dead-member',
@@ -40,15 +41,6 @@ const removeMember: ProvisionStep = {
     proof: 'no member lists the old one',
   }),
   script: 'change-member.sh',
-  async run(context) {
-    await context.recheck();
-    // If no worker takes it in time, a retry rechecks first.
-    const timeouts = { startToCloseTimeout: '4m', scheduleToCloseTimeout: '6m' } as const;
-    return await context.pastPointOfNoReturn(
-      () => context.activities.removeMember(inputOf(context), timeouts),
-      'the old member stays removed, and the health checks are resumed; start again later or, if the operator has added a new master by then, run `cpr setup`',
-    );
-  },
 };
 
 const awaitDeletion: ProvisionStep = {
@@ -59,12 +51,6 @@ const awaitDeletion: ProvisionStep = {
     sentence: `Wait for you to delete the old master: ${oldMachine ? `Machine ${oldMachine.name} and ` : ''}Node ${target.node}`,
     proof: 'the old Node and its Machine are gone',
   }),
-  async run(context) {
-    await context.waitForPerson((timeouts) =>
-      context.activities.awaitOldNodeGone(inputOf(context), timeouts),
-    );
-    return { changed: false, sentence: `The old Node ${context.plan.target} is gone` };
-  },
 };
 
 /** Later than in the vendor's procedure, because the operator recreates them while the Node exists. */
@@ -81,7 +67,6 @@ const deleteSecrets: ProvisionStep = {
     undo: 'not needed: the operator issues certificates for every master',
     proof: 'the Secrets are gone, or belong to the new Node',
   }),
-  run: (context) => context.activities.retireOldNode(inputOf(context)),
 };
 
 const awaitNode: ProvisionStep = {
@@ -92,24 +77,7 @@ const awaitNode: ProvisionStep = {
     sentence: 'Wait for you to create the new master, under any name and address',
     proof: 'there is exactly one new master Node, and it is Ready',
   }),
-  async run(context) {
-    const node = await context.waitForPerson((timeouts) =>
-      context.activities.awaitNewNode(inputOf(context), timeouts),
-    );
-    context.memory.node = node;
-    return { changed: false, sentence: `The new master is ${node.name} at ${node.internalIps.join(', ')}` };
-  },
 };
-
-/** Never has a host key. `sshHost` stays only with the name, because it may select the key in known_hosts. */
-export function entryOf({ pins: { old, target }, node: { name, internalIps } }: NewNodeInput): MasterEntry {
-  const { address, apiPort, sshHost } = old.entry;
-  return {
-    address: internalIps.includes(address) ? address : internalIps[0]!,
-    ...(apiPort !== undefined && { apiPort }),
-    ...(sshHost !== undefined && name === target.node && { sshHost }),
-  };
-}
 
 const recordNode: ProvisionStep = {
   id: 'record-new-node',
@@ -125,19 +93,6 @@ const recordNode: ProvisionStep = {
     proof: 'the worker uses the new entry',
   }),
   script: 'update-roles.sh',
-  async run(context) {
-    const input = withNode(context);
-    const { cluster, pins, node } = input;
-    const target = { node: context.memory.recorded ?? pins.target.node };
-    const machine = { name: node.name, entry: entryOf(input) };
-    const { unsaved, ...result } = await context.activities.recordMaster({
-      cluster,
-      pins: { ...pins, target, machine },
-    });
-    context.memory.recorded = node.name;
-    context.keep('inventory', unsaved);
-    return result;
-  },
 };
 
 const unblockOperator: ProvisionStep = {
@@ -166,32 +121,7 @@ const unblockOperator: ProvisionStep = {
     undo: 'the key is reverted to its previous value; a watchdog does this at the deadline even if this run cannot',
     proof: 'the operator has a revision to install on the new Node, or has added its member',
   }),
-  async run(context) {
-    const { needsRevision, ...result } = await context.activities.prepareNewMember(
-      withNode(context),
-      upTo(8),
-    );
-    return needsRevision ? await context.bringRevision(withNode(context)) : result;
-  },
-  rollback: (context) => context.verifyQuorumGuardRestored(),
-  alwaysRollBack: true,
-  retryFrom,
 };
-
-async function verify(
-  context: Context,
-  check: (
-    times: { soakMs: number; timeoutMs: number },
-    timeouts: StepTimeouts,
-  ) => Promise<{ proofs: string[] }>,
-): Promise<ActivityResult & { proofs: string[] }> {
-  const { soakMs } = context;
-  const minutes = settleMinutes + Math.ceil(soakMs / 60_000);
-  const { proofs } = await context.abortable(() =>
-    check({ soakMs, timeoutMs: minutes * 60_000 }, upTo(minutes + 2)),
-  );
-  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
-}
 
 const verifyMember: ProvisionStep = {
   id: 'verify-new-member',
@@ -202,13 +132,8 @@ const verifyMember: ProvisionStep = {
     proof:
       'every other member reaches a voter on the new Node, the etcd operator has settled, and no override remains',
   }),
-  run: (context) =>
-    verify(context, (times, timeouts) =>
-      context.activities.verifyNewMember({ ...withNode(context), ...times }, timeouts),
-    ),
   advice: () =>
     "Check the installer and etcd pods (oc get pods -n openshift-etcd -o wide). With the Machine API, the operator adds a member only if a Machine has the new Node's address. Then retry to keep waiting.",
-  retryFrom,
 };
 
 const verifyOperators: ProvisionStep = {
@@ -220,14 +145,6 @@ const verifyOperators: ProvisionStep = {
     proof: 'static pods at their latest revision, ClusterOperators available and not degraded',
     skipMeans: 'etcd is healthy, but you must check the other operators manually.',
   }),
-  async run(context) {
-    const { cluster, node } = withNode(context);
-    const { sentence } = await verify(context, (times, timeouts) =>
-      context.activities.verifyPlatform({ cluster, node: node.name, ...times }, timeouts),
-    );
-    // The outcome keeps the evidence about etcd.
-    return { changed: false, sentence };
-  },
   advice: () =>
     'The new member is healthy. Retry to keep waiting, or skip if an operator was already degraded.',
 };

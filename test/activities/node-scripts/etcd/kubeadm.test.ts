@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { parseHost } from '../../../../activities/etcd/parse/host.ts';
-import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';

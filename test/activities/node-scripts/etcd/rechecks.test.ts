@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { type NodeScriptName, nodeScripts } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
+import { type NodeScriptName, nodeScripts } from '../../../../domain/run/node-scripts.ts';
 import { fullEtcd } from '../../support/fakes/full-etcd.ts';
 import { etcdParameters, fakeMasters, memberIds, peerOf } from '../../support/fakes/masters.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';

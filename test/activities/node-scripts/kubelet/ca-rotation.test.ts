@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { describe, it, type TestContext } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { backUpKubelet } from '../../../../activities/kubelet/back-up.ts';
-import { type NodeScriptName, scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
+import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import {
   installBootstrapCredential,
   installDurableBootstrap,
 } from '../../../../activities/runbooks/kubelet-auth-recovery/install-bootstrap.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { certificate, token } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeCluster } from '../../support/fakes/cluster.ts';

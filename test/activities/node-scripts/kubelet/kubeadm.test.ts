@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { observeNode } from '../../../../activities/kubelet/observe-kubelet.ts';
-import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { BasicConstraintsExtension } from '../../../../lib/x509.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fakeNode, type FakeNode, kubeconfigText } from '../../support/fakes/node.ts';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { chmodSync, readdirSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { certificate, token } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import {

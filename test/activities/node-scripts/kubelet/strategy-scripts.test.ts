@@ -4,7 +4,7 @@ import { lstatSync, readlinkSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { ApplicationFailure } from '@temporalio/common';
-import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../../support/fakes/node.ts';

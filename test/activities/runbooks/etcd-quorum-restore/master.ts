@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
-import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
 import { inspectMaster } from '../../../../activities/runbooks/etcd-quorum-restore/inspect.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { entry, logOf } from '../../support/etcd/files.ts';
 import { serveGateway } from '../../support/etcd/gateway.ts';
 import { clusterWith, type FakeNode, fakeNode } from '../../support/fakes/node.ts';

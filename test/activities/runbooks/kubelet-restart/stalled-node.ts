@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { chmodSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { NodeScriptName } from '../../../../activities/node-scripts/scripts.ts';
+import type { NodeScriptName } from '../../../../domain/run/node-scripts.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';
 

@@ -21,8 +21,8 @@ import {
   server,
   unreachableBySsh,
 } from '../../../support/observations.ts';
+import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
-import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
 
 const backup = '/var/lib/kubelet-recovery/0b1c2d3e4f50';
 

@@ -7,7 +7,6 @@ import { riskOf } from '../../../../domain/run/plan.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
-import { resumeRemediators } from '../../../../domain/runbooks/cleanup/steps/pauses.ts';
 import { cleanupPlanIn, cleanupVerdict } from '../../../support/cleanups.ts';
 import { addOverride, leavePaused, retainedEtcdData } from '../../../support/leftovers.ts';
 import {
@@ -133,13 +132,4 @@ describe('a health check left paused by a finished run', () => {
     );
     assert.equal(digests[0], digests[1]);
   });
-});
-
-it('no health check is resumed if the recheck fails', async () => {
-  const context = {
-    plan: { pins: { pauses: [{ runs: ['r0'] }] } },
-    verifySafeToResume: () => Promise.reject(new Error('a master has failed')),
-    activities: { resumeRemediators: () => assert.fail('resumed') },
-  };
-  await assert.rejects(async () => resumeRemediators.run(context as never, ''), /a master has failed/);
 });

@@ -14,7 +14,7 @@ import { activitiesOn } from '../../../../simulator/activities.ts';
 import { withKubeadmPki } from '../../../../simulator/runbooks/control-plane-certificates.ts';
 import { healthyCluster } from '../../../simulator/state.ts';
 import { observedAt } from '../../../support/observations.ts';
-import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
+import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 
 const inDays = (days: number) => Date.parse(observedAt) + days * dayMs;
 

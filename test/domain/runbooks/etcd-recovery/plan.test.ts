@@ -23,7 +23,7 @@ import {
   podOf,
   replaceCondition,
 } from '../../../support/etcd/observations.ts';
-import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
+import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 
 const around = (...steps: string[]) => [
   'snapshot',

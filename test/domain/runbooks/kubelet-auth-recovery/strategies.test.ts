@@ -31,7 +31,7 @@ import {
   observedAt,
   secondsAfter,
 } from '../../../support/observations.ts';
-import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
+import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 
 /** Each case is a variation of the incident on master-1, with the expected fault class, strategy and steps. */
 const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [

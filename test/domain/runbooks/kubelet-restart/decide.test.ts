@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { type RestartFixture, restartPlanIn, restartVerdict } from '../../../support/kubelet/stalls.ts';
 import { masterOf, observedAt, secondsAfter } from '../../../support/observations.ts';
-import { assertRollbackMatchesPlan } from '../../../support/rollback.ts';
+import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 
 const hangs = { hangs: 'kubelet' } as const;
 

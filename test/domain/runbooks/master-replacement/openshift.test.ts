@@ -9,8 +9,10 @@ import {
   verifyNewMember,
 } from '../../../../domain/runbooks/master-replacement/openshift/new-member.ts';
 import type { NamedNode } from '../../../../domain/runbooks/master-replacement/openshift/observation.ts';
-import type { ProvisionParameters } from '../../../../domain/runbooks/master-replacement/openshift/parameters.ts';
-import { entryOf } from '../../../../domain/runbooks/master-replacement/openshift/steps.ts';
+import {
+  entryOf,
+  type ProvisionParameters,
+} from '../../../../domain/runbooks/master-replacement/openshift/parameters.ts';
 import {
   checkNewNode,
   checkOldNodeGone,

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { KubeletAuthRecovery } from '../../../../workflows/runbooks/kubelet-auth-recovery.ts';
+import type { KubeletAuthRecovery } from '../../../../workflows/kubelet-auth-recovery/workflow.ts';
 import type { Recovery } from '../recoveries.ts';
 import type { Recoveries } from '../served-clusters.ts';
 

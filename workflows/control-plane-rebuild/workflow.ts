@@ -1,0 +1,62 @@
+import type { Verdict } from '../../domain/run/verdict.ts';
+import type { RebuildPlan } from '../../domain/runbooks/control-plane-rebuild/parameters.ts';
+import { controlPlaneRebuild } from '../../domain/runbooks/control-plane-rebuild/runbook.ts';
+import { abortMeans, type RebuildStepId } from '../../domain/runbooks/control-plane-rebuild/steps.ts';
+import { type Procedure, upTo, waitsUpTo } from '../engine/procedure.ts';
+import { runRunbook } from '../engine/run-runbook.ts';
+import { now, type Run, setPolicy } from '../engine/run.ts';
+import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
+
+/** Turns a blank machine into the control plane, from a backup. Started by `cpr rescue --from`. */
+export function ControlPlaneRebuild(input: RecoveryInput): Promise<RecoveryResult> {
+  return runRunbook(input, { runbook: controlPlaneRebuild, observe, procedure: rebuild });
+}
+
+/** The steps in order. */
+export function rebuild({ cluster, pins }: RebuildPlan): Procedure<RebuildStepId> {
+  const approved = { cluster, pins };
+  return {
+    'restore-data': {
+      run: (step) => step.activities.restoreBackupData(approved, upTo(250)),
+      rollback: (step) => step.activities.deleteRestoredData(approved),
+    },
+
+    'restore-files': {
+      run: (step) => step.activities.restoreBackupFiles(approved, upTo(5)),
+      rollback: (step) => step.activities.removeInstalledFiles(approved),
+    },
+
+    renew: { run: (step) => step.activities.renewRestoredCertificates(approved, upTo(5)) },
+
+    start: {
+      run: (step) =>
+        step.pastPointOfNoReturn(() => step.activities.startRebuiltMaster(approved, upTo(10)), abortMeans),
+    },
+
+    verify: {
+      run: ({ activities, soakMs }) =>
+        activities.verifyNewMaster({ ...approved, others: [], soakMs }, waitsUpTo(soakMs, 12)),
+    },
+  };
+}
+
+async function observe(run: Run): Promise<Verdict> {
+  const { request, runId } = run;
+  const { cluster } = request;
+  // The machine may have to pull images.
+  const options = { ...labelled('Inspect the machine'), startToCloseTimeout: '8m' } as const;
+  const [{ policy, scripts }, observation] = await Promise.all([
+    readPolicyOf(cluster),
+    clusterActivities(cluster).observe.inspectRebuild.executeWithOptions(options, [{ cluster }]),
+  ]);
+  setPolicy(run, policy);
+  return await decisionOf(controlPlaneRebuild, labelled('Decide'), {
+    observation,
+    request,
+    policy,
+    runId,
+    scripts,
+    now: now(),
+  });
+}

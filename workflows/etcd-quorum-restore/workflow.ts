@@ -1,0 +1,170 @@
+import { patched } from '@temporalio/workflow';
+import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
+import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
+import { describeLeftSnapshot } from '../../domain/run/restore-choices.ts';
+import {
+  guardWorkflowId,
+  joiningLater,
+  type QuorumActivityInput,
+  type QuorumPlan,
+  type QuorumStepId,
+} from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { lossText } from '../../domain/runbooks/etcd-quorum-restore/plan/text.ts';
+import { restoreOn } from '../../domain/runbooks/etcd-quorum-restore/platforms.ts';
+import { etcdQuorumRestore } from '../../domain/runbooks/etcd-quorum-restore/runbook.ts';
+import { oldDataNote, restoreSnapshotNote } from '../../domain/runbooks/etcd-quorum-restore/steps/prepare.ts';
+import { abortMeans } from '../../domain/runbooks/etcd-quorum-restore/steps/start.ts';
+import { verifiesMembers } from '../../domain/runbooks/etcd-quorum-restore/steps/verify.ts';
+import { listOf, shortListOf } from '../../domain/text.ts';
+import { type Procedure, type StepContext, upTo, waitsUpTo } from '../engine/procedure.ts';
+import { runRunbook } from '../engine/run-runbook.ts';
+import { type Ending, logEvent, type Run } from '../engine/run.ts';
+import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
+import { describeFailure } from '../temporal/failures.ts';
+import { startDetached } from '../temporal/start-detached.ts';
+import { addMembersInTurn, joinThroughOperator, withRetries } from './join.ts';
+import { createQuorumObserver } from './observe.ts';
+
+/** Restores a lost etcd quorum with the method that loses the least data. Requires two approvals by default. */
+export function EtcdQuorumRestore(input: RecoveryInput): Promise<RecoveryResult> {
+  return runRunbook(input, {
+    runbook: etcdQuorumRestore,
+    observe: createQuorumObserver(),
+    // Longer than any wait that the inventory can configure for the decision.
+    pace: () => ({ everyMs: 20_000, atMostMs: 2 * 3_600_000 }),
+    procedure: restoreQuorum,
+    cleanUp: discardStagedSnapshot,
+  });
+}
+
+/** The steps in order. Nothing is stopped until the new data is ready, or started until the old data is fenced. */
+export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumStepId> {
+  const approved = { cluster, pins };
+  let lostChanges: string[] = [];
+  /** The postconditions that the verification steps have established so far. */
+  let verified: string[] = [];
+  const joins = { hasRequestedRevision: false };
+
+  const startEtcd = (step: StepContext) =>
+    step.pastPointOfNoReturn(() => step.activities.startQuorum(approved, upTo(20)), abortMeans);
+  const addToVerified = (proofs: string[]) => {
+    verified = [...verified, ...proofs];
+    return { ...verifiedResult(proofs), proofs: verified };
+  };
+
+  return {
+    prepare: {
+      async run(step) {
+        const result = await step.activities.prepareRestore(approved, withRetries(60));
+        if (pins.restore?.source.way !== 'snapshot') step.keep('snapshot', restoreSnapshotNote(pins));
+        return result;
+      },
+      rollback: (step) => step.activities.unfenceMasters({ ...approved, nodes: [pins.first] }, upTo(10)),
+    },
+
+    'note-loss': {
+      async run(step) {
+        const { changes, ...result } = await step.activities.noteLoss(approved, upTo(3));
+        lostChanges = [result.sentence, ...changes];
+        return result;
+      },
+    },
+
+    fence: {
+      run(step) {
+        for (const [directory, nodes] of quarantinesOn(pins, pins.fenced))
+          step.keep(directory, oldDataNote(pins, directory, nodes));
+        return step.activities.fenceMasters(approved, upTo(15));
+      },
+      async rollback(step) {
+        const result = await step.activities.unfenceMasters({ ...approved, nodes: pins.fenced }, upTo(15));
+        for (const [directory] of quarantinesOn(pins, pins.fenced)) step.keep(directory, undefined);
+        return result;
+      },
+    },
+
+    // Fences the unreachable masters when they return.
+    guard: { run: () => startOldMemberGuard(approved) },
+
+    restore: {
+      run: async (step) => ({ ...(await startEtcd(step)), lost: [lossText(pins), ...lostChanges] }),
+      // The old data was moved back outside this run.
+      retryFrom: { from: ['fence'], after: ['PreconditionFailed'] },
+    },
+
+    // Instead of `restore`, if the old members still form a quorum with their existing data.
+    'start-members': { run: startEtcd },
+
+    api: { run: (step) => step.activities.bringApiBack({ ...approved, timeoutMs: 10 * 60_000 }, upTo(13)) },
+
+    // The first is for OpenShift, and the second for kubeadm.
+    join: { run: (step) => joinThroughOperator(step, approved, joins) },
+    'add-members': { run: (step) => addMembersInTurn(step, approved) },
+
+    'verify-serving': {
+      async run(step) {
+        // If the next step runs, the soak time belongs there, because the operator is still restarting members now.
+        const soakMs = verifiesMembers(pins) ? 0 : step.soakMs;
+        const timeoutMs = 15 * 60_000 + soakMs;
+        const { proofs } = await step.activities.proveQuorumServes(
+          { ...approved, soakMs, timeoutMs },
+          waitsUpTo(timeoutMs, 25),
+        );
+        return addToVerified(proofs);
+      },
+    },
+
+    verify: {
+      async run({ activities, soakMs }) {
+        const timeoutMs = 30 * 60_000 + soakMs;
+        const { proofs } = await activities.proveEtcdWhole(
+          { ...approved, soakMs, timeoutMs },
+          waitsUpTo(timeoutMs, 25),
+        );
+        return addToVerified(proofs);
+      },
+    },
+
+    'verify-platform': {
+      async run({ activities }) {
+        const timeoutMs = 30 * 60_000;
+        const { proofs, notReady } = await activities.provePlatformRestored(
+          { ...approved, soakMs: 0, timeoutMs },
+          waitsUpTo(timeoutMs, 5),
+        );
+        const result = addToVerified(proofs);
+        if (notReady.length === 0) return result;
+        return { ...result, next: restoreOn(pins).verifyPlatform.notReady(shortListOf(notReady)) };
+      },
+    },
+  };
+}
+
+async function startOldMemberGuard({ cluster, pins }: QuorumActivityInput): Promise<ActivityResult> {
+  const id = guardWorkflowId(cluster, pins.runId);
+  const pendingMasters = listOf(joiningLater(pins));
+  const started = await startDetached('OldMemberGuard', id, { cluster, pins }, [
+    `OldMemberGuard ${cluster}: ${pendingMasters}`,
+    'When a master that was unreachable during the restore returns, this workflow quarantines its old data and lets it rejoin.',
+  ]);
+  return { changed: started !== undefined, sentence: `Workflow ${id} is waiting for ${pendingMasters}.` };
+}
+
+/** The run removes the file, because the command that sent it exits long before an approval or an expiry. */
+async function discardStagedSnapshot(run: Run, ending: Ending): Promise<Ending> {
+  const { cluster, node, staged } = run.request;
+  if (!staged || staged.expected || node === undefined || !patched('discard-staged-snapshot')) return ending;
+  try {
+    await clusterActivities(cluster).change.discardStagedSnapshot.executeWithOptions(
+      // An unreachable master must not hold up the next recovery.
+      { ...labelled(`Remove the decrypted snapshot from ${node}`), scheduleToCloseTimeout: '1m' },
+      [{ cluster, node, id: staged.id }],
+    );
+    logEvent(run, `Removed the decrypted snapshot from ${node}.`);
+    return ending;
+  } catch (error) {
+    const left = describeLeftSnapshot(node, staged.id, describeFailure(error).message);
+    return { ...ending, handOver: `${left} ${ending.handOver ?? ''}`.trim() };
+  }
+}

@@ -1,0 +1,228 @@
+import { ifDefined } from '../../domain/if-defined.ts';
+import { runRefOf } from '../../domain/run/activities.ts';
+import { type KubeletStepId, strategyOf } from '../../domain/runbooks/kubelet-auth-recovery/plan/input.ts';
+import {
+  type KubeletPlan,
+  requiredParameter,
+} from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { kubeletAuthRecovery } from '../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
+import { nextCredentials } from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import { observeMasters } from '../engine/observe/observe-masters.ts';
+import type { Procedure, StepContext, StepOptions } from '../engine/procedure.ts';
+import { runRunbook } from '../engine/run-runbook.ts';
+import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+import { pauseRemediators, resumeRemediators } from '../steps/remediators.ts';
+import { describeFailure } from '../temporal/failures.ts';
+import { recheckOtherMasters, startFollowUp, verifyKubelet, verifyOperators } from './checks.ts';
+
+/** Repairs a master's kubelet that cannot authenticate. */
+export function KubeletAuthRecovery(input: RecoveryInput): Promise<RecoveryResult> {
+  return runRunbook(input, {
+    runbook: kubeletAuthRecovery,
+    observe: observeMasters(kubeletAuthRecovery),
+    procedure: recoverKubelet,
+  });
+}
+
+/** Each attempt already waits 30 seconds, so the default of ten attempts would report a failure too late. */
+const fewerRetries: StepOptions = { retry: { maximumAttempts: 4 } };
+
+/** Where a retry resumes: the new credential may have expired or been removed while the step was blocked. */
+const credentialSteps: KubeletStepId[] = ['bootstrap', 'sign-certificate', 'restart'];
+
+/** Kubernetes deletes a pending CSR after a day, and any other after an hour. A step may be blocked for longer. */
+const resubmitCsr = { from: ['file-request'], patch: 'request-filed-again' };
+
+/**
+ * The steps of all strategies. Each strategy takes the backup, gives the kubelet a credential in its own way, restarts it
+ * and verifies it. `stepsByStrategy` in `domain/` has the exact list of each.
+ */
+export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
+  const { cluster, target: node, pins } = plan;
+  const onNode = runRefOf(plan);
+  const strategy = strategyOf(plan);
+  const means = nextCredentials[strategy];
+
+  /** The key that was generated on the node, and its CSR. */
+  const ownRequest = { ...onNode, csr: pins.csr, publicKeySha256: '', uid: '' };
+  /** Numbers the restarts, so that each happens only once even if its activity is retried. */
+  let restarts = 0;
+  /** The UIDs of the CSRs that existed before the running kubelet started. None of them is approved. */
+  let earlierCsrs: string[] = [];
+  /** When the kubelet first started with its new credential. Older evidence does not verify the recovery. */
+  let since: string | undefined;
+
+  /** The first rollback that finds this run's credential restores the previous one. */
+  const restoreBackup = (step: StepContext) => step.activities.restoreKubeletBackup(onNode);
+
+  const grantAdmin = async (step: StepContext, place: 'bootstrap' | 'kubeconfig') => {
+    await recheckOtherMasters(step, plan, 'grant-admin');
+    const admin = requiredParameter(pins.admin);
+    return await step.activities.lendAdmin({
+      ...onNode,
+      admin,
+      place,
+      expectedBootstrapSha256: pins.bootstrapSha256,
+    });
+  };
+
+  return {
+    backup: {
+      run: (step) => step.activities.backUpKubelet(onNode),
+      // Nothing needs restoring yet, but this records on the node that the run has finished.
+      rollback: restoreBackup,
+    },
+    'pause-remediators': pauseRemediators(plan),
+
+    // Strategy: relink the certificate.
+    relink: {
+      run: (step) => step.activities.relinkCertificate({ ...onNode, kept: requiredParameter(pins.kept) }),
+    },
+
+    // Strategy: sign with the local CA. The kubelet starts by itself once it has a certificate, so this counts as a restart.
+    'sign-certificate': {
+      async run(step) {
+        await step.recheckAfterPause(() => recheckOtherMasters(step, plan, 'restart'));
+        const { issuedAt, ...result } = await step.pastPointOfNoReturn(() =>
+          step.activities.signKubeletCertificate({ ...onNode, ...requiredParameter(pins.signing) }),
+        );
+        // A kubelet that starts before the next step posts its pods' status, and need not post it again afterwards.
+        if (pins.wasDown) since ??= issuedAt;
+        return result;
+      },
+    },
+
+    // Strategy: new bootstrap token.
+    bootstrap: {
+      run: (step) => step.activities.installBootstrapCredential(bootstrapInput(plan)),
+      rollback: restoreBackup,
+    },
+
+    // Strategy: manual CSR.
+    'make-key': {
+      async run(step) {
+        const result = await step.activities.makeKubeletKey(onNode);
+        ownRequest.publicKeySha256 = result.publicKeySha256;
+        return result;
+      },
+      rollback: restoreBackup,
+    },
+    'file-request': {
+      async run(step) {
+        const result = await step.activities.fileKubeletRequest(ownRequest);
+        ownRequest.uid = result.uid;
+        return result;
+      },
+    },
+    'approve-request': {
+      run: (step) => step.activities.approveOwnRequest(ownRequest, fewerRetries),
+      retryFrom: resubmitCsr,
+    },
+    'install-certificate': {
+      run: (step) => step.activities.installKubeletCertificate(ownRequest),
+      retryFrom: resubmitCsr,
+    },
+
+    // The two break-glass strategies.
+    'admin-bootstrap': { run: (step) => grantAdmin(step, 'bootstrap'), rollback: restoreBackup },
+    'admin-kubeconfig': { run: (step) => grantAdmin(step, 'kubeconfig'), rollback: restoreBackup },
+
+    // From here on, the strategies share their steps.
+    'withdraw-admin': {
+      run: (step) =>
+        step.pastPointOfNoReturn(() =>
+          step.activities.withdrawAdmin({ ...onNode, means: requiredParameter(means) }),
+        ),
+    },
+
+    // A retry restarts the kubelet again, even if the last restart may have happened. The kubelet exits every five minutes
+    // and submits a new CSR each time, so a CSR that was created while the step was blocked is from a dead process.
+    restart: {
+      async run(step) {
+        const { uids } = await step.recheckAfterPause(async () => {
+          await recheckOtherMasters(step, plan, 'restart');
+          return await step.activities.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
+        });
+        const attempt = restarts + 1;
+        try {
+          const result = await step.pastPointOfNoReturn(() => {
+            earlierCsrs = uids;
+            restarts = attempt;
+            return step.activities.restartKubelet({
+              ...onNode,
+              ...ifDefined({ unusable: pins.unusable, means }),
+              attempt,
+            });
+          });
+          since ??= result.startedAt;
+          return result;
+        } catch (error) {
+          if (describeFailure(error).notStarted) restarts = attempt - 1;
+          throw error;
+        }
+      },
+      retryFrom: { from: credentialSteps },
+    },
+
+    'approve-csr': {
+      async run(step) {
+        // This strategy has no restart, which would have recorded the earlier CSRs.
+        if (strategy === 'R0') {
+          const options = { ...fewerRetries, note: "find the running kubelet's CSR" };
+          const pending = await step.activities.noteWaitingRequest({ cluster, node, csr: pins.csr }, options);
+          earlierCsrs = pending.before;
+          since ??= pending.startedAt;
+        }
+        return await step.activities.approveKubeletCsr(
+          { cluster, node, ...pins.csr, before: earlierCsrs },
+          fewerRetries,
+        );
+      },
+      retryFrom: { from: credentialSteps, after: ['TwoMatchingCsrs', 'CsrDenied', 'CsrNotYetThere'] },
+    },
+
+    verify: {
+      run: (step) => verifyKubelet(step, plan, 'recovered', since),
+      retryFrom: { from: credentialSteps, after: ['IdentityMissing'] },
+    },
+
+    // Instead of `verify`, for a kubelet that keeps running as cluster-admin until a later run.
+    'verify-serving': {
+      async run(step) {
+        const result = await verifyKubelet(step, plan, 'serving', since);
+        await step.activities.concludeRun({ ...onNode, how: 'left owing' }, recordResult);
+        return result;
+      },
+    },
+
+    // Installs a long-lived bootstrap kubeconfig, so that the kubelet can recover by itself next time.
+    graduate: {
+      run: (step) => step.activities.installDurableBootstrap(bootstrapInput(plan)),
+      rollback: restoreBackup,
+    },
+    'verify-graduated': {
+      async run(step) {
+        const result = await verifyKubelet(step, plan, 'graduated', since);
+        await step.activities.concludeRun({ ...onNode, how: 'healed' }, recordResult);
+        return result;
+      },
+    },
+
+    'follow-up': { run: (step) => startFollowUp(step, plan) },
+    'resume-remediators': resumeRemediators(plan),
+    'verify-platform': { run: (step) => verifyOperators(step, plan) },
+  };
+}
+
+const recordResult: StepOptions = { note: 'record the result on the node' };
+
+function bootstrapInput(plan: KubeletPlan) {
+  const { server, caSha256, source, bootstrapSha256 } = plan.pins;
+  return {
+    ...runRefOf(plan),
+    expectedBootstrapSha256: bootstrapSha256,
+    server,
+    caSha256,
+    ...ifDefined({ source }),
+  };
+}

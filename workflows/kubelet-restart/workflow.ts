@@ -1,0 +1,73 @@
+import { runRefOf } from '../../domain/run/activities.ts';
+import type { RecoveryRequest } from '../../domain/run/run.ts';
+import { type Hangs, hangsIn } from '../../domain/runbooks/kubelet-restart/observation.ts';
+import type { KubeletRestartPlan } from '../../domain/runbooks/kubelet-restart/parameters.ts';
+import { kubeletRestart } from '../../domain/runbooks/kubelet-restart/runbook.ts';
+import type { KubeletRestartStepId } from '../../domain/runbooks/kubelet-restart/steps.ts';
+import { observeDetails, observeMasters } from '../engine/observe/observe-masters.ts';
+import { type Procedure, type StepContext, type StepOptions, waitsUpTo } from '../engine/procedure.ts';
+import { runRunbook } from '../engine/run-runbook.ts';
+import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+
+/** Restarts a kubelet or container runtime that is stopped or hung, after saving its diagnostics. */
+export function KubeletRestart(input: RecoveryInput): Promise<RecoveryResult> {
+  // A hang takes two probes, ten seconds apart, to establish. After that, one fresh probe confirms it.
+  let hangs: Hangs = {};
+  const examine = async ({ cluster, node }: RecoveryRequest) => {
+    const earlier = { cluster, ...(node !== undefined && { node }), hangs };
+    const details = await observeDetails(kubeletRestart, earlier);
+    hangs = hangsIn(details.closer);
+    return details;
+  };
+  return runRunbook(input, {
+    runbook: kubeletRestart,
+    observe: observeMasters(kubeletRestart, examine),
+    procedure: (plan) => restartKubelet(plan, () => hangs[plan.target]),
+  });
+}
+
+/** Stopping a service that ignores signals and starting it again can take minutes. */
+const restartService: StepOptions = { startToCloseTimeout: '4m' };
+
+/** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
+const recoveryTimeMs = 4 * 60_000;
+
+/** The steps in order. `lastHang` returns the hang that the latest observation found on the plan's node. */
+export function restartKubelet(
+  plan: KubeletRestartPlan,
+  lastHang: () => string | undefined = () => undefined,
+): Procedure<KubeletRestartStepId> {
+  const { failedMasters, cannotReport, etcdWasUnhealthy, stall } = plan.pins;
+  const onNode = runRefOf(plan);
+  const restartInput = ({ attempt }: StepContext) => ({
+    ...onNode,
+    failedMasters,
+    cannotReport,
+    attempt,
+    hang: lastHang(),
+  });
+
+  return {
+    'keep-traces': {
+      run: (step) => step.activities.keepKubeletTraces(onNode),
+      // Otherwise the directory would look like a leftover from a killed run.
+      rollback: (step) => step.activities.concludeRun({ ...onNode, how: 'put back' }),
+    },
+
+    'restart-runtime': { run: (step) => step.activities.restartRuntime(restartInput(step), restartService) },
+
+    restart: { run: (step) => step.activities.restartStalledKubelet(restartInput(step), restartService) },
+
+    verify: {
+      run({ activities, soakMs }) {
+        const timeoutMs = recoveryTimeMs + soakMs;
+        return activities.proveKubeletServes(
+          { ...onNode, etcdWasUnhealthy, cannotReport, stall, soakMs, timeoutMs },
+          waitsUpTo(timeoutMs),
+        );
+      },
+      // Responsive components are left alone, so a retry restarts only those that are hung again.
+      retryFrom: { from: ['restart-runtime', 'restart'], after: ['NotYetHealthy'] },
+    },
+  };
+}

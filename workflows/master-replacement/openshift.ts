@@ -1,0 +1,141 @@
+import { ActivityFailure } from '@temporalio/common';
+import { verifiedResult } from '../../domain/run/activities.ts';
+import type { Plan } from '../../domain/run/plan.ts';
+import type { NamedNode } from '../../domain/runbooks/master-replacement/openshift/observation.ts';
+import {
+  entryOf,
+  goalOf,
+  type ProvisionParameters,
+} from '../../domain/runbooks/master-replacement/openshift/parameters.ts';
+import {
+  abortMeans,
+  type ProvisionStepId,
+} from '../../domain/runbooks/master-replacement/openshift/steps.ts';
+import { abortable } from '../engine/execute/point-of-no-return.ts';
+import {
+  type Procedure,
+  slowHeartbeats,
+  type StepContext,
+  type StepOptions,
+  upTo,
+  waitsUpTo,
+} from '../engine/procedure.ts';
+import { ensureNewRevision, verifyQuorumGuardRestored } from '../steps/etcd-operator.ts';
+import { pauseRemediators, resumeRemediators } from '../steps/remediators.ts';
+import { snapshotSteps } from '../steps/snapshot.ts';
+import { promptly, recheck } from './observe.ts';
+
+/** As in EtcdRecovery: one rollout before the promotion, and two after it. */
+const settleMs = 60 * 60_000;
+
+/** The person may have replaced a machine that did not work. */
+const findNodeAgain = { from: ['await-new-node'] };
+
+/** The steps on OpenShift, in order. A person replaces the machine, and the operator adds its member. */
+export function awaitNewMachine(
+  plan: Plan<'MasterReplacement', ProvisionParameters>,
+): Procedure<ProvisionStepId> {
+  const { cluster, target, pins } = plan;
+  const approved = { cluster, pins };
+  /** Set by `await-new-node`, which cannot be skipped. */
+  let node!: NamedNode;
+  /** The name under which the inventory lists this master. */
+  let recordedName = pins.target.node;
+
+  return {
+    ...snapshotSteps(plan),
+    'pause-remediators': pauseRemediators(plan),
+
+    'remove-dead-member': {
+      async run(step) {
+        await recheck(step.run, plan);
+        return await step.pastPointOfNoReturn(
+          () => step.activities.removeMember(approved, promptly),
+          abortMeans,
+        );
+      },
+    },
+
+    'await-deletion': {
+      async run(step) {
+        await waitForPerson(step, (options) => step.activities.awaitOldNodeGone(approved, options));
+        return { changed: false, sentence: `The old Node ${target} is gone` };
+      },
+    },
+
+    'delete-secrets': { run: (step) => step.activities.retireOldNode(approved) },
+
+    'await-new-node': {
+      async run(step) {
+        node = await waitForPerson(step, (options) => step.activities.awaitNewNode(approved, options));
+        return {
+          changed: false,
+          sentence: `The new master is ${node.name} at ${node.internalIps.join(', ')}`,
+        };
+      },
+    },
+
+    'record-new-node': {
+      async run(step) {
+        const machine = { name: node.name, entry: entryOf({ ...approved, node }) };
+        const replacement = { ...pins, target: { node: recordedName }, machine };
+        const { unsaved, ...result } = await step.activities.recordMaster({ cluster, pins: replacement });
+        recordedName = node.name;
+        step.keep('inventory', unsaved);
+        return result;
+      },
+    },
+
+    'unblock-operator': {
+      async run(step) {
+        const { needsRevision, ...result } = await step.activities.prepareNewMember(
+          { ...approved, node },
+          upTo(8),
+        );
+        if (!needsRevision) return result;
+        const goal = { ...goalOf({ ...approved, node }), runId: pins.runId, cause: 'not-rejoined' as const };
+        return await ensureNewRevision(step, { cluster, target: node.name, pins: goal, memory: {} });
+      },
+      rollback: verifyQuorumGuardRestored,
+      alwaysRollBack: true,
+      retryFrom: findNodeAgain,
+    },
+
+    'verify-new-member': {
+      async run({ run, activities, soakMs }) {
+        const input = { ...approved, node, soakMs, timeoutMs: settleMs + soakMs };
+        const { proofs } = await abortable(run, () =>
+          activities.verifyNewMember(input, waitsUpTo(input.timeoutMs, 2)),
+        );
+        return { ...verifiedResult(proofs), proofs };
+      },
+      retryFrom: findNodeAgain,
+    },
+
+    'verify-operators': {
+      async run({ run, activities, soakMs }) {
+        const input = { cluster, node: node.name, soakMs, timeoutMs: settleMs + soakMs };
+        const { proofs } = await abortable(run, () =>
+          activities.verifyPlatform(input, waitsUpTo(input.timeoutMs, 2)),
+        );
+        // Without `proofs`, so that the outcome keeps the evidence about etcd.
+        return verifiedResult(proofs);
+      },
+    },
+
+    'resume-remediators': resumeRemediators(plan),
+  };
+}
+
+/** Waits for up to a year. Each activity heartbeats, so neither the wait nor a worker's restart adds to the history. */
+function waitForPerson<T>({ run }: StepContext, wait: (options: StepOptions) => Promise<T>): Promise<T> {
+  const retry = { maximumInterval: '15s', maximumAttempts: Infinity } as const;
+  return abortable(run, async () => {
+    try {
+      return await wait({ startToCloseTimeout: '60m', scheduleToCloseTimeout: '60m', retry });
+    } catch (error) {
+      if (!(error instanceof ActivityFailure && error.retryState === 'TIMEOUT')) throw error;
+      return await wait({ ...upTo(365 * 24 * 60), ...slowHeartbeats, retry });
+    }
+  });
+}
