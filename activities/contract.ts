@@ -1,10 +1,10 @@
 import type { createAccessActivities } from './access/index.ts';
-import type { createDecideActivities } from './decide/index.ts';
+import type { createDecideActivities } from './engine/decide/index.ts';
+import type { createNotifyActivities } from './engine/notify/notify.ts';
+import type { createReportActivities } from './engine/reports/keep-report.ts';
+import type { runHistoryActivities } from './engine/temporal/activities.ts';
 import type { createClusterActivities } from './index.ts';
-import type { createNotifyActivities } from './notify/notify.ts';
-import type { createReportActivities } from './reports/keep-report.ts';
 import type { ScriptedActivities } from './scripted/activities.ts';
-import type { runHistoryActivities } from './temporal/activities.ts';
 
 /**
  * The activities that workflows call. Decision and run history activities run on the task queue `runbooks`. All others

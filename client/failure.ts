@@ -1,5 +1,5 @@
-import { RescueError } from '../rescue/error.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
+import { RescueError } from './rescue/error.ts';
 
 /** The exit code for each kind of command failure. */
 const exitCodeOf = {

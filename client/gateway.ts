@@ -3,7 +3,6 @@ import type { PauseReading, PauseRequest, PauseState, ResumeRequest } from '../d
 import type { BackupResult } from '../domain/backups/backup.ts';
 import type { Check } from '../domain/check.ts';
 import type { AbortRequest, RecoveryRequest, ResolveStep, RunState } from '../domain/run/run.ts';
-import type { GatheredObservation } from '../must-gather/gathered-observation.ts';
 import type { CheckRef } from '../worker/temporal/scheduled-checks.ts';
 import type {
   ApprovalResult,
@@ -13,6 +12,7 @@ import type {
   RecoveryResult,
   RunbookList,
 } from '../workflows/messages.ts';
+import type { GatheredObservation } from './must-gather/gathered-observation.ts';
 
 /**
  * The Temporal operations that commands use, implemented in `temporal/gateway.ts`. Commands do not import the SDK, so

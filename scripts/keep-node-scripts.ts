@@ -1,59 +1,25 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import {
-  archive,
-  currentVersions,
-  releasedScripts,
-  superseded,
-  versionOf,
-} from '../activities/node-scripts/released.ts';
-import { filesOf, readScript, scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { existsSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { gzipSync } from 'node:zlib';
+import { archive, readRelease, type Release } from '../activities/shell/released.ts';
+import { filesOf, scriptHashes, sources } from '../activities/shell/scripts.ts';
 import { nodeScripts } from '../domain/run/node-scripts.ts';
 
 /**
- * A run finishes or rolls back with the node scripts that were approved, so every release stays available.
- *
- *     node scripts/keep-node-scripts.ts 0.5.0   record the current scripts as a release
- *     node scripts/keep-node-scripts.ts         after editing a script: archive its released version from Git
+ * Archives the current node scripts as a release, because a run finishes or rolls back with the scripts that were
+ * approved: `node scripts/keep-node-scripts.ts 0.5.0`.
  */
-const scripts = dirname(archive);
-const [release, ...others] = process.argv.slice(2);
-if (others.length > 0 || !/^\w[\w.-]*$/.test(release ?? 'none'))
-  throw new Error('Name one release, such as 0.5.0.');
-if (release !== undefined) writeManifest(join(archive, `${release}.txt`));
+const [name = '', ...others] = process.argv.slice(2);
+if (others.length > 0 || !/^\w[\w.-]*$/.test(name)) throw new Error('Name one release, such as 0.5.0.');
 
-const current = currentVersions();
-const released = new Set(releasedScripts().flatMap(({ versions }) => versions));
-const needed = released.difference(current);
-const stored = new Set(readdirSync(superseded));
-for (const version of stored.difference(needed)) rmSync(join(superseded, version));
-for (const version of needed.difference(stored)) {
-  writeFileSync(join(superseded, version), findInGit(version));
-  console.log(`Archived ${version}`);
-}
+const hashes = scriptHashes();
+const release: Release = { scripts: {}, files: {} };
+for (const script of nodeScripts)
+  release.scripts[script] = { sha256: hashes[script], files: filesOf(script).map((file) => basename(file)) };
+for (const [file, text] of sources) release.files[basename(file)] = text;
 
-function writeManifest(path: string): void {
-  const hashes = scriptHashes();
-  const lines = nodeScripts.map((name) => {
-    const versions = filesOf(name).map((file) => versionOf(file, readScript(file)));
-    return `${hashes[name]} ${versions.join(' ')}\n`;
-  });
-  if (existsSync(path) && readFileSync(path, 'utf8') !== lines.join(''))
-    throw new Error(`${path} lists different scripts, and a release never changes. Name a new release.`);
-  writeFileSync(path, lines.join(''));
-}
-
-function findInGit(version: string): string {
-  const file = version.replace(/\.\w+\.sh$/, '.sh');
-  const changes = git('log', '--format=', '--raw', '--no-abbrev', '--no-renames', '--', `:(glob)**/${file}`);
-  for (const [, blob] of changes.matchAll(/ (\w+) [AM]\t/g)) {
-    const text = git('cat-file', 'blob', blob!);
-    if (versionOf(file, text) === version) return text;
-  }
-  throw new Error(`${version} is not in the Git history. In a shallow clone, run git fetch --unshallow.`);
-}
-
-function git(...args: string[]): string {
-  return execFileSync('git', args, { cwd: scripts, encoding: 'utf8' });
-}
+const path = join(archive, `${name}.json.gz`);
+if (!existsSync(path)) writeFileSync(path, gzipSync(JSON.stringify(release), { level: 9 }));
+else if (!isDeepStrictEqual(readRelease(name), release))
+  throw new Error(`${path} has different scripts, and a release never changes. Name a new release.`);

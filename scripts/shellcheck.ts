@@ -1,8 +1,7 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import { basename, join } from 'node:path';
-import { sources } from '../activities/node-scripts/released.ts';
-import { filesOf, readScript } from '../activities/node-scripts/scripts.ts';
+import { basename, join, relative, resolve } from 'node:path';
+import { filesOf, readScript, sources } from '../activities/shell/scripts.ts';
 import { platformNames } from '../domain/platform/platform.ts';
 import { nodeScripts } from '../domain/run/node-scripts.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
@@ -12,7 +11,10 @@ import { keyOf } from '../lib/install/cache.ts';
 import { mustRun, run } from '../lib/process.ts';
 import { terminalProgress } from '../lib/progress.ts';
 
-/** Runs shfmt on each file, and ShellCheck on each script with its libraries. That is slow, so clean results are cached. */
+/**
+ * Runs shfmt on each file of the node scripts, and ShellCheck on each of them with its libraries. That is slow, so clean
+ * results are cached. ShellCheck also reads every other shell file in the repository.
+ */
 
 const EXCLUDED = [
   // Unused variables and functions: no script uses all of a library.
@@ -23,6 +25,8 @@ const EXCLUDED = [
   'SC2016',
 ].join();
 const SHELLCHECK = ['shellcheck', '--norc', '--shell=bash', '--format=gcc', `--exclude=${EXCLUDED}`, '-'];
+/** SC1091 is about included files, which exist only where these scripts run. */
+const OTHER_SHELLCHECK = ['shellcheck', '--norc', '--format=gcc', '--exclude=SC2016,SC1091'];
 
 await ensureCommands(
   [
@@ -35,14 +39,15 @@ const { stdout: version } = await mustRun(['shellcheck', '--version']);
 const cache = join(cacheDirectory(), 'shellcheck');
 await mkdir(cache, { recursive: true });
 
+const root = join(import.meta.dirname, '..');
 const problems = new Set<string>();
 const SHFMT = ['shfmt', '-ln', 'bash', '-i', '4'];
-const paths = [...sources.keys()].map((file) => join('activities/node-scripts', file));
-const format = await run([...SHFMT, '-d', ...paths], { cwd: join(import.meta.dirname, '..') });
+const paths = [...sources.keys()].map((file) => join('activities', file));
+const format = await run([...SHFMT, '-d', ...paths], { cwd: root });
 if (format.code !== 0) problems.add(`${format.stdout}${format.stderr}Remedy: ${SHFMT.join(' ')} -w FILE`);
 
 // The platform functions are most of a short script, so only the first script is checked with them.
-const platformFiles = new Set(['platform', ...platformNames].map((name) => `lib/platform/${name}.sh`));
+const platformFiles = new Set(['platform', ...platformNames].map((name) => `shell/lib/platform/${name}.sh`));
 const scripts = nodeScripts.map((name, index) =>
   filesOf(name).filter((file) => index === 0 || !platformFiles.has(file)),
 );
@@ -54,6 +59,13 @@ await forEachConcurrently(scripts, availableParallelism(), async (files) => {
   if (code === 0) await writeFile(passed, '');
   else for (const line of (stdout + stderr).trim().split('\n')) problems.add(locate(files, line));
 });
+for (const [path, text] of await otherShellFiles()) {
+  // A file without a first line that names its shell is passed to one by another program.
+  const shell = text.startsWith('#!') ? [] : ['--shell=bash'];
+  const { code, stdout, stderr } = await run([...OTHER_SHELLCHECK, ...shell, path], { cwd: root });
+  if (code !== 0) problems.add(`${stdout}${stderr}`.trim());
+}
+
 for (const problem of [...problems].toSorted()) console.error(problem);
 process.exitCode = problems.size > 0 ? 1 : 0;
 
@@ -62,10 +74,23 @@ function locate(files: string[], problem: string): string {
   const [, position, message] = /^-:(\d+):(.*)/.exec(problem) ?? [];
   let line = Number(position);
   for (const file of files) {
-    const path = join('activities/node-scripts', file);
+    const path = join('activities', file);
     const length = readScript(file).split('\n').length - 1;
     if (line <= length) return `${path}:${line}:${message}`;
     line -= length;
   }
   return `${files.at(-1)}: ${problem}`;
+}
+
+/** A program without an extension is recognized by its first line. */
+async function otherShellFiles(): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  const folders = '{.ci,activities,bin,client,deploy,domain,examples,lab,scripts,test,worker}';
+  for await (const entry of glob(`${folders}/**/{*.sh,!(*.*)}`, { cwd: root, withFileTypes: true })) {
+    const path = relative(root, resolve(root, entry.parentPath, entry.name));
+    if (!entry.isFile() || paths.includes(path)) continue;
+    const text = await readFile(join(root, path), 'utf8');
+    if (path.endsWith('.sh') || /^#!.*\b(ba)?sh\n/.test(text)) found.set(path, text);
+  }
+  return found;
 }

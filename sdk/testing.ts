@@ -1,14 +1,18 @@
 import { fileURLToPath } from 'node:url';
 import { decideLoaded } from '../activities/scripted/catalog.ts';
+import { requireEtcd } from '../activities/simulator/etcd/state.ts';
+import {
+  type PracticeFault,
+  type PracticeFaultName,
+  practiceFaults,
+} from '../activities/simulator/faults.ts';
+import { newCluster } from '../activities/simulator/file.ts';
+import { observationOf } from '../activities/simulator/observe.ts';
 import type { Observation } from '../domain/cluster/observation.ts';
 import { onPlatform } from '../domain/platform/index.ts';
 import type { PlatformName } from '../domain/platform/platform.ts';
 import { defaultPolicy } from '../domain/run/policy/policy.ts';
 import type { Verdict } from '../domain/run/verdict.ts';
-import { requireEtcd } from '../simulator/etcd/state.ts';
-import { type PracticeFault, type PracticeFaultName, practiceFaults } from '../simulator/faults.ts';
-import { newCluster } from '../simulator/file.ts';
-import { observationOf } from '../simulator/observe.ts';
 import { loadModule } from '../worker/load-runbooks.ts';
 
 /** Observes a simulated cluster of master-0, master-1 and master-2. `faults` has faults of `cpr practice`, by master. */

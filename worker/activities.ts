@@ -1,18 +1,22 @@
 import { checkClusterAccess } from '../activities/access/check-cluster-access.ts';
 import { type AccessOptions, createAccessActivities } from '../activities/access/index.ts';
-import { createApproveActivities } from '../activities/approve/index.ts';
-import { createPolicyActivities } from '../activities/cluster/read-policy.ts';
+import { createPolicyActivities } from '../activities/cluster/control-plane/read-policy.ts';
 import { loadClientNode } from '../activities/connections/api/kubeconfig.ts';
 import { clusterOf } from '../activities/connections/cluster.ts';
 import type { Activities } from '../activities/contract.ts';
-import { createDecideActivities } from '../activities/decide/index.ts';
+import { createApproveActivities } from '../activities/engine/approve/index.ts';
+import { createDecideActivities } from '../activities/engine/decide/index.ts';
+import { adoptRunLock, lockForRun } from '../activities/engine/lock/run-lock.ts';
+import { createNotifyActivities } from '../activities/engine/notify/notify.ts';
+import { createReportActivities } from '../activities/engine/reports/keep-report.ts';
+import { runHistoryActivities } from '../activities/engine/temporal/activities.ts';
 import { createClusterActivities, transportTo } from '../activities/index.ts';
-import { adoptRunLock, lockForRun } from '../activities/lock/run-lock.ts';
-import { createNotifyActivities } from '../activities/notify/notify.ts';
-import { createReportActivities } from '../activities/reports/keep-report.ts';
 import { createScriptedActivities } from '../activities/scripted/activities.ts';
-import { runHistoryActivities } from '../activities/temporal/activities.ts';
-import { checkSimulated, createSimulatedActivities, simulatedTransport } from '../simulator/index.ts';
+import {
+  checkSimulated,
+  createSimulatedActivities,
+  simulatedTransport,
+} from '../activities/simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
 import { saveMaster } from './config/save-master.ts';
 import { approvalPageOf, approvalPagesOf } from './config/site.ts';

@@ -1,6 +1,6 @@
 import { Client } from '@temporalio/client';
-import { messageOf } from '../activities/failure.ts';
-import { deliver } from '../activities/notify/deliver.ts';
+import { messageOf } from '../activities/common/failure.ts';
+import { deliver } from '../activities/engine/notify/deliver.ts';
 import { shortListOf } from '../domain/text.ts';
 import { sleepUnlessAborted } from '../lib/wait.ts';
 import type { WorkersOptions } from './run-worker.ts';

@@ -5,7 +5,7 @@ import { createRequire, registerHooks } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { inspect } from 'node:util';
 import { z } from 'zod';
-import { messageOf } from '../activities/failure.ts';
+import { messageOf } from '../activities/common/failure.ts';
 import type { Catalog, LoadedRunbook } from '../activities/scripted/catalog.ts';
 import { platformNames } from '../domain/platform/platform.ts';
 import { runbooks as builtIn } from '../domain/runbooks/index.ts';

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs/promises';
 import { Runtime } from '@temporalio/worker';
-import { signatureCheckFault } from '../activities/approve/ssh-keygen.ts';
+import { signatureCheckFault } from '../activities/engine/approve/ssh-keygen.ts';
 import { exists } from '../lib/files.ts';
 import { workflowBundle, type WorkflowBundle } from './bundle.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';

@@ -1,8 +1,8 @@
 import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker';
-import { withRoutineChecks } from '../activities/cluster/routine-check.ts';
+import { withRoutineChecks } from '../activities/cluster/control-plane/routine-check.ts';
 import type { Activities } from '../activities/contract.ts';
-import { createDecideActivities } from '../activities/decide/index.ts';
-import { runHistoryActivities } from '../activities/temporal/activities.ts';
+import { createDecideActivities } from '../activities/engine/decide/index.ts';
+import { runHistoryActivities } from '../activities/engine/temporal/activities.ts';
 import { runbookQueue } from '../workflows/messages.ts';
 import type { WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';

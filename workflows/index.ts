@@ -13,16 +13,16 @@ export { AddressChange, ConfigurationRepair, ConfigurationRollback } from './scr
 // oxlint-disable-next-line import/no-default-export -- Temporal runs it for every other type: the custom runbooks.
 export { ListRunbooks, CustomRunbook as default } from './scripted/workflow.ts';
 
-export { AccessCheck } from './access-check.ts';
-export { Brake } from './pause.ts';
-export { EtcdBackup } from './etcd-backup.ts';
-export { HealthCheck } from './health-check.ts';
-export { Incident } from './incident.ts';
+export { AccessCheck } from './services/access-check.ts';
+export { Brake } from './services/pause.ts';
+export { EtcdBackup } from './services/etcd-backup.ts';
+export { HealthCheck } from './health-check/workflow.ts';
+export { Incident } from './services/incident.ts';
 export { KubeletFollowUp } from './watchdogs/kubelet-follow-up.ts';
-export { Notification } from './notification.ts';
+export { Notification } from './services/notification.ts';
 export { OldMemberGuard } from './watchdogs/old-member-guard.ts';
 export { OverrideLease } from './watchdogs/override-lease.ts';
 export { ReplacedMasterGuard } from './watchdogs/replaced-master-guard.ts';
-export { ReportCopy } from './report-copy.ts';
-export { SharedQueues } from './shared-queues.ts';
+export { ReportCopy } from './services/report-copy.ts';
+export { SharedQueues } from './services/shared-queues.ts';
 export { TerminationWatch } from './watchdogs/termination-watch.ts';

@@ -1,10 +1,10 @@
 import { OLDEST_OPENSSH } from '../../domain/approvals/signed-fields.ts';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
-import { namesIn, readProtectedFile } from '../approve/allowed-signers.ts';
-import { signatureCheckFault } from '../approve/ssh-keygen.ts';
 import { runBounded } from '../connections/bounded-command.ts';
 import type { Approvers, ClusterConnection } from '../connections/cluster.ts';
+import { namesIn, readProtectedFile } from '../engine/approve/allowed-signers.ts';
+import { signatureCheckFault } from '../engine/approve/ssh-keygen.ts';
 
 /** Checks that there are enough approvers. */
 export async function checkApprovers(

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OnPlatform } from '../../domain/platform/platform.ts';
-import { accessOn } from '../platform/platforms.ts';
+import { accessOn } from '../cluster/platform/platforms.ts';
 import { type Manifest, ownManifests, type OwnNames } from './own-names.ts';
 
 const directory = join(import.meta.dirname, '../../deploy/rbac');

@@ -11,17 +11,17 @@ import {
 import { valueOf } from '../../domain/cluster/reading.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { listOf } from '../../domain/text.ts';
+import { type MemberObservation, observeMember } from '../cluster/etcd/observe/observe-member.ts';
+import type { NodeAccess } from '../cluster/etcd/run-script.ts';
+import { observeNodeHealth } from '../cluster/kubelet/observe-kubelet.ts';
+import { messageOf } from '../common/failure.ts';
+import { redact } from '../common/redact.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { lastLine } from '../connections/bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../connections/cluster.ts';
 import { type ClassifiedResult, runSsh } from '../connections/node/run-ssh.ts';
 import { sshArguments } from '../connections/node/ssh-transport.ts';
-import { type MemberObservation, observeMember } from '../etcd/observe/observe-member.ts';
-import type { NodeAccess } from '../etcd/run-script.ts';
-import { messageOf } from '../failure.ts';
-import { observeNodeHealth } from '../kubelet/observe-kubelet.ts';
-import { requiredPrograms } from '../node-scripts/programs.ts';
-import { redact } from '../redact.ts';
+import { requiredPrograms } from '../shell/programs.ts';
 
 export interface AccessCheckOptions {
   /** The ssh command; for tests. */

@@ -3,12 +3,12 @@ import { Encrypter } from 'age-encryption';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { spaceForSnapshot } from '../../domain/runbooks/etcd-recovery/preflight/target.ts';
 import { sizeOf } from '../../domain/text.ts';
+import { readCopyDestination } from '../cluster/etcd/observe/read-copy-destination.ts';
+import { messageOf } from '../common/failure.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import { type Bucket, readText, writeText } from '../connections/storage/object-store.ts';
 import { openStore } from '../connections/storage/stores.ts';
-import { readCopyDestination } from '../etcd/observe/read-copy-destination.ts';
-import { messageOf } from '../failure.ts';
 import { writeFault } from './write-fault.ts';
 
 const CHECK_MS = 20_000;

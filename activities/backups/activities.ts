@@ -1,4 +1,4 @@
-import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
+import { type ClusterRegistry, withCluster } from '../common/cluster-registry.ts';
 import { discardUnfinished } from '../connections/storage/store-copy.ts';
 import { pruneBackups, withBackupStore } from './storage.ts';
 import { inspectSources, takeBackup } from './take-backup.ts';

@@ -8,14 +8,14 @@ import {
   type LatestBackups,
 } from '../../domain/backups/backup.ts';
 import { type BackupDetails, isTested } from '../../domain/backups/record.ts';
-import { readingOf } from '../cluster/readings.ts';
+import { readingOf } from '../cluster/control-plane/readings.ts';
+import { failure, messageOf } from '../common/failure.ts';
+import { redact } from '../common/redact.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import { eachCopy, removeCopy } from '../connections/storage/copies.ts';
 import { type ObjectStore, StorageError } from '../connections/storage/object-store.ts';
 import { backupLocation, openStore } from '../connections/storage/stores.ts';
-import { failure, messageOf } from '../failure.ts';
-import { redact } from '../redact.ts';
 
 /** A diagnosis must not wait for the storage. */
 const READ_MS = 5000;

@@ -11,20 +11,20 @@ import { type BackupSource, type Candidate, chooseSources } from '../../domain/b
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { progressOf } from '../../domain/text.ts';
-import { readingOf } from '../cluster/readings.ts';
+import { readingOf } from '../cluster/control-plane/readings.ts';
+import { parseView, requireKnown } from '../cluster/etcd/parse/member-view.ts';
+import { runScript } from '../cluster/etcd/run-script.ts';
+import { accessOn } from '../cluster/platform/platforms.ts';
+import { failure } from '../common/failure.ts';
+import { reportProgress } from '../common/heartbeat.ts';
+import { redact } from '../common/redact.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { eachCopy, nameOf } from '../connections/storage/copies.ts';
 import type { ObjectStore } from '../connections/storage/object-store.ts';
 import { createSnapshotReader } from '../connections/storage/snapshot-reader.ts';
 import { type CopyContent, storeCopy } from '../connections/storage/store-copy.ts';
-import { parseView, requireKnown } from '../etcd/parse/member-view.ts';
-import { runScript } from '../etcd/run-script.ts';
-import { failure } from '../failure.ts';
-import { reportProgress } from '../heartbeat.ts';
-import { accessOn } from '../platform/platforms.ts';
-import { redact } from '../redact.ts';
-import { whyNoRebuild } from '../runbooks/control-plane-rebuild/backup.ts';
+import { whyNoRebuild } from '../control-plane-rebuild/backup.ts';
 
 /** Enough for 8 GB on a slow disk and a slow link. A stalled connection times out much earlier. */
 const SCRIPT_MS = 3 * 3600_000;

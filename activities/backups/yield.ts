@@ -1,7 +1,7 @@
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
 import { sleep } from '../../lib/wait.ts';
-import { failure } from '../failure.ts';
-import { describeRun, hasEnded } from '../temporal/executions.ts';
+import { failure } from '../common/failure.ts';
+import { describeRun, hasEnded } from '../engine/temporal/executions.ts';
 
 const POLL_MS = 2000;
 

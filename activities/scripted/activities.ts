@@ -7,11 +7,11 @@ import type { DecisionInput } from '../../domain/run/runbook.ts';
 import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
 import { refuse } from '../../domain/run/scripted/decide.ts';
 import { type PlannedAction, scriptRunner } from '../../domain/run/scripted/definition.ts';
+import { failure, messageOf } from '../common/failure.ts';
+import { heartbeating } from '../common/heartbeat.ts';
+import { redact } from '../common/redact.ts';
+import { type SoakTimes, waitUntilStable } from '../common/wait-until-stable.ts';
 import type { NodeTransport } from '../connections/node/transport.ts';
-import { failure, messageOf } from '../failure.ts';
-import { heartbeating } from '../heartbeat.ts';
-import { redact } from '../redact.ts';
-import { type SoakTimes, waitUntilStable } from '../wait-until-stable.ts';
 import { type Catalog, decideLoaded, describeMissing } from './catalog.ts';
 
 interface Dependencies {

@@ -8,9 +8,9 @@ import {
   scriptRunner,
 } from '../../domain/run/scripted/definition.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import { digestOf } from '../decide/digest.ts';
-import { messageOf } from '../failure.ts';
-import { scriptHashes } from '../node-scripts/scripts.ts';
+import { messageOf } from '../common/failure.ts';
+import { digestOf } from '../engine/decide/digest.ts';
+import { scriptHashes } from '../shell/scripts.ts';
 
 /** The scripted runbooks of a worker, as they were when it started. */
 export interface Catalog {

@@ -11,14 +11,14 @@ import type {
   VerifyRepairInput,
 } from '../../domain/run/scripted/outage.ts';
 import { runbookNamed } from '../../domain/runbooks/index.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
-import { observeControlPlane } from '../cluster/observe-control-plane.ts';
+import { observeControlPlane } from '../cluster/control-plane/observe-control-plane.ts';
+import { revertInput } from '../cluster/host/reference/revert-input.ts';
+import { type ClusterRegistry, withCluster } from '../common/cluster-registry.ts';
+import { failure } from '../common/failure.ts';
+import { redact } from '../common/redact.ts';
+import { waitUntilStable } from '../common/wait-until-stable.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
-import { failure } from '../failure.ts';
-import { revertInput } from '../host/reference/revert-input.ts';
-import { redact } from '../redact.ts';
-import { waitUntilStable } from '../wait-until-stable.ts';
 
 const CHECKS_PER_COMPARISON = 5;
 

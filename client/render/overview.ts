@@ -1,6 +1,6 @@
 import { quorumOf, toleranceOf } from '../../domain/cluster/topology.ts';
-import { type MasterOverview, type Overview, usageOf } from '../../domain/diagnosis/overview.ts';
-import type { Part, PartState } from '../../domain/diagnosis/part-states.ts';
+import type { Part, PartState } from '../../domain/diagnosis/causes/part-states.ts';
+import { type MasterOverview, type Overview, usageOf } from '../../domain/diagnosis/overview/overview.ts';
 import { type Severity, severityOf } from '../../domain/diagnosis/since.ts';
 import { cutMiddle, sizeOf } from '../../domain/text.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';

@@ -1,5 +1,5 @@
 import { hasTimedOut, wasNotInspected } from '../../domain/cluster/cost.ts';
-import { isCausedBy, isFixedBy } from '../../domain/diagnosis/causes.ts';
+import { isCausedBy, isFixedBy } from '../../domain/diagnosis/causes/causes.ts';
 import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { commandOf } from '../../domain/pages/next-steps.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';

@@ -1,7 +1,7 @@
 import { type BackupResult, backupScheduleId } from '../../domain/backups/backup.ts';
 import { sleep, untilAborted } from '../../lib/wait.ts';
-import type { EtcdBackup } from '../../workflows/etcd-backup.ts';
 import { runbookQueue } from '../../workflows/messages.ts';
+import type { EtcdBackup } from '../../workflows/services/etcd-backup.ts';
 import { failure, isFailure } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
 import { cancelled } from '../terminal/interruptible.ts';

@@ -1,4 +1,4 @@
-import type { ControlPlaneCertificate } from './host.ts';
+import type { ControlPlaneCertificate } from './host/host.ts';
 import type { Reading } from './reading.ts';
 
 /** Cluster-wide evidence that only a diagnosis reads. */

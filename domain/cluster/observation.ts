@@ -3,15 +3,15 @@ import type { OverrideTargetName } from '../overrides/override.ts';
 import type { OverrideReading } from '../overrides/rules.ts';
 import type { WithInstallation } from '../platform/installation.ts';
 import type { ObservationCost } from './cost.ts';
-import type { MasterDifferences } from './differences.ts';
 import type { MemberView } from './etcd/member.ts';
 import type { ControlPlaneFunctions, LeaderLease } from './functions.ts';
 import type { Health } from './health.ts';
-import type { HostState } from './host.ts';
+import type { MasterDifferences } from './host/differences.ts';
+import type { HostState } from './host/host.ts';
+import type { Programs } from './host/programs.ts';
 import type { ApiFaults, JournalCounts, KubeletEvidence } from './kubelet/evidence.ts';
 import type { OwnToken } from './own-token.ts';
 import type { OperatorPods, PlatformView } from './platform-view.ts';
-import type { Programs } from './programs.ts';
 import type { Reading } from './reading.ts';
 
 export type * from './health.ts';

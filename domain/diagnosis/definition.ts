@@ -1,14 +1,14 @@
-import type { Misconfiguration } from '../cluster/configuration.ts';
-import type { Blame } from '../cluster/differences.ts';
 import type { Assessment } from '../cluster/etcd/assessment/assess.ts';
 import type { EtcdMaster, MemberView } from '../cluster/etcd/observation.ts';
+import type { Misconfiguration } from '../cluster/host/configuration.ts';
+import type { Blame } from '../cluster/host/differences.ts';
+import type { Program } from '../cluster/host/programs.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
 import type { Leftovers } from '../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
-import type { Program } from '../cluster/programs.ts';
 import { type Evidence, existing, type Reading } from '../cluster/reading.ts';
 import type { RunbookName } from '../run/plan.ts';
-import type { Part } from './parts.ts';
+import type { Part } from './causes/parts.ts';
 
 /** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
 export interface FindingDefinition {

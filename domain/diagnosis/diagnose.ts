@@ -5,7 +5,8 @@ import { leftoversOn } from '../cluster/kubelet/leftovers.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
-import { causesFirst } from './causes.ts';
+import { causesFirst } from './causes/causes.ts';
+import { commandsFor, ownErrorsOf } from './causes/own-errors.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { explainByDifferences } from './differences/explain.ts';
 import { isExplained, suspectsOf } from './differences/suspects.ts';
@@ -16,7 +17,6 @@ import { observedMembers } from './findings/etcd/members.ts';
 import { forSystemdEtcd, systemdEtcdFindings } from './findings/etcd/systemd.ts';
 import { mismatchFindings } from './findings/installation.ts';
 import { mergeAcrossMasters } from './merge.ts';
-import { commandsFor, ownErrorsOf } from './own-errors.ts';
 import { withConfigurationRemedy } from './repairs/propose.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { FileSystem, RemovableFile } from '../cluster/host.ts';
+import type { FileSystem, RemovableFile } from '../cluster/host/host.ts';
 import type { MasterObservation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { sizeOf } from '../text.ts';

@@ -1,4 +1,4 @@
-import { isCause } from './causes.ts';
+import { isCause } from './causes/causes.ts';
 import type { Finding, FindingCode } from './finding.ts';
 
 /** Expired certificates and a broken kubelet hide these without causing them: etcd must run before they show. */

@@ -1,5 +1,5 @@
 import { sentenceCase } from '../text.ts';
-import { isCause, isCausedBy } from './causes.ts';
+import { isCause, isCausedBy } from './causes/causes.ts';
 import { type Finding, findings, headlineOf } from './finding.ts';
 
 const everywhere = 'every master';

@@ -3,9 +3,8 @@ import {
   errorClassOf,
   isAboutConnection,
   isPersistent,
-} from '../cluster/error-classes.ts';
-import type { HostUnit } from '../cluster/host.ts';
-import type { MasterObservation } from '../cluster/observation.ts';
+} from '../cluster/host/error-classes.ts';
+import type { HostUnit } from '../cluster/host/host.ts';
 import {
   type Component,
   componentOfPod,
@@ -13,7 +12,8 @@ import {
   type Exit,
   type LoggedError,
   type Program,
-} from '../cluster/programs.ts';
+} from '../cluster/host/programs.ts';
+import type { MasterObservation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
 
 /** Determines the state of the programs on a master. */

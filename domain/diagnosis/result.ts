@@ -1,8 +1,8 @@
 import type { EtcdObservation } from '../cluster/etcd/observation.ts';
 import type { Observation } from '../cluster/observation.ts';
-import { verdictOf } from './checks.ts';
 import type { Finding } from './finding.ts';
-import { overviewOf } from './overview.ts';
+import { verdictOf } from './overview/checks.ts';
+import { overviewOf } from './overview/overview.ts';
 import { whatChanged } from './what-changed.ts';
 
 export type DiagnosisResult = ReturnType<typeof resultOf>;

@@ -1,6 +1,6 @@
-import type { FileChange, HostChanges, MachineFacts, PackageChange } from '../cluster/changes.ts';
+import type { FileChange, HostChanges, MachineFacts, PackageChange } from '../cluster/host/changes.ts';
+import type { Program } from '../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
-import type { Program } from '../cluster/programs.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { platformOf } from '../platform/index.ts';
 import { findings as definitions, type Finding } from './finding.ts';

@@ -1,8 +1,8 @@
 import { wasNotInspected } from '../cluster/cost.ts';
-import { isCause, isCausedBy } from '../diagnosis/causes.ts';
-import type { HealthVerdict } from '../diagnosis/checks.ts';
+import { isCause, isCausedBy } from '../diagnosis/causes/causes.ts';
 import { type Finding, headlineOf } from '../diagnosis/finding.ts';
 import { apiOutageOf } from '../diagnosis/outage.ts';
+import type { HealthVerdict } from '../diagnosis/overview/checks.ts';
 import { plain } from '../pages/markdown.ts';
 import { chooseRunbook } from '../runbooks/choose-runbook.ts';
 

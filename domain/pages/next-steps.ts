@@ -1,5 +1,5 @@
+import { replaceCommand } from '../run/choices/replace.ts';
 import { mayHaveMadeChanges, stepEffectsOf } from '../run/outcome/run-effects.ts';
-import { replaceCommand } from '../run/replace-choices.ts';
 import type { RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 import { titleOf } from './summaries.ts';

@@ -19,7 +19,7 @@ export type Detection = { evidence: Evidence[] } & (
 
 export const unknownDistribution = 'an unknown or hosted Kubernetes distribution';
 
-/** Pacemaker runs etcd and the kubelets there. `node-scripts/lib/platform/platform.sh` reports the same words. */
+/** Pacemaker runs etcd and the kubelets there. `shell/lib/platform/platform.sh` reports the same words. */
 export const twoNodesWithFencing = 'two-node OpenShift with fencing';
 
 export function mayHaveFencing(platformName: PlatformName | undefined, masters: number): boolean {

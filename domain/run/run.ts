@@ -2,11 +2,11 @@ import type { ApprovalRequest, RecordedResponse } from '../approvals/approval.ts
 import type { AuthoredMessage, VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
 import type { DiagnosisResult } from '../diagnosis/result.ts';
-import type { DifferenceChoices } from './difference-choices.ts';
+import type { DifferenceChoices } from './choices/difference.ts';
+import type { ReplaceChoices } from './choices/replace.ts';
+import type { RestoreChoices, StagedSnapshot } from './choices/restore.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy/policy.ts';
-import type { ReplaceChoices } from './replace-choices.ts';
-import type { RestoreChoices, StagedSnapshot } from './restore-choices.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface RecoveryRequest {

@@ -1,4 +1,4 @@
-import { isFixedBy } from '../diagnosis/causes.ts';
+import { isFixedBy } from '../diagnosis/causes/causes.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { stalledFindings } from '../diagnosis/findings/node/stalled.ts';
 import type { Runbook } from '../run/runbook.ts';

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { stringify } from 'yaml';
-import { standardFiles } from '../../test/must-gather/support/archives.ts';
+import { standardFiles } from '../../test/client/must-gather/support/archives.ts';
 
 /** Equal blocks, so that the size is known before the file is generated. */
 interface LargeFile {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { type PracticeFault, practiceFaults } from '../../activities/simulator/faults.ts';
 import { exitCodeMeanings } from '../../client/exit-codes.ts';
 import { buildProgram } from '../../client/program.ts';
 import { findings } from '../../domain/diagnosis/finding.ts';
@@ -12,7 +13,6 @@ import { runbooks } from '../../domain/runbooks/index.ts';
 import { messageOf } from '../../domain/text.ts';
 import { type Fault, faultsOf } from '../../lab/faults/index.ts';
 import { MASTERS } from '../../lab/settings.ts';
-import { type PracticeFault, practiceFaults } from '../../simulator/faults.ts';
 import { createGauges } from '../../worker/metrics/gauges.ts';
 import { workflowMetrics } from '../../workflows/temporal/metrics.ts';
 import { code, fillRegions, fromPlainText, type Region, requireSame, table } from './markdown.ts';

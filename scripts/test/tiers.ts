@@ -36,8 +36,13 @@ export const TIERS: readonly Tier[] = [
     description: 'decisions, text, the command line and replay',
     suites: [
       suite('workflows/**/*'),
-      suite('{domain,client}/**/*'),
-      suite('*', '{deploy,lab-code,lib,must-gather,robustness,scripts,setup,simulator,worker}/**/*'),
+      suite('domain/**/*', 'client/*', 'client/!(must-gather|rescue|setup)/**/*'),
+      suite(
+        '*',
+        '{deploy,lab-code,lib,robustness,scripts,worker}/**/*',
+        'client/{must-gather,setup}/**/*',
+        'activities/simulator/*',
+      ),
     ],
     run: inParallel,
   },
@@ -45,11 +50,11 @@ export const TIERS: readonly Tier[] = [
     name: 'activities',
     description: 'activities on fake APIs and fake nodes',
     suites: [
-      suite('activities/etcd/**/*', 'activities/runbooks/etcd-{quorum-restore,recovery}/*', 'rescue/*'),
+      suite('activities/{cluster/etcd,etcd-quorum-restore,etcd-recovery}/**/*', 'client/rescue/*'),
       suite(
         'activities/*',
-        'activities/!(access|etcd|node-scripts|kubelet|runbooks)/**/*',
-        'activities/runbooks/!(etcd-*|kubelet-*)/*',
+        'activities/cluster/!(etcd|kubelet)/**/*',
+        'activities/!(access|cluster|shell|simulator|etcd-*|kubelet-*)/**/*',
       ),
     ],
     run: inParallel,
@@ -85,8 +90,8 @@ export const TIERS: readonly Tier[] = [
     description: 'node scripts and the slower activities on fake nodes',
     onRequest: true,
     suites: [
-      suite('activities/{runbooks/etcd-space,node-scripts}/**/*'),
-      suite('activities/{access,kubelet,runbooks/kubelet-*}/**/*'),
+      suite('activities/{etcd-space,shell}/**/*'),
+      suite('activities/{access,cluster/kubelet,kubelet-*}/**/*'),
     ],
     run: inParallel,
   },

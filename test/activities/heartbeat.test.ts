@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { CancelledFailure } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { heartbeating } from '../../activities/heartbeat.ts';
+import { heartbeating } from '../../activities/common/heartbeat.ts';
 import { sleep } from '../../lib/wait.ts';
 
 /** Suppresses the warning that Temporal logs for the expected failures. */

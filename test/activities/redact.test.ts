@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { redact, verbatim } from '../../activities/redact.ts';
+import { redact, verbatim } from '../../activities/common/redact.ts';
 import { certificate, token } from './support/certificates.ts';
 
 describe('redact', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { delayBeforeCheck, progressOf, waitLimit } from '../../activities/wait-until-stable.ts';
+import { delayBeforeCheck, progressOf, waitLimit } from '../../activities/common/wait-until-stable.ts';
 import { unknown } from '../../domain/cluster/reading.ts';
 import { verifyEtcdRecovered } from '../../domain/run/etcd/postconditions.ts';
 import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { failure } from '../../activities/failure.ts';
+import { failure } from '../../activities/common/failure.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
-import { type Interception, simulate, type Simulator } from '../simulator/simulator.ts';
-import { healthyCluster } from '../simulator/state.ts';
+import { type Interception, simulate, type Simulator } from '../activities/simulator/simulator.ts';
+import { healthyCluster } from '../activities/simulator/state.ts';
 import { isMutating } from '../support/mutating-activities.ts';
 import { resolveStep, sendResponse, unsignedResponse } from '../temporal/support/approvals/commands.ts';
 import { latestRun } from '../temporal/support/approvals/health-checks.ts';

@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import {
-  fence,
-  preparedMaster,
-  start,
-  stateOf,
-  unfence,
-} from '../activities/runbooks/etcd-quorum-restore/master.ts';
+import { fence, preparedMaster, start, stateOf, unfence } from '../activities/etcd-quorum-restore/master.ts';
 
 describe('fencing, starting and unfencing etcd on a master', { concurrency: true }, () => {
   for (const [before, script, end] of [

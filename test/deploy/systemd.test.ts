@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { units } from '../../client/setup/host/layout.ts';
 import { thisMachine } from '../../lab/host/requirements.ts';
 import { run } from '../../lib/process.ts';
-import { units } from '../../setup/host/layout.ts';
 import { workerExitCodes } from '../../worker/errors.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { releasedScripts } from '../../activities/node-scripts/released.ts';
-import type * as NodeScripts from '../../activities/node-scripts/scripts.ts';
+import { readRelease, releaseNames } from '../../activities/shell/released.ts';
+import type * as NodeScripts from '../../activities/shell/scripts.ts';
 import type { NodeScriptName } from '../../domain/run/node-scripts.ts';
 import { mustRun, run } from '../../lib/process.ts';
 import { installed, type Installed, packed, root } from './support/install.ts';
@@ -27,7 +27,7 @@ describe('the package, installed outside any checkout', () => {
       'bin/cpr',
       'dist/client/main.js',
       'dist/worker/workflows.js',
-      'dist/activities/node-scripts/lib/prelude.sh',
+      'dist/activities/shell/lib/prelude.sh',
       'dist/deploy/rbac/00-identity.yaml',
       'dist/lab/binaries/kubernetes/go.mod',
       'dist/worker/local-server/while-starter-lives.sh',
@@ -45,9 +45,11 @@ describe('the package, installed outside any checkout', () => {
   });
 
   it('has every released node script', async () => {
-    const scripts = join(product.folder, 'dist/activities/node-scripts/scripts.js');
+    const scripts = join(product.folder, 'dist/activities/shell/scripts.js');
     const { codeWithHash } = (await import(scripts)) as typeof NodeScripts;
-    for (const { name, sha256 } of releasedScripts())
+    for (const [name, { sha256 }] of releaseNames().flatMap((release) =>
+      Object.entries(readRelease(release).scripts),
+    ))
       assert.ok(codeWithHash(name as NodeScriptName, sha256), `${name} with hash ${sha256}`);
   });
 

@@ -9,7 +9,7 @@ import { waitUntil } from '../../lab/host/wait.ts';
 import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
 import { addressOf } from '../../lab/settings.ts';
 import { silentProgress } from '../../lib/progress.ts';
-import type { HealthCheck } from '../../workflows/health-check.ts';
+import type { HealthCheck } from '../../workflows/health-check/workflow.ts';
 import { type HealthCheckResult, runbookQueue } from '../../workflows/messages.ts';
 import { cpr, runCpr } from '../lab/support/cpr.ts';
 import { ownFixture } from './support/kubelet-lab.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { silentProgress } from '../../lib/progress.ts';
-import type { HealthCheck } from '../../workflows/health-check.ts';
+import type { HealthCheck } from '../../workflows/health-check/workflow.ts';
 import { recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
 import { ownFixture } from './support/kubelet-lab.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { observeNode } from '../../activities/cluster/kubelet/observe-kubelet.ts';
+import { isFailure } from '../../activities/common/failure.ts';
 import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
 import { createPodTransport } from '../../activities/connections/pod/pod-transport.ts';
-import { isFailure } from '../../activities/failure.ts';
-import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
-import { createClusterLock } from '../../activities/lock/cluster-lock.ts';
+import { createClusterLock } from '../../activities/engine/lock/cluster-lock.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import { requireHealthy, withFault } from '../lab/support/faults/broken.ts';
 import { healthCheckWorkflow, isFault } from '../lab/support/health-check.ts';

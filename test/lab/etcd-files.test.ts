@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
+import { parseStatus } from '../../activities/cluster/etcd/parse/etcdctl.ts';
+import { inspectMaster } from '../../activities/etcd-quorum-restore/inspect.ts';
 import { transportTo } from '../../activities/index.ts';
-import { inspectMaster } from '../../activities/runbooks/etcd-quorum-restore/inspect.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';
 import { openLab } from '../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { observeControlPlane } from '../../activities/cluster/observe-control-plane.ts';
+import { observeControlPlane } from '../../activities/cluster/control-plane/observe-control-plane.ts';
 import { known } from '../../domain/cluster/reading.ts';
-import { verdictOf } from '../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
+import { verdictOf } from '../../domain/diagnosis/overview/checks.ts';
 import {
   hostScriptOutput,
   kubeletScriptOutput,

@@ -1,5 +1,5 @@
-import { startAfterShutdown } from '../../simulator/faults.ts';
-import { healthyCluster, type TestCluster } from '../simulator/state.ts';
+import { startAfterShutdown } from '../../activities/simulator/faults.ts';
+import { healthyCluster, type TestCluster } from '../activities/simulator/state.ts';
 import { scripts } from './observations.ts';
 
 /** The script hashes that the worker reports to NodeCertificates. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../activities/decide/digest.ts';
+import { digestOf } from '../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../domain/run/decide.ts';
 import { planOf } from '../../domain/run/plan.ts';

@@ -1,4 +1,4 @@
-import { digestOf } from '../../activities/decide/digest.ts';
+import { digestOf } from '../../activities/engine/decide/digest.ts';
 import type { KubeletEvidence, Observation } from '../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../domain/run/decide.ts';
 import { defaultPolicy } from '../../domain/run/policy/policy.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import type { HostState } from '../../domain/cluster/host.ts';
-import type { Observation } from '../../domain/cluster/observation.ts';
+import { withFunctionalChecks } from '../../activities/simulator/observations/host.ts';
+import type { HostState } from '../../domain/cluster/host/host.ts';
 import type {
   Component,
   ContainerState,
   LoggedError,
   Program,
   Programs,
-} from '../../domain/cluster/programs.ts';
-import { withFunctionalChecks } from '../../simulator/observations/host.ts';
+} from '../../domain/cluster/host/programs.ts';
+import type { Observation } from '../../domain/cluster/observation.ts';
 import { masterOf, observedAt, secondsAfter } from './observations.ts';
 
 /** These helpers first turn the observation into one for a diagnosis, which has the functional checks. */

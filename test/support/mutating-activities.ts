@@ -1,5 +1,5 @@
-import { createDecideActivities } from '../../activities/decide/index.ts';
-import { runHistoryActivities } from '../../activities/temporal/activities.ts';
+import { createDecideActivities } from '../../activities/engine/decide/index.ts';
+import { runHistoryActivities } from '../../activities/engine/temporal/activities.ts';
 import { isBlockedByPause } from '../../worker/interceptors/pause-guard.ts';
 
 const offCluster = { ...createDecideActivities(), ...runHistoryActivities };

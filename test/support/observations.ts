@@ -1,8 +1,8 @@
+import { masterOf, secondsAfter } from '../../activities/simulator/observations/control-plane.ts';
 import type { NodeStatus, Observation, RunOnNode } from '../../domain/cluster/observation.ts';
-import { masterOf, secondsAfter } from '../../simulator/observations/control-plane.ts';
 
 /** The simulator's observation of three healthy masters. Tests change one thing in it. */
-export * from '../../simulator/observations/control-plane.ts';
+export * from '../../activities/simulator/observations/control-plane.ts';
 
 /** The SHA-256 of each node script by name, as `readPolicy` returns them. */
 export const scripts: Record<string, string> = Object.fromEntries(

@@ -1,6 +1,6 @@
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { releasedScripts } from '../../activities/node-scripts/released.ts';
+import { readRelease } from '../../activities/shell/released.ts';
 import { mustRun, run } from '../../lib/process.ts';
 
 /** The commits that the upgrade tests start from, oldest first, by the name of their node scripts and histories. */
@@ -38,7 +38,9 @@ export async function releasedFile(release: Release, path: string): Promise<stri
 }
 
 export function releasedHashes(release: string): Record<string, string> {
-  return Object.fromEntries(releasedScripts(release).map(({ name, sha256 }) => [name, sha256]));
+  return Object.fromEntries(
+    Object.entries(readRelease(release).scripts).map(([name, { sha256 }]) => [name, sha256]),
+  );
 }
 
 /** The workflow types that no release has yet. */

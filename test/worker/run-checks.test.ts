@@ -5,7 +5,7 @@ import { WorkflowNotFoundError } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { unlessInterrupted } from '../../activities/backups/yield.ts';
-import { awaitRunOver, isRecoveryOver, requireWatched } from '../../activities/temporal/run-over.ts';
+import { awaitRunOver, isRecoveryOver, requireWatched } from '../../activities/engine/temporal/run-over.ts';
 import { type Override, overrideEndingMemo, watchdogId } from '../../domain/overrides/override.ts';
 import { guardPause } from '../../worker/interceptors/pause-guard.ts';
 

@@ -18,6 +18,7 @@ import type { RecoveryInput } from '../../workflows/messages.ts';
 import { procedures } from '../support/procedures.ts';
 
 const root = join(import.meta.dirname, '../..');
+const idsOf = (steps: readonly { id: string }[]) => [...new Set(steps.map(({ id }) => id))];
 
 test('every runbook in the registry is a named workflow', () => {
   assert.deepEqual(
@@ -30,7 +31,6 @@ test('each procedure has the steps of its runbook, in the same order', () => {
   const pins = { target: {}, masters: [], workers: [] };
   const actionsOf = (name: string, platformName?: string) =>
     Object.keys(procedures[name]!({ pins: { ...pins, platformName } } as never));
-  const idsOf = (steps: readonly { id: string }[]) => [...new Set(steps.map(({ id }) => id))];
   for (const { name, steps } of runbooks.filter(({ definition }) => !definition)) {
     if (name === 'MasterReplacement')
       for (const platformName of platformNames)
@@ -43,7 +43,7 @@ test('each procedure has the steps of its runbook, in the same order', () => {
 });
 
 test('shared code reaches runbooks only through the registry', () => {
-  const shared = globSync(['workflows/{engine,handlers,temporal}/**/*.ts', 'domain/!(runbooks)/**/*.ts'], {
+  const shared = globSync(['workflows/{engine,steps,temporal}/**/*.ts', 'domain/!(runbooks)/**/*.ts'], {
     cwd: root,
   });
   assert.ok(shared.includes('workflows/engine/request.ts') && shared.includes('domain/run/runbook.ts'));

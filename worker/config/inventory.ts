@@ -3,9 +3,9 @@ import { dirname, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { LineCounter } from 'yaml';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
+import { masters } from '../../activities/simulator/observations/control-plane.ts';
 import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
-import { masters } from '../../simulator/observations/control-plane.ts';
 import { applyDefaults } from './defaults.ts';
 import {
   aliasProblem,

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { MasterChange } from '../../activities/runbooks/master-replacement/record-master.ts';
+import type { MasterChange } from '../../activities/master-replacement/record-master.ts';
 import { changeFile } from '../../lib/change-file.ts';
 import { deleteIn, setIn } from './edit-yaml.ts';
 import { parseInventory } from './inventory.ts';

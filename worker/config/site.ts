@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Approvers } from '../../activities/connections/cluster.ts';
-import type { Notifier } from '../../activities/notify/notifier.ts';
+import type { Notifier } from '../../activities/engine/notify/notifier.ts';
 import { notifierKinds } from '../../domain/notifications/notification.ts';
 import type { WrittenSite } from './schema/site-schema.ts';
 

@@ -1,6 +1,7 @@
 import { type FileHandle, readFile, realpath, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { canI } from '../../activities/cluster/read-permissions.ts';
+import { canI } from '../../activities/cluster/control-plane/read-permissions.ts';
+import { failureTypeOf, messageOf } from '../../activities/common/failure.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import {
   type EmbeddedToken,
@@ -11,7 +12,6 @@ import {
 } from '../../activities/connections/api/own-token.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
-import { failureTypeOf, messageOf } from '../../activities/failure.ts';
 import { isDueForRenewal, type OwnToken } from '../../domain/cluster/own-token.ts';
 import { copyOwner, type StagedFile } from '../../lib/atomic-file.ts';
 import { claimFile } from '../../lib/locks.ts';

@@ -1,7 +1,7 @@
 import { Context } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { failure } from '../../activities/common/failure.ts';
 import type { Activities } from '../../activities/contract.ts';
-import { failure } from '../../activities/failure.ts';
 import type { Policy } from '../../domain/run/policy/policy.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 import { isBlockedByPause } from './pause-guard.ts';

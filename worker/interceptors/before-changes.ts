@@ -1,4 +1,4 @@
-import { heartbeating } from '../../activities/heartbeat.ts';
+import { heartbeating } from '../../activities/common/heartbeat.ts';
 import { isBlockedByPause } from './pause-guard.ts';
 
 export interface ChangeGuard {

@@ -2,8 +2,8 @@ import { availableParallelism } from 'node:os';
 import { Context } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import pLimit from 'p-limit';
-import { failure } from '../../activities/failure.ts';
-import { heartbeating } from '../../activities/heartbeat.ts';
+import { failure } from '../../activities/common/failure.ts';
+import { heartbeating } from '../../activities/common/heartbeat.ts';
 import { untilAborted } from '../../lib/wait.ts';
 import { intercept } from './intercept.ts';
 

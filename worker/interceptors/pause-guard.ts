@@ -1,9 +1,9 @@
 import { Context } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { failure } from '../../activities/common/failure.ts';
+import { heartbeating } from '../../activities/common/heartbeat.ts';
 import type { Activities } from '../../activities/contract.ts';
-import { failure } from '../../activities/failure.ts';
-import { heartbeating } from '../../activities/heartbeat.ts';
-import { readBrake } from '../../activities/temporal/pause.ts';
+import { readBrake } from '../../activities/engine/temporal/pause.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
 import { pauseWorkflowId } from '../../workflows/messages.ts';
 import { intercept, requestedCluster } from './intercept.ts';

@@ -26,7 +26,7 @@ import { type CopyRecord, keyOf } from '../../domain/backups/record.ts';
 
 export { newestFirst } from '../../activities/connections/storage/copies.ts';
 export { allLocations } from '../../activities/connections/storage/stores.ts';
-export { type OpenBackup, readBackup } from '../../activities/runbooks/control-plane-rebuild/backup.ts';
+export { type OpenBackup, readBackup } from '../../activities/control-plane-rebuild/backup.ts';
 export type { Bucket, Location, OnProgress };
 
 export interface OpenCopy extends StoredCopy {

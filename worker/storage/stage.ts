@@ -1,9 +1,9 @@
 import { authoritiesIn } from '../../activities/backups/take-backup.ts';
+import { discardStaged } from '../../activities/cluster/etcd/discard-staged.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { count, requireValue, type Values } from '../../activities/connections/node/script-values.ts';
 import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
 import type { NodeScriptCall } from '../../activities/connections/node/transport.ts';
-import { discardStaged } from '../../activities/etcd/discard-staged.ts';
 import { type CopyRecord, isSameCluster } from '../../domain/backups/record.ts';
 import { spaceForCopy } from '../../domain/backups/source.ts';
 import { sizeOf } from '../../domain/text.ts';

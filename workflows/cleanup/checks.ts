@@ -9,8 +9,8 @@ import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
 import { cleanup } from '../../domain/runbooks/cleanup/runbook.ts';
 import type { StepContext } from '../engine/procedure.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../engine/run.ts';
-import { overrideActivities } from '../overrides/override-activities.ts';
 import { clusterActivities, decisionOf, labelled, runHistory } from '../temporal/activities.ts';
+import { overrideActivities } from '../temporal/override-activities.ts';
 
 /** Limits an observation to one kind of leftover. `label` identifies the requesting step. */
 type ObservationScope = { label: ActivityOptions } & ({ about: 'node'; node: string } | { about: 'pauses' });

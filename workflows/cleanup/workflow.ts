@@ -5,8 +5,8 @@ import { type CleanupStepId, findOverride } from '../../domain/runbooks/cleanup/
 import { type Procedure, stepFailure } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
-import { overrideActivities } from '../overrides/override-activities.ts';
 import { labelled } from '../temporal/activities.ts';
+import { overrideActivities } from '../temporal/override-activities.ts';
 import { observeLeftovers, recheckSafeToResume, verifyClean } from './checks.ts';
 
 /** Reverts or removes what a terminated run left behind. */

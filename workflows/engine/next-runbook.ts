@@ -1,6 +1,6 @@
 import { patched } from '@temporalio/workflow';
 import { known } from '../../domain/cluster/reading.ts';
-import { isCause } from '../../domain/diagnosis/causes.ts';
+import { isCause } from '../../domain/diagnosis/causes/causes.ts';
 import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
 import { resultOf } from '../../domain/diagnosis/result.ts';
 import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';

@@ -1,11 +1,11 @@
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
-import { type DifferenceChoices, validateDifferenceChoices } from '../../domain/run/difference-choices.ts';
-import { type ReplaceChoices, validateReplaceChoices } from '../../domain/run/replace-choices.ts';
+import { type DifferenceChoices, validateDifferenceChoices } from '../../domain/run/choices/difference.ts';
+import { type ReplaceChoices, validateReplaceChoices } from '../../domain/run/choices/replace.ts';
 import {
   isStagedSnapshot,
   type RestoreChoices,
   validateRestoreChoices,
-} from '../../domain/run/restore-choices.ts';
+} from '../../domain/run/choices/restore.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
 import { recoveryWorkflowId } from '../messages.ts';

@@ -22,9 +22,9 @@ import {
 } from '../../domain/run/run.ts';
 import type { Proceed, Refuse } from '../../domain/run/verdict.ts';
 import type { SearchAttributeName } from '../../domain/search-attributes.ts';
-import { noVerifications, type Verifications } from '../handlers/verify-signature.ts';
 import { countPhase, type EnteredPhase } from '../temporal/metrics.ts';
 import { randomnessSeed } from '../temporal/seed.ts';
+import { noVerifications, type Verifications } from './handlers/verify-signature.ts';
 
 /** One run of a runbook: the user-visible `state`, plus workflow-internal fields. */
 export interface Run {

@@ -1,5 +1,5 @@
 import { sleep } from '@temporalio/workflow';
-import type { Admission } from '../../activities/runbooks/etcd-quorum-restore/context.ts';
+import type { Admission } from '../../activities/etcd-quorum-restore/context.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import { stuckMessages } from '../../domain/runbooks/etcd-quorum-restore/facts.ts';
 import {
@@ -10,7 +10,7 @@ import { abortMeans } from '../../domain/runbooks/etcd-quorum-restore/steps/star
 import { listOf } from '../../domain/text.ts';
 import { postpone } from '../engine/execute/point-of-no-return.ts';
 import { type StepContext, stepFailure, type StepOptions, upTo } from '../engine/procedure.ts';
-import { withOverride } from '../overrides/override.ts';
+import { withOverride } from '../steps/override.ts';
 
 /** Adds the other masters to the new cluster. An abort takes effect between two activities. */
 

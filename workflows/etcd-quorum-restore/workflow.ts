@@ -1,7 +1,7 @@
 import { patched } from '@temporalio/workflow';
 import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
-import { describeLeftSnapshot } from '../../domain/run/restore-choices.ts';
+import { describeLeftSnapshot } from '../../domain/run/choices/restore.ts';
 import {
   guardWorkflowId,
   joiningLater,

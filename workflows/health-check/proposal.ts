@@ -1,4 +1,4 @@
-import type { RecoveryHistory } from '../../activities/temporal/recovery-history.ts';
+import type { RecoveryHistory } from '../../activities/engine/temporal/recovery-history.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { safe } from '../../domain/pages/markdown.ts';

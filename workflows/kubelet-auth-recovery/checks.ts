@@ -1,5 +1,5 @@
 import { getExternalWorkflowHandle } from '@temporalio/workflow';
-import type { VerifyInput } from '../../activities/kubelet/verify-recovery.ts';
+import type { VerifyInput } from '../../activities/cluster/kubelet/verify-recovery.ts';
 import { ifDefined } from '../../domain/if-defined.ts';
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
 import { followUpNote, followUpWorkflowId } from '../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';

@@ -1,16 +1,16 @@
 import { condition } from '@temporalio/workflow';
-import type { AwaitEtcdInput } from '../../activities/etcd/observe/await-etcd.ts';
-import type { QuorumGuardStatus } from '../../activities/runbooks/etcd-recovery/redeploy.ts';
+import type { AwaitEtcdInput } from '../../activities/cluster/etcd/observe/await-etcd.ts';
+import type { QuorumGuardStatus } from '../../activities/etcd-recovery/redeploy.ts';
 import type { FaultKind } from '../../domain/cluster/etcd/assessment/fault.ts';
 import type { ActivityResult, RollbackResult } from '../../domain/run/activities.ts';
 import type { GoalParameters } from '../../domain/run/etcd/parameters.ts';
 import { abortable, postpone } from '../engine/execute/point-of-no-return.ts';
 import { type StepContext, stepFailure, waitsUpTo } from '../engine/procedure.ts';
 import { isAborted } from '../engine/run.ts';
-import { overrideActivities } from '../overrides/override-activities.ts';
-import { withOverride } from '../overrides/override.ts';
 import { labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
+import { overrideActivities } from '../temporal/override-activities.ts';
+import { withOverride } from './override.ts';
 
 /** What a step needs in order to wait for etcd and its operator. */
 export interface MemberChange {

@@ -6,8 +6,8 @@ import {
   proxyLocalActivities,
   sleep,
 } from '@temporalio/workflow';
-import type { ObserveOptions } from '../../activities/cluster/observe-control-plane.ts';
-import type { RoutineCheck, RoutineRequest } from '../../activities/cluster/routine-check.ts';
+import type { ObserveOptions } from '../../activities/cluster/control-plane/observe-control-plane.ts';
+import type { RoutineCheck, RoutineRequest } from '../../activities/cluster/control-plane/routine-check.ts';
 import type { Activities } from '../../activities/contract.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';

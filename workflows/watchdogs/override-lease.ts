@@ -21,10 +21,10 @@ import {
 } from '../../domain/overrides/state.ts';
 import { renderSafely } from '../engine/run.ts';
 import { overrideStateQuery, releasedSignal } from '../messages.ts';
-import { overrideActivities, ownerWatch } from '../overrides/override-activities.ts';
 import { labelled } from '../temporal/activities.ts';
 import { startInBackground } from '../temporal/background-task.ts';
 import { badRequest, describeFailure } from '../temporal/failures.ts';
+import { overrideActivities, ownerWatch } from '../temporal/override-activities.ts';
 
 const recheckDelayMs = 30_000;
 const retryDelayMs = 15_000;

@@ -1,7 +1,7 @@
 import { continueAsNew, isCancellation, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
-import type { ReplacementInput } from '../../activities/runbooks/master-replacement/activities.ts';
+import type { ReplacementInput } from '../../activities/master-replacement/activities.ts';
 import { fieldsOf } from '../../domain/approvals/input.ts';
-import { dayMs } from '../../domain/cluster/kubeadm-certificates.ts';
+import { dayMs } from '../../domain/cluster/host/kubeadm-certificates.ts';
 import { safe } from '../../domain/pages/markdown.ts';
 import { guardDays } from '../../domain/runbooks/master-replacement/parameters.ts';
 import { upTo } from '../engine/procedure.ts';

@@ -3,7 +3,7 @@ import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { RunNotification } from '../../domain/notifications/notification.ts';
 import { startNotification } from '../engine/notify.ts';
 import type { TerminationWatchInput } from '../messages.ts';
-import { startReportCopy } from '../report-copy.ts';
+import { startReportCopy } from '../services/report-copy.ts';
 import { incidents, labelled } from '../temporal/activities.ts';
 import { badRequest } from '../temporal/failures.ts';
 import { shortHistoryLength } from '../temporal/history-limits.ts';

@@ -1,6 +1,6 @@
 import { sleep } from '../../../lib/wait.ts';
-import { messageOf } from '../../failure.ts';
-import { redact } from '../../redact.ts';
+import { messageOf } from '../../common/failure.ts';
+import { redact } from '../../common/redact.ts';
 import { BudgetExceeded } from './budget.ts';
 import { fieldsIn } from './kubernetes-errors.ts';
 import type { ApiRoute } from './route.ts';

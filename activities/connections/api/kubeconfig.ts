@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import type * as ClientNode from '@kubernetes/client-node';
 import { decodeTextFile } from '../../../domain/text-file.ts';
-import { failure, messageOf } from '../../failure.ts';
+import { failure, messageOf } from '../../common/failure.ts';
 
 const MAX_CONNECTIONS = 8;
 

@@ -1,5 +1,5 @@
 import { fieldsOf, jsonFields } from '../../../domain/approvals/input.ts';
-import { classificationOfError, classify, failure, messageOf } from '../../failure.ts';
+import { classificationOfError, classify, failure, messageOf } from '../../common/failure.ts';
 
 /** The object is missing or changed since it was read. Callers handle both, so neither escapes an activity. */
 export interface ApiStatusError extends Error {

@@ -1,4 +1,4 @@
-import { failure } from '../../failure.ts';
+import { failure } from '../../common/failure.ts';
 import { type Budget, createBudget } from './budget.ts';
 import { createFailover, type FallbackRoute, reasonOf } from './failover.ts';
 import { type ApiTarget, readKubeconfig } from './kubeconfig.ts';

@@ -1,7 +1,7 @@
 import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions } from 'node:tls';
-import { messageOf } from '../../failure.ts';
+import { messageOf } from '../../common/failure.ts';
 import type { ApiTarget } from './kubeconfig.ts';
 import { type ApiAddress, type CallLimits, sendCall } from './send-call.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { raised } from '../../../lib/time-limits.ts';
-import { redact } from '../../redact.ts';
+import { redact } from '../../common/redact.ts';
 import { lastLine, runBounded } from '../bounded-command.ts';
 
 /** An SSH host key, as recorded in known_hosts. */

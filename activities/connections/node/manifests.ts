@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
-import { messageOf } from '../../failure.ts';
-import { parseStaticPod } from '../../platform/static-pod.ts';
+import { parseStaticPod } from '../../cluster/platform/static-pod.ts';
+import { messageOf } from '../../common/failure.ts';
 import { numbered, requireValue, type Values } from './script-values.ts';
 
-/** Shell arrays by name, as `manifest::read` in `node-scripts/lib/platform/manifests.sh` reads them. */
+/** Shell arrays by name, as `manifest::read` in `shell/lib/platform/manifests.sh` reads them. */
 export type ParsedManifests = Record<string, string[]>;
 
 /** Parses the files that a script returned because it had no settings for their hashes. */

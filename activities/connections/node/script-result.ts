@@ -1,8 +1,8 @@
 import { type Classification, scriptFailures } from '../../../domain/cluster/failure-reason.ts';
 import { classifyReleased } from '../../../domain/cluster/released-reasons.ts';
-import { redact } from '../../redact.ts';
+import { redact } from '../../common/redact.ts';
 
-/** The result of a node script, from the marker lines that node-scripts/lib/prelude.sh writes. */
+/** The result of a node script, from the marker lines that shell/lib/prelude.sh writes. */
 export type ScriptResult =
   /** The script never reached a root shell. */
   | { state: 'not-begun' }

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { platformOf } from '../../../domain/platform/index.ts';
 import { raised, watchForSlowness } from '../../../lib/time-limits.ts';
-import { classificationOfError, classify, failure, failureTypeOf } from '../../failure.ts';
-import { codeOf, codeWithHash, scriptInput } from '../../node-scripts/scripts.ts';
-import { redact } from '../../redact.ts';
+import { classificationOfError, classify, failure, failureTypeOf } from '../../common/failure.ts';
+import { redact } from '../../common/redact.ts';
+import { codeOf, codeWithHash, scriptInput } from '../../shell/scripts.ts';
 import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterNodes, masterOf } from '../cluster.ts';
 import { type ParsedManifests, parseManifests } from './manifests.ts';

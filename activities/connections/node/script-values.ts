@@ -1,4 +1,4 @@
-import { redact } from '../../redact.ts';
+import { redact } from '../../common/redact.ts';
 
 /** The result of a node script, by key. A value may contain any bytes. */
 export type Values = Readonly<Record<string, string>>;

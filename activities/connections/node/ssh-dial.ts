@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
 import { killGroup } from '../../../lib/process.ts';
-import { redact } from '../../redact.ts';
+import { redact } from '../../common/redact.ts';
 import { lastLine } from '../bounded-command.ts';
 
 const STDERR_BYTES = 2000;

@@ -1,5 +1,5 @@
 import { raised } from '../../../lib/time-limits.ts';
-import { failure } from '../../failure.ts';
+import { failure } from '../../common/failure.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { type ControlSockets, createControlSockets } from './control-sockets.ts';
 import { createMasterAddresses, type FindAddresses, sendToMaster } from './moved-master.ts';

@@ -1,4 +1,4 @@
-import { failure } from '../../failure.ts';
+import { failure } from '../../common/failure.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import type { ObjectList, ObjectMeta } from './objects.ts';
 

@@ -1,5 +1,5 @@
 import { etcdNamespace } from '../../../domain/cluster/etcd/names.ts';
-import { failure } from '../../failure.ts';
+import { failure } from '../../common/failure.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import { listAll, listAsTable, readAsTable } from './lists.ts';
 import type { PodObject, SecretObject } from './objects.ts';

@@ -3,7 +3,7 @@ import {
   bootstrapSecretName,
   clientSigner,
 } from '../../../domain/cluster/kubelet/names.ts';
-import { failure } from '../../failure.ts';
+import { failure } from '../../common/failure.ts';
 import { isNotFound, isObjectGone } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import { listAll, listAsTable, pagesOf } from './lists.ts';

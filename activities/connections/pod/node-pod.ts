@@ -1,7 +1,7 @@
 import type { Platform } from '../../../domain/platform/platform.ts';
 import { poll } from '../../../lib/wait.ts';
-import { failure } from '../../failure.ts';
-import { redact } from '../../redact.ts';
+import { failure } from '../../common/failure.ts';
+import { redact } from '../../common/redact.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import type { ObjectList, PodObject } from '../objects/objects.ts';
 import { orUndefined } from '../objects/reads.ts';

@@ -1,7 +1,7 @@
 import { PassThrough, Writable } from 'node:stream';
 import type { KubeConfig, V1Status } from '@kubernetes/client-node';
 import { type CommandResult, watchLimits } from '../../../lib/command-limits.ts';
-import { messageOf } from '../../failure.ts';
+import { messageOf } from '../../common/failure.ts';
 import { loadClientNode, loadKubeconfig } from '../api/kubeconfig.ts';
 import { type CommandLimits, STDERR_LENGTH } from '../bounded-command.ts';
 

@@ -1,11 +1,11 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
+import { injectFault } from '../../../activities/simulator/practice.ts';
 import type { ChooseSource } from '../../../lab/binaries/kubernetes.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { cacheDirectory } from '../../../lib/files.ts';
 import type { Progress } from '../../../lib/progress.ts';
-import { injectFault } from '../../../simulator/practice.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { resolveTemporalBinary } from '../../../worker/local-server/binary.ts';

@@ -1,5 +1,5 @@
+import { type PracticeFault, practiceFaults } from '../../../activities/simulator/faults.ts';
 import { elapsed } from '../../../lib/progress.ts';
-import { type PracticeFault, practiceFaults } from '../../../simulator/faults.ts';
 import type { Context } from '../../context.ts';
 import { wrap } from '../../render/text.ts';
 import { isText, styleOf } from '../../terminal/output.ts';

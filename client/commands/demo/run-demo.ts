@@ -1,12 +1,16 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import {
+  type PracticeFault,
+  type PracticeFaultName,
+  practiceFaults,
+} from '../../../activities/simulator/faults.ts';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { messageOf } from '../../../domain/text.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { cacheDirectory } from '../../../lib/files.ts';
 import { sleepUnlessAborted } from '../../../lib/wait.ts';
-import { type PracticeFault, type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
 import { root } from '../../../worker/version.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';

@@ -1,13 +1,13 @@
-import type { Lab } from '../../../lab/lab.ts';
-import type { UpOptions } from '../../../lab/up.ts';
-import type { Platform } from '../../../lib/lab-variants.ts';
 import {
   isPracticeFault,
   type PracticeFault,
   type PracticeFaultName,
   practiceFaults,
-} from '../../../simulator/faults.ts';
-import { defaultFaultNode } from '../../../simulator/practice.ts';
+} from '../../../activities/simulator/faults.ts';
+import { defaultFaultNode } from '../../../activities/simulator/practice.ts';
+import type { Lab } from '../../../lab/lab.ts';
+import type { UpOptions } from '../../../lab/up.ts';
+import type { Platform } from '../../../lib/lab-variants.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { loadLab } from '../lab/lab-work.ts';

@@ -1,9 +1,9 @@
-import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { type Declare, durationOption } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
+import type { SshFlags } from '../../rescue/ssh/routes.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';

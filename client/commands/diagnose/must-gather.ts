@@ -1,10 +1,10 @@
-import { verdictOf } from '../../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { verdictOf } from '../../../domain/diagnosis/overview/checks.ts';
 import { sentenceCase, sizeOf } from '../../../domain/text.ts';
-import { type Gap, gapsIn } from '../../../must-gather/gaps.ts';
-import { readMustGather } from '../../../must-gather/read-must-gather.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
+import { type Gap, gapsIn } from '../../must-gather/gaps.ts';
+import { readMustGather } from '../../must-gather/read-must-gather.ts';
 import { joinNonEmpty, labeled } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';

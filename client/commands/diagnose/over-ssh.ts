@@ -1,8 +1,8 @@
 import { unknown } from '../../../domain/cluster/reading.ts';
-import { clusterFrom, clusterNameOf } from '../../../rescue/session.ts';
-import type { SshFlags } from '../../../rescue/ssh/routes.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
+import { clusterFrom, clusterNameOf } from '../../rescue/session.ts';
+import type { SshFlags } from '../../rescue/ssh/routes.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
@@ -20,7 +20,7 @@ export async function diagnoseOverSsh(
   // Loading the rules takes as long as the login.
   const [discovery, { diagnoseCluster }, { renderHealth }] = await Promise.all([
     findMasters(context, [url], options),
-    import('../../../rescue/diagnose.ts'),
+    import('../../rescue/diagnose.ts'),
     import('./render.ts'),
   ]);
   using cluster = clusterFrom(discovery, clusterNameOf(discovery));

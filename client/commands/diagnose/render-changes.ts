@@ -1,4 +1,4 @@
-import type { FileChange } from '../../../domain/cluster/changes.ts';
+import type { FileChange } from '../../../domain/cluster/host/changes.ts';
 import type { Change, ChangeReport, WhatChanged } from '../../../domain/diagnosis/what-changed.ts';
 import { cutMiddle, listOf, withPeriod } from '../../../domain/text.ts';
 import { joinNonEmpty, labeled, PAGE_WIDTH, plural } from '../../render/text.ts';

@@ -1,4 +1,4 @@
-import { type Difference, referenceNames } from '../../../domain/cluster/differences.ts';
+import { type Difference, referenceNames } from '../../../domain/cluster/host/differences.ts';
 import { describeDifference, diffOf } from '../../../domain/diagnosis/differences/describe.ts';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { joinNonEmpty, labeled, plural } from '../../render/text.ts';

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import { hasTimedOut, wasNotInspected } from '../../../domain/cluster/cost.ts';
-import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes.ts';
-import type { Check } from '../../../domain/diagnosis/checks.ts';
+import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
+import type { Check } from '../../../domain/diagnosis/overview/checks.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { runbookNamed, runbooks } from '../../../domain/runbooks/index.ts';

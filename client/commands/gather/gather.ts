@@ -1,7 +1,7 @@
-import type { GatheredObservation } from '../../../must-gather/gathered-observation.ts';
 import { type Declare, durationOption } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
+import type { GatheredObservation } from '../../must-gather/gathered-observation.ts';
 import { labeled } from '../../render/text.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
@@ -63,7 +63,7 @@ export const declareGather: Declare = (parent) => {
 };
 
 async function write(path: string, gathered: GatheredObservation): Promise<void> {
-  const { writeMustGather } = await import('../../../must-gather/write/write.ts');
+  const { writeMustGather } = await import('../../must-gather/write/write.ts');
   try {
     await writeMustGather(gathered, path);
   } catch (error) {

@@ -1,7 +1,7 @@
-import { paths } from '../../../setup/host/layout.ts';
-import { type InstallPlan, pageCaFile } from '../../../setup/host/plan-install.ts';
 import type { Site } from '../../../worker/config/site.ts';
 import { type Style, wrapKeepingCode } from '../../render/text.ts';
+import { paths } from '../../setup/host/layout.ts';
+import { type InstallPlan, pageCaFile } from '../../setup/host/plan-install.ts';
 import { summary } from '../setup/render.ts';
 
 /** A sentence, and the commands to copy. */

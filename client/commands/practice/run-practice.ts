@@ -1,16 +1,16 @@
-import { duration } from '../../../domain/pages/markdown.ts';
-import type { EtcdPolicy } from '../../../domain/run/policy/policy.ts';
-import { findStep } from '../../../domain/run/step.ts';
-import { runbooks } from '../../../domain/runbooks/index.ts';
-import { messageOf } from '../../../domain/text.ts';
-import { isPracticeFault, type PracticeFault, practiceFaults } from '../../../simulator/faults.ts';
+import { isPracticeFault, type PracticeFault, practiceFaults } from '../../../activities/simulator/faults.ts';
 import {
   defaultFaultNode,
   failStep,
   healCluster,
   injectFault,
   type PracticeFile,
-} from '../../../simulator/practice.ts';
+} from '../../../activities/simulator/practice.ts';
+import { duration } from '../../../domain/pages/markdown.ts';
+import type { EtcdPolicy } from '../../../domain/run/policy/policy.ts';
+import { findStep } from '../../../domain/run/step.ts';
+import { runbooks } from '../../../domain/runbooks/index.ts';
+import { messageOf } from '../../../domain/text.ts';
 import type { ClusterConfig } from '../../../worker/config/inventory.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';

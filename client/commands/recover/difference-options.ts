@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import { type DifferenceChoices, validateDifferenceChoices } from '../../../domain/run/difference-choices.ts';
-import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
+import { type DifferenceChoices, validateDifferenceChoices } from '../../../domain/run/choices/difference.ts';
+import type { RestoreChoices } from '../../../domain/run/choices/restore.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import type { CprCommand } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';

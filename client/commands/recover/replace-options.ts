@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { type ReplaceChoices, validateReplaceChoices } from '../../../domain/run/replace-choices.ts';
+import { type ReplaceChoices, validateReplaceChoices } from '../../../domain/run/choices/replace.ts';
 import type { CprCommand } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 import { flagOf } from './restore-options.ts';

@@ -2,7 +2,7 @@ import {
   type RestoreChoices,
   restoreMethods,
   validateRestoreChoices,
-} from '../../../domain/run/restore-choices.ts';
+} from '../../../domain/run/choices/restore.ts';
 import type { CprCommand } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 

@@ -1,5 +1,5 @@
-import type { DifferenceChoices } from '../../../domain/run/difference-choices.ts';
-import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
+import type { DifferenceChoices } from '../../../domain/run/choices/difference.ts';
+import type { RestoreChoices } from '../../../domain/run/choices/restore.ts';
 import type { AbortRequest, RunState } from '../../../domain/run/run.ts';
 import { recoveries, runbookNamed } from '../../../domain/runbooks/index.ts';
 import { sleepUnlessAborted } from '../../../lib/wait.ts';

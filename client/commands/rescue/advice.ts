@@ -1,5 +1,5 @@
 import { shellCommand } from '../../../domain/shell.ts';
-import { flagsOf } from '../../../rescue/ssh/routes.ts';
+import { flagsOf } from '../../rescue/ssh/routes.ts';
 import type { RescueOptions } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './slow-masters.ts';
 

@@ -3,13 +3,13 @@ import { platformOf } from '../../../domain/platform/index.ts';
 import { formatDuration, listOf } from '../../../domain/text.ts';
 import { exists } from '../../../lib/files.ts';
 import { liveLine } from '../../../lib/live-line.ts';
-import { discover, type Discovery } from '../../../rescue/discovery/discover.ts';
-import { addReplacement } from '../../../rescue/discovery/new-machine.ts';
-import type { LoginContext, Terminal } from '../../../rescue/ssh/login.ts';
-import { parseDestination, type Route } from '../../../rescue/ssh/routes.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import { joinNonEmpty, labeled } from '../../render/text.ts';
+import { discover, type Discovery } from '../../rescue/discovery/discover.ts';
+import { addReplacement } from '../../rescue/discovery/new-machine.ts';
+import type { LoginContext, Terminal } from '../../rescue/ssh/login.ts';
+import { parseDestination, type Route } from '../../rescue/ssh/routes.ts';
 import { isText, printNote, styleOf } from '../../terminal/output.ts';
 import type { RescueOptions } from './options.ts';
 

@@ -1,8 +1,8 @@
 import { messageOf } from '../../../domain/text.ts';
-import type { HeldLock } from '../../../rescue/lock.ts';
-import { type RescueServer, withRescueWorker } from '../../../rescue/worker.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
+import type { HeldLock } from '../../rescue/lock.ts';
+import { type RescueServer, withRescueWorker } from '../../rescue/worker.ts';
 import { connect, type Session } from '../../temporal/connection/connect.ts';
 import { gatewayOf } from '../../temporal/gateway.ts';
 import { printNote } from '../../terminal/output.ts';

@@ -1,8 +1,8 @@
 import { Option } from 'commander';
-import type { DifferenceChoices } from '../../../domain/run/difference-choices.ts';
-import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
-import type { SshFlags } from '../../../rescue/ssh/routes.ts';
+import type { DifferenceChoices } from '../../../domain/run/choices/difference.ts';
+import type { RestoreChoices } from '../../../domain/run/choices/restore.ts';
 import { type CprCommand, parsePort } from '../../declare-command.ts';
+import type { SshFlags } from '../../rescue/ssh/routes.ts';
 import { repairOptions, type ReplaceOptions } from '../recover/replace-options.ts';
 import type { CopyOptions } from '../snapshots/find-copies.ts';
 

@@ -1,7 +1,7 @@
 import type { RunState } from '../../../domain/run/run.ts';
-import type { HeldLock } from '../../../rescue/lock.ts';
 import { failure } from '../../failure.ts';
 import type { RunRef } from '../../gateway.ts';
+import type { HeldLock } from '../../rescue/lock.ts';
 import { printNote } from '../../terminal/output.ts';
 import { claimedName } from '../../user-name.ts';
 import { type Engine, withEngine } from './engine.ts';

@@ -1,9 +1,9 @@
 import type { RunState } from '../../../domain/run/run.ts';
 import { runbookNamed } from '../../../domain/runbooks/index.ts';
-import type { DiscoveredCluster } from '../../../rescue/session.ts';
-import type { RescueState } from '../../../rescue/state.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
+import type { DiscoveredCluster } from '../../rescue/session.ts';
+import type { RescueState } from '../../rescue/state.ts';
 import { isText } from '../../terminal/output.ts';
 import type { Advice } from './advice.ts';
 import type { RescueOptions } from './options.ts';

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { runbooks } from '../../../domain/runbooks/index.ts';
-import type { RescueRecord } from '../../../rescue/state.ts';
 import { failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
+import type { RescueRecord } from '../../rescue/state.ts';
 import { choicesOf } from '../recover/difference-options.ts';
 import { replacementOf } from '../recover/replace-options.ts';
 import { requireName } from '../setup/options.ts';

@@ -1,6 +1,6 @@
-import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
+import { needsChange, type Step } from '../../setup/step.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';

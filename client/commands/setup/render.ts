@@ -1,7 +1,7 @@
 import { shortListOf } from '../../../domain/text.ts';
-import type { SetupPlan } from '../../../setup/plan-setup.ts';
-import { needsChange, type Step } from '../../../setup/step.ts';
 import { PAGE_WIDTH, plural, type Style, wrap, wrapKeepingCode } from '../../render/text.ts';
+import type { SetupPlan } from '../../setup/plan-setup.ts';
+import { needsChange, type Step } from '../../setup/step.ts';
 
 const clusterApiNote =
   'Cluster API manages these masters, and cpr cannot pause it. Pause the Cluster in the management cluster before you approve a recovery.';

@@ -1,12 +1,12 @@
-import { type Admin, connectAsAdmin } from '../../../setup/cluster/admin.ts';
-import { readClusters } from '../../../setup/inventory/read-entry.ts';
-import { planLocalRemoval, planObjectRemoval } from '../../../setup/plan-removal.ts';
-import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
 import { labeled, wrap } from '../../render/text.ts';
+import { type Admin, connectAsAdmin } from '../../setup/cluster/admin.ts';
+import { readClusters } from '../../setup/inventory/read-entry.ts';
+import { planLocalRemoval, planObjectRemoval } from '../../setup/plan-removal.ts';
+import { needsChange, type Step } from '../../setup/step.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { applySteps, confirm } from './apply-steps.ts';

@@ -1,6 +1,6 @@
-import type { SetupError } from '../../../setup/error.ts';
 import { type Declare, durationOption, parseDurationArgument } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
+import type { SetupError } from '../../setup/error.ts';
 import type { SetupOptions } from './options.ts';
 
 const everyOption = () =>
@@ -74,7 +74,7 @@ export const declareSetup: Declare = (parent) => {
     });
 };
 
-/** Converts errors from `setup/` and from the cluster API into command failures. */
+/** Converts errors from `client/setup/` and from the cluster API into command failures. */
 export function asFailure(error: unknown): unknown {
   const { name, message, type } = error as { name?: string; message: string; type?: string };
   if (name === 'SetupError') {

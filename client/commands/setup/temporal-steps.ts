@@ -1,10 +1,10 @@
 import { watchdogId } from '../../../domain/overrides/override.ts';
 import { followUpWorkflowId } from '../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import { formatDuration } from '../../../domain/text.ts';
-import type { Step } from '../../../setup/step.ts';
 import { failure, isFailure } from '../../failure.ts';
 import type { Gateway, ScheduleGateway } from '../../gateway.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
+import type { Step } from '../../setup/step.ts';
 
 /** Same default as `cpr schedule set`. */
 const DEFAULT_INTERVAL_MS = 5 * 60_000;

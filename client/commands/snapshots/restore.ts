@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { describeLeftSnapshot, stagedPath } from '../../../domain/run/restore-choices.ts';
+import { describeLeftSnapshot, stagedPath } from '../../../domain/run/choices/restore.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import type { RealCluster } from '../../../worker/config/inventory.ts';
 import type { OpenCopy } from '../../../worker/storage/copies.ts';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../domain/text.ts';
-import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
+import { needsChange, type Step } from '../../setup/step.ts';
 import { printResult } from '../../terminal/output.ts';
 import { backupScheduleSteps } from '../setup/temporal-steps.ts';
 import { requireRealCluster } from './find-copies.ts';

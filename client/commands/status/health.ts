@@ -1,5 +1,5 @@
 import { wasNotInspected } from '../../../domain/cluster/cost.ts';
-import { isFixedBy } from '../../../domain/diagnosis/causes.ts';
+import { isFixedBy } from '../../../domain/diagnosis/causes/causes.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { apiOutageOf, rankOfOutage } from '../../../domain/diagnosis/outage.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';

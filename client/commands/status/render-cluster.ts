@@ -1,4 +1,4 @@
-import { isCause } from '../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { renderFigures, renderGrid } from '../../render/overview.ts';

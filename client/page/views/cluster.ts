@@ -1,5 +1,5 @@
-import { isCause } from '../../../domain/diagnosis/causes.ts';
-import type { Check } from '../../../domain/diagnosis/checks.ts';
+import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
+import type { Check } from '../../../domain/diagnosis/overview/checks.ts';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
 import { formatDuration, sentenceCase } from '../../../domain/text.ts';
 import { labelOfRun } from '../../commands/runs/show-runs.ts';

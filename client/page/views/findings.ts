@@ -1,5 +1,5 @@
 import { wasNotInspected } from '../../../domain/cluster/cost.ts';
-import { isCause, isCausedBy } from '../../../domain/diagnosis/causes.ts';
+import { isCause, isCausedBy } from '../../../domain/diagnosis/causes/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { Change } from '../../../domain/diagnosis/what-changed.ts';
 import { evidenceTable } from '../../../domain/pages/parts.ts';

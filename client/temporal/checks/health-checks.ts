@@ -3,7 +3,6 @@ import { defaultPayloadConverter } from '@temporalio/common';
 import { fieldsOf } from '../../../domain/approvals/input.ts';
 import { incidentWorkflowId } from '../../../domain/incidents/incident.ts';
 import { formatDuration } from '../../../domain/text.ts';
-import type { GatheredObservation } from '../../../must-gather/gathered-observation.ts';
 import {
   alertsResolvedSignal,
   calledAgainSignal,
@@ -15,6 +14,7 @@ import {
 } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
 import type { DiagnoseOptions, WaitOptions } from '../../gateway.ts';
+import type { GatheredObservation } from '../../must-gather/gathered-observation.ts';
 import type { Session } from '../connection/connect.ts';
 import { grpcCodes, hasName, isGrpcCode, translated } from '../connection/errors.ts';
 import { startAndWait, startUnlessOpen, withinDeadline } from '../runs/messaging.ts';

@@ -1,4 +1,4 @@
-/** The state of the kubelet, read on its node. Source: `activities/node-scripts/observe/observe-kubelet.sh`. */
+/** The state of the kubelet, read on its node. Source: `activities/cluster/scripts/observe-kubelet.sh`. */
 export interface KubeletEvidence {
   nodeName: string;
   /** The node's clock at the time of the observation, ISO 8601. */

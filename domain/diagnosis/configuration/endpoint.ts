@@ -1,10 +1,10 @@
 import { hostOf } from '../../cluster/etcd/addresses.ts';
+import type { Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
-import type { Program } from '../../cluster/programs.ts';
 import { type Evidence, valueOf } from '../../cluster/reading.ts';
 import { shellWord } from '../../shell.ts';
+import { loggedBy } from '../causes/own-errors.ts';
 import type { Occurrence } from '../definition.ts';
-import { loggedBy } from '../own-errors.ts';
 import { respondsLocally } from '../programs.ts';
 
 /** Explains why the programs on a master cannot reach an API server that works. */

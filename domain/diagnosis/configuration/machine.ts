@@ -1,8 +1,8 @@
-import { addressAdvice, lostAddresses } from '../../cluster/address-change.ts';
+import { addressAdvice, lostAddresses } from '../../cluster/host/address-change.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { evidenceFrom, valueOf } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
-import { replaceCommand } from '../../run/replace-choices.ts';
+import { replaceCommand } from '../../run/choices/replace.ts';
 import { listOf } from '../../text.ts';
 import type { Occurrence } from '../definition.ts';
 import { configurationOf } from './units.ts';

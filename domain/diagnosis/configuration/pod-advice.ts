@@ -1,5 +1,5 @@
-import type { PodMisconfiguration } from '../../cluster/configuration.ts';
-import type { Component } from '../../cluster/programs.ts';
+import type { PodMisconfiguration } from '../../cluster/host/configuration.ts';
+import type { Component } from '../../cluster/host/programs.ts';
 import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
 import type { Explanation } from '../definition.ts';

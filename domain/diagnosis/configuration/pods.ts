@@ -1,9 +1,13 @@
-import type { HostConfiguration, PodMisconfiguration, PodSettings } from '../../cluster/configuration.ts';
-import { errorClassOf, isAboutConnection } from '../../cluster/error-classes.ts';
 import { hostOf } from '../../cluster/etcd/addresses.ts';
-import { controlPlanePorts } from '../../cluster/host.ts';
+import type {
+  HostConfiguration,
+  PodMisconfiguration,
+  PodSettings,
+} from '../../cluster/host/configuration.ts';
+import { errorClassOf, isAboutConnection } from '../../cluster/host/error-classes.ts';
+import { controlPlanePorts } from '../../cluster/host/host.ts';
+import type { Component, ContainerState, LoggedError } from '../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
-import type { Component, ContainerState, LoggedError } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { isCrash, mainContainerOf, respondsLocally } from '../programs.ts';
 import { configurationOf, namesFlag, unknownGateIn } from './units.ts';

@@ -1,5 +1,5 @@
-import type { HostConfiguration, UnitMisconfiguration } from '../../cluster/configuration.ts';
-import type { HostUnit } from '../../cluster/host.ts';
+import type { HostConfiguration, UnitMisconfiguration } from '../../cluster/host/configuration.ts';
+import type { HostUnit } from '../../cluster/host/host.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { shellWord } from '../../shell.ts';

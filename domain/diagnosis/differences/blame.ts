@@ -1,6 +1,6 @@
-import type { Blame, Difference } from '../../cluster/differences.ts';
+import type { Blame, Difference } from '../../cluster/host/differences.ts';
+import { type Component, components, isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { type Component, components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import type { Finding } from '../finding.ts';
 import {

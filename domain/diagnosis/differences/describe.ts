@@ -1,4 +1,4 @@
-import { type Blame, type Difference, referenceNames } from '../../cluster/differences.ts';
+import { type Blame, type Difference, referenceNames } from '../../cluster/host/differences.ts';
 import { asSentence, cutMiddle, listOf } from '../../text.ts';
 
 export function describeBlame(node: string, { blamed, isCertain }: Blame): string {

@@ -1,10 +1,10 @@
-import type { Blame, Difference } from '../../cluster/differences.ts';
+import type { Blame, Difference } from '../../cluster/host/differences.ts';
+import type { Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import type { Program } from '../../cluster/programs.ts';
 import { evidenceFrom } from '../../cluster/reading.ts';
 import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
-import { isCause, isCausedBy, isFixedBy } from '../causes.ts';
+import { isCause, isCausedBy, isFixedBy } from '../causes/causes.ts';
 import type { Finding } from '../finding.ts';
 import { programNames } from '../programs.ts';
 import { faultsIn } from '../repairs/faults.ts';

@@ -1,9 +1,9 @@
-import type { Difference } from '../../cluster/differences.ts';
+import type { Difference } from '../../cluster/host/differences.ts';
+import { components, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { components, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { eventsIn, ownErrorsOf } from '../causes/own-errors.ts';
 import type { Finding } from '../finding.ts';
-import { eventsIn, ownErrorsOf } from '../own-errors.ts';
 import { suspectsOf } from './suspects.ts';
 
 /** Finds the differences that a master's errors point to. */

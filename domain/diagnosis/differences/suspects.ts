@@ -1,5 +1,5 @@
+import { components, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { components, type Program } from '../../cluster/programs.ts';
 import { platformOf } from '../../platform/index.ts';
 import { isStorageError } from '../configuration/runtime-state.ts';
 import type { Finding, FindingCode } from '../finding.ts';

@@ -1,6 +1,6 @@
+import { components } from '../../cluster/host/programs.ts';
 import { conditionsMentioning } from '../../cluster/kubelet/classification/consequences.ts';
 import type { PlatformView, StaticPodOperator } from '../../cluster/platform-view.ts';
-import { components } from '../../cluster/programs.ts';
 import { existing, factOf, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import {
@@ -14,7 +14,7 @@ import {
   onEachMaster,
   updaterTimeoutMinutes,
 } from '../definition.ts';
-import { operatorNames } from '../impact.ts';
+import { operatorNames } from '../overview/impact.ts';
 import { failedContainerOf, hasOwnCrash } from '../programs.ts';
 
 /** Changes that OpenShift is currently making. These are `info` findings that explain their own side effects. */

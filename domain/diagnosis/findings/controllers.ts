@@ -4,8 +4,8 @@ import type { MasterObservation, Observation } from '../../cluster/observation.t
 import { evidenceFrom, factOf, type Reading, valueOf } from '../../cluster/reading.ts';
 import { checkSigner } from '../../run/preflight/masters.ts';
 import { formatDuration } from '../../text.ts';
+import { commandsFor, ownErrorsOf } from '../causes/own-errors.ts';
 import type { FindingDefinition, Occurrence } from '../definition.ts';
-import { commandsFor, ownErrorsOf } from '../own-errors.ts';
 import { failedContainerOf, faultOf, hasOwnCrash, programNames } from '../programs.ts';
 
 /** Findings about the controller manager and the scheduler. */

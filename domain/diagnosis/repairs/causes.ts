@@ -1,6 +1,6 @@
 import type { Observation } from '../../cluster/observation.ts';
 import { known } from '../../cluster/reading.ts';
-import { isCause } from '../causes.ts';
+import { isCause } from '../causes/causes.ts';
 import { diagnose } from '../diagnose.ts';
 import type { Finding } from '../finding.ts';
 

@@ -1,5 +1,5 @@
-import type { Misconfiguration, ProgramFault } from '../../cluster/configuration.ts';
-import { controlPlanePorts } from '../../cluster/host.ts';
+import type { Misconfiguration, ProgramFault } from '../../cluster/host/configuration.ts';
+import { controlPlanePorts } from '../../cluster/host/host.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf, namesFlag } from '../configuration/units.ts';

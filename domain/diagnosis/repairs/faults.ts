@@ -1,6 +1,6 @@
-import type { Misconfiguration, ProgramFault } from '../../cluster/configuration.ts';
+import type { Misconfiguration, ProgramFault } from '../../cluster/host/configuration.ts';
+import { components, isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
-import { components, isComponent, type Program } from '../../cluster/programs.ts';
 import type { Finding, FindingCode } from '../finding.ts';
 import { failedContainerOf, hasOwnCrash } from '../programs.ts';
 

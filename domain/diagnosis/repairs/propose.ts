@@ -1,8 +1,8 @@
-import type { ProgramFault } from '../../cluster/configuration.ts';
+import type { ProgramFault } from '../../cluster/host/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
-import { isCause } from '../causes.ts';
+import { isCause } from '../causes/causes.ts';
 import type { Finding } from '../finding.ts';
 import { hasKnownCorrection, isStoppedUnit } from './corrections.ts';
 import { faultsIn } from './faults.ts';

@@ -1,8 +1,8 @@
-import type { ProgramFault } from '../../cluster/configuration.ts';
+import type { ProgramFault } from '../../cluster/host/configuration.ts';
+import { components, isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { isFixedBy } from '../causes.ts';
+import { isFixedBy } from '../causes/causes.ts';
 import type { Finding } from '../finding.ts';
 import { mainContainerOf, respondsLocally, secondsSince } from '../programs.ts';
 import { causesIn } from './causes.ts';

@@ -1,4 +1,4 @@
-import { minorOf } from '../../cluster/new-machine.ts';
+import { minorOf } from '../../cluster/host/new-machine.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf } from '../configuration/units.ts';

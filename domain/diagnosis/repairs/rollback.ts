@@ -1,7 +1,7 @@
-import type { FileChange } from '../../cluster/changes.ts';
-import type { Misconfiguration, ProgramFault } from '../../cluster/configuration.ts';
+import type { FileChange } from '../../cluster/host/changes.ts';
+import type { Misconfiguration, ProgramFault } from '../../cluster/host/configuration.ts';
+import { isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
-import { isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { mainContainerOf } from '../programs.ts';
 

@@ -1,5 +1,5 @@
+import { components } from '../../cluster/host/programs.ts';
 import type { Observation } from '../../cluster/observation.ts';
-import { components } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
 import {

@@ -1,6 +1,11 @@
 import { spaceForCopy } from '../../backups/source.ts';
 import { isV6 } from '../../cluster/etcd/addresses.ts';
-import { type MasterSettings, minorOf, type NewMachine, secondAddresses } from '../../cluster/new-machine.ts';
+import {
+  type MasterSettings,
+  minorOf,
+  type NewMachine,
+  secondAddresses,
+} from '../../cluster/host/new-machine.ts';
 import { evidenceFrom } from '../../cluster/reading.ts';
 import { formatDuration, listOf, sizeOf } from '../../text.ts';
 import { type PreflightFailure, preflightFailure, type Refusal } from '../refusals.ts';

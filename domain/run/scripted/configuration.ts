@@ -1,6 +1,6 @@
-import type { ProgramFault } from '../../cluster/configuration.ts';
+import type { ProgramFault } from '../../cluster/host/configuration.ts';
+import { type Component, components, isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { type Component, components, isComponent, type Program } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { describeBlame } from '../../diagnosis/differences/describe.ts';

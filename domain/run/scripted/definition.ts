@@ -1,4 +1,4 @@
-import type { ProgramFault } from '../../cluster/configuration.ts';
+import type { ProgramFault } from '../../cluster/host/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import type { PlatformName } from '../../platform/platform.ts';
 import type { Change, Plan, RunParameters } from '../plan.ts';

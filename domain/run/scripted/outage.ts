@@ -1,6 +1,6 @@
 import { listOf, sentenceCase } from '../../text.ts';
 import type { ActivityResult, RunRef } from '../activities.ts';
-import { unknownChoices, withChoices } from '../difference-choices.ts';
+import { unknownChoices, withChoices } from '../choices/difference.ts';
 import { createRefusers, type Refusal } from '../refusals.ts';
 import type { DecisionInput } from '../runbook.ts';
 import type { Refuse } from '../verdict.ts';

@@ -1,6 +1,6 @@
-import { addressAdvice, addressChangesOf, lostAddresses } from '../../cluster/address-change.ts';
-import { controlPlanePorts } from '../../cluster/host.ts';
-import { endsBefore, isInUse } from '../../cluster/kubeadm-certificates.ts';
+import { addressAdvice, addressChangesOf, lostAddresses } from '../../cluster/host/address-change.ts';
+import { controlPlanePorts } from '../../cluster/host/host.ts';
+import { endsBefore, isInUse } from '../../cluster/host/kubeadm-certificates.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import type { Condition } from '../../run/scripted/definition.ts';

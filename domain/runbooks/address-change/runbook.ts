@@ -1,6 +1,6 @@
-import { addressChangesOf, stalePeerUrls } from '../../cluster/address-change.ts';
+import { addressChangesOf, stalePeerUrls } from '../../cluster/host/address-change.ts';
+import { isComponent } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { isComponent } from '../../cluster/programs.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { apiServerHealthy, etcdHealthy, kubeletConnected, nodeReady } from '../../run/scripted/conditions.ts';

@@ -1,5 +1,5 @@
+import { components } from '../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
-import { components } from '../../cluster/programs.ts';
 import { bytesIn, filesToDelete } from '../../diagnosis/disks.ts';
 import { respondsLocally } from '../../diagnosis/programs.ts';
 import { type ScriptedSummary, scriptStep } from '../../run/scripted/definition.ts';

@@ -1,6 +1,6 @@
-import { type Blame, type Difference, onlyThis } from '../../cluster/differences.ts';
+import { type Blame, type Difference, onlyThis } from '../../cluster/host/differences.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { isFixedBy } from '../../diagnosis/causes.ts';
+import { isFixedBy } from '../../diagnosis/causes/causes.ts';
 import { diffOf } from '../../diagnosis/differences/describe.ts';
 import { causesIn } from '../../diagnosis/repairs/causes.ts';
 import type { Change } from '../../run/plan.ts';

@@ -1,6 +1,6 @@
-import type { FileChange } from '../../cluster/changes.ts';
+import type { FileChange } from '../../cluster/host/changes.ts';
+import type { Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import type { Program } from '../../cluster/programs.ts';
 import { programNames } from '../../diagnosis/programs.ts';
 import { suspectFiles } from '../../diagnosis/repairs/rollback.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';

@@ -1,4 +1,4 @@
-import { warningDays } from '../../cluster/kubeadm-certificates.ts';
+import { warningDays } from '../../cluster/host/kubeadm-certificates.ts';
 import { isTokenExpired } from '../../cluster/own-token.ts';
 import { factOf } from '../../cluster/reading.ts';
 import { toleranceOf } from '../../cluster/topology.ts';

@@ -1,4 +1,4 @@
-import type { ControlPlaneCertificate } from '../../cluster/host.ts';
+import type { ControlPlaneCertificate } from '../../cluster/host/host.ts';
 import {
   dayMs,
   endsBefore,
@@ -8,7 +8,7 @@ import {
   isRenewable,
   lacksKubeletCertificate,
   notLoaded,
-} from '../../cluster/kubeadm-certificates.ts';
+} from '../../cluster/host/kubeadm-certificates.ts';
 import type { Evidence } from '../../cluster/reading.ts';
 import type { Master } from './observation.ts';
 import type { MasterRenewal } from './parameters.ts';

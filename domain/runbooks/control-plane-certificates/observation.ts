@@ -1,8 +1,8 @@
-import type { ControlPlaneCertificate } from '../../cluster/host.ts';
-import type { Component } from '../../cluster/programs.ts';
+import type { ControlPlaneCertificate } from '../../cluster/host/host.ts';
+import type { Component } from '../../cluster/host/programs.ts';
 import type { Reading } from '../../cluster/reading.ts';
 
-/** Read over SSH alone. Source: `activities/node-scripts/control-plane-certificates/inspect-certificates.sh`. */
+/** Read over SSH alone. Source: `activities/control-plane-certificates/scripts/inspect-certificates.sh`. */
 export interface CertificatesInspection {
   /** In inventory order. Empty on a platform whose operators renew the certificates. */
   masters: { name: string; seen: Reading<InspectedMaster> }[];

@@ -1,4 +1,4 @@
-import { dayMs, endsBefore, isCa } from '../../cluster/kubeadm-certificates.ts';
+import { dayMs, endsBefore, isCa } from '../../cluster/host/kubeadm-certificates.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { planSteps } from '../../run/step.ts';
 import { listOf } from '../../text.ts';

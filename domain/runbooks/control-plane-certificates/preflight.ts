@@ -1,4 +1,4 @@
-import { endsBefore, isCa, isDue, isKubelets, isRenewable } from '../../cluster/kubeadm-certificates.ts';
+import { endsBefore, isCa, isDue, isKubelets, isRenewable } from '../../cluster/host/kubeadm-certificates.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
 import { preflightFailure } from '../../run/refusals.ts';

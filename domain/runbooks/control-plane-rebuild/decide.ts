@@ -1,6 +1,6 @@
 import { includesHost, isV6 } from '../../cluster/etcd/addresses.ts';
-import { dayMs, signerOf, warningDays } from '../../cluster/kubeadm-certificates.ts';
-import { type NewMachine, withSecondAddress } from '../../cluster/new-machine.ts';
+import { dayMs, signerOf, warningDays } from '../../cluster/host/kubeadm-certificates.ts';
+import { type NewMachine, withSecondAddress } from '../../cluster/host/new-machine.ts';
 import { evidenceFrom } from '../../cluster/reading.ts';
 import { onPlatform } from '../../platform/index.ts';
 import { newMasterProof } from '../../run/postconditions/new-master.ts';

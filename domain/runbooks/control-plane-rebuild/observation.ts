@@ -1,6 +1,6 @@
 import { includesHost } from '../../cluster/etcd/addresses.ts';
+import { hostAndPort, type MasterSettings, type NewMachine } from '../../cluster/host/new-machine.ts';
 import type { MasterEntry } from '../../cluster/master-entry.ts';
-import { hostAndPort, type MasterSettings, type NewMachine } from '../../cluster/new-machine.ts';
 import type { Reading } from '../../cluster/reading.ts';
 import type { WithInstallation } from '../../platform/installation.ts';
 

@@ -1,4 +1,4 @@
-import type { MachineParameters } from '../../cluster/new-machine.ts';
+import type { MachineParameters } from '../../cluster/host/new-machine.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { BackupContents } from './observation.ts';
 

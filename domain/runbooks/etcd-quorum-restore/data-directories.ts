@@ -1,6 +1,6 @@
 import { untestedEtcdVersion, versionOfImage } from '../../cluster/etcd/support.ts';
 import { quorumOf } from '../../cluster/topology.ts';
-import type { RestoreChoices } from '../../run/restore-choices.ts';
+import type { RestoreChoices } from '../../run/choices/restore.ts';
 import {
   type Directory,
   type Inspection,

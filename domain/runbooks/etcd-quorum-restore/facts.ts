@@ -1,5 +1,5 @@
 import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
-import type { RestoreChoices } from '../../run/restore-choices.ts';
+import type { RestoreChoices } from '../../run/choices/restore.ts';
 import { listOf, timeText } from '../../text.ts';
 import {
   type DataHistory,

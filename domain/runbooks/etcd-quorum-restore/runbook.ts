@@ -1,4 +1,4 @@
-import { isCause } from '../../diagnosis/causes.ts';
+import { isCause } from '../../diagnosis/causes/causes.ts';
 import type { Finding } from '../../diagnosis/finding.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkQuorum } from '../../run/etcd/preflight.ts';

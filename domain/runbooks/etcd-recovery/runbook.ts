@@ -1,4 +1,4 @@
-import { isCause } from '../../diagnosis/causes.ts';
+import { isCause } from '../../diagnosis/causes/causes.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { listOf } from '../../text.ts';

@@ -4,8 +4,6 @@ import type { KindSize, MemberSpace } from './observation.ts';
 
 /** Disk space requirements. Decisions and activities share them, so that no activity rejects what the plan allowed. */
 
-const mebibyte = 1024 ** 2;
-
 /**
  * Defragmentation copies all live data into a second file with pages only 90% full, while the WAL keeps growing.
  * Running out of space made etcd 3.5.16 members crash on their next write.

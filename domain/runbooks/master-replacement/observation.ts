@@ -1,6 +1,6 @@
 import type { EtcdMaster, EtcdObservation } from '../../cluster/etcd/observation.ts';
+import type { MasterSettings, NewMachine } from '../../cluster/host/new-machine.ts';
 import type { MasterEntry } from '../../cluster/master-entry.ts';
-import type { MasterSettings, NewMachine } from '../../cluster/new-machine.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
 import type { DecisionInput } from '../../run/runbook.ts';
 import type { ProvisionObservation } from './openshift/observation.ts';

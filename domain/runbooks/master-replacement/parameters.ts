@@ -1,5 +1,5 @@
+import type { MachineParameters } from '../../cluster/host/new-machine.ts';
 import type { MasterEntry } from '../../cluster/master-entry.ts';
-import type { MachineParameters } from '../../cluster/new-machine.ts';
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { MemberParameters } from '../../run/etcd/parameters.ts';
 import type { Plan } from '../../run/plan.ts';

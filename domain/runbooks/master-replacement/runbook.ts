@@ -1,6 +1,6 @@
 import { platformNames } from '../../platform/platform.ts';
+import { replaceCommand } from '../../run/choices/replace.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
-import { replaceCommand } from '../../run/replace-choices.ts';
 import type { PlanResult } from '../../run/runbook.ts';
 import { listOf } from '../../text.ts';
 import { decideReplacement } from './decide.ts';

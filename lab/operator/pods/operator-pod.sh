@@ -2,6 +2,7 @@
 # in the master's etcd pod, as the real operator's clients do, and logs failures with Go's error messages.
 trap 'exit 0' TERM INT
 while :; do
+    # shellcheck disable=SC2013 # Each line is one word.
     for address in $(grep -oE 'https://[0-9.]+:2379' /manifests/etcd-pod.yaml | sed 's|.*//||; s|:.*||' | sort -u); do
         [ "$address" = 0.0.0.0 ] && continue
         said=$(nc -w 3 "$address" 2379 </dev/null 2>&1 >/dev/null) && continue

@@ -1,5 +1,5 @@
+import { components } from '../../../domain/cluster/host/programs.ts';
 import { clientCertificatePath } from '../../../domain/cluster/kubelet/names.ts';
-import { components } from '../../../domain/cluster/programs.ts';
 import { certificate } from '../../../test/activities/support/certificates.ts';
 import { gatewayResponses } from '../../../test/activities/support/etcd/etcdctl-output.ts';
 import {

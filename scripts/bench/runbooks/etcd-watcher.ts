@@ -1,4 +1,4 @@
-import { parseEtcdOperator } from '../../../activities/platform/parse-platform.ts';
+import { parseEtcdOperator } from '../../../activities/cluster/platform/parse-platform.ts';
 import { rolloutOf } from '../../../domain/cluster/etcd/operator/rollout.ts';
 import { unsettledIn } from '../../../domain/run/etcd/postconditions.ts';
 import { peerUrlOf, survivorOf } from '../../../lab/faults/shared/etcd-members.ts';

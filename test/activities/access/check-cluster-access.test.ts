@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { checkClusterAccess } from '../../../activities/access/check-cluster-access.ts';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
-import { requiredPrograms } from '../../../activities/node-scripts/programs.ts';
+import { requiredPrograms } from '../../../activities/shell/programs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
 import { etcdNode } from '../support/etcd/node.ts';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/cluster/kubelet/observe-kubelet.ts';
 import { certificate, type KeyedCertificate } from './certificates.ts';
 import { type FakeNode, kubeconfigText, nodeServer } from './fakes/node.ts';
 

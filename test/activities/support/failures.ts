@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { classificationOfError, isFailure } from '../../../activities/failure.ts';
+import { classificationOfError, isFailure } from '../../../activities/common/failure.ts';
 import type { Classification } from '../../../domain/cluster/failure-reason.ts';
 import type { ActivityErrorType } from '../../../domain/run/error-types.ts';
 

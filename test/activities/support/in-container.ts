@@ -1,9 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-const library = readFileSync(
-  new URL('../../../activities/node-scripts/lib/container.sh', import.meta.url),
-  'utf8',
-);
+const library = readFileSync(new URL('../../../activities/shell/lib/container.sh', import.meta.url), 'utf8');
 
 /** A command line that calls `container::exec` alone. */
 export function inContainer(id: string, seconds: number, command: string): string[] {

@@ -1,8 +1,8 @@
 import type { TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
+import { patched } from '../../../activities/simulator/overrides.ts';
 import { type OverrideTargetName, overrideTargets } from '../../../domain/overrides/override.ts';
 import type { JsonPatch } from '../../../domain/overrides/rules.ts';
-import { patched } from '../../../simulator/overrides.ts';
 import {
   fakeApi,
   type FakeCall,

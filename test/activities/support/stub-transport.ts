@@ -1,5 +1,5 @@
+import { failure } from '../../../activities/common/failure.ts';
 import type { NodeScriptCall, NodeTransport } from '../../../activities/connections/node/transport.ts';
-import { failure } from '../../../activities/failure.ts';
 
 /** The output of `observe-kubelet.sh` on a healthy master-1 in the lab. */
 export function healthyOutput(change: Record<string, string> = {}): Record<string, string> {

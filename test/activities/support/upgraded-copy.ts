@@ -2,19 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { filesOf } from '../../../activities/node-scripts/scripts.ts';
+import { filesOf } from '../../../activities/shell/scripts.ts';
 import { nodeScripts } from '../../../domain/run/node-scripts.ts';
 
 const project = join(import.meta.dirname, '../../..');
-const copied = [
-  'activities',
-  'domain',
-  'lib',
-  'simulator',
-  'worker',
-  'workflows',
-  'scripts/keep-node-scripts.ts',
-];
+const copied = ['activities', 'domain', 'lib', 'worker', 'workflows', 'scripts/keep-node-scripts.ts'];
 
 /**
  * Builds a next release in which every node script has changed and the current ones are archived. The new
@@ -26,22 +18,12 @@ export function makeUpgradedCopy(): string {
     cpSync(join(project, path), join(directory, path), { recursive: true });
   }
   symlinkSync(join(project, 'node_modules'), join(directory, 'node_modules'));
-  const keep = (...release: string[]) =>
-    execFileSync(process.execPath, [join(directory, 'scripts/keep-node-scripts.ts'), ...release]);
-  const git = (...args: string[]) =>
-    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
-      cwd: directory,
-    });
-  git('init', '--quiet');
-  git('add', 'activities/node-scripts');
-  git('commit', '--quiet', '--no-gpg-sign', '--no-verify', '--message=Release');
-  keep('present');
+  execFileSync(process.execPath, [join(directory, 'scripts/keep-node-scripts.ts'), 'present']);
   for (const name of nodeScripts) {
-    const file = join(directory, 'activities/node-scripts', filesOf(name).at(-1)!);
+    const file = join(directory, 'activities', filesOf(name).at(-1)!);
     const isOutsidePlans = /^(observe|read|hash|stream|lock)-/.test(name);
     const first = isOutsidePlans ? '# The next release.' : 'cpr::fail "this text was not approved"';
     writeFileSync(file, `${first}\n${readFileSync(file, 'utf8')}`);
   }
-  keep();
   return directory;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { verifySignature } from '../../../activities/approve/verify.ts';
+import { verifySignature } from '../../../activities/engine/approve/verify.ts';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { pasteable } from '../../../domain/approvals/input.ts';
 import type { Statement } from '../../../domain/approvals/signed-fields.ts';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { practiceFaults } from '../../../activities/simulator/faults.ts';
 import { findTopics, linkFrom, readManual } from '../../../client/manual.ts';
 import { approvalRefusals, commandRefusals, signatureRefusals } from '../../../domain/approvals/refusals.ts';
 import { kubeletClassNames } from '../../../domain/cluster/kubelet/classification/classes.ts';
@@ -10,7 +11,6 @@ import { activityErrorTypes } from '../../../domain/run/error-types.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { kubeletStrategies } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { faultsOf } from '../../../lab/faults/index.ts';
-import { practiceFaults } from '../../../simulator/faults.ts';
 import { refusalReasons } from '../../support/refusals.ts';
 import { cpr } from '../support/console.ts';
 import { allCommands } from '../support/tree.ts';
@@ -42,7 +42,7 @@ describe('cpr explain', () => {
   });
 
   it('has every topic that the source code refers to', () => {
-    const files = globSync('{domain,lib,workflows,activities,worker,setup,client,lab}/**/*.ts', {
+    const files = globSync('{domain,lib,workflows,activities,worker,client,lab}/**/*.ts', {
       cwd: root,
     });
     const source = files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');

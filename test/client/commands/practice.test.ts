@@ -3,11 +3,11 @@ import { existsSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { type PracticeFault, practiceFaults } from '../../../activities/simulator/faults.ts';
+import { newCluster, onCluster } from '../../../activities/simulator/file.ts';
+import { isDue } from '../../../activities/simulator/index.ts';
 import { recoveries } from '../../../domain/runbooks/index.ts';
 import { faultsOf } from '../../../lab/faults/index.ts';
-import { type PracticeFault, practiceFaults } from '../../../simulator/faults.ts';
-import { newCluster, onCluster } from '../../../simulator/file.ts';
-import { isDue } from '../../../simulator/index.ts';
 import { cpr } from '../support/console.ts';
 
 const faults = Object.entries<PracticeFault>(practiceFaults);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { verifySignature } from '../../../activities/approve/verify.ts';
+import { verifySignature } from '../../../activities/engine/approve/verify.ts';
 import { failure } from '../../../client/failure.ts';
 import type { RecordedResponse } from '../../../domain/approvals/approval.ts';
 import { sentStatement } from '../../../domain/approvals/statement-checks.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { verifySignature } from '../../../activities/approve/verify.ts';
+import { verifySignature } from '../../../activities/engine/approve/verify.ts';
 import { intents } from '../../../client/page/choices.ts';
 import { type Circumstances, softwarePasskey } from '../../support/approvals/passkey.ts';
 import { acting, blocked, waiting } from '../support/states.ts';

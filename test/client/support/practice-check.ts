@@ -1,10 +1,10 @@
+import { activitiesOn } from '../../../activities/simulator/activities.ts';
+import { type PracticeFaultName, practiceFaults } from '../../../activities/simulator/faults.ts';
+import { newCluster } from '../../../activities/simulator/file.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { resultOf } from '../../../domain/diagnosis/result.ts';
-import { activitiesOn } from '../../../simulator/activities.ts';
-import { type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
-import { newCluster } from '../../../simulator/file.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { now } from './states.ts';
 

@@ -5,7 +5,7 @@ import { CommandFailure, failureFrom } from '../../../client/failure.ts';
 import { translate } from '../../../client/temporal/connection/errors.ts';
 import { howToSign } from '../../../domain/approvals/statement-checks.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
-import { refusalFailure } from '../../../workflows/handlers/receive-message.ts';
+import { refusalFailure } from '../../../workflows/engine/handlers/receive-message.ts';
 import { fakeTemporal } from '../support/fake-temporal.ts';
 import { run } from '../support/runs.ts';
 import { named } from '../support/temporal.ts';

@@ -2,11 +2,11 @@ import { globSync } from 'node:fs';
 import { chown, mkdir, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { deployFile } from '../../../client/setup/host/files.ts';
+import { paths as installed } from '../../../client/setup/host/layout.ts';
+import { INITDB_FLAGS } from '../../../client/setup/host/postgres.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { mustRun, run } from '../../../lib/process.ts';
-import { deployFile } from '../../../setup/host/files.ts';
-import { paths as installed } from '../../../setup/host/layout.ts';
-import { INITDB_FLAGS } from '../../../setup/host/postgres.ts';
 import { type Child, startChild } from './children.ts';
 
 export interface Postgres {

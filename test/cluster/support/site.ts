@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { onCluster } from '../../../activities/simulator/file.ts';
 import { connect, type Session } from '../../../client/temporal/connection/connect.ts';
-import { onCluster } from '../../../simulator/file.ts';
 import { spawnWorker, type WorkerProcess } from '../../temporal/support/worker-process.ts';
 import { type ProductionTemporal, startProductionTemporal } from './production-temporal.ts';
 

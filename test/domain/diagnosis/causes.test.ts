@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known } from '../../../domain/cluster/reading.ts';
-import { causesFirst } from '../../../domain/diagnosis/causes.ts';
+import { causesFirst } from '../../../domain/diagnosis/causes/causes.ts';
+import { possibleCausesOf } from '../../../domain/diagnosis/causes/possible-causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { type Finding, type FindingCode, findingCodes } from '../../../domain/diagnosis/finding.ts';
-import { possibleCausesOf } from '../../../domain/diagnosis/possible-causes.ts';
 import { rollOutRevision } from '../../support/faults/platform.ts';
 import {
   healthyObservation,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { observationOf } from '../../../activities/simulator/observe.ts';
 import { known } from '../../../domain/cluster/reading.ts';
-import { isFixedBy } from '../../../domain/diagnosis/causes.ts';
+import { isFixedBy } from '../../../domain/diagnosis/causes/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { observationOf } from '../../../simulator/observe.ts';
-import { nodeIn } from '../../simulator/state.ts';
+import { nodeIn } from '../../activities/simulator/state.ts';
 import { afterLongShutdown } from '../../support/certificates.ts';
 import { kubeletOf } from '../../support/observations.ts';
 

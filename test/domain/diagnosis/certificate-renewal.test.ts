@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
-import { isCause } from '../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { endIn, stopOn } from '../../support/faults/certificates.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
-import type { Difference } from '../../../domain/cluster/differences.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import type { Difference } from '../../../domain/cluster/host/differences.ts';
 import { known, valueOf } from '../../../domain/cluster/reading.ts';
-import { isCause } from '../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
 import { findRemainingFault } from '../../../domain/diagnosis/repairs/remaining-fault.ts';
 import { diffLines } from '../../../domain/pages/plan-text.ts';
-import type { DifferenceChoices } from '../../../domain/run/difference-choices.ts';
+import type { DifferenceChoices } from '../../../domain/run/choices/difference.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { configurationRollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
 import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';

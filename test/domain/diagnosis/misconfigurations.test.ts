@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Misconfiguration } from '../../../domain/cluster/configuration.ts';
+import type { Misconfiguration } from '../../../domain/cluster/host/configuration.ts';
 import { known } from '../../../domain/cluster/reading.ts';
-import { isCause } from '../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { knownValue } from '../../support/etcd/observations.ts';

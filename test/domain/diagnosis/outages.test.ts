@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { components } from '../../../domain/cluster/programs.ts';
+import { components } from '../../../domain/cluster/host/programs.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import { isCause, isCausedBy } from '../../../domain/diagnosis/causes.ts';
+import { isCause, isCausedBy } from '../../../domain/diagnosis/causes/causes.ts';
 import { headlineOf, nameOf } from '../../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { knownValue } from '../../support/etcd/observations.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { knownValue } from '../../../activities/simulator/observations/etcd.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { overviewOf } from '../../../domain/diagnosis/overview.ts';
-import { knownValue } from '../../../simulator/observations/etcd.ts';
+import { overviewOf } from '../../../domain/diagnosis/overview/overview.ts';
 import { forDiagnosis } from '../../support/hosts.ts';
 import { healthyObservation, unreachableBySsh } from '../../support/observations.ts';
 

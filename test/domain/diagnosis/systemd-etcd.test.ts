@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import {
+  apiUnreachable,
+  healthyObservation,
+} from '../../../activities/simulator/observations/control-plane.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { apiUnreachable, healthyObservation } from '../../../simulator/observations/control-plane.ts';
 
 function etcdFindings(down: number, membersAreMasters = true) {
   const observation = down > 1 ? apiUnreachable(healthyObservation()) : healthyObservation();

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
+import { patched } from '../../../activities/simulator/overrides.ts';
 import { overrideAnnotation } from '../../../domain/overrides/annotation.ts';
 import { type Override, overrideTargets } from '../../../domain/overrides/override.ts';
 import { decideRevert, decideSet, readOverrideIn } from '../../../domain/overrides/rules.ts';
-import { patched } from '../../../simulator/overrides.ts';
 
 const { key } = overrideTargets['etcd-unsafe-override'];
 const override: Override = {

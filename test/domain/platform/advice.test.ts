@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { gapsIn } from '../../../client/must-gather/gaps.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { platformRefusals } from '../../../domain/run/decide.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
-import { gapsIn } from '../../../must-gather/gaps.ts';
 import { componentFaults } from '../../support/faults/components.ts';
 import { etcdFaults } from '../../support/faults/etcd.ts';
 import { hostFaults } from '../../support/faults/hosts.ts';

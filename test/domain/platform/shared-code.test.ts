@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { platformNames } from '../../../domain/platform/platform.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const shared = '{activities,client,domain,lib,must-gather,sdk,setup,simulator,worker,workflows}/**/*.ts';
+const shared = '{activities,client,domain,lib,sdk,worker,workflows}/**/*.ts';
 /** Detection, the default of stored data, and the commands that choose which lab to build. */
 const exempt = /^(domain\/platform\/(detect|index)\.ts|lib\/lab-variants\.ts|client\/commands\/(demo|lab)\/)/;
 

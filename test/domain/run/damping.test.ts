@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/decide/digest.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import {
   asProposal,
   type ClosedRecovery,

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
-import type { NewMachine } from '../../../domain/cluster/new-machine.ts';
+import { rebuildObservationOf } from '../../../activities/control-plane-rebuild/simulated.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import { reinstallMaster } from '../../../activities/simulator/blank-master.ts';
+import type { NewMachine } from '../../../domain/cluster/host/new-machine.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { decideRebuild } from '../../../domain/runbooks/control-plane-rebuild/decide.ts';
@@ -10,9 +12,7 @@ import {
   nodeNameFor,
   oldPorts,
 } from '../../../domain/runbooks/control-plane-rebuild/observation.ts';
-import { reinstallMaster } from '../../../simulator/runbooks/blank-master.ts';
-import { rebuildObservationOf } from '../../../simulator/runbooks/control-plane-rebuild.ts';
-import { healthyEtcd } from '../../simulator/etcd/state.ts';
+import { healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 
 const now = '2026-11-28T06:00:00.000Z';
 

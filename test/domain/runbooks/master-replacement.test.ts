@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../activities/decide/digest.ts';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
-import type { NewMachine } from '../../../domain/cluster/new-machine.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
+import { replacementObservationOf } from '../../../activities/master-replacement/simulated.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import { reinstallMaster } from '../../../activities/simulator/blank-master.ts';
+import type { NewMachine } from '../../../domain/cluster/host/new-machine.ts';
 import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
@@ -13,9 +15,7 @@ import type {
   ReplacementObservation,
 } from '../../../domain/runbooks/master-replacement/observation.ts';
 import { masterReplacement } from '../../../domain/runbooks/master-replacement/runbook.ts';
-import { reinstallMaster } from '../../../simulator/runbooks/blank-master.ts';
-import { replacementObservationOf } from '../../../simulator/runbooks/master-replacement.ts';
-import { healthyEtcd } from '../../simulator/etcd/state.ts';
+import { healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 
 type Change = (seen: ReplacementObservation) => unknown;
 

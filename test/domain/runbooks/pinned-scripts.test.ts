@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { digestOf } from '../../../activities/decide/digest.ts';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { pinStepScripts } from '../../../domain/run/step.ts';
 import { runbookNamed } from '../../../domain/runbooks/index.ts';
@@ -15,10 +15,10 @@ const activities = join(import.meta.dirname, '../../../activities');
 
 /** The activities that run after the approval. The simulator runs no scripts, so it cannot show that one is missing. */
 const sources = {
-  KubeletAuthRecovery: '{runbooks/kubelet-auth-recovery,kubelet}/*.ts',
-  KubeletRestart: 'runbooks/kubelet-restart/restart.ts',
-  NodeCertificates: 'runbooks/node-certificates/*.ts',
-  ControlPlaneCertificates: 'runbooks/control-plane-certificates/*.ts',
+  KubeletAuthRecovery: '{kubelet-auth-recovery,cluster/kubelet}/*.ts',
+  KubeletRestart: 'kubelet-restart/restart.ts',
+  NodeCertificates: 'node-certificates/*.ts',
+  ControlPlaneCertificates: 'control-plane-certificates/*.ts',
 };
 
 for (const [name, pattern] of Object.entries(sources))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../activities/decide/digest.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { summaryOf } from '../../../domain/pages/summaries.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { achievedBy } from '../../../domain/runbooks/etcd-quorum-restore/plan/summary.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDecideActivities } from '../../../activities/decide/index.ts';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { createDecideActivities } from '../../../activities/engine/decide/index.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { unknown } from '../../../domain/cluster/reading.ts';
 import { decisionOn } from '../../support/decisions.ts';
 import { decideEtcd, outcomeOf } from '../../support/etcd/decisions.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { verifyQuorumServes } from '../../../activities/etcd-quorum-restore/verify.ts';
 import { transportTo } from '../../../activities/index.ts';
-import { verifyQuorumServes } from '../../../activities/runbooks/etcd-quorum-restore/verify.ts';
 import { peerUrlOf, untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';

@@ -5,19 +5,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Decrypter } from 'age-encryption';
+import { takeSnapshot } from '../../../activities/cluster/etcd/snapshot.ts';
+import { pauseRemediators, resumeRemediators } from '../../../activities/cluster/platform/remediators.ts';
+import { isFailure } from '../../../activities/common/failure.ts';
 import { createSshTransport } from '../../../activities/connections/node/ssh-transport.ts';
-import { takeSnapshot } from '../../../activities/etcd/snapshot.ts';
-import { isFailure } from '../../../activities/failure.ts';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
-import { pauseRemediators, resumeRemediators } from '../../../activities/platform/remediators.ts';
-import { renewCertificates } from '../../../activities/runbooks/etcd-recovery/certificates.ts';
+import { renewCertificates } from '../../../activities/etcd-recovery/certificates.ts';
 import {
   quarantineEtcd,
   removeMember,
   restoreEtcd,
-} from '../../../activities/runbooks/etcd-recovery/change-member.ts';
-import { copySnapshot } from '../../../activities/runbooks/etcd-recovery/copy.ts';
-import { forceRedeployment } from '../../../activities/runbooks/etcd-recovery/redeploy.ts';
+} from '../../../activities/etcd-recovery/change-member.ts';
+import { copySnapshot } from '../../../activities/etcd-recovery/copy.ts';
+import { forceRedeployment } from '../../../activities/etcd-recovery/redeploy.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';

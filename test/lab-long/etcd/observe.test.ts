@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { awaitEtcd } from '../../../activities/cluster/etcd/observe/await-etcd.ts';
+import { observeEtcd } from '../../../activities/cluster/etcd/observe/observe-etcd.ts';
 import { createSshTransport } from '../../../activities/connections/node/ssh-transport.ts';
-import { awaitEtcd } from '../../../activities/etcd/observe/await-etcd.ts';
-import { observeEtcd } from '../../../activities/etcd/observe/observe-etcd.ts';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
-import { readQuorumGuard } from '../../../activities/runbooks/etcd-recovery/redeploy.ts';
+import { readQuorumGuard } from '../../../activities/etcd-recovery/redeploy.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import { clusterViewOf } from '../../../domain/cluster/etcd/assessment/cluster-view.ts';
 import type { FaultKind } from '../../../domain/cluster/etcd/assessment/fault.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { verifyKubeletRecovery } from '../../../activities/cluster/kubelet/verify-recovery.ts';
 import { createSshTransport } from '../../../activities/connections/node/ssh-transport.ts';
-import { verifyKubeletRecovery } from '../../../activities/kubelet/verify-recovery.ts';
 import { apiIntName } from '../../../lab/settings.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { type Baseline, captureBaseline, faultsOf } from '../support/checks/node-checks.ts';

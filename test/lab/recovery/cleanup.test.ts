@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Cleanup } from '../../../workflows/cleanup/workflow.ts';
-import type { HealthCheck } from '../../../workflows/health-check.ts';
+import type { HealthCheck } from '../../../workflows/health-check/workflow.ts';
 import { type HealthCheckResult, recoveryWorkflowId, runbookQueue } from '../../../workflows/messages.ts';
 import { until } from '../../temporal/support/processes.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';

@@ -1,4 +1,4 @@
-import type { HealthCheck } from '../../../workflows/health-check.ts';
+import type { HealthCheck } from '../../../workflows/health-check/workflow.ts';
 import { type HealthCheckResult, runbookQueue } from '../../../workflows/messages.ts';
 import type { LabFixture } from './lab-fixture.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { inspectMaster } from '../../../activities/etcd-quorum-restore/inspect.ts';
 import { transportTo } from '../../../activities/index.ts';
-import { inspectMaster } from '../../../activities/runbooks/etcd-quorum-restore/inspect.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';

@@ -1,4 +1,4 @@
-import { digestOf } from '../../../activities/decide/digest.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';

@@ -1,2 +1,2 @@
 /** The simulator's observation of three healthy members. Tests change one thing in it. */
-export * from '../../../simulator/observations/etcd.ts';
+export * from '../../../activities/simulator/observations/etcd.ts';

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../../activities/decide/digest.ts';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
+import { inspectionOf } from '../../../activities/etcd-quorum-restore/simulated-inspection.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import { knownValue } from '../../../activities/simulator/observations/etcd.ts';
+import type { RestoreChoices } from '../../../domain/run/choices/restore.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy/policy.ts';
-import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
 import type { QuorumDecision } from '../../../domain/runbooks/etcd-quorum-restore/decide.ts';
 import type { Inspection, SnapshotFile } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { etcdQuorumRestore } from '../../../domain/runbooks/etcd-quorum-restore/runbook.ts';
-import { inspectionOf } from '../../../simulator/etcd/inspect.ts';
-import { knownValue } from '../../../simulator/observations/etcd.ts';
-import { etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
+import { etcdMasterIn, healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 
 export const masterStates = {
   runs: {},

@@ -1,4 +1,4 @@
-import { digestOf } from '../../../activities/decide/digest.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';

@@ -1,8 +1,8 @@
-import { dayMs } from '../../../domain/cluster/kubeadm-certificates.ts';
+import { certificatesOf } from '../../../activities/control-plane-certificates/simulated.ts';
+import { apiUnreachable } from '../../../activities/simulator/observations/control-plane.ts';
+import { dayMs } from '../../../domain/cluster/host/kubeadm-certificates.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
-import { apiUnreachable } from '../../../simulator/observations/control-plane.ts';
-import { certificatesOf } from '../../../simulator/runbooks/control-plane-certificates.ts';
 import { hostOf } from '../hosts.ts';
 import { masterOf, observedAt } from '../observations.ts';
 import type { Fault } from './faults.ts';

@@ -1,5 +1,5 @@
 import type { LeaderLease } from '../../../domain/cluster/functions.ts';
-import type { AdmissionProbe } from '../../../domain/cluster/host.ts';
+import type { AdmissionProbe } from '../../../domain/cluster/host/host.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { containerOf, crash, forDiagnosis, hostOf, logError, programsOf } from '../hosts.ts';

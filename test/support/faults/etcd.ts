@@ -1,4 +1,4 @@
-import { parseClusterOperator } from '../../../activities/platform/parse-operators.ts';
+import { parseClusterOperator } from '../../../activities/cluster/platform/parse-operators.ts';
 import type { EtcdAlarm } from '../../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';

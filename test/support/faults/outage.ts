@@ -1,6 +1,11 @@
-import type { HostConfiguration } from '../../../domain/cluster/configuration.ts';
+import type { HostConfiguration } from '../../../domain/cluster/host/configuration.ts';
+import {
+  type Component,
+  components,
+  type Exit,
+  type Program,
+} from '../../../domain/cluster/host/programs.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
-import { type Component, components, type Exit, type Program } from '../../../domain/cluster/programs.ts';
 import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { etcdMaster, healthyCluster, knownValue } from '../etcd/observations.ts';

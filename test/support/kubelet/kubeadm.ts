@@ -1,6 +1,6 @@
+import { describeKubeadmFiles } from '../../../activities/simulator/observations/kubelet.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, notOnPlatform, valueOf } from '../../../domain/cluster/reading.ts';
-import { describeKubeadmFiles } from '../../../simulator/observations/kubelet.ts';
 import { kubeletOf, masterOf, observedAt, secondsAfter, unresponsiveNode } from '../observations.ts';
 
 /** Gives the kubelets in an observation the files of a kubeadm master. Each uses its own API server. */

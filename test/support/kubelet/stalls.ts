@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../../activities/decide/digest.ts';
+import { digestOf } from '../../../activities/engine/decide/digest.ts';
+import { simulatedKubeletRestart } from '../../../activities/kubelet-restart/simulated.ts';
+import { observationOf } from '../../../activities/simulator/observe.ts';
+import { nodeIn, type SimulatedNode } from '../../../activities/simulator/state.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { planOf } from '../../../domain/run/plan.ts';
@@ -13,10 +16,7 @@ import type {
 } from '../../../domain/runbooks/kubelet-restart/observation.ts';
 import type { KubeletRestartPlan } from '../../../domain/runbooks/kubelet-restart/parameters.ts';
 import { kubeletRestart } from '../../../domain/runbooks/kubelet-restart/runbook.ts';
-import { observationOf } from '../../../simulator/observe.ts';
-import { simulatedKubeletRestart } from '../../../simulator/runbooks/kubelet-restart.ts';
-import { nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
-import { healthyCluster, type TestCluster } from '../../simulator/state.ts';
+import { healthyCluster, type TestCluster } from '../../activities/simulator/state.ts';
 import { observedAt } from '../observations.ts';
 
 const ownScripts = [

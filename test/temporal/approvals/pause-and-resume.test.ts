@@ -8,7 +8,7 @@ import {
   releaseSignal,
   releaseUpdate,
 } from '../../../workflows/messages.ts';
-import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
+import { brokenCluster, healthyCluster } from '../../activities/simulator/state.ts';
 import {
   pause,
   readPauseState,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { WorkflowHandle } from '@temporalio/client';
-import { awaitBrake, readBrake as readRealPause } from '../../../activities/temporal/pause.ts';
+import { awaitBrake, readBrake as readRealPause } from '../../../activities/engine/temporal/pause.ts';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
-import type { Simulator } from '../../simulator/simulator.ts';
-import { brokenCluster, nodeIn } from '../../simulator/state.ts';
+import type { Simulator } from '../../activities/simulator/simulator.ts';
+import { brokenCluster, nodeIn } from '../../activities/simulator/state.ts';
 import { abort, approve, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { pause, resume } from '../support/approvals/pauses.ts';
 import { lastTask, reset } from '../support/approvals/resets.ts';

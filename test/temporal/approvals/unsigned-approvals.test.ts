@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { describe, it } from 'node:test';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { approvalSignal } from '../../../workflows/messages.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { abort, approvalsRequired, approve, sendResponse } from '../support/approvals/commands.ts';
 import { refusalOf, untilApprovalRequest, untilFinished, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';

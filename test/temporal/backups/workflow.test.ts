@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
+import { failure } from '../../../activities/common/failure.ts';
 import type { NodeStreamCall, NodeTransport } from '../../../activities/connections/node/transport.ts';
-import { failure } from '../../../activities/failure.ts';
 import { createClusterActivities } from '../../../activities/index.ts';
 import { runCommandLine } from '../../../client/command-line.ts';
 import { exitCodes } from '../../../client/exit-codes.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { RunState } from '../../../domain/run/run.ts';
+import { brokenCluster, healthyCluster } from '../../activities/simulator/state.ts';
 import type { CommandResult } from '../../client/support/console.ts';
-import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
 import { serveClusters } from '../support/served-clusters.ts';

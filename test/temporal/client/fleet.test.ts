@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { NativeConnection } from '@temporalio/worker';
+import { failure } from '../../../activities/common/failure.ts';
 import type { Activities } from '../../../activities/contract.ts';
-import { failure } from '../../../activities/failure.ts';
 import type { StatusRow } from '../../../client/commands/status/health.ts';
 import { healthyChecks, listChecks } from '../../../client/temporal/checks/latest-checks.ts';
 import { healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
-import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
+import { brokenCluster, healthyCluster, nodeIn } from '../../activities/simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { checkHealth } from '../support/approvals/health-checks.ts';
 import { until } from '../support/processes.ts';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { type HealthCheckResult, runbookQueue } from '../../../workflows/messages.ts';
+import { brokenCluster, healthyCluster } from '../../activities/simulator/state.ts';
 import type { CommandResult } from '../../client/support/console.ts';
-import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { approvalsRequired, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { type Recovery, untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { type Recoveries, serveClusters } from '../support/served-clusters.ts';

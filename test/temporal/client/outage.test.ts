@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { fakeConsole } from '../../client/support/console.ts';
-import { brokenCluster } from '../../simulator/state.ts';
 import { until } from '../support/processes.ts';
 import { untilApprovalRequest } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';

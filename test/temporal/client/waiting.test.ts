@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { heartbeating } from '../../../activities/heartbeat.ts';
-import { waitUntilStable } from '../../../activities/wait-until-stable.ts';
+import { heartbeating } from '../../../activities/common/heartbeat.ts';
+import { waitUntilStable } from '../../../activities/common/wait-until-stable.ts';
 import { waitingIn } from '../../../client/temporal/waiting.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
-import { fillEtcd, healthyEtcd } from '../../simulator/etcd/state.ts';
+import { fillEtcd, healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 import { approve } from '../support/approvals/commands.ts';
 import { untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';

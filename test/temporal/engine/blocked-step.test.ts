@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Verdict } from '../../../domain/run/verdict.ts';
-import type { Simulator } from '../../simulator/simulator.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import type { Simulator } from '../../activities/simulator/simulator.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { abort, approve, resolveStep } from '../support/approvals/commands.ts';
 import { refusalOf, untilBlocked, untilFinished, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { reportQuery } from '../../../workflows/messages.ts';
-import { brokenCluster, nodeIn } from '../../simulator/state.ts';
+import { brokenCluster, nodeIn } from '../../activities/simulator/state.ts';
 import { approvalsRequired, approve, sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { refusedAs } from '../support/approvals/signed-approvals.ts';
 import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';

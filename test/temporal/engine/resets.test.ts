@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import {
   approvalsRequired,
   approve,

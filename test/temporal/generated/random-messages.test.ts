@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { statementFor } from '../../../domain/approvals/statement.ts';
 import { approvalSignal, stateQuery } from '../../../workflows/messages.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { untilApprovalRequest, untilFinished } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 import {

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { disableKubelet } from '../../../activities/configuration/simulated.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import {
+  isPracticeFault,
+  type PracticeFaultName,
+  practiceFaults,
+} from '../../../activities/simulator/faults.ts';
+import { memberIds } from '../../../activities/simulator/observations/etcd.ts';
 import type { RunbookName } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
-import { isPracticeFault, type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
-import { memberIds } from '../../../simulator/observations/etcd.ts';
-import { disableKubelet } from '../../../simulator/runbooks/configuration.ts';
-import { healthyEtcd, type TestEtcd } from '../../simulator/etcd/state.ts';
+import { healthyEtcd, type TestEtcd } from '../../activities/simulator/etcd/state.ts';
 import { approve } from '../support/approvals/commands.ts';
 import { codesOf, latestRun } from '../support/approvals/health-checks.ts';
 import { type Recovery, untilFinished, untilState } from '../support/recoveries.ts';

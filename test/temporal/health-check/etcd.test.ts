@@ -6,8 +6,8 @@ import {
   damageMemberData,
   etcdMasterIn,
   healthyEtcd,
-} from '../../simulator/etcd/state.ts';
-import { nodeIn } from '../../simulator/state.ts';
+} from '../../activities/simulator/etcd/state.ts';
+import { nodeIn } from '../../activities/simulator/state.ts';
 import { approve } from '../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../support/approvals/health-checks.ts';
 import { until } from '../support/processes.ts';

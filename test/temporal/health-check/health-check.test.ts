@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runbookQueue } from '../../../workflows/messages.ts';
-import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
+import { brokenCluster, healthyCluster, nodeIn } from '../../activities/simulator/state.ts';
 import { sendResponse, unsignedResponse } from '../support/approvals/commands.ts';
 import { checkHealth, latestRun } from '../support/approvals/health-checks.ts';
 import { until } from '../support/processes.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { healCluster, injectFault } from '../../../simulator/practice.ts';
+import { healCluster, injectFault } from '../../../activities/simulator/practice.ts';
 import { serverCertificate } from '../../activities/support/certificates.ts';
 import {
   amtool,

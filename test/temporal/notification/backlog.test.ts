@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createNotifyActivities } from '../../../activities/notify/notify.ts';
+import { createNotifyActivities } from '../../../activities/engine/notify/notify.ts';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
 import { faultFound } from '../../../domain/notifications/faults.ts';
 import { runbookQueue } from '../../../workflows/messages.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { until } from '../support/processes.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 

@@ -4,12 +4,12 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { Notifier } from '../../../activities/notify/notifier.ts';
-import { createNotifyActivities } from '../../../activities/notify/notify.ts';
+import type { Notifier } from '../../../activities/engine/notify/notifier.ts';
+import { createNotifyActivities } from '../../../activities/engine/notify/notify.ts';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
 import { faultFound } from '../../../domain/notifications/faults.ts';
 import { runbookQueue } from '../../../workflows/messages.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import {
   type Receiver,
   type Responder,

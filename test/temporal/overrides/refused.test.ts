@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/client';
+import { patched } from '../../../activities/simulator/overrides.ts';
 import { watchdogId } from '../../../domain/overrides/override.ts';
 import { decideSet, type JsonPatch } from '../../../domain/overrides/rules.ts';
 import type { OverrideRequest, OverrideState } from '../../../domain/overrides/state.ts';
-import { patched } from '../../../simulator/overrides.ts';
 import { overrideStateQuery, releasedSignal } from '../../../workflows/messages.ts';
 import type { OverrideLease } from '../../../workflows/watchdogs/override-lease.ts';
 import { until } from '../support/processes.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { appendFile } from 'node:fs/promises';
 import { describe, it } from 'node:test';
+import { failStep } from '../../../activities/simulator/practice.ts';
 import { recoveriesApi } from '../../../client/triggers/recoveries/recoveries-api.ts';
-import { failStep } from '../../../simulator/practice.ts';
 import { freePorts } from '../../../worker/local-server/ports.ts';
 import { serverCertificate } from '../../activities/support/certificates.ts';
 import { sendRequest, serve } from '../../client/triggers/support/serve.ts';

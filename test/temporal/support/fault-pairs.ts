@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import { hasQuorum } from '../../../activities/simulator/etcd/operator.ts';
+import { newCsr } from '../../../activities/simulator/kubelet/actions.ts';
+import { breakKubelet, healthyNode, nodeIn } from '../../../activities/simulator/state.ts';
 import { chooseRecovery } from '../../../client/runs/choose-recovery.ts';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { hasQuorum } from '../../../simulator/etcd/operator.ts';
-import { newCsr } from '../../../simulator/kubelet/actions.ts';
-import { breakKubelet, healthyNode, nodeIn } from '../../../simulator/state.ts';
 import {
   breakMemberCertificate,
   changeMemberAddress,
@@ -14,7 +14,7 @@ import {
   fillEtcd,
   healthyEtcd,
   type TestEtcd,
-} from '../../simulator/etcd/state.ts';
+} from '../../activities/simulator/etcd/state.ts';
 import { sendResponse, unsignedResponse } from './approvals/commands.ts';
 import { checkHealth, codesOf } from './approvals/health-checks.ts';
 import { type Runbook, untilFinished, untilState } from './recoveries.ts';

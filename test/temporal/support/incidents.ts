@@ -1,10 +1,10 @@
 import type { Client } from '@temporalio/client';
-import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import { withKubeadmPki } from '../../../activities/control-plane-certificates/simulated.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import { type PracticeFaultName, practiceFaults } from '../../../activities/simulator/faults.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { type PracticeFaultName, practiceFaults } from '../../../simulator/faults.ts';
-import { withKubeadmPki } from '../../../simulator/runbooks/control-plane-certificates.ts';
 import {
   breakMemberCertificate,
   changeMemberAddress,
@@ -13,9 +13,9 @@ import {
   fillEtcd,
   healthyEtcd,
   type TestEtcd,
-} from '../../simulator/etcd/state.ts';
-import type { Simulator } from '../../simulator/simulator.ts';
-import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
+} from '../../activities/simulator/etcd/state.ts';
+import type { Simulator } from '../../activities/simulator/simulator.ts';
+import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../activities/simulator/state.ts';
 import { afterLongShutdown } from '../../support/certificates.ts';
 import { afterOutage } from '../../support/etcd/quorum.ts';
 import { clusterWithWorkers } from '../../support/kubelet/stalls.ts';

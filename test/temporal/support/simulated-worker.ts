@@ -2,8 +2,8 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { Context } from '@temporalio/activity';
 import { createLogger } from '../../../worker/logger.ts';
 import { runWorker } from '../../../worker/process.ts';
-import { simulate } from '../../simulator/simulator.ts';
-import type { TestCluster } from '../../simulator/state.ts';
+import { simulate } from '../../activities/simulator/simulator.ts';
+import type { TestCluster } from '../../activities/simulator/state.ts';
 import { temporalActivities } from './temporal-activities.ts';
 import { testInventory } from './workers.ts';
 

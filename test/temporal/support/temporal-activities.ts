@@ -1,2 +1,2 @@
 /** Activities that need only Temporal. Simulated clusters use the real implementations. */
-export { runHistoryActivities as temporalActivities } from '../../../activities/temporal/activities.ts';
+export { runHistoryActivities as temporalActivities } from '../../../activities/engine/temporal/activities.ts';

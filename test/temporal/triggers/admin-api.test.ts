@@ -4,6 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
 import { azureApi } from '../../../client/triggers/azure/api.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
+import { damageMemberData, healthyEtcd } from '../../activities/simulator/etcd/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import {
   addressIn,
   idIn,
@@ -12,8 +14,6 @@ import {
   runDocumentedCommand,
 } from '../../client/triggers/azure/documented-commands.ts';
 import { serve, type TestServer } from '../../client/triggers/support/serve.ts';
-import { damageMemberData, healthyEtcd } from '../../simulator/etcd/state.ts';
-import { brokenCluster } from '../../simulator/state.ts';
 import { abort, approve } from '../support/approvals/commands.ts';
 import { type Recovery, untilApprovalRequest } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { onCluster } from '../../../simulator/file.ts';
+import { onCluster } from '../../../activities/simulator/file.ts';
 import { sendResponse } from '../support/approvals/commands.ts';
 import { makeApprovers, refusedAs, signedResponse } from '../support/approvals/signed-approvals.ts';
 import { startRecovery, untilApprovalRequest, untilFinished, untilState } from '../support/recoveries.ts';

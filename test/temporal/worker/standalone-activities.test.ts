@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
 import { clusterQueue, runbookQueue } from '../../../workflows/messages.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 import { startTestTemporal } from '../support/temporal.ts';
 

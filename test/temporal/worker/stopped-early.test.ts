@@ -7,8 +7,8 @@ import { silentProgress } from '../../../lib/progress.ts';
 import { runDev } from '../../../worker/local-server/dev.ts';
 import { freePorts } from '../../../worker/local-server/ports.ts';
 import { createLogger } from '../../../worker/logger.ts';
-import { simulate } from '../../simulator/simulator.ts';
-import { brokenCluster } from '../../simulator/state.ts';
+import { simulate } from '../../activities/simulator/simulator.ts';
+import { brokenCluster } from '../../activities/simulator/state.ts';
 import { temporalActivities } from '../support/temporal-activities.ts';
 import { testInventory } from '../support/workers.ts';
 

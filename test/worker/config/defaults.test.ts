@@ -3,7 +3,7 @@ import { mkdtempDisposable, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { readInherited } from '../../../setup/inventory/read-entry.ts';
+import { readInherited } from '../../../client/setup/inventory/read-entry.ts';
 import { loadInventory, parseInventory } from '../../../worker/config/inventory.ts';
 
 function parse(text: string) {

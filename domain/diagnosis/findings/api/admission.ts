@@ -1,10 +1,10 @@
-import type { AdmissionProbe } from '../../../cluster/host.ts';
+import type { AdmissionProbe } from '../../../cluster/host/host.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { shortListOf } from '../../../text.ts';
+import { eventsIn, loggedBy, loggedFact, loggedRecently } from '../../causes/own-errors.ts';
 import { type FindingDefinition, isUpdating, isWithinMinutes, type Occurrence } from '../../definition.ts';
-import { eventsIn, loggedBy, loggedFact, loggedRecently } from '../../own-errors.ts';
 import { persistentErrorsOf } from '../../programs.ts';
 import { gatherErrors } from '../archive.ts';
 

@@ -2,6 +2,7 @@ import type { MasterObservation } from '../../../cluster/observation.ts';
 import { isExpiringSoon, isTokenExpired } from '../../../cluster/own-token.ts';
 import { type Evidence, factOf, isUnauthorized, type Reading, valueOf } from '../../../cluster/reading.ts';
 import { isApiServerStarting } from '../../../cluster/starting.ts';
+import { commandsFor, loggedRecently, ownErrorsOf } from '../../causes/own-errors.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -9,8 +10,7 @@ import {
   onEachMaster,
   startupSeverity,
 } from '../../definition.ts';
-import { apiServerFacts, unhealthy } from '../../health.ts';
-import { commandsFor, loggedRecently, ownErrorsOf } from '../../own-errors.ts';
+import { apiServerFacts, unhealthy } from '../../overview/health.ts';
 import { failedContainerOf, isCrashLooping, mainContainerOf, secondsSince } from '../../programs.ts';
 import { isKubeletCrashLooping } from '../node/host.ts';
 

@@ -10,7 +10,7 @@ import {
   onEachMaster,
   waitsForApproval,
 } from '../../definition.ts';
-import { impactSummary } from '../../impact.ts';
+import { impactSummary } from '../../overview/impact.ts';
 
 /** Kubelets that cannot authenticate as their node, now or after a restart. KubeletAuthRecovery repairs these. */
 export const authenticationFindings = {

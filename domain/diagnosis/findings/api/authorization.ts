@@ -1,4 +1,4 @@
-import { type Subject, subjects } from '../../../cluster/host.ts';
+import { type Subject, subjects } from '../../../cluster/host/host.ts';
 import type { MasterObservation } from '../../../cluster/observation.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { listOf } from '../../../text.ts';

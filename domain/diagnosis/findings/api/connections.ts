@@ -1,10 +1,10 @@
-import { isAboutConnection } from '../../../cluster/error-classes.ts';
-import type { Connection } from '../../../cluster/host.ts';
+import { isAboutConnection } from '../../../cluster/host/error-classes.ts';
+import type { Connection } from '../../../cluster/host/host.ts';
+import type { Program } from '../../../cluster/host/programs.ts';
 import { isReached } from '../../../cluster/kubelet/classification/classify.ts';
 import { isLeaseFresh } from '../../../cluster/kubelet/identity.ts';
 import { observedOnApiClock } from '../../../cluster/kubelet/kubelet-csrs.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
-import type { Program } from '../../../cluster/programs.ts';
 import { type Evidence, evidenceFrom, factOf, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
@@ -16,8 +16,8 @@ import {
   type Occurrence,
   onEachMaster,
 } from '../../definition.ts';
-import { apiServerFacts } from '../../health.ts';
-import { impactSummary } from '../../impact.ts';
+import { apiServerFacts } from '../../overview/health.ts';
+import { impactSummary } from '../../overview/impact.ts';
 import { mainContainerOf, secondsSince } from '../../programs.ts';
 import { gatherErrors } from '../archive.ts';
 import { closedByFirewall, roleOf } from './firewall.ts';

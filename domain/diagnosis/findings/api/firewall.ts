@@ -1,4 +1,4 @@
-import { type BlockedPort, controlPlanePorts, type PortRole } from '../../../cluster/host.ts';
+import { type BlockedPort, controlPlanePorts, type PortRole } from '../../../cluster/host/host.ts';
 import type { MasterObservation } from '../../../cluster/observation.ts';
 import { evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { listOf } from '../../../text.ts';

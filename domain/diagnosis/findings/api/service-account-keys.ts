@@ -1,7 +1,7 @@
 import { evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { listOf } from '../../../text.ts';
+import { loggedRecently } from '../../causes/own-errors.ts';
 import type { FindingDefinition } from '../../definition.ts';
-import { loggedRecently } from '../../own-errors.ts';
 
 export const serviceAccountKeyFindings = {
   /** Requests do not show this if a virtual IP sends all of them to one master, or if cpr uses a client certificate. */

@@ -1,6 +1,6 @@
-import { notLoaded } from '../../../cluster/kubeadm-certificates.ts';
+import { notLoaded } from '../../../cluster/host/kubeadm-certificates.ts';
+import type { LoggedError } from '../../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../../cluster/observation.ts';
-import type { LoggedError } from '../../../cluster/programs.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 
 /** The certificates that changed after the component that reads them had started. */

@@ -1,4 +1,4 @@
-import type { ControlPlaneCertificate } from '../../../cluster/host.ts';
+import type { ControlPlaneCertificate } from '../../../cluster/host/host.ts';
 import {
   endsBefore,
   isCa,
@@ -6,14 +6,14 @@ import {
   isInUse,
   isKubelets,
   lacksKubeletCertificate,
-} from '../../../cluster/kubeadm-certificates.ts';
+} from '../../../cluster/host/kubeadm-certificates.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, valueOf } from '../../../cluster/reading.ts';
 import { shellWord } from '../../../shell.ts';
 import { formatDuration, listOf } from '../../../text.ts';
+import { loggedFact } from '../../causes/own-errors.ts';
 import { isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
-import { loggedFact } from '../../own-errors.ts';
 import { breaksQuorum } from '../etcd/members.ts';
 import { notLoadedOn, oldCredentialErrors } from './not-loaded.ts';
 

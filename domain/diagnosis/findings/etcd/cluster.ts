@@ -3,10 +3,10 @@ import { valueOf } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
 import { listOf } from '../../../text.ts';
+import { commandsFor, ownErrorsOf } from '../../causes/own-errors.ts';
 import { explainAddressChange, isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, ObservedMember, Occurrence } from '../../definition.ts';
-import { healthyComponents } from '../../impact.ts';
-import { commandsFor, ownErrorsOf } from '../../own-errors.ts';
+import { healthyComponents } from '../../overview/impact.ts';
 import { failedContainerOf, isCrash, mainContainerOf } from '../../programs.ts';
 import {
   alarmsOf,

@@ -1,7 +1,7 @@
-import { addressChangesOf, stalePeerUrls } from '../../../cluster/address-change.ts';
 import { type Cause, type FaultKind, needsManualRepair } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
 import type { EtcdMember } from '../../../cluster/etcd/member.ts';
+import { addressChangesOf, stalePeerUrls } from '../../../cluster/host/address-change.ts';
 import { valueOf } from '../../../cluster/reading.ts';
 import { toleranceOf } from '../../../cluster/topology.ts';
 import { platformOf } from '../../../platform/index.ts';
@@ -15,7 +15,7 @@ import {
   type Occurrence,
   onEachMaster,
 } from '../../definition.ts';
-import { unhealthy } from '../../health.ts';
+import { unhealthy } from '../../overview/health.ts';
 import { dataFaultOf, quorumLoss } from './members.ts';
 
 /** The faults that EtcdRecovery repairs. */

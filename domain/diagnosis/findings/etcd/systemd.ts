@@ -1,6 +1,6 @@
 import { systemdEtcdAdvice } from '../../../platform/installation.ts';
+import { unitCommands } from '../../causes/own-errors.ts';
 import type { Occurrence } from '../../definition.ts';
-import { unitCommands } from '../../own-errors.ts';
 
 /** The findings that need only the members' responses, and so also apply to etcd under systemd. */
 export const systemdEtcdFindings = new Set([

@@ -1,9 +1,10 @@
-import { errorClassOf } from '../../../cluster/error-classes.ts';
-import type { FileSystem, HostState, HostUnit } from '../../../cluster/host.ts';
+import { errorClassOf } from '../../../cluster/host/error-classes.ts';
+import type { FileSystem, HostState, HostUnit } from '../../../cluster/host/host.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { shellWord } from '../../../shell.ts';
 import { formatDuration, listOf, sizeOf } from '../../../text.ts';
+import { eventsIn, loggedBy, loggedFact, loggedRecently, ownErrorsOf } from '../../causes/own-errors.ts';
 import { explainRuntimeState } from '../../configuration/runtime-state.ts';
 import {
   explainConfigError,
@@ -18,8 +19,7 @@ import {
   onEachMaster,
 } from '../../definition.ts';
 import { filesToDelete, MIB, shortageOf } from '../../disks.ts';
-import { impactSummary } from '../../impact.ts';
-import { eventsIn, loggedBy, loggedFact, loggedRecently, ownErrorsOf } from '../../own-errors.ts';
+import { impactSummary } from '../../overview/impact.ts';
 import { isUnitCrashLooping, isUnitStopped, persistentErrorsOf } from '../../programs.ts';
 import { alertFacts, clockAlerts } from '../archive.ts';
 

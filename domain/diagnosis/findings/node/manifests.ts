@@ -1,13 +1,13 @@
-import { errorClassOf } from '../../../cluster/error-classes.ts';
+import { errorClassOf } from '../../../cluster/host/error-classes.ts';
+import { type Component, components } from '../../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../../cluster/observation.ts';
-import { type Component, components } from '../../../cluster/programs.ts';
 import { evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { loggedFact, ownErrorsOf } from '../../causes/own-errors.ts';
 import { explainPod } from '../../configuration/pod-advice.ts';
 import { misconfigurationOf } from '../../configuration/pods.ts';
 import { configurationOf, explainResolvConf, explainStaticPodPath } from '../../configuration/units.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
-import { loggedFact, ownErrorsOf } from '../../own-errors.ts';
 import { respondsLocally } from '../../programs.ts';
 import { dataFaultOf } from '../etcd/members.ts';
 

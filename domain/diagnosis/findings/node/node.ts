@@ -1,10 +1,11 @@
-import { isAboutConnection } from '../../../cluster/error-classes.ts';
 import { isMachineStale } from '../../../cluster/etcd/operator/machines.ts';
+import { isAboutConnection } from '../../../cluster/host/error-classes.ts';
 import { parseNotReadyNodes } from '../../../cluster/kubelet/classification/from-must-gather.ts';
 import { missingMirrorPods } from '../../../cluster/kubelet/mirror-pods.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { existing, factOf, failedWith, valueOf } from '../../../cluster/reading.ts';
 import { platformOf } from '../../../platform/index.ts';
+import { loggedBy, loggedRecently } from '../../causes/own-errors.ts';
 import { explainCutOff } from '../../configuration/endpoint.ts';
 import {
   type DiagnosisContext,
@@ -15,8 +16,7 @@ import {
   onEachMaster,
   startupSeverity,
 } from '../../definition.ts';
-import { healthyComponents } from '../../impact.ts';
-import { loggedBy, loggedRecently } from '../../own-errors.ts';
+import { healthyComponents } from '../../overview/impact.ts';
 import { isKubeletCrashLooping } from './host.ts';
 import { kubeletOutage } from './stalled.ts';
 

@@ -5,6 +5,7 @@ import { isAnotherStarting } from '../../../cluster/starting.ts';
 import { checkOtherMasters } from '../../../run/preflight/masters.ts';
 import { priorFaultsOf } from '../../../run/prior-faults.ts';
 import { commonRefusals } from '../../../run/refusals.ts';
+import { commandsFor } from '../../causes/own-errors.ts';
 import { configurationOf, explainMissingRuntimeUnit, explainStoppedUnit } from '../../configuration/units.ts';
 import {
   type DiagnosisContext,
@@ -14,8 +15,7 @@ import {
   type Occurrence,
   onEachMaster,
 } from '../../definition.ts';
-import { impactSummary } from '../../impact.ts';
-import { commandsFor } from '../../own-errors.ts';
+import { impactSummary } from '../../overview/impact.ts';
 import { isUnitStopped } from '../../programs.ts';
 import { dataFaultOf } from '../etcd/members.ts';
 import { isKubeletCrashLooping } from './host.ts';

@@ -1,14 +1,15 @@
-import { errorClassOf } from '../../../cluster/error-classes.ts';
-import type { FailingPod, MasterObservation, Observation } from '../../../cluster/observation.ts';
+import { errorClassOf } from '../../../cluster/host/error-classes.ts';
 import {
   type Component,
   components,
   type ContainerState,
   type LoggedError,
   type Program,
-} from '../../../cluster/programs.ts';
+} from '../../../cluster/host/programs.ts';
+import type { FailingPod, MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { listOf } from '../../../text.ts';
+import { commandsFor, loggedFact, ownErrorsOf } from '../../causes/own-errors.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -17,7 +18,6 @@ import {
   onEachMaster,
   startupSeverity,
 } from '../../definition.ts';
-import { commandsFor, loggedFact, ownErrorsOf } from '../../own-errors.ts';
 import {
   failedContainerOf,
   faultOf,

@@ -1,4 +1,4 @@
-import type { Misconfiguration } from '../../../cluster/configuration.ts';
+import type { Misconfiguration } from '../../../cluster/host/configuration.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { configurationOf } from '../../../diagnosis/configuration/units.ts';
 import type { Change } from '../../../run/plan.ts';

@@ -1,5 +1,5 @@
 import { platformOf } from '../../../platform/index.ts';
-import { type RestoreChoices, stagedPath } from '../../../run/restore-choices.ts';
+import { type RestoreChoices, stagedPath } from '../../../run/choices/restore.ts';
 import type { RecoveryRequest } from '../../../run/run.ts';
 import { listOf, sentenceCase } from '../../../text.ts';
 import {

@@ -1,7 +1,7 @@
 import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
 import { platformOf } from '../../../platform/index.ts';
+import type { RestoreMethod } from '../../../run/choices/restore.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
-import type { RestoreMethod } from '../../../run/restore-choices.ts';
 import type { Step } from '../../../run/step.ts';
 import type { Alarm, Progress } from '../inspection.ts';
 import { type JoinParameters, restoreOn } from '../platforms.ts';

@@ -1,5 +1,5 @@
 import { toleranceOf } from '../../../cluster/topology.ts';
-import { replaceCommand } from '../../../run/replace-choices.ts';
+import { replaceCommand } from '../../../run/choices/replace.ts';
 import type { PlanResult, PlanSummary } from '../../../run/runbook.ts';
 import { listOf } from '../../../text.ts';
 import { restoreOn } from '../platforms.ts';

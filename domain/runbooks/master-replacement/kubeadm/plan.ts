@@ -1,8 +1,8 @@
 import { hostsOf, includesHost } from '../../../cluster/etcd/addresses.ts';
-import { hostAndPort, withSecondAddress } from '../../../cluster/new-machine.ts';
+import { hostAndPort, withSecondAddress } from '../../../cluster/host/new-machine.ts';
 import { evidenceFrom, type Unknown } from '../../../cluster/reading.ts';
+import { replaceCommand } from '../../../run/choices/replace.ts';
 import { checkNewMachine, preflightWarnings, withFacts } from '../../../run/preflight/new-machine.ts';
-import { replaceCommand } from '../../../run/replace-choices.ts';
 import type { Refuse } from '../../../run/verdict.ts';
 import { listOf } from '../../../text.ts';
 import type { Membership } from '../membership.ts';

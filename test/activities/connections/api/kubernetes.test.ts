@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { isFailure } from '../../../../activities/common/failure.ts';
 import { createBudget } from '../../../../activities/connections/api/budget.ts';
 import { isConflict, isNotFound } from '../../../../activities/connections/api/kubernetes-errors.ts';
 import { connectKubernetes, type Kubernetes } from '../../../../activities/connections/api/kubernetes.ts';
 import { listClientCsrs } from '../../../../activities/connections/objects/reads.ts';
-import { isFailure } from '../../../../activities/failure.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
 import { classifiedAs, fails } from '../../support/failures.ts';
 import { apiToken, fakeApi, type FakeApi, type FakeResponse, refused } from '../../support/fakes/api.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { approvedOnly } from '../../../../activities/connections/node/transport.ts';
-import { codeOf, scriptHashes, scriptInput } from '../../../../activities/node-scripts/scripts.ts';
+import { codeOf, scriptHashes, scriptInput } from '../../../../activities/shell/scripts.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeSshTransport } from '../../support/fakes/node.ts';

@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
+import { scriptHashes } from '../../../../activities/shell/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdSpaceParameters } from '../../../../domain/runbooks/etcd-space/parameters.ts';
 import { etcdParameters as etcdParams, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';

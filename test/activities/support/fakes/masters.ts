@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
-import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
+import { scriptHashes } from '../../../../activities/shell/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdParameters } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { fakeNode, type FakeNode } from './node.ts';

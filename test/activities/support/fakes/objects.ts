@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
+import { patched } from '../../../../activities/simulator/overrides.ts';
 import type { JsonPatch } from '../../../../domain/overrides/rules.ts';
-import { patched } from '../../../../simulator/overrides.ts';
 import { fakeApi, type FakeCall, type FakeResponse, interferable, type Interfere } from './api.ts';
 import { clusterWith } from './node.ts';
 

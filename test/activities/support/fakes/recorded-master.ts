@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { stringify } from 'yaml';
-import { observeHost } from '../../../../activities/host/observe-host.ts';
+import { observeHost } from '../../../../activities/cluster/host/observe-host.ts';
 import type { PlatformName } from '../../../../domain/platform/platform.ts';
 import { certificate } from '../certificates.ts';
 import { fakeNode } from './node.ts';

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import type { MustGatherResult } from '../../../../client/commands/diagnose/must-gather.ts';
+import { writeMustGather } from '../../../../client/must-gather/write/write.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
-import { writeMustGather } from '../../../../must-gather/write/write.ts';
+import { incidentOn } from '../../../support/observations.ts';
 import {
   fileOf,
   healthyGathering,
@@ -12,8 +13,7 @@ import {
   standardFiles,
   tarOf,
   temporaryDirectory,
-} from '../../../must-gather/support/archives.ts';
-import { incidentOn } from '../../../support/observations.ts';
+} from '../../must-gather/support/archives.ts';
 import { cpr } from '../../support/console.ts';
 
 function filesWithoutFinding() {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { writeReport } from '../../../../activities/reports/keep-report.ts';
+import { writeReport } from '../../../../activities/engine/reports/keep-report.ts';
 import { renderReport } from '../../../../domain/pages/report.ts';
 import { recoveredRun } from '../../../support/run-state.ts';
 import { cpr } from '../../support/console.ts';

@@ -4,7 +4,7 @@ import type { Lab } from '../../../../lab/lab.ts';
 import { SHORT_DELAYS } from '../../../../lab/platform/delays.ts';
 import type { Platform } from '../../../../lib/lab-variants.ts';
 import { silentProgress } from '../../../../lib/progress.ts';
-import { recordMaster } from '../../../activities/host/reference/record-master.ts';
+import { recordMaster } from '../../../activities/cluster/host/reference/record-master.ts';
 import { correctedOutages, reboot, rolledBackOutages } from '../../../lab-long/rescue/support/outages.ts';
 import { injectOutage, publicOutages } from '../../../lab-long/rescue/support/public-outages.ts';
 import type { ownLab } from '../../../lab-long/support/own-lab.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { verdictOf } from '../../../../domain/diagnosis/checks.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
+import { verdictOf } from '../../../../domain/diagnosis/overview/checks.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { chooseRunbook } from '../../../../domain/runbooks/choose-runbook.ts';
 import { readExpected, readRecordings, summaryOf } from './recordings.ts';

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import type { Reading } from '../../../../domain/cluster/reading.ts';
-import { isCause } from '../../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../../domain/diagnosis/causes/causes.ts';
 import type { OpenWork } from '../../../../domain/diagnosis/definition.ts';
 import { type Finding, nameOf } from '../../../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../../../domain/runbooks/choose-runbook.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../../activities/decide/digest.ts';
+import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
 import { riskOf } from '../../../../domain/run/plan.ts';

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createDecideActivities } from '../../../../activities/decide/index.ts';
-import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
-import { dayMs } from '../../../../domain/cluster/kubeadm-certificates.ts';
+import { withKubeadmPki } from '../../../../activities/control-plane-certificates/simulated.ts';
+import { createDecideActivities } from '../../../../activities/engine/decide/index.ts';
+import { scriptHashes } from '../../../../activities/shell/scripts.ts';
+import { activitiesOn } from '../../../../activities/simulator/activities.ts';
+import { dayMs } from '../../../../domain/cluster/host/kubeadm-certificates.ts';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
@@ -10,9 +12,7 @@ import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { InspectedMaster } from '../../../../domain/runbooks/control-plane-certificates/observation.ts';
 import type { RenewalPlan } from '../../../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { resultOfRenewal } from '../../../../domain/runbooks/control-plane-certificates/plan.ts';
-import { activitiesOn } from '../../../../simulator/activities.ts';
-import { withKubeadmPki } from '../../../../simulator/runbooks/control-plane-certificates.ts';
-import { healthyCluster } from '../../../simulator/state.ts';
+import { healthyCluster } from '../../../activities/simulator/state.ts';
 import { observedAt } from '../../../support/observations.ts';
 import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 

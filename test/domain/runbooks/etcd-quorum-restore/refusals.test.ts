@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type RestoreChoices, validateRestoreChoices } from '../../../../domain/run/choices/restore.ts';
 import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
-import { type RestoreChoices, validateRestoreChoices } from '../../../../domain/run/restore-choices.ts';
 import type { QuorumDecision } from '../../../../domain/runbooks/etcd-quorum-restore/decide.ts';
 import type { Inspection } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { quorumRefusals } from '../../../../domain/runbooks/etcd-quorum-restore/refusals.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { digestOf } from '../../../../activities/decide/digest.ts';
+import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import { hostsOf, includesHost } from '../../../../domain/cluster/etcd/addresses.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown, valueOf } from '../../../../domain/cluster/reading.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/decide/digest.ts';
+import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../../domain/cluster/reading.ts';

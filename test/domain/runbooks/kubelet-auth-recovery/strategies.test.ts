@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/decide/digest.ts';
+import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import {
   type KubeletClass,
   kubeletClassNames,

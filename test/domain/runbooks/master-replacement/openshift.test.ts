@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { replacementObservationOf } from '../../../../activities/master-replacement/simulated.ts';
+import { etcdObservationOf } from '../../../../activities/simulator/etcd/observe.ts';
+import type { SimulatedMaster } from '../../../../activities/simulator/etcd/state.ts';
+import { practiceFaults } from '../../../../activities/simulator/faults.ts';
+import { etcdMaster, knownValue } from '../../../../activities/simulator/observations/etcd.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
-import type { ReplaceChoices } from '../../../../domain/run/replace-choices.ts';
+import type { ReplaceChoices } from '../../../../domain/run/choices/replace.ts';
 import { decideReplacement } from '../../../../domain/runbooks/master-replacement/decide.ts';
 import {
   operatorNeeds,
@@ -19,12 +24,7 @@ import {
   type Progress,
 } from '../../../../domain/runbooks/master-replacement/openshift/waits.ts';
 import { masterReplacement } from '../../../../domain/runbooks/master-replacement/runbook.ts';
-import { etcdObservationOf } from '../../../../simulator/etcd/observe.ts';
-import type { SimulatedMaster } from '../../../../simulator/etcd/state.ts';
-import { practiceFaults } from '../../../../simulator/faults.ts';
-import { etcdMaster, knownValue } from '../../../../simulator/observations/etcd.ts';
-import { replacementObservationOf } from '../../../../simulator/runbooks/master-replacement.ts';
-import { etcdMasterIn, healthyEtcd } from '../../../simulator/etcd/state.ts';
+import { etcdMasterIn, healthyEtcd } from '../../../activities/simulator/etcd/state.ts';
 
 const now = new Date('2027-03-01T12:00:00Z');
 const unreadable = unknown('Forbidden', 'the API');

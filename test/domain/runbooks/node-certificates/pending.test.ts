@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { servingCsr } from '../../../../activities/simulator/kubelet/pending-csrs.ts';
 import type { ClientCsr } from '../../../../domain/cluster/observation.ts';
 import { summarizePendingCsrs } from '../../../../domain/runbooks/node-certificates/pending.ts';
 import type { KnownNode, KubeletCsr } from '../../../../domain/runbooks/node-certificates/predicate.ts';
-import { servingCsr } from '../../../../simulator/kubelet/pending-csrs.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 
 const now = Date.parse('2026-11-22T12:00:00Z');

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { servingCsr } from '../../../../activities/simulator/kubelet/pending-csrs.ts';
 import {
   createCsrMatcher,
   type KnownNode,
   type KubeletCsr,
 } from '../../../../domain/runbooks/node-certificates/predicate.ts';
-import { servingCsr } from '../../../../simulator/kubelet/pending-csrs.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 
 const nodes: KnownNode[] = [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, type TestContext } from 'node:test';
 import { exitCodes } from '../../../../client/exit-codes.ts';
-import { isCause } from '../../../../domain/diagnosis/causes.ts';
+import { isCause } from '../../../../domain/diagnosis/causes/causes.ts';
 import type { Finding } from '../../../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../../../domain/runbooks/choose-runbook.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';

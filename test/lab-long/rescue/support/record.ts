@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { observeHost } from '../../../../activities/cluster/host/observe-host.ts';
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
 import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
-import { observeHost } from '../../../../activities/host/observe-host.ts';
 import { on } from '../../../../lab/faults/shared/node-health.ts';
 import type { Lab } from '../../../../lab/lab.ts';
 import { sshConfigPath } from '../../../../lab/node/ssh.ts';

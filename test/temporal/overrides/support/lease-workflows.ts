@@ -1,12 +1,12 @@
 import { ApplicationFailure, condition, defineSignal, setHandler, sleep } from '@temporalio/workflow';
-import type { OverrideRef } from '../../../../activities/overrides/activities.ts';
+import type { OverrideRef } from '../../../../activities/cluster/overrides/activities.ts';
 import type { Stop } from '../../../../workflows/engine/run.ts';
-import { overrideActivities } from '../../../../workflows/overrides/override-activities.ts';
 import {
   type OverrideOptions,
   type OverrideResult,
   withOverride,
-} from '../../../../workflows/overrides/override.ts';
+} from '../../../../workflows/steps/override.ts';
+import { overrideActivities } from '../../../../workflows/temporal/override-activities.ts';
 
 export { OverrideLease } from '../../../../workflows/watchdogs/override-lease.ts';
 

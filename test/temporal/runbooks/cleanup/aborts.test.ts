@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { stateQuery } from '../../../../workflows/messages.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
-import { healthyCluster, nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
+import { healthyCluster, nodeIn, type SimulatedNode } from '../../../activities/simulator/state.ts';
 import { abort, approve } from '../../support/approvals/commands.ts';
 import { type Recovery, untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { nodeIn, type SimulatedNode } from '../../../../activities/simulator/state.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
-import { nodeIn, type SimulatedNode } from '../../../../simulator/state.ts';
-import { healthyEtcd } from '../../../simulator/etcd/state.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
-import { brokenCluster, healthyCluster } from '../../../simulator/state.ts';
+import { healthyEtcd } from '../../../activities/simulator/etcd/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
+import { brokenCluster, healthyCluster } from '../../../activities/simulator/state.ts';
 import { approve, retry, skip } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { untilApprovalRequest, untilBlocked, untilFinished, untilState } from '../../support/recoveries.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { setAbandonedOverride } from '../../../../activities/simulator/overrides.ts';
+import { nodeIn } from '../../../../activities/simulator/state.ts';
 import { watchdogId } from '../../../../domain/overrides/override.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
-import { setAbandonedOverride } from '../../../../simulator/overrides.ts';
-import { nodeIn } from '../../../../simulator/state.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
-import { healthyCluster } from '../../../simulator/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
+import { healthyCluster } from '../../../activities/simulator/state.ts';
 import { approve, retry, skip } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { untilApprovalRequest, untilBlocked, untilFinished, untilState } from '../../support/recoveries.ts';

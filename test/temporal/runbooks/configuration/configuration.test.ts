@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { misconfigureKubelet } from '../../../../simulator/runbooks/configuration.ts';
+import { misconfigureKubelet } from '../../../../activities/configuration/simulated.ts';
 import { abort, approve } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { incidents } from '../../support/incidents.ts';

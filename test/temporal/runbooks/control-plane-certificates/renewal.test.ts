@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { nodeIn } from '../../../simulator/state.ts';
+import { nodeIn } from '../../../activities/simulator/state.ts';
 import { abort, approve, retry, skip } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { incidents } from '../../support/incidents.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { failure } from '../../../../activities/failure.ts';
+import { failure } from '../../../../activities/common/failure.ts';
 import { createScriptedActivities } from '../../../../activities/scripted/activities.ts';
 import { exitCodes } from '../../../../client/exit-codes.ts';
 import { simulateCluster } from '../../../../sdk/testing.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { overridesOf, tick } from '../../../../activities/simulator/etcd/operator.ts';
 import type { Plan } from '../../../../domain/run/plan.ts';
 import { guardWorkflowId } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
-import { overridesOf, tick } from '../../../../simulator/etcd/operator.ts';
-import { etcdMasterIn, type TestEtcd } from '../../../simulator/etcd/state.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
+import { etcdMasterIn, type TestEtcd } from '../../../activities/simulator/etcd/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
 import { afterOutage } from '../../../support/etcd/quorum.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { checkHealth, latestRun } from '../../support/approvals/health-checks.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { stagedPath } from '../../../../domain/run/restore-choices.ts';
+import { stagedPath } from '../../../../domain/run/choices/restore.ts';
 import type { Inspection } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { afterOutage, type MasterState, on, snapshotFile } from '../../../support/etcd/quorum.ts';
 import {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { overridesOf } from '../../../../simulator/etcd/operator.ts';
+import { overridesOf } from '../../../../activities/simulator/etcd/operator.ts';
 import {
   changeMemberAddress,
   damageMemberData,
   etcdMasterIn,
   healthyEtcd,
-} from '../../../simulator/etcd/state.ts';
+} from '../../../activities/simulator/etcd/state.ts';
 import { abort, resolveStep } from '../../support/approvals/commands.ts';
 import { until } from '../../support/processes.ts';
 import { recordHistory } from '../../support/record-history.ts';

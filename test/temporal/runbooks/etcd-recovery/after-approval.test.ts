@@ -6,7 +6,7 @@ import {
   damageMemberData,
   etcdMasterIn,
   healthyEtcd,
-} from '../../../simulator/etcd/state.ts';
+} from '../../../activities/simulator/etcd/state.ts';
 import { retry } from '../../support/approvals/commands.ts';
 import { until } from '../../support/processes.ts';
 import { recordHistory } from '../../support/record-history.ts';

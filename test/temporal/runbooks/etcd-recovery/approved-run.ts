@@ -1,5 +1,5 @@
-import type { TestEtcd } from '../../../simulator/etcd/state.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
+import type { TestEtcd } from '../../../activities/simulator/etcd/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
 import { approve } from '../../support/approvals/commands.ts';
 import { untilFinished } from '../../support/recoveries.ts';
 import type { Recoveries } from '../../support/served-clusters.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { overridesOf } from '../../../../simulator/etcd/operator.ts';
+import { overridesOf } from '../../../../activities/simulator/etcd/operator.ts';
 import {
   breakMemberCertificate,
   changeMemberAddress,
   damageMemberData,
   etcdMasterIn,
   healthyEtcd,
-} from '../../../simulator/etcd/state.ts';
+} from '../../../activities/simulator/etcd/state.ts';
 import { recordHistory } from '../../support/record-history.ts';
 import { untilApprovalRequest, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { overridesOf } from '../../../../simulator/etcd/operator.ts';
-import { changeMemberAddress, healthyEtcd } from '../../../simulator/etcd/state.ts';
+import { overridesOf } from '../../../../activities/simulator/etcd/operator.ts';
+import { changeMemberAddress, healthyEtcd } from '../../../activities/simulator/etcd/state.ts';
 import { retry } from '../../support/approvals/commands.ts';
 import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';

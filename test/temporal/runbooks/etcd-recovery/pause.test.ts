@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { WorkflowHandle } from '@temporalio/client';
-import { damageMemberData, etcdMasterIn, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import {
+  damageMemberData,
+  etcdMasterIn,
+  healthyEtcd,
+  type TestEtcd,
+} from '../../../activities/simulator/etcd/state.ts';
 import { approve } from '../../support/approvals/commands.ts';
 import { pause, resume } from '../../support/approvals/pauses.ts';
 import { untilFinished, untilState } from '../../support/recoveries.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { isRecoveryOver } from '../../../../activities/temporal/run-over.ts';
+import { isRecoveryOver } from '../../../../activities/engine/temporal/run-over.ts';
 import { nodeRunId } from '../../../../domain/run/run.ts';
-import { damageMemberData, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import { damageMemberData, healthyEtcd, type TestEtcd } from '../../../activities/simulator/etcd/state.ts';
 import { approve } from '../../support/approvals/commands.ts';
 import { firstTask, reset } from '../../support/approvals/resets.ts';
 import { untilBlocked, untilFinished } from '../../support/recoveries.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { etcdMasterIn } from '../../../../simulator/etcd/state.ts';
-import { damageMemberData, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import { etcdMasterIn } from '../../../../activities/simulator/etcd/state.ts';
+import { damageMemberData, healthyEtcd, type TestEtcd } from '../../../activities/simulator/etcd/state.ts';
 import { recordHistory } from '../../support/record-history.ts';
 import { untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';

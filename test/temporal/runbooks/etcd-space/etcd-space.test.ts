@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { etcdMasterIn, fillEtcd, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
+import {
+  etcdMasterIn,
+  fillEtcd,
+  healthyEtcd,
+  type TestEtcd,
+} from '../../../activities/simulator/etcd/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { recordHistory } from '../../support/record-history.ts';

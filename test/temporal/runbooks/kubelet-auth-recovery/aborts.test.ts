@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { failure } from '../../../../activities/failure.ts';
+import { failure } from '../../../../activities/common/failure.ts';
 import { abortSignal } from '../../../../workflows/messages.ts';
-import { brokenCluster, nodeIn } from '../../../simulator/state.ts';
+import { brokenCluster, nodeIn } from '../../../activities/simulator/state.ts';
 import { abort, approve, resolveStep, retry } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';
 import { refusalOf, untilBlocked, untilFinished, untilState } from '../../support/recoveries.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { newCsr } from '../../../../simulator/kubelet/actions.ts';
-import { brokenCluster } from '../../../simulator/state.ts';
+import { newCsr } from '../../../../activities/simulator/kubelet/actions.ts';
+import { brokenCluster } from '../../../activities/simulator/state.ts';
 import { approve, retry } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';
 import { untilBlocked, untilFinished } from '../../support/recoveries.ts';

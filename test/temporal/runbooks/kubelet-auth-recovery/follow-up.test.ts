@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { nodeIn } from '../../../../activities/simulator/state.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import { followUpWorkflowId } from '../../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
-import { nodeIn } from '../../../../simulator/state.ts';
 import type { KubeletAuthRecovery } from '../../../../workflows/kubelet-auth-recovery/workflow.ts';
 import { type FollowUpState, followUpStateQuery, runbookQueue } from '../../../../workflows/messages.ts';
 import type { KubeletFollowUp } from '../../../../workflows/watchdogs/kubelet-follow-up.ts';
-import { brokenCluster, type TestCluster } from '../../../simulator/state.ts';
+import { brokenCluster, type TestCluster } from '../../../activities/simulator/state.ts';
 import { approve } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';
 import { untilApprovalRequest, untilFinished } from '../../support/recoveries.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { brokenCluster, healthyCluster } from '../../../simulator/state.ts';
+import { brokenCluster, healthyCluster } from '../../../activities/simulator/state.ts';
 import { abort, approve, sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';
 import { kubeletRecoveryEffects } from '../../support/effects.ts';
 import { recordHistory } from '../../support/record-history.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { newCsr } from '../../../../simulator/kubelet/actions.ts';
-import { nodeIn } from '../../../../simulator/state.ts';
-import { brokenCluster, healthyCluster, type TestCluster } from '../../../simulator/state.ts';
+import { newCsr } from '../../../../activities/simulator/kubelet/actions.ts';
+import { nodeIn } from '../../../../activities/simulator/state.ts';
+import { brokenCluster, healthyCluster, type TestCluster } from '../../../activities/simulator/state.ts';
 import { recordHistory } from '../../support/record-history.ts';
 import { type Recovery, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';

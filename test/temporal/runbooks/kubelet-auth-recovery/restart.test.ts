@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { failure } from '../../../../activities/failure.ts';
-import { newCsr } from '../../../../simulator/kubelet/actions.ts';
-import { brokenCluster, nodeIn } from '../../../simulator/state.ts';
+import { failure } from '../../../../activities/common/failure.ts';
+import { newCsr } from '../../../../activities/simulator/kubelet/actions.ts';
+import { brokenCluster, nodeIn } from '../../../activities/simulator/state.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';

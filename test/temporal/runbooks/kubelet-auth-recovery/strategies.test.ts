@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { newCsr, startKubelet } from '../../../../activities/simulator/kubelet/actions.ts';
+import { observationOf } from '../../../../activities/simulator/observe.ts';
 import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
 import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
-import { newCsr, startKubelet } from '../../../../simulator/kubelet/actions.ts';
-import { observationOf } from '../../../../simulator/observe.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
-import { brokenCluster, nodeIn, type TestCluster } from '../../../simulator/state.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
+import { brokenCluster, nodeIn, type TestCluster } from '../../../activities/simulator/state.ts';
 import { masterOf } from '../../../support/observations.ts';
 import { approve, resolveStep, retry } from '../../support/approvals/commands.ts';
 import { recordHistory } from '../../support/record-history.ts';

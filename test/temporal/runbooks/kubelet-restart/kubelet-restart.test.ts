@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { knownValue } from '../../../../activities/simulator/observations/etcd.ts';
 import type { KubeletsInspection } from '../../../../domain/runbooks/kubelet-restart/observation.ts';
-import { knownValue } from '../../../../simulator/observations/etcd.ts';
-import { nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
+import { nodeIn, type SimulatedNode } from '../../../activities/simulator/state.ts';
 import { clusterWithWorkers } from '../../../support/kubelet/stalls.ts';
 import { abort, approve, retry } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';

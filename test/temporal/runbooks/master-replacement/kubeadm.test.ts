@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { requireEtcd } from '../../../../simulator/etcd/state.ts';
-import { reinstallMaster } from '../../../../simulator/runbooks/blank-master.ts';
+import { reinstallMaster } from '../../../../activities/simulator/blank-master.ts';
+import { requireEtcd } from '../../../../activities/simulator/etcd/state.ts';
 import { sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';
 import { incidents } from '../../support/incidents.ts';
 import { untilApprovalRequest, untilFinished } from '../../support/recoveries.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { heartbeating } from '../../../../activities/heartbeat.ts';
-import { overridesOf } from '../../../../simulator/etcd/operator.ts';
-import { etcdMasterIn, requireEtcd } from '../../../../simulator/etcd/state.ts';
+import { heartbeating } from '../../../../activities/common/heartbeat.ts';
+import { overridesOf } from '../../../../activities/simulator/etcd/operator.ts';
+import { etcdMasterIn, requireEtcd } from '../../../../activities/simulator/etcd/state.ts';
 import { abort, sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';
 import { incidents } from '../../support/incidents.ts';
 import { recordHistory } from '../../support/record-history.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { newCsr } from '../../../../simulator/kubelet/actions.ts';
-import { nodeIn } from '../../../simulator/state.ts';
+import { newCsr } from '../../../../activities/simulator/kubelet/actions.ts';
+import { nodeIn } from '../../../activities/simulator/state.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 import { approve, retry, sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';

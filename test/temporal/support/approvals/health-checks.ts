@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { HealthCheck } from '../../../../workflows/health-check.ts';
+import type { HealthCheck } from '../../../../workflows/health-check/workflow.ts';
 import { type HealthCheckResult, recoveryWorkflowId, runbookQueue } from '../../../../workflows/messages.ts';
 import type { Recovery } from '../recoveries.ts';
 import type { Recoveries } from '../served-clusters.ts';

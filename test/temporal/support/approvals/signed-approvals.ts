@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { createApproveActivities } from '../../../../activities/approve/index.ts';
+import { createApproveActivities } from '../../../../activities/engine/approve/index.ts';
 import type { ApprovalResponse } from '../../../../domain/approvals/approval.ts';
 import type { Statement } from '../../../../domain/approvals/signed-fields.ts';
 import { type Intent, statementFor } from '../../../../domain/approvals/statement.ts';
 import type { Policy } from '../../../../domain/run/policy/policy.ts';
 import type { RunState } from '../../../../domain/run/run.ts';
+import type { Simulator } from '../../../activities/simulator/simulator.ts';
+import { brokenCluster } from '../../../activities/simulator/state.ts';
 import { clusterWith } from '../../../activities/support/fakes/node.ts';
-import type { Simulator } from '../../../simulator/simulator.ts';
-import { brokenCluster } from '../../../simulator/state.ts';
 import { keyRing, type KeyRing } from '../../../support/approvals/signing-keys.ts';
 import { type Recovery, refusalOf } from '../recoveries.ts';
 import type { Recoveries } from '../served-clusters.ts';

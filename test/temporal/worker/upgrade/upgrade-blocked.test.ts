@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runbooks } from '../../../../domain/runbooks/index.ts';
-import { simulate, type Simulator } from '../../../simulator/simulator.ts';
+import { simulate, type Simulator } from '../../../activities/simulator/simulator.ts';
 import {
   checkOutRelease,
   lastRelease,

@@ -1,0 +1,238 @@
+import type { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { posix } from 'node:path';
+import { canonicalHost } from '../../../../domain/cluster/etcd/addresses.ts';
+import type { FileRole, MachineFacts } from '../../../../domain/cluster/host/changes.ts';
+import { type Component, isComponent, type Program } from '../../../../domain/cluster/host/programs.ts';
+import { certificateBlocks, parsePem } from '../parse-certificate-files.ts';
+import { keepsEveryKey } from './encryption-keys.ts';
+import { hostPathOf, type ManifestSettings, settingsOf } from './manifest-settings.ts';
+import type { NodeFile } from './report.ts';
+
+/** Replacing a file with an earlier version. */
+export interface Rollback {
+  role: FileRole;
+  readBy: Program[];
+  current: NodeFile;
+  restored: NodeFile;
+  /** The machine when it ran with `restored`. */
+  before: MachineFacts;
+  /** kubeadm began an upgrade after `restored` was in use. */
+  predatesUpgrade: boolean;
+}
+
+export interface NodeState {
+  nowMs: number;
+  facts: MachineFacts;
+  files: ReadonlyMap<string, NodeFile>;
+  /** The tags and digests of the images on the node. Undefined if the runtime did not list them. */
+  images: string[] | undefined;
+  /** Of the directories that any version of a manifest names, those with etcd's data. */
+  etcdData: string[];
+  /** A recovery removed etcd's manifest. */
+  isEtcdStopped: boolean;
+  /** etcd's files were searched, and have no encrypted value. */
+  isUnencrypted: boolean;
+  /** The files that the API server or the controller manager use as a CA's key or a service account key. */
+  signingKeys: string[];
+}
+
+/** Why the rollback is forbidden, as a clause. What cannot be verified is forbidden too. */
+export function rollbackBlocker(rollback: Rollback, node: NodeState): string | undefined {
+  const { current, restored, readBy } = rollback;
+  if (current.isSymbolicLink) return 'it is a symbolic link, so something else may manage it';
+  if ([current, restored].some((file) => (file.text ?? file.publicParts) === undefined))
+    return 'its content could not be checked';
+  return (
+    readBy.map((program) => versionBlocker(program, rollback, node)).find(Boolean) ??
+    addressBlocker(rollback, node) ??
+    contentBlocker(rollback, node)
+  );
+}
+
+function contentBlocker(rollback: Rollback, node: NodeState): string | undefined {
+  const { role, current, restored, readBy } = rollback;
+  if (role === 'credential' || role === 'kubeconfig') return credentialBlocker(rollback, node);
+  if (role === 'encryption configuration')
+    return keepsEveryKey(current.masked, restored.masked) ? undefined : removesKey;
+  const component = readBy.find(isComponent);
+  return role === 'manifest' && component ? manifestBlocker(component, rollback, node) : undefined;
+}
+
+function manifestBlocker(
+  component: Component,
+  { current, restored }: Rollback,
+  node: NodeState,
+): string | undefined {
+  const [now, then] = [settingsOf(component, current.text ?? ''), settingsOf(component, restored.text ?? '')];
+  if (then.isPartial) return 'the earlier manifest could not be checked';
+  if (component === 'etcd') return membershipBlocker(now, then) ?? dataBlocker(then, node);
+  return encryptionFlagBlocker(now, then, node) ?? signingFlagBlocker(now, then, node);
+}
+
+function versionBlocker(program: Program, rollback: Rollback, node: NodeState): string | undefined {
+  if (isComponent(program)) return imageBlocker(program, rollback, node);
+  const [then, now] = [rollback.before.versions[program], node.facts.versions[program]];
+  if (!then || !now) return `it is unknown whether the installed ${program} ever ran with the earlier file`;
+  return then === now ? undefined : `the ${program} has changed from ${then} to ${now}`;
+}
+
+/** A change of the image can be undone only if no other version can have run since. */
+function imageBlocker(
+  component: Component,
+  rollback: Rollback,
+  { facts, images }: NodeState,
+): string | undefined {
+  const { role, current, before, predatesUpgrade } = rollback;
+  const then = before.versions[component];
+  const now =
+    role === 'manifest' ? settingsOf(component, current.text ?? '').image : facts.versions[component];
+  if (!then) return `the earlier version of ${component} is unknown`;
+  if (then === now) return undefined;
+  const risk = component === 'etcd' ? 'it could downgrade etcd' : `it could undo an upgrade of ${component}`;
+  if (predatesUpgrade) return `${risk}: the copy is from before a kubeadm upgrade`;
+  if (!images) return `${risk}: the images on the node could not be listed`;
+  const other = images.find((image) => (now && isSameImage(image, now)) || isNewer(image, then));
+  return other && `${risk}: ${other} is on the node and may have run`;
+}
+
+/** The runtime lists full names, and a digest without its tag. */
+export function isSameImage(listed: string, written: string): boolean {
+  const [, digest] = written.split('@');
+  return digest
+    ? listed.endsWith(digest)
+    : [written, `${written}:latest`].some((name) => `/${listed}`.endsWith(`/${name}`));
+}
+
+export function isNewer(image: string, than: string): boolean {
+  const [one, other] = [image, than].map((name) => /^([^:@]+):v?(\d[^@]*)/.exec(posix.basename(name)));
+  return (
+    !!one && !!other && one[1] === other[1] && one[2]!.localeCompare(other[2]!, 'en', { numeric: true }) > 0
+  );
+}
+
+function addressBlocker({ current, restored, before }: Rollback, { facts }: NodeState): string | undefined {
+  const returning = addressesIn(contentOf(restored)).difference(addressesIn(contentOf(current)));
+  const ownFlags = contentOf(restored).match(/--(node-ip|[\w-]*(advertise|listen|bind)[\w-]*)[= ]\S+/g) ?? [];
+  const own = addressesIn(ownFlags.join(' ')).union(new Set(before.addresses ?? returning));
+  const lost = [...returning.intersection(own)].find((address) => !facts.addresses?.includes(address));
+  return (
+    lost &&
+    `it would restore the address ${lost}, which ${facts.addresses ? 'the machine does not have' : 'could not be checked'}`
+  );
+}
+
+function contentOf(file: NodeFile): string {
+  return [
+    file.text,
+    file.publicParts,
+    ...certificatesIn(file).map((one) => one.subjectAltName?.replaceAll('Address:', ' ')),
+  ].join('\n');
+}
+
+function addressesIn(text: string): Set<string> {
+  const found = (text.match(/(?:\d{1,3}\.){3}\d{1,3}|(?:[\da-f]{0,4}:){2,7}[\da-f]{0,4}/gi) ?? []).filter(
+    (word) => isIP(word) !== 0,
+  );
+  return new Set(found.map(canonicalHost).filter((address) => !/^(127\.|0\.0\.0\.0$|::1?$)/.test(address)));
+}
+
+const membershipFlags = [
+  'name',
+  'initial-cluster',
+  'initial-cluster-state',
+  'initial-cluster-token',
+  'initial-advertise-peer-urls',
+  'listen-peer-urls',
+  'force-new-cluster',
+];
+
+function membershipBlocker(now: ManifestSettings, then: ManifestSettings): string | undefined {
+  if ((then.flags.get('force-new-cluster') ?? 'false') !== 'false')
+    return 'it would start etcd with --force-new-cluster';
+  const differs = (flag: string) =>
+    (now.flags.has(flag) || !now.isPartial) && now.flags.get(flag) !== then.flags.get(flag);
+  const changed = membershipFlags.find(differs);
+  if (changed) return `it would restore old etcd membership (--${changed})`;
+  return differs('wal-dir') || (!now.isPartial && hostPathOf(now, 'wal-dir') !== hostPathOf(then, 'wal-dir'))
+    ? "it would change the location of etcd's WAL"
+    : undefined;
+}
+
+function dataBlocker(then: ManifestSettings, { etcdData, isEtcdStopped }: NodeState): string | undefined {
+  if (isEtcdStopped) return 'a recovery has stopped this etcd member';
+  const directory = hostPathOf(then, 'data-dir') ?? '';
+  const other = etcdData.find((one) => one !== directory);
+  if (other) return `etcd would use ${directory}, but ${other} holds data that may be newer`;
+  return etcdData.length > 0
+    ? undefined
+    : `no data was found in ${directory}, so etcd could start a new, empty cluster`;
+}
+
+const removesKey = 'it would remove an encryption key that may have been used';
+
+function encryptionFlagBlocker(
+  now: ManifestSettings,
+  then: ManifestSettings,
+  node: NodeState,
+): string | undefined {
+  const flag = 'encryption-provider-config';
+  const [used, restored] = [
+    hostPathOf(now.isPartial ? { ...now, mounts: then.mounts } : now, flag),
+    hostPathOf(then, flag),
+  ];
+  if (!used || used === restored) return undefined;
+  if (!restored)
+    return node.isUnencrypted ? undefined : `it would remove --${flag}, and data may already be encrypted`;
+  return keepsEveryKey(node.files.get(used)?.masked, node.files.get(restored)?.masked)
+    ? undefined
+    : removesKey;
+}
+
+/** The flags that name a service account key or a CA's key. */
+export const signingFlag = /^(service-account|cluster-signing)-.*key-file$/;
+
+/** A key can also be rotated by naming another file. */
+function signingFlagBlocker(
+  now: ManifestSettings,
+  then: ManifestSettings,
+  { files }: NodeState,
+): string | undefined {
+  const rotated = [...now.flags.keys()].find(
+    (flag) =>
+      signingFlag.test(flag) &&
+      now.flags.get(flag) !== then.flags.get(flag) &&
+      files.get(hostPathOf(now, flag) ?? '')?.sha256 !== 'missing',
+  );
+  return rotated && `it could undo the rotation of a signing key (--${rotated})`;
+}
+
+function credentialBlocker(
+  { current, restored }: Rollback,
+  { nowMs, signingKeys }: NodeState,
+): string | undefined {
+  const isExpired = ({ validToDate }: X509Certificate) => validToDate.getTime() <= nowMs;
+  const earlier = certificatesIn(restored);
+  if (earlier.length < pemBlocksIn(restored).length) return 'the earlier certificate could not be checked';
+  const expired = earlier.find(isExpired);
+  if (expired)
+    return `it would restore a certificate that expired on ${expired.validToDate.toISOString().slice(0, 10)}`;
+  if (
+    certificatesIn(current).some(
+      (one) => one.ca && !isExpired(one) && !earlier.some(({ raw }) => raw.equals(one.raw)),
+    )
+  )
+    return 'it would undo the rotation of a CA';
+  const isSigningKey = signingKeys.includes(current.path) || /\b(ca|sa)\.(key|pub)$/.test(current.path);
+  return isSigningKey && /^valid key$/m.test(current.publicParts ?? '')
+    ? 'it would undo the rotation of a signing key'
+    : undefined;
+}
+
+function pemBlocksIn({ publicParts = '' }: NodeFile): string[] {
+  return certificateBlocks(publicParts);
+}
+
+function certificatesIn(file: NodeFile): X509Certificate[] {
+  return pemBlocksIn(file).flatMap((pem) => parsePem(pem) ?? []);
+}

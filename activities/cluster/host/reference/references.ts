@@ -1,0 +1,159 @@
+import { posix } from 'node:path';
+import { parse } from 'yaml';
+import type { Reference } from '../../../../domain/cluster/host/differences.ts';
+import { type Component, isComponent, type Program } from '../../../../domain/cluster/host/programs.ts';
+import type { NodeFile } from '../changes/report.ts';
+import { editsBetween } from './edits.ts';
+import type { KubeadmConfig } from './kubeadm-config.ts';
+import { nearestValidPolicy } from './nearest-policy.ts';
+import { packagedUnit, withContainerdDefaults, withLocalSandboxImage } from './packaged-files.ts';
+import { isAuditPolicy, manifestOf, type Settings, type TrackedFile } from './settings.ts';
+import { lastWorkingPod, type WorkingPod } from './stored-objects.ts';
+import { asUpgraded, inKubeadmFormat, withLostSettings } from './working-pod.ts';
+
+/** Everything that a master's files are compared with. */
+export interface Sources {
+  settings: Settings;
+  /** Undefined if kubeadm could not be run. */
+  config: KubeadmConfig | undefined;
+  /** kubeadm's output, by file name. */
+  generated: Map<string, string>;
+  /** Of the paths that the manifests' flags name, those that do not exist. */
+  missing: Set<string>;
+  /** A healthy master's version of a file, with this master's name and address. */
+  onOtherMaster: (file: NodeFile) => string | undefined;
+  hasOtherMasters: boolean;
+}
+
+export interface FileReference {
+  origin: Reference;
+  text: string;
+  /** kubeadm's own text, before the last working pod's settings were added. */
+  generated?: string;
+  pod?: WorkingPod;
+}
+
+export const kubeletConfig = '/var/lib/kubelet/config.yaml';
+export const containerdConfig = '/etc/containerd/config.toml';
+
+/** The most trusted reference for a file that is not secret. */
+export function referenceFor(file: TrackedFile, sources: Sources): FileReference | undefined {
+  const { settings, onOtherMaster } = sources;
+  return (
+    from('record', recordedText(file, settings)) ??
+    fromKubeadm(file, sources) ??
+    // A master's network configuration has its own subnet.
+    from('another master', file.path.startsWith('/etc/cni/') ? undefined : onOtherMaster(file)) ??
+    from('package', file.role === 'unit' ? packagedUnit(file, settings) : undefined) ??
+    from(
+      'nearest valid file',
+      isAuditPolicy(file, settings) ? nearestValidPolicy(file.text ?? '') : undefined,
+    ) ??
+    from('defaults', defaultText(file, settings))
+  );
+}
+
+function from(origin: Reference, text: string | undefined): FileReference | undefined {
+  return text === undefined ? undefined : { origin, text };
+}
+
+function recordedText({ path }: TrackedFile, { changes, contents }: Settings): string | undefined {
+  const { baseline, rollbackBlocker } = changes.files.find((one) => one.path === path) ?? {};
+  if (baseline?.origin !== 'record' || rollbackBlocker !== undefined) return undefined;
+  return contents.get(baseline.copy ?? '')?.text;
+}
+
+const kubeletFiles = new Set([kubeletConfig, '/var/lib/kubelet/kubeadm-flags.env']);
+
+function fromKubeadm(file: TrackedFile, sources: Sources): FileReference | undefined {
+  const component = file.role === 'manifest' ? file.readBy.find(isComponent) : undefined;
+  if (component) return manifestReference(component, file.text ?? '', sources);
+  const origin = sources.settings.kubeletConfiguration === undefined ? 'defaults' : 'installer';
+  return kubeletFiles.has(file.path)
+    ? from(origin, sources.generated.get(posix.basename(file.path)))
+    : undefined;
+}
+
+function manifestReference(
+  component: Component,
+  current: string,
+  sources: Sources,
+): FileReference | undefined {
+  const { settings, config, generated } = sources;
+  const text = generated.get(`${component}.yaml`);
+  if (text === undefined) return undefined;
+  const origin = config?.isGuessed ? 'defaults' : 'installer';
+  const pod = lastWorkingPod(settings.objects, component);
+  // A pod of a third version is from before an upgrade.
+  if (pod && (current === '' || `${current}${text}`.includes(pod.image)))
+    return { origin, text: withLostSettings(text, pod, current), generated: text, pod };
+  if (pod) return { origin, text: withLostSettings(text, asUpgraded(pod, text), current), generated: text };
+  return { origin, text: current === '' && sources.hasOtherMasters ? asJoinedMember(text) : text };
+}
+
+/** If it ever lost its data, a member with the first master's manifest would start a second cluster. */
+function asJoinedMember(manifest: string): string {
+  return manifest.replace(/^( *- --initial-cluster)=.*\n/m, '$&$1-state=existing\n');
+}
+
+/** A drop-in or an environment file that no installer writes would be empty. */
+function defaultText(
+  { path, role, text = '' }: TrackedFile,
+  { runtime, images }: Settings,
+): string | undefined {
+  if (path === containerdConfig)
+    return text && runtime.defaults
+      ? withContainerdDefaults(text, withLocalSandboxImage(runtime.defaults, text, images))
+      : undefined;
+  const isOptional = role === 'environment' || (role === 'unit' && path.endsWith('.conf'));
+  return isOptional
+    ? (text.match(/^(\[(Unit|Service|Install|Manager)\]\s*?$|KUBELET_EXTRA_ARGS=)/gm) ?? []).join('\n')
+    : undefined;
+}
+
+/** The files that the programs need. A missing one counts only at the place where it belongs. */
+export function filesToCompare({ settings, config }: Sources): TrackedFile[] {
+  const { files, unchanged } = settings;
+  const existing = files.filter(({ sha256 }) => sha256 !== 'missing');
+  const hasFile = (name: string) => existing.some(({ path }) => posix.basename(path) === name);
+  const isKubespray = hasFile('kubelet.env');
+  const isNeeded = ({ path, role, readBy: [program] }: TrackedFile) => {
+    const name = posix.basename(path);
+    if (role === 'manifest')
+      return manifestOf(settings, program!)?.path === path && (program !== 'etcd' || config?.hasLocalEtcd);
+    if (role === 'environment') return name === 'kubeadm-flags.env';
+    return role !== 'unit' || isUnitNeeded(path, program);
+  };
+  const isUnitNeeded = (path: string, program: Program | undefined) => {
+    // A runtime that responds was started by a unit of another name.
+    if (program === 'runtime' && settings.images !== undefined) return false;
+    const name = posix.basename(path);
+    const hasOwnFlags = existing.some((one) => one.role === 'unit' && one.text?.includes('--kubeconfig'));
+    return !hasFile(name) && !path.startsWith('/etc/') && !(name === '10-kubeadm.conf' && hasOwnFlags);
+  };
+  return files.filter(
+    (file) =>
+      file.readBy.length > 0 &&
+      !unchanged.has(file.path) &&
+      !(isKubespray && kubeletFiles.has(file.path)) &&
+      (file.sha256 !== 'missing' || isNeeded(file)),
+  );
+}
+
+/** More changed lines than this suggest that a tool has reformatted the file. */
+const MANY_EDITS = 12;
+
+/** Returns both texts in kubeadm's format, if that leaves far fewer differences. */
+export function inCommonFormat(current: string, reference: string): [current: string, reference: string] {
+  const count = editsBetween(current, reference).length;
+  if (count <= MANY_EDITS) return [current, reference];
+  try {
+    const [own = '', wanted = ''] = [current, reference].map((text) =>
+      inKubeadmFormat(parse(text, { version: '1.1', logLevel: 'error' })),
+    );
+    if (editsBetween(own, wanted).length < count / 2) return [own, wanted];
+  } catch {
+    // The file is not YAML, or is damaged.
+  }
+  return [current, reference];
+}

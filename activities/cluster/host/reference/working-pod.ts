@@ -1,0 +1,98 @@
+import { parse, parseDocument, stringify } from 'yaml';
+import type { Difference } from '../../../../domain/cluster/host/differences.ts';
+import { type Edit, keyOf } from './edits.ts';
+import { purposeOf } from './protected-settings.ts';
+import type { WorkingPod } from './stored-objects.ts';
+
+/** The last pod that worked knows the manual edits that kubeadm does not. */
+
+type Container = Pick<WorkingPod, 'image' | 'command'> & Partial<Pick<WorkingPod, 'env' | 'volumeMounts'>>;
+
+interface Manifest {
+  spec: { containers: [Container]; volumes: WorkingPod['volumes'] };
+}
+
+/**
+ * Adds to kubeadm's manifest what the pod had and the current file has lost. A regenerated manifest then keeps a flag
+ * that was added by hand, and a mistake in such a flag has a right value.
+ */
+export function withLostSettings(generated: string, pod: WorkingPod, current: string): string {
+  const manifest = parse(generated, { version: '1.1' }) as Manifest;
+  const before = JSON.stringify(manifest);
+  const { spec } = manifest;
+  const [container] = spec.containers;
+  const present = new Set(current.split('\n').map(valueOf));
+  const isLost = (...values: string[]) => values.every((value) => !present.has(value));
+  if (isLost(pod.image)) container.image = pod.image;
+  container.command = isLost(...pod.command) ? pod.command : withLostFlags(container.command, pod, isLost);
+  // In a file that cannot be parsed, the mistake may be inside a volume that is still there.
+  const isDamaged = parseDocument(current, { uniqueKeys: false }).errors.length > 0;
+  const volumes = pod.volumes.filter(({ hostPath }) => isDamaged || isLost(hostPath.path));
+  spec.volumes = merged(spec.volumes, volumes);
+  const mounts = pod.volumeMounts.filter(({ name }) => volumes.some((volume) => volume.name === name));
+  container.volumeMounts = merged(container.volumeMounts, mounts);
+  const env = pod.env.filter(({ value }) => value !== undefined);
+  if (env.some(({ name, value }) => isDamaged || isLost(name) || isLost(value!)))
+    container.env = merged(container.env, env);
+  return JSON.stringify(manifest) === before ? generated : inKubeadmFormat(manifest);
+}
+
+/**
+ * What a pod from before an upgrade still says about the new manifest. An upgrade drops manual edits, but the old pod also
+ * has flags that the new version has retired, so only those that protect the cluster are taken, with their volumes.
+ */
+export function asUpgraded(pod: WorkingPod, generated: string): WorkingPod {
+  const [{ image, command }] = (parse(generated, { version: '1.1' }) as Manifest).spec.containers;
+  const known = new Set(command.map(keyOf));
+  const added = pod.command.filter((word) => !known.has(keyOf(word)) && purposeOf(keyOf(word)));
+  const volumeMounts = pod.volumeMounts.filter(({ mountPath }) =>
+    added.some((word) => `${word}/`.includes(`=${mountPath}/`)),
+  );
+  const volumes = pod.volumes.filter(({ name }) => volumeMounts.some((mount) => mount.name === name));
+  return { ...pod, image, command: [...command, ...added], env: [], volumeMounts, volumes };
+}
+
+export function inKubeadmFormat(document: unknown): string {
+  return stringify(document, { version: '1.1', sortMapEntries: true, indentSeq: false, lineWidth: 0 });
+}
+
+function withLostFlags(generated: string[], pod: WorkingPod, isLost: (word: string) => boolean): string[] {
+  const lost = pod.command.filter(
+    (word) => word.startsWith('--') && isLost(word) && !generated.includes(word),
+  );
+  const replaced = generated.map(
+    (word) => (!pod.command.includes(word) && lost.find((one) => keyOf(one) === keyOf(word))) || word,
+  );
+  return [...replaced, ...lost.filter((word) => !replaced.includes(word))];
+}
+
+function merged<Item extends { name: string }>(generated: Item[] = [], lost: Item[]): Item[] {
+  return [...new Map([...generated, ...lost].map((item) => [item.name, item])).values()];
+}
+
+/** The word of a list item, or the value of a key. */
+function valueOf(line: string): string {
+  return line
+    .trim()
+    .replace(/^(- )?("?\w+"?:( +|$))?/, '')
+    .replace(/^(["'])(.*)\1,?$/, '$2');
+}
+
+/** The settings and lines whose values `stored-objects.sh` reads. */
+const readSetting = /^-|\.(volumes|volumeMounts|env|image|resources)(\.|$)/;
+const readLine = /^\s*(- ["']?-|(- )?(name|path|mountPath|type|image|value|cpu|memory): )/;
+
+/** Whether the pod worked with this edit. Undefined if the edit concerns something that was not read. */
+export function historyOf(
+  { found, expected }: Edit,
+  setting: string,
+  { values }: WorkingPod,
+): Difference['history'] {
+  if (!readSetting.test(setting)) return undefined;
+  const [own = [], wanted = []] = [found, expected].map((lines) =>
+    lines.filter((line) => readLine.test(line)).map(valueOf),
+  );
+  if (own.some((value) => !values.has(value))) return 'new';
+  if (wanted.length > 0) return wanted.every((value) => values.has(value)) ? 'new' : 'deliberate';
+  return own.length > 0 ? 'deliberate' : undefined;
+}

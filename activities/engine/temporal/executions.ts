@@ -1,0 +1,38 @@
+import { getClient } from '@temporalio/activity';
+import type { WorkflowExecutionDescription, WorkflowExecutionInfo } from '@temporalio/client';
+import { WorkflowNotFoundError } from '@temporalio/common';
+import { nodeRunId } from '../../../domain/run/run.ts';
+
+/**
+ * The statuses of a finished workflow. Paused and unrecognized statuses do not count, because another run may start or
+ * clean up only after a definite end.
+ */
+const endedStatuses: readonly string[] = ['COMPLETED', 'FAILED', 'CANCELLED', 'TERMINATED', 'TIMED_OUT'];
+
+export function hasEnded({ status }: Pick<WorkflowExecutionInfo, 'status'>): boolean {
+  return endedStatuses.includes(status.name);
+}
+
+/** Describes a workflow's latest run, or the given run. Undefined if not found. */
+export async function describeRun(
+  workflowId: string,
+  runId?: string,
+): Promise<WorkflowExecutionDescription | undefined> {
+  try {
+    return await getClient().workflow.getHandle(workflowId, runId).describe();
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return undefined;
+    throw error;
+  }
+}
+
+/** All runs of a workflow, newest first. Temporal's visibility store may lag by a second. */
+export function listRuns(workflowId: string, pageSize?: number): AsyncIterable<WorkflowExecutionInfo> {
+  const query = `WorkflowId = '${workflowId.replaceAll("'", "''")}'`;
+  return getClient().workflow.list({ query, ...(pageSize !== undefined && { pageSize }) });
+}
+
+/** The ID that identifies a recovery on nodes and in objects, derived from the first run in its chain. */
+export function nodeRunIdOf({ raw, runId }: WorkflowExecutionDescription): string {
+  return nodeRunId(raw.workflowExecutionInfo?.firstRunId || runId);
+}

@@ -1,0 +1,47 @@
+import { Context, getClient } from '@temporalio/activity';
+import type { WorkflowExecutionDescription } from '@temporalio/client';
+import type { RunNotification } from '../../../domain/notifications/notification.ts';
+import { notificationFor, terminatedUnread } from '../../../domain/notifications/text.ts';
+import { nodeRunId, recoveryWorkflowId } from '../../../domain/run/run.ts';
+import { readTerminated } from '../../../lib/terminated-run.ts';
+import { describeRun, hasEnded, nodeRunIdOf } from './executions.ts';
+
+/** A run that no worker can replay has no readable state, and is likely to be terminated for that reason. */
+const STATE_ATTEMPTS = 3;
+
+/** How a recovery has ended, following resets. For a terminated one, returns its notification. */
+export async function readRunEnd({
+  cluster,
+  firstRun,
+}: {
+  cluster: string;
+  firstRun: string;
+}): Promise<{ status: 'open' | 'closed' } | { status: 'terminated'; notice: RunNotification }> {
+  const run = await lastExecution(recoveryWorkflowId(cluster), firstRun);
+  if (run && !hasEnded(run)) return { status: 'open' };
+  if (run?.status.name !== 'TERMINATED') return { status: 'closed' };
+  const { workflowId, runId, type: runbook, closeTime = new Date() } = run;
+  const at = closeTime.toISOString();
+  try {
+    const { state } = await readTerminated(getClient(), run);
+    const notice = notificationFor(state, { event: 'ended', reminder: false, at, runId });
+    return { status: 'terminated', notice };
+  } catch (error) {
+    if (Context.current().info.attempt < STATE_ATTEMPTS) throw error;
+    const notice = terminatedUnread(cluster, { runbook, workflowId, runId, firstRun }, at);
+    return { status: 'terminated', notice };
+  }
+}
+
+/** A reset terminates an execution and continues the recovery in a new one. */
+async function lastExecution(
+  workflowId: string,
+  firstRun: string,
+): Promise<WorkflowExecutionDescription | undefined> {
+  const newest = await describeRun(workflowId);
+  if (!newest || nodeRunIdOf(newest) === nodeRunId(firstRun)) return newest;
+  let run = await describeRun(workflowId, firstRun);
+  while (run?.raw.workflowExtendedInfo?.resetRunId)
+    run = await describeRun(workflowId, run.raw.workflowExtendedInfo.resetRunId);
+  return run;
+}

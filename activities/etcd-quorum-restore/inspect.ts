@@ -1,0 +1,103 @@
+import { known, type Reading } from '../../domain/cluster/reading.ts';
+import { onPlatform, platformOf } from '../../domain/platform/index.ts';
+import {
+  type EtcdNodeState,
+  type Inspection,
+  mayReadEmptyCluster,
+  withoutBlankMasters,
+} from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { readingOf } from '../cluster/control-plane/readings.ts';
+import { observeMember } from '../cluster/etcd/observe/observe-member.ts';
+import { accessOn } from '../cluster/platform/platforms.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { readNode } from '../connections/objects/reads.ts';
+import { newestStored } from '../connections/storage/stores.ts';
+import { parseNodeState, peersInInventory } from './parse-inspection.ts';
+
+/** An observation must complete within one minute. */
+const INSPECT_TIMEOUT_MS = 50_000;
+/** An unreachable bucket must not hold up a restore from the masters' own data. */
+const STORAGE_TIMEOUT_MS = 5000;
+
+interface InspectOptions {
+  /** See `survey-etcd.sh`. */
+  scope: 'member' | 'data' | 'all';
+  runId: string;
+  snapshot?: string | undefined;
+}
+
+/** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
+export async function inspectEtcd(access: ClusterAccess, options: InspectOptions): Promise<Inspection> {
+  const { name: cluster, masters: all } = access.cluster;
+  const at = new Date().toISOString();
+  const [inspected, read, stored] = await Promise.all([
+    Promise.all(
+      Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
+    ),
+    // Uses only the API endpoint. Reachable masters report their leader directly.
+    readingOf(readFromEtcd({ ...access, transport: {} }), 'the API'),
+    readingOf(newestStored(access.cluster, STORAGE_TIMEOUT_MS), 'the backup storage'),
+  ]);
+  access.signal.throwIfAborted();
+  const copy = stored.known ? stored.value : undefined;
+  const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
+  const matched = accessOn(access.cluster).matchPeers(inspected, all);
+  // An operator installs etcd on a blank master by itself.
+  const masters = platformOf(access.cluster).members.promotesLearners
+    ? matched
+    : withoutBlankMasters(matched);
+  return {
+    ...onPlatform(access.cluster),
+    cluster,
+    at,
+    masters,
+    apiReads: read.known && !mayReadEmptyCluster(masters),
+    ...(encryptedCopy && { encryptedCopy }),
+    ...(!stored.known && { backupsUnreadable: stored.why }),
+  };
+}
+
+/** A GET without a resourceVersion is never served from the API server's cache. */
+export function readFromEtcd(access: Parameters<typeof withApi>[0]): Promise<unknown> {
+  return withApi(access, (api) => readNode(api, Object.keys(access.cluster.masters)[0] ?? ''));
+}
+
+async function observeMaster(
+  access: ClusterAccess,
+  node: string,
+  options: InspectOptions,
+): Promise<Reading<EtcdNodeState>> {
+  const [seen, member] = await Promise.all([
+    readingOf(inspectMaster(access, node, options), `${node}: survey-etcd.sh`),
+    options.scope === 'all' ? observeMember(access, node) : undefined,
+  ]);
+  if (!member) return seen;
+  const { host } = member;
+  // A master that responded to either script does not count as unreachable.
+  if (!seen.known) return host.known ? { ...seen, cause: 'OutcomeUnknown' } : seen;
+  return host.known
+    ? known({ ...seen.value, host: host.value }, seen.source)
+    : { ...host, cause: 'OutcomeUnknown' };
+}
+
+/** Transport errors propagate. */
+export async function inspectMaster(
+  access: ClusterAccess,
+  node: string,
+  { scope, runId, snapshot = '' }: InspectOptions,
+): Promise<EtcdNodeState> {
+  const masters = Object.keys(access.cluster.masters);
+  const args = [node, scope, masters.join('|'), snapshot, peersInInventory(node, access.cluster.masters)];
+  const startedAt = Date.now();
+  const values = await access.transport.run({
+    node,
+    script: 'survey-etcd.sh',
+    runId,
+    args,
+    // The preflight checks must know whether a master that is said to be off responds.
+    needsReason: scope !== 'member',
+    timeoutMs: INSPECT_TIMEOUT_MS,
+    signal: access.signal,
+  });
+  return parseNodeState(values, masters, startedAt);
+}

@@ -1,0 +1,49 @@
+import type { MasterEntry } from '../../domain/cluster/master-entry.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import type { ReplacementParameters } from '../../domain/runbooks/master-replacement/parameters.ts';
+import { runScript } from '../cluster/etcd/run-script.ts';
+import { messageOf } from '../common/failure.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+
+export interface MasterChange {
+  cluster: string;
+  old: string;
+  name: string;
+  entry: MasterEntry;
+}
+
+/** Writes the change to the inventory file. */
+export type SaveMaster = (change: MasterChange) => Promise<void>;
+
+export interface RecordInput {
+  cluster: string;
+  pins: ReplacementParameters & { machine: Pick<MasterChange, 'name' | 'entry'> };
+}
+
+/**
+ * Updates cpr's roles, this worker and its inventory file. A read-only inventory, such as a ConfigMap, must not block the
+ * repair: `unsaved` then says what to edit.
+ */
+export async function recordMaster(
+  access: ClusterAccess,
+  { cluster, pins }: RecordInput,
+  save: SaveMaster,
+): Promise<ActivityResult & { unsaved?: string }> {
+  const { masters, session } = access.cluster;
+  const { name, entry } = pins.machine;
+  const old = pins.target.node;
+  if (name !== old) {
+    await runScript(access, pins.executor.node, ['update-roles.sh', old, name], 60_000, pins.runId);
+    delete masters[old];
+  }
+  masters[name] = entry;
+  const result = { changed: true, sentence: `cpr now reaches ${name} at ${entry.address}` };
+  if (session) return await session.replaceMaster(old, name).then(() => result);
+  try {
+    await save({ cluster, old, name, entry });
+    return result;
+  } catch (error) {
+    const unsaved = `The inventory file is unchanged (${messageOf(error)}). Before the worker restarts, replace ${old} in it with ${name}: ${JSON.stringify(entry)}`;
+    return { ...result, unsaved, next: `${unsaved}. ${pins.summary.afterwards}` };
+  }
+}

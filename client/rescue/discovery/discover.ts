@@ -1,0 +1,174 @@
+import { messageOf } from '../../../activities/common/failure.ts';
+import { clientFor } from '../../../activities/connections/api/kubernetes.ts';
+import { internalAddress } from '../../../activities/connections/objects/node-address.ts';
+import type { NodeObject } from '../../../activities/connections/objects/objects.ts';
+import { isHostName } from '../../../domain/cluster/master-entry.ts';
+import { type Managed, managerOf } from '../../../domain/platform/cluster-api.ts';
+import { RescueError } from '../error.ts';
+import { logIn, type LoginContext } from '../ssh/login.ts';
+import { labelOf, type Route } from '../ssh/routes.ts';
+import { targetThrough } from './credential.ts';
+import { bestCredential, inspectMachine, isNode, type Machine, type NodeAddress } from './machine.ts';
+import {
+  distinct,
+  listedMasters,
+  type Master,
+  mastersOf,
+  requireOneCluster,
+  requireOriginal,
+} from './masters.ts';
+import { reachNode } from './reach-node.ts';
+import { reasonOf, type Unreachable } from './unreachable.ts';
+
+export interface Discovery extends Managed {
+  /** The first master on the command line that responded. */
+  first: Machine;
+  reached: Machine[];
+  masters: Record<string, Master>;
+  /** By node name. */
+  unreachable: Map<string, Unreachable>;
+  sudo: LoginContext['sudo'];
+  /** What the person should know about this list. */
+  warnings: string[];
+}
+
+const API_TIMEOUT_MS = 2000;
+const roles = ['control-plane', 'master', 'arbiter'];
+
+/**
+ * Finds the masters from one or more of them. `recall` returns those of an interrupted repair, which may have removed
+ * them from etcd and stopped the API.
+ */
+export async function discover(
+  routes: Route[],
+  context: LoginContext,
+  recall: (named: Machine[]) => Promise<NodeAddress[] | undefined> = async () => undefined,
+): Promise<Discovery> {
+  const { named, first, down, warnings } = await inspectNamed(routes, context);
+  const [nodes, recalled] = await Promise.all([listMasterNodes(named, context.signal), recall(named)]);
+  const registered = [...nodes.flatMap(addressOfNode), ...(recalled ?? [])];
+  const reached = [...named];
+  const failures = new Map<NodeAddress, unknown>();
+  const tried = new Set<string>();
+  requireOneCluster(first, named, registered);
+  // Each master that is found may know of more.
+  for (;;) {
+    const untried = candidates(reached, registered).filter(
+      ({ address }) => !tried.has(address) && tried.add(address),
+    );
+    if (untried.length === 0) break;
+    const reach = async (node: NodeAddress) => {
+      const machine = await reachNode(first, node, context);
+      const isMaster = machine.role === 'master' || machine.name === node.name;
+      if (isMaster && reached.every(({ name }) => name !== machine.name)) reached.push(machine);
+    };
+    await Promise.all(
+      untried.map((node) => reach(node).catch((error: unknown) => failures.set(node, error))),
+    );
+    context.signal.throwIfAborted();
+  }
+  const listed = listedMasters(reached, registered);
+  if (reached.length > named.length) requireOriginal(named, listed);
+  for (const [node, error] of failures)
+    if (!reached.some((machine) => isNode(machine, node)))
+      warnings.push(`${node.name ?? 'A possible master'}: ${describeLoginFailure(error)}`);
+  if (listed.some((node) => !reached.some((machine) => isNode(machine, node))))
+    warnings.push('If a missing master has a new address, add that address to the command line.');
+  if (listed.length === 0)
+    warnings.push(
+      "Neither the API nor etcd's data lists the masters. If the cluster has others, name all of them on the command line.",
+    );
+  const unlisted = unlistedMasters(
+    listed,
+    down,
+    [...failures.keys()].filter(({ address }) => !first.externalEtcd.includes(address)),
+  );
+  const unreachable = new Map(
+    [...failures].map(([{ name = '' }, error]) => [name, { why: messageOf(error), reason: reasonOf(error) }]),
+  );
+  return {
+    first,
+    reached,
+    unreachable,
+    masters: mastersOf(reached, distinct([...listed, ...unlisted])),
+    sudo: context.sudo,
+    warnings,
+    ...managerOf(nodes),
+  };
+}
+
+/** Without a complete list, a host that may be a master counts as one, because an extra one can only prevent a repair. */
+function unlistedMasters(
+  listed: NodeAddress[],
+  namedButDown: string[],
+  unreached: NodeAddress[],
+): NodeAddress[] {
+  if (listed.length >= 3) return [];
+  const hosts =
+    listed.length === 0 && namedButDown.length === 0 ? unreached.map(({ address }) => address) : namedButDown;
+  return hosts.map((host) => ({ name: host, address: host }));
+}
+
+async function inspectNamed(routes: Route[], context: LoginContext) {
+  const results = await Promise.allSettled(
+    routes.map(async (route) => inspectMachine(await logIn(route, context), context.signal)),
+  );
+  context.signal.throwIfAborted();
+  const machines = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  const errors = results.flatMap((result): unknown[] =>
+    result.status === 'rejected' ? [result.reason] : [],
+  );
+  // A master that is down is a fault to diagnose. Anything else is for the person to correct first.
+  const fatal = errors.find((error) => !(error instanceof RescueError && error.code === 'RescueFailed'));
+  if (fatal !== undefined || !machines[0]) throw fatal ?? errors[0];
+  const first = machines.find(({ role }) => role === 'master') ?? machines[0];
+  const named = machines.filter(
+    (one) => one === machines.find(({ id, name }) => id === one.id && name === one.name),
+  );
+  const down = routes.filter((_, index) => results[index]?.status === 'rejected').map(labelOf);
+  return { named, first, down, warnings: errors.map(describeLoginFailure) };
+}
+
+export function describeLoginFailure(error: unknown): string {
+  const isCorrectable = error instanceof RescueError && error.code !== 'RescueFailed';
+  return isCorrectable ? `${error.message} ${error.next}` : messageOf(error);
+}
+
+/** Possible peers are tried only if the list is suspiciously short, because their addresses may have new owners. */
+function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[] {
+  const listed = listedMasters(reached, registered);
+  // After an address change, a master's own member is still listed at the old address.
+  const own = reached.flatMap(
+    ({ name, database }) => database?.members.filter((one) => one.name === name) ?? [],
+  );
+  const possible = reached
+    .flatMap(({ possiblePeers, externalEtcd }) => [
+      ...possiblePeers,
+      ...(listed.length === 0 ? externalEtcd : []),
+    ])
+    .filter((address) => own.every((member) => member.address !== address))
+    .map((address) => ({ address }));
+  return [...listed, ...(listed.length < 3 ? possible : [])].filter(
+    (node) => !reached.some((machine) => isNode(machine, node)),
+  );
+}
+
+/** Empty if the API is down, as it usually is. Its cache responds even without etcd. */
+async function listMasterNodes(machines: Machine[], signal: AbortSignal): Promise<NodeObject[]> {
+  const best = bestCredential(machines);
+  if (!best) return [];
+  const target = targetThrough(best.login, best.credential);
+  // The three calls are faster on one connection than with an ssh process each.
+  target.agent.maxSockets = 1;
+  using api = clientFor(target, { signal, timeoutMs: API_TIMEOUT_MS });
+  const list = async (role: string) => {
+    const query = { labelSelector: `node-role.kubernetes.io/${role}`, resourceVersion: '0' };
+    return (await api.get<{ items: NodeObject[] }>('/api/v1/nodes', query)).items;
+  };
+  return (await Promise.all(roles.map(list)).catch(() => [])).flat();
+}
+
+function addressOfNode(node: NodeObject): NodeAddress[] {
+  const [name = '', address] = [node.metadata?.name, internalAddress(node)];
+  return address !== undefined && isHostName(name) ? [{ name, address }] : [];
+}

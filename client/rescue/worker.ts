@@ -1,0 +1,120 @@
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Context, type Info } from '@temporalio/activity';
+import { failure } from '../../activities/common/failure.ts';
+import type { Activities } from '../../activities/contract.ts';
+import { nodeRunId } from '../../domain/run/run.ts';
+import { guardWorkflowId } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { replaceFile } from '../../lib/atomic-file.ts';
+import { mustRun } from '../../lib/process.ts';
+import type { Progress } from '../../lib/progress.ts';
+import { createActivities } from '../../worker/activities.ts';
+import type { RealCluster } from '../../worker/config/inventory.ts';
+import type { ChangeGuard } from '../../worker/interceptors/before-changes.ts';
+import { withLocalServer } from '../../worker/local-server/dev.ts';
+import { createLogger } from '../../worker/logger.ts';
+import type { HeldLock } from './lock.ts';
+import type { DiscoveredCluster } from './session.ts';
+import { prepareSnapshotStorage } from './snapshots.ts';
+import type { RescueRecord, RescueState } from './state.ts';
+
+export interface WorkerRequest {
+  cluster: DiscoveredCluster;
+  state: RescueState;
+  lock: HeldLock;
+  approver: string;
+  /** Replaces the waits that show that an etcd fault is not transient. */
+  confirmationWaitMs?: number | undefined;
+  /** Also keeps the watchdogs of earlier repairs from making changes. */
+  isDryRun: boolean;
+  progress: Progress;
+  /** Once it aborts, no further change begins. */
+  signal: AbortSignal;
+}
+
+export interface RescueServer {
+  address: string;
+  /** The only key that can approve. It is deleted when the command ends. */
+  signer: { by: string; key: string };
+}
+
+/** Runs a Temporal server and a worker for the cluster while `work` runs. */
+export async function withRescueWorker<T>(
+  request: WorkerRequest,
+  work: (server: RescueServer) => Promise<T>,
+): Promise<T> {
+  const { cluster, state, lock, progress, signal } = request;
+  await using keys = await mkdtempDisposable(join(tmpdir(), 'cpr-rescue-'));
+  const [signingKey, allowedSigners] = [join(keys.path, 'key'), join(keys.path, 'allowed-signers')];
+  await mustRun(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', signingKey]);
+  // Spaces, commas and wildcards have a meaning in the allowed-signers file.
+  const by = request.approver.replaceAll(/[^\w@.+-]/g, '_');
+  await replaceFile(allowedSigners, `${by} ${await readFile(`${signingKey}.pub`, 'utf8')}`, { mode: 0o600 });
+  const inventory = {
+    file: state.directory,
+    clusters: { [cluster.name]: await entryFor(request, allowedSigners) },
+  };
+  // An activity may run several scripts, and the machine may sleep between them.
+  cluster.session.beforeChange = () => lock.confirm();
+  const options = {
+    inventory,
+    activities: createActivities(inventory, { beforeChange: guardChanges(request) }),
+    logger: createLogger({ destination: join(state.directory, 'worker.log') }),
+    dbFile: join(state.directory, 'temporal.db'),
+    headless: true,
+    shutdownGraceMs: 1000,
+    progress,
+    signal,
+  };
+  return await withLocalServer(options, ({ address }) => work({ address, signer: { by, key: signingKey } }));
+}
+
+async function entryFor(
+  { cluster, state, confirmationWaitMs: waitMs }: WorkerRequest,
+  allowedSigners: string,
+): Promise<RealCluster> {
+  const votes = { reversible: 1, irreversible: 1, breakGlass: 1, quorumRestore: 1 };
+  const waits =
+    waitMs === undefined ? {} : { seenForMs: waitMs, quorumAwayForMs: waitMs, operatorGraceMs: waitMs };
+  return {
+    ...cluster,
+    // Signed, because every user of this machine can reach the server.
+    policy: { ...cluster.policy, approvals: 'signed', votes },
+    approvers: { allowedSigners },
+    etcd: { ...cluster.etcd, ...waits },
+    snapshots: await prepareSnapshotStorage(state),
+  };
+}
+
+/** Temporal's word that a run is approved is not enough, because the server has no authentication. */
+export function guardChanges({
+  state,
+  lock,
+  isDryRun,
+  signal,
+}: Omit<WorkerRequest, 'cluster' | 'approver' | 'progress'>): ChangeGuard['beforeChange'] {
+  return async (cluster) => {
+    const { info, cancelled } = Context.current();
+    // When the worker stops, it returns the attempt to Temporal.
+    if (signal.aborted || isDryRun) await cancelled;
+    if (!isApprovedRepair(state.record, info) && !isOwnGuard(state.record, info, cluster))
+      throw failure('PreconditionFailed', 'this run was not approved in this rescue');
+    await lock.confirm();
+  };
+}
+
+function isApprovedRepair({ approved, isRepairing }: RescueRecord, { workflowExecution }: Info): boolean {
+  return isRepairing && approved.at(-1) === workflowExecution?.runId;
+}
+
+const oldMemberGuardActivities: readonly (keyof Activities)[] = ['fenceOldMember', 'admitNext'];
+
+/** Anyone can choose this workflow ID, so it permits only what OldMemberGuard does, and only while one may be open. */
+function isOwnGuard({ approved, isWatching }: RescueRecord, info: Info, cluster: string): boolean {
+  return (
+    isWatching &&
+    oldMemberGuardActivities.some((name) => name === info.activityType) &&
+    approved.some((id) => guardWorkflowId(cluster, nodeRunId(id)) === info.workflowExecution?.workflowId)
+  );
+}
